@@ -13,6 +13,7 @@
 #include <QStyle>
 #include <QVBoxLayout>
 
+#include <algorithm>
 #include <cmath>
 
 namespace foreshard::ui {
@@ -144,6 +145,8 @@ void StatusStrip::refresh()
                  / static_cast<double>(sinceCount_.restart());
         counted_ = seen;
     }
+    // More than the engine sends is a clock that was set.
+    hertz_ = std::min(hertz_, 1000.0 / kSnapshotPeriodMs);
     rate_->setText(bridge_.live() ? tr("UI %1 Hz").arg(std::lround(hertz_)) : QString());
     age_->setText(ageText(bridge_));
     setRole(age_, old(bridge_) ? QStringLiteral("failed") : QString());
