@@ -7,20 +7,11 @@
 
 #include <algorithm>
 #include <iterator>
-#include <limits>
 #include <sstream>
 #include <utility>
 
 namespace foreshard {
 namespace {
-
-// Texts and what is missing come after every number.
-double rankOf(const Cell& cell)
-{
-    if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return static_cast<double>(*whole);
-    if (const auto* number = std::get_if<Number>(&cell)) return number->value;
-    return -std::numeric_limits<double>::infinity();
-}
 
 std::string lowered(std::string text)
 {
@@ -43,20 +34,6 @@ std::vector<std::size_t> fitting(const ResultTable& table, const std::string& as
             rows.push_back(row);
     }
     return rows;
-}
-
-void highestFirst(const ResultTable& table, std::size_t column, std::size_t most,
-                  std::vector<std::size_t>& rows)
-{
-    std::vector<std::pair<double, std::size_t>> ranked;
-    std::vector<Cell> cells;
-    for (const std::size_t row : rows) {
-        table.cells(row, cells);
-        ranked.emplace_back(column < cells.size() ? -rankOf(cells[column]) : 0, row);
-    }
-    const auto end = ranked.begin() + static_cast<std::ptrdiff_t>(std::min(most, ranked.size()));
-    std::partial_sort(ranked.begin(), end, ranked.end());
-    std::transform(ranked.begin(), end, rows.begin(), [](const auto& one) { return one.second; });
 }
 
 std::vector<std::string> textsOf(const ResultTable& table, std::size_t row,
@@ -84,17 +61,18 @@ Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQ
     for (int again = 0; again < 3 && !read.ok() && read.error().code == Errc::kNotFound; ++again)
         read = readResults(disk, data, *keyed, query);
     if (!read.ok()) return read.error();
-    const ResultTable& table = *read;
+    ResultTable& table = *read;
     ui::ResultRows answer;
     answer.headers = {"key"};
     answer.headers.insert(answer.headers.end(), table.columns().begin(), table.columns().end());
     answer.allKeys = table.size();
-    std::vector<std::size_t> rows = fitting(table, question.words);
-    answer.keys = rows.size();
-    if (question.by) highestFirst(table, *question.by, question.most, rows);
-    rows.resize(std::min(rows.size(), question.most));
+    table.choose(fitting(table, question.words));
+    answer.keys = table.size();
+    const ResultOrder highestFirst{question.by ? *question.by + 1 : 0, true};
+    const bool known = question.by && *question.by < table.columns().size();
+    arrange(table, known ? highestFirst : ResultOrder{}, question.most);
     std::vector<Cell> cells;
-    for (const std::size_t row : rows) {
+    for (std::size_t row = 0; row < table.size(); ++row) {
         answer.rows.push_back(textsOf(table, row, cells));
         answer.keyOfRow.emplace_back(table.key(row));
     }

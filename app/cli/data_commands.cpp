@@ -74,15 +74,26 @@ void sayBeyond(const ResultTable& table, const std::string& format)
     }
 }
 
-int results(const std::string& data, const std::string& format, const ResultQuery& query)
+struct ResultFlags {
+    std::string data;
+    std::string format = "csv";
+    ResultQuery query;
+    std::string orderBy = "key";
+    std::optional<std::uint64_t> limit;
+};
+
+int results(const ResultFlags& flags)
 {
+    const auto& [data, format, query, orderBy, limit] = flags;
     if (const Status folder = checkDataFolder(data); !folder.ok())
         return reportError(folder.error());
     PosixDisk disk;
     const auto keyed = operatorOf(disk, data);
     if (!keyed.ok()) return reportError(keyed.error().during("read the results in " + data));
     ProgressLine progress("results", "bytes", errorScreen());
-    const Result<ResultTable> table = readResults(disk, data, **keyed, query, progress.watch());
+    const Result<ResultOrder> order = parseOrder(orderBy, (*keyed)->columns());
+    if (!order.ok()) return reportError(order.error());
+    Result<ResultTable> table = readResults(disk, data, **keyed, query, progress.watch());
     progress.clear();
     if (!table.ok()) return reportError(table.error());
     sayBeyond(*table, format);
@@ -90,6 +101,7 @@ int results(const std::string& data, const std::string& format, const ResultQuer
         return reportError({Errc::kNotFound, "results: no record has the key " + *query.key
                                                  + ": check how it is written"});
     }
+    if (limit || orderBy != "key") arrange(*table, *order, limit.value_or(table->size()));
     if (format == "jsonl") return printOut(formatJsonl(*table));
     return printOut(formatCsv(*table, onTerminal() ? For::kTerminal : For::kFile));
 }
@@ -351,23 +363,24 @@ void addVerify(CLI::App& app, int& exitCode)
 void addDataCommands(CLI::App& app, int& exitCode)
 {
     struct Flags {
+        ResultFlags results;
         std::string data;
-        std::string format = "csv";
-        ResultQuery query;
         std::string proof;
         Offset from = 0;
         std::optional<Offset> to;
     };
     const auto flags = std::make_shared<Flags>();
     CLI::App* command = app.add_subcommand("results", "final keyed state, sorted by key");
-    addOption(*command, "--data DIR", flags->data, "data directory")->required();
-    command->add_option("--format", flags->format, "how rows are written (csv)")
+    addOption(*command, "--data DIR", flags->results.data, "data directory")->required();
+    command->add_option("--format", flags->results.format, "how rows are written (csv)")
         ->check(CLI::IsMember({"csv", "jsonl"}));
-    addOption(*command, "--as-of OFFSET", flags->query.asOf,
+    addOption(*command, "--as-of OFFSET", flags->results.query.asOf,
               "the state after exactly the records with an offset below this");
-    addOption(*command, "--key K", flags->query.key, "the row of this key only");
-    command->callback(
-        [flags, &exitCode] { exitCode = results(flags->data, flags->format, flags->query); });
+    addOption(*command, "--key K", flags->results.query.key, "the row of this key only");
+    addOption(*command, "--order-by COLUMN", flags->results.orderBy,
+              "by a column of the header (key), lowest first; \"count desc\": highest first");
+    addOption(*command, "--limit N", flags->results.limit, "the first N rows only");
+    command->callback([flags, &exitCode] { exitCode = results(flags->results); });
 
     command =
         app.add_subcommand("rebuild", "the original stream, byte for byte, on standard output");

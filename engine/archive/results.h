@@ -21,19 +21,34 @@ public:
     ResultTable(const KeyedOperator& keyed, std::vector<std::unique_ptr<KeyedState>> shards);
 
     const std::vector<std::string>& columns() const { return operator_->columns(); }
-    std::size_t size() const { return keys_.rows().size(); }
-    BytesView key(std::size_t row) const { return keys_.rows()[row].key; }
+    std::size_t size() const { return chosen_ ? chosen_->size() : keys_.rows().size(); }
+    BytesView key(std::size_t row) const { return keys_.rows()[placeOf(row)].key; }
     // Texts live as long as the table.
     void cells(std::size_t row, std::vector<Cell>& out) const
     {
-        operator_->result(keys_.rows()[row].state, out);
+        operator_->result(keys_.rows()[placeOf(row)].state, out);
     }
+    // From now on the table has these rows, in this order. REQUIRES: each is below size().
+    void choose(const std::vector<std::size_t>& rows);
 
 private:
+    std::size_t placeOf(std::size_t row) const { return chosen_ ? (*chosen_)[row] : row; }
+
     const KeyedOperator* operator_;
     std::vector<std::unique_ptr<KeyedState>> shards_;
     MergedKeys keys_;
+    std::optional<std::vector<std::size_t>> chosen_;
 };
+
+// "count desc", "key", "max(price)": a column as the header names it, lowest first unless `desc`
+// follows. What is missing comes last either way. kInvalid names the columns that there are.
+struct ResultOrder {
+    std::size_t column = 0;  // 0: the key
+    bool descending = false;
+};
+Result<ResultOrder> parseOrder(const std::string& text, const std::vector<std::string>& columns);
+// The first `most` rows in that order; rows that are equal stay sorted by key.
+void arrange(ResultTable& table, const ResultOrder& order, std::size_t most);
 
 // The operator that the data directory was made with.
 Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory);

@@ -10,6 +10,7 @@
 #include <QTemporaryDir>
 #include <QtTest>
 
+#include <algorithm>
 #include <arpa/inet.h>
 #include <memory>
 #include <netinet/in.h>
@@ -72,6 +73,7 @@ private Q_SLOTS:
     void locate_offsetBeyondTheEnd_saysHowManyThereAre();
     void locate_offsetThatRetentionRemoved_isAGap();
     void locate_keyThatIsNotThere_saysSo();
+    void results_areOrderedByAColumn_andCut();
     void besideRetention_nothingIsCalledDamaged();
     void results_ofABoxWhoseEndWasCut_leaveNothingOutInSilence();
     void rebuild_rangeThatIsNotThere_isRefused_data();
@@ -208,6 +210,28 @@ void AnswersTest::locate_keyThatIsNotThere_saysSo()
     QVERIFY2(outcome.out.contains("key 'k8': no record with this key"), outcome.out.constData());
     const Outcome known = ask("locate", at("whole"), QStringLiteral("--key k6"));
     QVERIFY2(known.out.contains(" takes its records; its result: "), known.out.constData());
+}
+
+void AnswersTest::results_areOrderedByAColumn_andCut()
+{
+    const auto rows = [this](const QStringList& more) {
+        const Outcome outcome = runProgram(
+            QStringList{QStringLiteral("results"), QStringLiteral("--data"), at("whole")} + more);
+        return outcome.exitCode == 0 ? outcome.out.trimmed().split('\n').mid(1) : QByteArrayList{};
+    };
+    QByteArrayList all = rows({});
+    QVERIFY(all.size() > 3);
+    const auto sumOf = [](const QByteArray& row) { return row.split(',').value(2).toDouble(); };
+    std::stable_sort(all.begin(), all.end(),
+                     [&](const QByteArray& a, const QByteArray& b) { return sumOf(a) > sumOf(b); });
+    const QString order = QStringLiteral("--order-by");
+    QCOMPARE(
+        rows({order, QStringLiteral("sum desc"), QStringLiteral("--limit"), QStringLiteral("3")}),
+        all.mid(0, 3));
+    const Outcome unknown = runProgram({QStringLiteral("results"), QStringLiteral("--data"),
+                                        at("whole"), order, QStringLiteral("price")});
+    QVERIFY2(unknown.err.contains("give key, count, sum, min, max"),
+             qPrintable(described(unknown)));
 }
 
 void AnswersTest::besideRetention_nothingIsCalledDamaged()
