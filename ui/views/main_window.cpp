@@ -24,6 +24,7 @@
 #include "ui/views/time_strip.h"
 #include "ui/views/tour.h"
 #include "ui/views/why_sheet.h"
+#include "ui/widgets/named_labels.h"
 
 #include <QAction>
 #include <QActionGroup>
@@ -150,6 +151,7 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
     setWindowTitle(bridge_.readOnly() ? tr("%1 (read-only)").arg(name) : name);
     setWindowIcon(applicationIcon());
     resize(1280, 800);
+    installNamedLabels();
     alerts_ = new AlertWatch(bridge_, this);
     buildCentre();
     buildToolBar();

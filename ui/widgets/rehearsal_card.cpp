@@ -98,10 +98,8 @@ void RehearsalCard::show(const Rehearsal& result)
             cells_[row][column]->show();
             // So that a figure says what it is when it is read out alone.
             if (column > 0 && row != kTitles)
-                cells_[row][column]->setAccessibleName(QStringLiteral("%1, %2: %3")
-                                                           .arg(names[row],
-                                                                cells_[kTitles][column]->text(),
-                                                                cells_[row][column]->text()));
+                cells_[row][column]->setAccessibleName(
+                    QStringLiteral("%1, %2").arg(names[row], cells_[kTitles][column]->text()));
         }
     }
 }
