@@ -160,32 +160,32 @@ void ShardBoard::syncItems(const ClusterSnapshot& snapshot)
 {
     const bool held = drag_.holdsLayout();
     for (const auto& node : snapshot.nodes) {
+        if (held && !columns_.contains(node.id)) continue;
         auto& column = columns_[node.id];
-        if (!column && !held) {
+        if (!column) {
             column = std::make_unique<NodeColumnItem>(style_);
             column->setZValue(-1);
             scene_.addItem(column.get());
         }
-        if (column) column->show(node);
+        column->show(node);
     }
     for (const auto& shard : snapshot.shards) {
+        if (held && !cards_.contains(shard.id)) continue;
         auto& card = cards_[shard.id];
-        if (!card && !held) {
+        if (!card) {
             card = std::make_unique<ShardCardItem>(style_);
             scene_.addItem(card.get());
         }
-        if (card) card->show(shard);
+        card->show(shard);
     }
     if (held) return;
     std::erase_if(columns_, [&](const auto& one) {
-        return !one.second
-               || std::none_of(snapshot.nodes.begin(), snapshot.nodes.end(),
-                               [&](const auto& node) { return node.id == one.first; });
+        return std::none_of(snapshot.nodes.begin(), snapshot.nodes.end(),
+                            [&](const auto& node) { return node.id == one.first; });
     });
     std::erase_if(cards_, [&](const auto& one) {
-        return !one.second
-               || std::none_of(snapshot.shards.begin(), snapshot.shards.end(),
-                               [&](const auto& shard) { return shard.id == one.first; });
+        return std::none_of(snapshot.shards.begin(), snapshot.shards.end(),
+                            [&](const auto& shard) { return shard.id == one.first; });
     });
     std::erase_if(selected_, [&](ShardId id) { return cards_.count(id) == 0; });
     if (focused_ && cards_.count(*focused_) == 0) focused_.reset();
@@ -243,7 +243,6 @@ void ShardBoard::refreshLooks()
     };
     const std::set<ShardId> lifted(drag_.shards().begin(), drag_.shards().end());
     for (const auto& [id, card] : cards_) {
-        if (!card) continue;
         card->setLook({.selected = selected_.count(id) != 0,
                        .focused = hasFocus() && focused_ == id,
                        .lifted = drag_.holdsLayout() && lifted.count(id) != 0,
@@ -251,7 +250,7 @@ void ShardBoard::refreshLooks()
                        .moving = movingTo(id)});
     }
     for (const auto& [id, column] : columns_) {
-        if (column) column->setSelected(bridge_.selectedNode() == id);
+        column->setSelected(bridge_.selectedNode() == id);
     }
 }
 
@@ -263,7 +262,6 @@ void ShardBoard::refreshPreview()
     if (under && drag_.target()) plan = planMove(*snapshot, drag_.shards(), *drag_.target());
     const bool possible = plan && plan->possible();
     for (const auto& [id, column] : columns_) {
-        if (!column) continue;
         const NodeChange* change = possible ? plan->changeOf(id) : nullptr;
         column->setPreview(change != nullptr ? std::optional(*change) : std::nullopt,
                            plan && plan->to == id, possible);

@@ -16,6 +16,37 @@ using namespace foreshard::ui;
 
 namespace {
 
+// A node and a shard more each time.
+class GrowingLink final : public EngineLink {
+public:
+    void grow()
+    {
+        const auto id = static_cast<std::uint32_t>(now_.seq++);
+        now_.wallMs += 100;
+        now_.state = EngineState::kRunning;
+        now_.nodes.emplace_back().id = NodeId{id};
+        now_.nodes.back().state = NodeState::kUp;
+        now_.shards.emplace_back().id = ShardId{id};
+        now_.shards.back().node = NodeId{id};
+        latest_ = std::make_shared<const ClusterSnapshot>(now_);
+        wake_();
+        QCoreApplication::processEvents();
+    }
+
+    void setListener(std::function<void()> wake) override { wake_ = std::move(wake); }
+    SnapshotPtr latest() const override { return latest_; }
+    std::uint64_t send(Command) override { return 0; }
+    std::vector<CommandReply> takeReplies() override { return {}; }
+    LinkState state() const override { return LinkState::kConnected; }
+    std::string description() const override { return {}; }
+    bool readOnly() const override { return false; }
+
+private:
+    ClusterSnapshot now_;
+    SnapshotPtr latest_;
+    std::function<void()> wake_;
+};
+
 struct Stage {
     ScriptedLink link;
     Theme theme;
@@ -101,6 +132,26 @@ class BoardMenusTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void shardAndNode_thatComeDuringAMove_areShownAfterIt()
+    {
+        GrowingLink link;
+        const Theme theme;
+        EngineBridge bridge(link);
+        ShardBoard board(bridge, theme);
+        board.show();
+        link.grow();
+        link.grow();
+        bridge.selectShard({0});
+        board.beginMove();
+        QVERIFY(board.gestureUnderWay());
+        link.grow();
+        board.resize(900, 600);
+        QCoreApplication::processEvents();
+        board.cancelGesture();
+        link.grow();
+        QCOMPARE(board.cardsShown(), std::size_t{4});
+    }
+
     void tableKey_turnsTheBoardIntoATable_andBack()
     {
         Stage stage;
