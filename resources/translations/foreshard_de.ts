@@ -87,6 +87,7 @@
     <message><source>%1, from proposal %2</source><translation>%1, aus Vorschlag %2</translation></message>
     <message><source>%1, in %2 terms.</source><translation>%1, in %2 Terms.</translation></message>
     <message><source>%1, index %2</source><translation>%1, Index %2</translation></message>
+    <message><source>%1, load %2, forecast %3, cpu %4</source><translation>%1, Last %2, Prognose %3, CPU %4</translation></message>
     <message><source>17, high, node 2, moving, pinned, a key: all words must fit</source><translation>17, hoch, Knoten 2, zieht um, fixiert, ein Schlüssel: alle Wörter müssen passen</translation></message>
     <message><source>%1: %2 has its state</source><translation>%1: %2 hat seinen Zustand</translation></message>
     <message><source>%1: %2 on %3</source><translation>%1: %2 auf %3</translation></message>

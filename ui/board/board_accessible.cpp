@@ -9,21 +9,25 @@
 
 #include <algorithm>
 #include <map>
+#include <variant>
 
 namespace foreshard::ui {
 namespace {
 
-class CardAccessible final : public QAccessibleInterface {
-public:
-    CardAccessible(ShardBoard& board, ShardId shard) : board_(board), shard_(shard) {}
+// A card, or the column of a node.
+using Part = std::variant<ShardId, NodeId>;
 
-    bool isValid() const override { return !board_.cardRect(shard_).isNull(); }
+class PartAccessible final : public QAccessibleInterface {
+public:
+    PartAccessible(ShardBoard& board, Part part) : board_(board), part_(part) {}
+
+    Part part() const { return part_; }
+    bool isValid() const override { return !place().isNull(); }
     QObject* object() const override { return nullptr; }
     QWindow* window() const override { return board_.window()->windowHandle(); }
     QRect rect() const override
     {
-        const QRect card = board_.cardRect(shard_);
-        return {board_.viewport()->mapToGlobal(card.topLeft()), card.size()};
+        return {board_.viewport()->mapToGlobal(place().topLeft()), place().size()};
     }
     QAccessibleInterface* parent() const override
     {
@@ -33,26 +37,39 @@ public:
     QAccessibleInterface* childAt(int, int) const override { return nullptr; }
     int childCount() const override { return 0; }
     int indexOfChild(const QAccessibleInterface*) const override { return -1; }
-    QAccessible::Role role() const override { return QAccessible::ListItem; }
+    QAccessible::Role role() const override
+    {
+        return std::holds_alternative<ShardId>(part_) ? QAccessible::ListItem
+                                                      : QAccessible::ColumnHeader;
+    }
     QAccessible::State state() const override
     {
         QAccessible::State state;
+        const auto* shard = std::get_if<ShardId>(&part_);
+        if (shard == nullptr) return state;
         const std::vector<ShardId> chosen = board_.chosenShards();
         state.selectable = state.focusable = true;
-        state.selected = std::binary_search(chosen.begin(), chosen.end(), shard_);
-        state.focused = board_.hasFocus() && board_.focusedShard() == shard_;
+        state.selected = std::binary_search(chosen.begin(), chosen.end(), *shard);
+        state.focused = board_.hasFocus() && board_.focusedShard() == *shard;
         return state;
     }
     QString text(QAccessible::Text text) const override
     {
-        if (text != QAccessible::Name && text != QAccessible::Description) return {};
-        return board_.textOf(shard_);
+        if (text != QAccessible::Name) return {};
+        return std::visit([this](auto id) { return board_.textOf(id); }, part_);
     }
     void setText(QAccessible::Text, const QString&) override {}
 
 private:
+    QRect place() const
+    {
+        const auto* shard = std::get_if<ShardId>(&part_);
+        return shard != nullptr ? board_.cardRect(*shard)
+                                : board_.columnRect(std::get<NodeId>(part_));
+    }
+
     ShardBoard& board_;
-    ShardId shard_;
+    Part part_;
 };
 
 class BoardAccessible final : public QAccessibleWidget {
@@ -63,46 +80,59 @@ public:
     }
     ~BoardAccessible() override
     {
-        for (const auto& [shard, id] : cards_)
+        for (const auto& [part, id] : known_)
             QAccessible::deleteAccessibleInterface(id);
     }
     BoardAccessible(const BoardAccessible&) = delete;
     BoardAccessible& operator=(const BoardAccessible&) = delete;
 
-    int childCount() const override { return static_cast<int>(board_.shownShards().size()); }
+    int childCount() const override { return static_cast<int>(parts().size()); }
     QAccessibleInterface* child(int index) const override
     {
-        const std::vector<ShardId> shards = board_.shownShards();
-        if (index < 0 || static_cast<std::size_t>(index) >= shards.size()) return nullptr;
-        const ShardId shard = shards[static_cast<std::size_t>(index)];
-        const auto known = cards_.find(shard);
-        if (known != cards_.end()) return QAccessible::accessibleInterface(known->second);
-        auto* made = new CardAccessible(board_, shard);
-        cards_[shard] = QAccessible::registerAccessibleInterface(made);
-        return made;
+        const QList<Part> all = parts();
+        return index < 0 || index >= all.size() ? nullptr : interfaceOf(all[index]);
     }
     int indexOfChild(const QAccessibleInterface* child) const override
     {
-        for (int i = 0; i < childCount(); ++i)
-            if (this->child(i) == child) return i;
-        return -1;
+        const auto* one = dynamic_cast<const PartAccessible*>(child);
+        return one == nullptr ? -1 : static_cast<int>(parts().indexOf(one->part()));
     }
     QAccessibleInterface* childAt(int x, int y) const override
     {
-        for (int i = 0; i < childCount(); ++i)
-            if (QAccessibleInterface* one = child(i); one->rect().contains(x, y)) return one;
+        for (const Part& part : parts())
+            if (QAccessibleInterface* one = interfaceOf(part); one->rect().contains(x, y))
+                return one;
         return nullptr;
     }
     QAccessibleInterface* focusChild() const override
     {
-        for (int i = 0; i < childCount(); ++i)
-            if (child(i)->state().focused) return child(i);
-        return nullptr;
+        const auto shard = board_.focusedShard();
+        if (!board_.hasFocus() || !shard || board_.cardRect(*shard).isNull()) return nullptr;
+        return interfaceOf(*shard);
     }
 
 private:
+    // Cards first: they lie on the columns.
+    QList<Part> parts() const
+    {
+        QList<Part> all;
+        for (const ShardId shard : board_.shownShards())
+            all.append(shard);
+        for (const NodeId node : board_.shownNodes())
+            all.append(node);
+        return all;
+    }
+    QAccessibleInterface* interfaceOf(Part part) const
+    {
+        const auto [known, isNew] = known_.try_emplace(part);
+        if (isNew)
+            known->second =
+                QAccessible::registerAccessibleInterface(new PartAccessible(board_, part));
+        return QAccessible::accessibleInterface(known->second);
+    }
+
     ShardBoard& board_;
-    mutable std::map<ShardId, QAccessible::Id> cards_;
+    mutable std::map<Part, QAccessible::Id> known_;
 };
 
 QAccessibleInterface* makeInterface(const QString&, QObject* object)
@@ -114,5 +144,14 @@ QAccessibleInterface* makeInterface(const QString&, QObject* object)
 }  // namespace
 
 void installBoardAccessibility() { QAccessible::installFactory(makeInterface); }
+
+void announceFocusedCard(ShardBoard& board)
+{
+    if (!QAccessible::isActive()) return;
+    QAccessibleInterface* card = QAccessible::queryAccessibleInterface(&board)->focusChild();
+    if (card == nullptr) return;
+    QAccessibleEvent event(card, QAccessible::Focus);
+    QAccessible::updateAccessibility(&event);
+}
 
 }  // namespace foreshard::ui

@@ -179,6 +179,15 @@ QString NodeColumnItem::stateText() const
     return state;
 }
 
+QString NodeColumnItem::spokenText() const
+{
+    const QString head = nodeName(node_.id) + QStringLiteral(", ") + stateText();
+    if (!style_.live()) return head;
+    return tr("%1, load %2, forecast %3, cpu %4")
+        .arg(head, formatPercent(node_.load), formatPercent(node_.predicted),
+             formatPercent(node_.cpu));
+}
+
 void NodeColumnItem::paintBar(QPainter& painter, const QRectF& rect) const
 {
     const Tokens& t = style_.tokens();

@@ -55,6 +55,7 @@ public:
     void setSelected(bool selected);
     // The plan under way, if it touches this node; `target`: the cards would land here.
     void setPreview(std::optional<NodeChange> change, bool target, bool possible);
+    QString spokenText() const;
 
     QRectF boundingRect() const override { return {QPointF(0, 0), size_}; }
     void paint(QPainter* painter, const QStyleOptionGraphicsItem* option, QWidget* widget) override;

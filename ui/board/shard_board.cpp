@@ -33,6 +33,8 @@ ShardBoard::ShardBoard(EngineBridge& bridge, const Theme& theme, QWidget* parent
       drag_(QApplication::startDragDistance()),
       ghost_(style_)
 {
+    // First: where a reader listens, the first news of a widget settles what it is taken for.
+    installBoardAccessibility();
     setScene(&scene_);
     scene_.setItemIndexMethod(QGraphicsScene::NoIndex);
     scene_.addItem(&ghost_);
@@ -42,7 +44,6 @@ ShardBoard::ShardBoard(EngineBridge& bridge, const Theme& theme, QWidget* parent
     setMouseTracking(true);
     setRenderHint(QPainter::Antialiasing);
     setAccessibleName(tr("Board of shards"));
-    installBoardAccessibility();
     strip_->hide();
     connect(strip_, &NodeStrip::nodePressed, this, [this](NodeId node) {
         bridge_.selectNode(node);
@@ -89,12 +90,29 @@ std::vector<ShardId> ShardBoard::shownShards() const
     return shards;
 }
 
+std::vector<NodeId> ShardBoard::shownNodes() const
+{
+    std::vector<NodeId> nodes;
+    for (const auto& [id, rect] : layout_.columns)
+        nodes.push_back(id);
+    return nodes;
+}
+
+QString ShardBoard::textOf(NodeId node) const
+{
+    const auto found = columns_.find(node);
+    return found == columns_.end() ? nodeName(node) : found->second->spokenText();
+}
+
 QString ShardBoard::textOf(ShardId shard) const
 {
     const SnapshotPtr snapshot = bridge_.snapshot();
     if (!snapshot) return shardName(shard);
     for (const ShardSnapshot& one : snapshot->shards) {
         if (one.id != shard) continue;
+        if (!style_.live())
+            return QStringLiteral("%1, %2, %3")
+                .arg(shardName(shard), nodeName(one.node), sightShardText(style_.sight));
         return tr("%1 on %2, %3, load %4, a checkpoint every %5, %6")
             .arg(shardName(shard), nodeName(one.node), tr(nameOf(one.loadClass)),
                  formatPercent(one.actual), formatInterval(one.intervalMs),
@@ -421,6 +439,7 @@ void ShardBoard::focusCard(ShardId shard, bool extend)
     refreshLooks();
     if (const auto found = layout_.cards.find(shard); found != layout_.cards.end())
         ensureVisible(found->second, space::kAroundPanel, space::kAroundPanel);
+    announceFocusedCard(*this);
 }
 
 void ShardBoard::shareSelection()

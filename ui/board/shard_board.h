@@ -33,8 +33,10 @@ public:
 
     // Those that have a card, in order of their ids.
     std::vector<ShardId> shownShards() const;
-    // A card in words, for who does not see it.
+    std::vector<NodeId> shownNodes() const;
+    // A card and the head of a column in words, for who does not see them.
     QString textOf(ShardId shard) const;
+    QString textOf(NodeId node) const;
     // Viewport positions, for menus and tests; an empty rectangle for an unknown id.
     QRect cardRect(ShardId shard) const;
     QRect columnRect(NodeId node) const;

@@ -499,7 +499,7 @@ private Q_SLOTS:
     {
         Stage stage;
         QAccessibleInterface* board = QAccessible::queryAccessibleInterface(&stage.board());
-        QCOMPARE(board->childCount(), 16);
+        QCOMPARE(board->childCount(), 16 + 4);
         QAccessibleInterface* card = board->child(5);
         QVERIFY(card->text(QAccessible::Name).startsWith(QStringLiteral("shard 5 on node 1, ")));
         QVERIFY(!card->state().selected);
