@@ -64,6 +64,7 @@
     <message><source>%1 shards</source><translation>%1 Shards</translation></message>
     <message><source>%1 shards are not live</source><translation>%1 Shards nicht aktiv</translation></message>
     <message><source>%1 shards back, %2%3</source><translation>%1 Shards zurück, %2%3</translation></message>
+    <message><source>%1 shards from %2 UTC on. The arrows walk through the cells.</source><translation>%1 Shards ab %2 UTC. Die Pfeiltasten gehen durch die Zellen.</translation></message>
     <message><source>%1 shards high</source><translation>%1 Shards hoch</translation></message>
     <message><source>%1 shards on %2 nodes, intervals %3</source><translation>%1 Shards auf %2 Knoten, Intervalle %3</translation></message>
     <message><source>%1 shards on %2 nodes; data directory: %3</source><translation>%1 Shards auf %2 Knoten; Datenverzeichnis: %3</translation></message>

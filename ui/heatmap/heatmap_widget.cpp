@@ -76,7 +76,11 @@ void HeatmapWidget::show(const HeatmapGrid& grid, const QStringList& names)
     if (cell_ && (cell_->row >= rows() || cell_->column >= grid.columns())) cell_.reset();
     fitScrollBar();
     draw();
-    if (cell_) setAccessibleDescription(textOf(*cell_));
+    setAccessibleDescription(
+        cell_ ? textOf(*cell_)
+              : tr("%1 shards from %2 UTC on. The arrows walk through the cells.")
+                    .arg(rows())
+                    .arg(formatTime(grid.shown().fromMs).left(8)));
     viewport()->update();
 }
 
