@@ -680,6 +680,7 @@
     <message><source>Recoveries, newest first</source><translation>Wiederherstellungen, neueste zuerst</translation></message>
     <message><source>recovers in</source><translation>zurück in</translation></message>
     <message><source>recovery: noticed, loaded, replayed</source><translation>Wiederherstellung: erkannt, geladen, Replay</translation></message>
+    <message><source>Reduce motion</source><translation>Weniger Bewegung</translation></message>
     <message><source>refused: %1</source><translation>abgelehnt: %1</translation></message>
     <message><source>Rehearse</source><translation>Durchspielen</translation></message>
     <message><source>Rehearse the open proposal</source><translation>Offenen Vorschlag durchspielen</translation></message>

@@ -30,6 +30,22 @@
 #include <QToolButton>
 
 namespace foreshard::ui {
+namespace {
+
+// Whatever travels, a card or a panel, asks its style how long that may take.
+void letReduceMotion(QAction& action, QWidget& window, bool persist)
+{
+    const QString key = QStringLiteral("window/reduce_motion");
+    action.setCheckable(true);
+    QObject::connect(&action, &QAction::toggled, &window, [&window, persist, key](bool on) {
+        window.setStyleSheet(on ? QStringLiteral("* { widget-animation-duration: 0; }")
+                                : QString());
+        if (persist) consoleSettings().setValue(key, on);
+    });
+    action.setChecked(persist && consoleSettings().value(key).toBool());
+}
+
+}  // namespace
 
 QAction* MainWindow::addTo(QMenu* menu, const QString& text, const QKeySequence& key)
 {
@@ -123,6 +139,7 @@ void MainWindow::buildViewMenu()
         themeActions_->addAction(action);
         connect(action, &QAction::triggered, this, [this, kind = kind] { chooseTheme(kind); });
     }
+    letReduceMotion(*addTo(menu, tr("Reduce motion")), *this, options_.persist);
     auto* layouts = menu->addMenu(tr("Layout"));
     new Layouts({*this, *inspectorDock_, *drawer_, [this] { return currentView(); },
                  [this](const QString& page) { showView(page); }},

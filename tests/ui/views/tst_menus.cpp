@@ -27,6 +27,7 @@
 #include <QMenuBar>
 #include <QPushButton>
 #include <QSignalSpy>
+#include <QStyle>
 #include <QTemporaryDir>
 #include <QTextBrowser>
 #include <QtTest>
@@ -78,6 +79,7 @@ constexpr Tested kTested[] = {
     {"Dark theme", kThemeTest},
     {"Light theme", kThemeTest},
     {"High contrast theme", kThemeTest},
+    {"Reduce motion", "reducedMotion_leavesCardsNoTimeToTravel_alsoAtTheNextStart"},
     {"Watch", kLayoutTest},
     {"Incident", kLayoutTest},
     {"Capacity", kLayoutTest},
@@ -481,6 +483,20 @@ private Q_SLOTS:
             const Stage next(true);
             QVERIFY2(next.find(QLatin1String(item))->isChecked(), item);
         }
+    }
+
+    void reducedMotion_leavesCardsNoTimeToTravel_alsoAtTheNextStart()
+    {
+        const QTemporaryDir settings;
+        QSettings::setPath(QSettings::IniFormat, QSettings::UserScope, settings.path());
+        const auto travels = [](const Stage& stage) {
+            const auto* board = stage.window.findChild<ShardBoard*>();
+            return board->style()->styleHint(QStyle::SH_Widget_Animation_Duration, {}, board) > 0;
+        };
+        const Stage stage(true);
+        QVERIFY(travels(stage));
+        stage.choose(QStringLiteral("Reduce motion"));
+        QVERIFY(!travels(stage) && !travels(Stage(true)));
     }
 
     void pause_holdsThePicture_untilItIsLiveAgain()
