@@ -31,9 +31,8 @@ void ShardBoard::showStrip()
     }
     if (!needed) return;
     strip_->show(bridge_.snapshot()->nodes);
-    const QRect inside = contentsRect();
-    strip_->setGeometry(inside.left(), inside.bottom() + 1 - NodeStrip::kHeight, inside.width(),
-                        NodeStrip::kHeight);
+    const QRect inside = viewport()->geometry();
+    strip_->setGeometry(inside.left(), inside.bottom() + 1, inside.width(), NodeStrip::kHeight);
 }
 
 void ShardBoard::layOut(bool animated)

@@ -6,6 +6,7 @@
 #include <QApplication>
 #include <QContextMenuEvent>
 #include <QMenu>
+#include <QScrollBar>
 #include <QSignalSpy>
 #include <QTest>
 
@@ -132,6 +133,20 @@ class BoardMenusTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void stripOfNodes_liesAboveTheScrollBar()
+    {
+        ScriptedLink link({.nodes = 20, .shards = 40});
+        const Theme theme;
+        EngineBridge bridge(link);
+        ShardBoard board(bridge, theme);
+        board.resize(900, 600);
+        board.show();
+        link.advance(100);
+        const QScrollBar* bar = board.horizontalScrollBar();
+        QTRY_VERIFY(bar->isVisible() && board.strip().isVisible());
+        QVERIFY(board.strip().geometry().bottom() < bar->mapTo(&board, QPoint()).y());
+    }
+
     void shardAndNode_thatComeDuringAMove_areShownAfterIt()
     {
         GrowingLink link;
