@@ -199,10 +199,10 @@ void HeatmapView::refresh()
     legend_->setEnds(metricText(metric, 0), metricText(metric, topOf(grid_)));
     all_->setVisible(zoom_.has_value());
     span_->setEnabled(!zoom_);
-    if (asTable_->isChecked()) showTable();
+    if (asTable_->isChecked()) fillTable();
 }
 
-void HeatmapView::showTable()
+void HeatmapView::fillTable()
 {
     std::vector<QStringList> rows;
     const HeatmapGrid::Shown& shown = grid_.shown();

@@ -31,6 +31,8 @@ public:
 
     HeatmapWidget& map() { return *map_; }
     const HeatmapGrid& grid() const { return grid_; }
+    // By itself the table follows the map only while it is seen.
+    void fillTable();
 
 protected:
     void showEvent(QShowEvent* event) override;
@@ -47,7 +49,6 @@ private:
     void refresh();
     std::vector<ShardId> rowsInOrder(const ClusterSnapshot& snapshot) const;
     HeatmapGrid::Shown wanted(const ClusterSnapshot& snapshot) const;
-    void showTable();
     void zoom(std::size_t firstRow, std::size_t lastRow, WallMillis fromMs, WallMillis toMs);
     void showAll();
     void followSelection();

@@ -1,5 +1,6 @@
 #include "ui/views/save_page.h"
 
+#include "ui/heatmap/heatmap_view.h"
 #include "ui/theme/formatting.h"
 
 #include <QAbstractItemModel>
@@ -88,6 +89,7 @@ Status savePage(QWidget& page, const QString& path)
     if (!ends(".csv"))
         return Error{Errc::kInvalid, "save " + path.toStdString()
                                          + ": the ending says as what: use .png, .svg or .csv"};
+    if (auto* heatmap = qobject_cast<HeatmapView*>(&page)) heatmap->fillTable();
     const QTableView* table = tableOf(page);
     if (table == nullptr)
         return Error{Errc::kInvalid,

@@ -133,6 +133,8 @@ private Q_SLOTS:
             const QByteArray rows = stage.saved(view + QStringLiteral(".csv"));
             QVERIFY2(rows.startsWith('"') && rows.endsWith("\r\n"), qPrintable(view));
         }
+        for (const char* painted : {"board.csv", "timeline.csv", "heatmap.csv", "charts.csv"})
+            QVERIFY2(stage.saved(QLatin1String(painted)).count('\n') > 1, painted);
         keeping.savePageAs(stage.folder.filePath(QStringLiteral("a.doc")));
         QVERIFY(stage.window.messages().text().contains(QStringLiteral("use .png, .svg or .csv")));
         Stage other;
