@@ -203,9 +203,11 @@ void PlanTray::showChosen()
     const bool can = row != nullptr && canBeTakenBack(*row);
     undo_->setText(row != nullptr && row->underWay ? tr("Cancel") : tr("Undo"));
     undo_->setEnabled(can && bridge_.takesCommands());
-    undo_->setToolTip(tipCell(row == nullptr ? tr("No plan can be undone")
-                              : can          ? row->what
-                                             : row->obstacle));
+    const QString tip = row == nullptr ? tr("No plan can be undone")
+                        : can          ? row->what
+                                       : row->obstacle;
+    undo_->setToolTip(tipCell(tip));
+    if (undo_->accessibleDescription() != tip) undo_->setAccessibleDescription(tip);
 }
 
 void PlanTray::undo()

@@ -223,7 +223,9 @@ void HealthHeader::showParts(std::vector<HealthPart> parts)
         button->setText(used ? shownText(parts_[i]) : QString());
         if (!used) continue;
         button->setAccessibleName(parts_[i].text);
-        button->setToolTip(tipCell(parts_[i].why));
+        const QString& why = parts_[i].why;
+        if (button->accessibleDescription() != why) button->setAccessibleDescription(why);
+        button->setToolTip(why.isEmpty() ? QString() : tipCell(why));
         setRole(button, roleOf(parts_[i].tone));
     }
     fit();

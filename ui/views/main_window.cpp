@@ -253,8 +253,9 @@ QWidget* MainWindow::buildNavigation(QWidget* parent)
         column->addWidget(button);
     }
     column->addStretch(1);
-    connect(navigation_, &QButtonGroup::idClicked, this,
-            [this](int id) { showPage(static_cast<std::size_t>(id)); });
+    connect(navigation_, &QButtonGroup::idToggled, this, [this](int id, bool on) {
+        if (on) showPage(static_cast<std::size_t>(id));  // a screen reader makes no click
+    });
     return bar;
 }
 

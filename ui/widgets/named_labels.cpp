@@ -2,6 +2,7 @@
 
 #include <QAccessibleWidget>
 #include <QLabel>
+#include <QTextDocumentFragment>
 
 namespace foreshard::ui {
 namespace {
@@ -15,6 +16,8 @@ public:
 
     QString text(QAccessible::Text text) const override
     {
+        if (text == QAccessible::Description && Qt::mightBeRichText(label_.toolTip()))
+            return QTextDocumentFragment::fromHtml(label_.toolTip()).toPlainText();
         if (text != QAccessible::Name) return QAccessibleWidget::text(text);
         const QString name = label_.accessibleName();
         if (name.isEmpty()) return label_.text();
