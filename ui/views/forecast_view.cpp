@@ -321,12 +321,12 @@ void ForecastView::showBand(const ClusterSnapshot& snapshot)
         }
         if (shown == nullptr || shard.predicted > shown->predicted) shown = &shard;
     }
-    if (shown == nullptr) return band_->show(tr("No shard"), std::deque<LoadSample>{});
+    if (shown == nullptr) return band_->show(tr("No shard"), std::deque<LoadSample>{}, 0);
     const bool chosen = bridge_.selectedShard() == shown->id;
     QString title = tr(chosen ? "Load of %1" : "Load of %1, the busiest").arg(shardName(shown->id));
     for (const NodeSnapshot& node : snapshot.nodes)
         if (node.id == shown->node) title += tr("; its node has %1").arg(formatPercent(node.load));
-    band_->show(title, bridge_.history().samples(shown->id));
+    band_->show(title, bridge_.history().samples(shown->id), bridge_.snapshot()->wallMs);
 }
 
 void ForecastView::refresh()

@@ -307,7 +307,8 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
                                          "are applied again.")
                                           .arg(formatCount(shard.bufferedRecords)));
     band_->setVisible(live);
-    if (live) band_->show(tr("Load"), bridge_.history().samples(shard.id));
+    if (live)
+        band_->show(tr("Load"), bridge_.history().samples(shard.id), bridge_.snapshot()->wallMs);
 }
 
 void InspectorPanel::showSeveral(const ClusterSnapshot& snapshot)
@@ -364,7 +365,8 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
         setText(nodePage_.values[i], values[i]);
     setText(nodePage_.answer, live ? answerOf(node, *bridge_.snapshot()) : QString());
     nodeBand_->setVisible(live);
-    if (live) nodeBand_->show(tr("Load"), bridge_.history().samples(node.id));
+    if (live)
+        nodeBand_->show(tr("Load"), bridge_.history().samples(node.id), bridge_.snapshot()->wallMs);
     if (kill_ == nullptr) return;
     cordon_->setText(node.cordoned ? tr("Let it have shards again") : tr("Give it no more shards"));
     kill_->setEnabled(node.state != NodeState::kDead && bridge_.takesCommands());

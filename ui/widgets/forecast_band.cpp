@@ -33,27 +33,31 @@ ForecastBand::ForecastBand(const Theme& theme, QWidget* parent) : QWidget(parent
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
 }
 
-void ForecastBand::show(const QString& title, const std::deque<LoadSample>& samples)
+void ForecastBand::show(const QString& title, const std::deque<LoadSample>& samples,
+                        WallMillis until)
 {
-    take(title, samples);
+    take(title, samples, until);
 }
 
-void ForecastBand::show(const QString& title, const std::deque<NodeSample>& samples)
+void ForecastBand::show(const QString& title, const std::deque<NodeSample>& samples,
+                        WallMillis until)
 {
-    take(title, samples);
+    take(title, samples, until);
 }
 
 template <class Sample>
-void ForecastBand::take(const QString& title, const std::deque<Sample>& samples)
+void ForecastBand::take(const QString& title, const std::deque<Sample>& samples, WallMillis until)
 {
     title_ = title;
     samples_.clear();
-    if (!samples.empty()) {
-        const WallMillis from = samples.back().wallMs - kSpanMs - kAheadMs;
+    const auto end = std::partition_point(
+        samples.begin(), samples.end(), [until](const Sample& one) { return one.wallMs <= until; });
+    if (end != samples.begin()) {
+        const WallMillis from = std::prev(end)->wallMs - kSpanMs - kAheadMs;
         const auto first = std::lower_bound(
-            samples.begin(), samples.end(), from,
+            samples.begin(), end, from,
             [](const Sample& sample, WallMillis time) { return sample.wallMs < time; });
-        std::transform(first, samples.end(), std::back_inserter(samples_),
+        std::transform(first, end, std::back_inserter(samples_),
                        [](const Sample& sample) { return pointOf(sample); });
     }
     setAccessibleName(title);

@@ -24,10 +24,10 @@ class ForecastBand final : public QWidget {
 public:
     explicit ForecastBand(const Theme& theme, QWidget* parent = nullptr);
 
-    // `samples` by time; of them the last minute is kept.
-    void show(const QString& title, const std::deque<LoadSample>& samples);
+    // `samples` by time; of them the minute up to `until` is kept.
+    void show(const QString& title, const std::deque<LoadSample>& samples, WallMillis until);
     // Of a node: nobody forecasts its band.
-    void show(const QString& title, const std::deque<NodeSample>& samples);
+    void show(const QString& title, const std::deque<NodeSample>& samples, WallMillis until);
     QSize sizeHint() const override { return {480, 200}; }
     QSize minimumSizeHint() const override { return {240, 140}; }
 
@@ -40,7 +40,7 @@ private:
     static constexpr WallMillis kAheadMs = 1000;
 
     template <class Sample>
-    void take(const QString& title, const std::deque<Sample>& samples);
+    void take(const QString& title, const std::deque<Sample>& samples, WallMillis until);
     double highest() const;
     WallMillis span() const;
 

@@ -9,6 +9,7 @@
 #include "ui/views/main_window.h"
 #include "ui/views/raft_view.h"
 #include "ui/views/time_strip.h"
+#include "ui/widgets/forecast_band.h"
 
 #include <QAction>
 #include <QTabBar>
@@ -90,6 +91,21 @@ private Q_SLOTS:
         stage.settle();
         QVERIFY(stage.part(QStringLiteral("node 1 is dead")) != nullptr);
         QVERIFY(stage.part(QStringLiteral("worst node")) == nullptr);
+    }
+
+    void inspectorsChart_endsAtTheMomentThatIsShown()
+    {
+        Stage stage;
+        EngineBridge& bridge = stage.bench.bridge;
+        stage.bench.run(200);
+        bridge.rewind(bridge.snapshot()->wallMs - 7000);
+        bridge.selectShard({5});
+        const QString then = formatPercent(bridge.snapshot()->shards[5].actual);
+        QVERIFY(then != formatPercent(bridge.newest()->shards[5].actual));
+        QString said;
+        for (const auto* band : stage.window.findChildren<ForecastBand*>())
+            if (band->isVisible()) said = band->accessibleDescription();
+        QVERIFY2(said.endsWith(then), qPrintable(said));
     }
 
     void scrubbing_takesAllViewsBack_andItsEndIsLive()
