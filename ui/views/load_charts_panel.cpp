@@ -214,8 +214,8 @@ void LoadChartsPanel::setHighest(double value, int steps)
 {
     if (value == upright_.highest) return;
     upright_.highest = value;
-    // "%g" would write a million as 1e+06.
-    valueAxis_->setLabelFormat(value >= 10 ? QStringLiteral("%.0f") : QStringLiteral("%g"));
+    // "%g" would write a million as 1e+06. Without a precision a localized label is empty.
+    valueAxis_->setLabelFormat(value >= 10 ? QStringLiteral("%.0f") : QStringLiteral("%.3g"));
     chart_->setLocalizeNumbers(value < 10);  // for the decimal mark: groups are parted otherwise
     upright_.steps = steps;
     fitTicks();

@@ -12,6 +12,8 @@
 #include "ui/widgets/forecast_band.h"
 
 #include <QAction>
+#include <QChartView>
+#include <QGraphicsTextItem>
 #include <QTabBar>
 #include <QTableView>
 #include <QToolButton>
@@ -106,6 +108,22 @@ private Q_SLOTS:
         for (const auto* band : stage.window.findChildren<ForecastBand*>())
             if (band->isVisible()) said = band->accessibleDescription();
         QVERIFY2(said.endsWith(then), qPrintable(said));
+    }
+
+    void everyChart_hasNumbersOnItsAxis_alsoBelowTen()
+    {
+        Stage stage;
+        stage.window.showView(QStringLiteral("charts"));
+        stage.bench.run(30);
+        const auto isZero = [](QGraphicsItem* item) {
+            const auto* label = dynamic_cast<QGraphicsTextItem*>(item);
+            return label != nullptr && label->toPlainText() == u"0";
+        };
+        for (const auto* chart : stage.window.findChildren<QChartView*>()) {
+            const QList<QGraphicsItem*> items = chart->items();
+            QVERIFY2(!chart->isVisible() || std::any_of(items.begin(), items.end(), isZero),
+                     qPrintable(chart->accessibleName()));
+        }
     }
 
     void scrubbing_takesAllViewsBack_andItsEndIsLive()
