@@ -259,7 +259,6 @@
     <message><source>Stop and choose</source><translation>Beenden und wählen</translation></message>
     <message><source>Copy details</source><translation>Details kopieren</translation></message>
     <message><source>Copy rows</source><translation>Zeilen kopieren</translation></message>
-    <message><source>Copy the demo command</source><translation>Demo-Befehl kopieren</translation></message>
     <message><source>cordon</source><translation>Sperre</translation></message>
     <message><source>Cordon %1</source><translation>%1 sperren</translation></message>
     <message><source>cordoned</source><translation>gesperrt</translation></message>
@@ -362,14 +361,13 @@
     <message><source>Foreshard</source><translation>Foreshard</translation></message>
     <message><source>Foreshard %1: dynamic data sharding with predictive checkpointing. GPL-3.0-or-later.</source><translation>Foreshard %1: dynamisches Sharding mit vorausschauenden Checkpoints. GPL-3.0-or-later.</translation></message>
     <message><source>Foreshard, %1 to %2</source><translation>Foreshard, %1 bis %2</translation></message>
-    <message><source>foreshard-console --demo</source><translation>foreshard-console --demo</translation></message>
     <message><source>Frame n</source><translation>Frame n</translation></message>
     <message><source>Free: a dropped card moves at once</source><translation>Frei: eine abgelegte Karte zieht sofort um</translation></message>
     <message><source>Freeze a node for 2 s</source><translation>Einen Knoten für 2 s einfrieren</translation></message>
     <message><source>From</source><translation>Von</translation></message>
     <message><source>From (UTC)</source><translation>Von (UTC)</translation></message>
     <message><source>from %1 to %2</source><translation>von %1 bis %2</translation></message>
-    <message><source>From %1. Nodes, shards and their loads appear here as soon as it answers.&#xa;To see a live cluster of demo data, run foreshard-console --demo.</source><translation>Von %1. Knoten, Shards und ihre Last erscheinen, sobald sie antwortet.&#xa;Einen Cluster mit Demo-Daten zeigt foreshard-console --demo.</translation></message>
+    <message><source>From %1. Nodes, shards and their loads appear here as soon as it answers.</source><translation>Von %1. Knoten, Shards und ihre Last erscheinen, sobald sie antwortet.</translation></message>
     <message><source>full</source><translation>voll</translation></message>
     <message><source>█ full</source><translation>█ voll</translation></message>
     <message><source>full: snapshot, store</source><translation>voll: Snapshot, Speichern</translation></message>
@@ -799,6 +797,7 @@
     <message><source>The data directory cannot be written. Check its permissions.</source><translation>Das Datenverzeichnis ist nicht beschreibbar. Die Rechte prüfen.</translation></message>
     <message><source>The data directory is not on this machine.</source><translation>Das Datenverzeichnis liegt nicht auf dieser Maschine.</translation></message>
     <message><source>The data directory of an engine</source><translation>Das Datenverzeichnis einer Engine</translation></message>
+    <message><source>The demo, or another cluster…</source><translation>Die Demo oder ein anderer Cluster…</translation></message>
     <message><source>The disk has less room than</source><translation>Auf der Platte ist weniger Platz als</translation></message>
     <message><source>The disk is full. Free some space; the engine goes on by itself.</source><translation>Die Platte ist voll. Platz schaffen; die Engine macht von selbst weiter.</translation></message>
     <message><source>The engine could not make sense of the request. Check the values given.</source><translation>Die Engine hat die Anfrage nicht verstanden. Die Werte prüfen.</translation></message>

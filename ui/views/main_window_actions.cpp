@@ -16,6 +16,7 @@
 #include "ui/views/places.h"
 #include "ui/views/shortcut_sheet.h"
 #include "ui/views/status_message_bar.h"
+#include "ui/views/status_panels.h"
 #include "ui/views/time_strip.h"
 #include "ui/views/tour.h"
 
@@ -86,6 +87,7 @@ void MainWindow::buildFileMenu()
         const auto ask = [this] { Q_EMIT startRequested(); };
         if (!endsSomebodysStream(tr("Stop and choose"), ask)) ask();
     });
+    connect(empty_, &StatusEmptyPage::startRequested, other, &QAction::trigger);
     file->insertAction(quit, other);
     file->insertSeparator(quit);
     add(tr("Save this page\u2026"), QKeySequence::Save, &KeepingActs::askWhereToSave);

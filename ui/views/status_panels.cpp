@@ -4,8 +4,6 @@
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
 
-#include <QClipboard>
-#include <QGuiApplication>
 #include <QHBoxLayout>
 #include <QLabel>
 #include <QPushButton>
@@ -167,12 +165,9 @@ StatusEmptyPage::StatusEmptyPage(EngineBridge& bridge, const Theme& theme, QWidg
     column->addSpacing(space::kInCard);
     column->addWidget(text_);
     column->addSpacing(space::kAroundPanel);
-    auto* copy = new QPushButton(tr("Copy the demo command"), this);
-    copy->setToolTip(tr("foreshard-console --demo"));
-    connect(copy, &QPushButton::clicked, this, [] {
-        QGuiApplication::clipboard()->setText(QStringLiteral("foreshard-console --demo"));
-    });
-    column->addWidget(copy, 0, Qt::AlignHCenter);
+    auto* other = new QPushButton(tr("The demo, or another cluster\u2026"), this);
+    connect(other, &QPushButton::clicked, this, &StatusEmptyPage::startRequested);
+    column->addWidget(other, 0, Qt::AlignHCenter);
     column->addStretch(3);
     applyTheme();
     refresh();
@@ -191,8 +186,7 @@ void StatusEmptyPage::refresh()
     } else {
         title_->setText(tr("Waiting for the first data"));
         text_->setText(tr("From %1. Nodes, shards and their loads appear here as soon as it "
-                          "answers.\nTo see a live cluster of demo data, run foreshard-console "
-                          "--demo.")
+                          "answers.")
                            .arg(where));
     }
 }

@@ -42,6 +42,9 @@ public:
     void refresh();
     void applyTheme();
 
+Q_SIGNALS:
+    void startRequested();
+
 private:
     EngineBridge& bridge_;
     const Theme& theme_;

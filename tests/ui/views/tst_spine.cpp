@@ -8,6 +8,7 @@
 #include "ui/views/inspector_panel.h"
 #include "ui/views/main_window.h"
 #include "ui/views/raft_view.h"
+#include "ui/views/status_panels.h"
 #include "ui/views/time_strip.h"
 #include "ui/widgets/forecast_band.h"
 
@@ -124,6 +125,14 @@ private Q_SLOTS:
             QVERIFY2(!chart->isVisible() || std::any_of(items.begin(), items.end(), isZero),
                      qPrintable(chart->accessibleName()));
         }
+    }
+
+    void windowWithoutAnEngine_leadsToTheStartPage()
+    {
+        const Stage stage;
+        const QSignalSpy asked(&stage.window, &MainWindow::startRequested);
+        stage.window.findChild<StatusEmptyPage*>()->findChild<QAbstractButton*>()->click();
+        QCOMPARE(asked.size(), 1);
     }
 
     void scrubbing_takesAllViewsBack_andItsEndIsLive()
