@@ -6,6 +6,7 @@
 #include "ui/widgets/forecast_band.h"
 
 #include <QFormLayout>
+#include <QGraphicsOpacityEffect>
 #include <QLabel>
 #include <QPushButton>
 #include <QScrollArea>
@@ -46,6 +47,19 @@ void setText(QLabel* label, const QString& text)
     if (label->text() != text) label->setText(text);
 }
 
+// As the views beside it: readable, and plainly not live.
+void fadeWhileLost(QWidget& panel, const EngineBridge& bridge)
+{
+    auto* fade = new QGraphicsOpacityEffect(&panel);
+    fade->setOpacity(0.55);
+    panel.setGraphicsEffect(fade);
+    const auto follow = [fade, &bridge] {
+        fade->setEnabled(bridge.linkState() == LinkState::kLost);
+    };
+    QObject::connect(&bridge, &EngineBridge::linkChanged, fade, follow);
+    follow();
+}
+
 }  // namespace
 
 InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget* parent)
@@ -60,6 +74,7 @@ InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget
     buildSeveralPage();
     buildNodePage();
     applyTheme();
+    fadeWhileLost(*this, bridge_);
     connect(&bridge_, &EngineBridge::figuresChanged, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::linkChanged, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::selectionChanged, this, &InspectorPanel::refresh);

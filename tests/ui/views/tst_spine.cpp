@@ -14,6 +14,7 @@
 
 #include <QAction>
 #include <QChartView>
+#include <QGraphicsEffect>
 #include <QGraphicsTextItem>
 #include <QTabBar>
 #include <QTableView>
@@ -133,6 +134,16 @@ private Q_SLOTS:
         const QSignalSpy asked(&stage.window, &MainWindow::startRequested);
         stage.window.findChild<StatusEmptyPage*>()->findChild<QAbstractButton*>()->click();
         QCOMPARE(asked.size(), 1);
+    }
+
+    void inspector_fades_whileTheLinkIsLost()
+    {
+        Stage stage;
+        stage.bench.run(5);
+        const QGraphicsEffect* fade = stage.window.findChild<InspectorPanel*>()->graphicsEffect();
+        QVERIFY(!fade->isEnabled());
+        stage.bench.link.setState(LinkState::kLost, "gone");
+        QTRY_VERIFY(fade->isEnabled());
     }
 
     void scrubbing_takesAllViewsBack_andItsEndIsLive()
