@@ -73,7 +73,8 @@ void ChartWords::sayFigure(LoadChartsPanel& panel, ShardId chosen,
         if (sample != nullptr) words = metricText(*metric, metricOf(*metric, *sample));
     } else if (const auto* total = sampleAt(bridge.history().cluster(), atMs); total != nullptr) {
         words = QObject::tr("\u2014 p50 %1   \u254C p99 %2")
-                    .arg(formatMicros(total->latency.p50), formatMicros(total->latency.p99));
+                    .arg(total->latency.p50 > 0 ? formatMicros(total->latency.p50) : unknownText(),
+                         formatMicros(total->latency.p99));
     }
     panel.setWords(coloured(tokens.actual, words), words);
 }
@@ -91,7 +92,10 @@ void drawLatency(LoadChartsPanel& panel, const SnapshotHistory& history, WallMil
         [](const ClusterSample& one) { return static_cast<double>(one.latency.p99) / kMicros; });
     panel.setTitle(QObject::tr("Latency of records, ms"));
     panel.setHighest(axisEnd(highestOf(p99), 1));
-    panel.setLine(0, p50);
+    // What files tell, which comes first, has no median.
+    const auto known =
+        std::find_if(p50.begin(), p50.end(), [](const ChartPoint& one) { return one.value > 0; });
+    panel.setLine(0, {known, p50.end()});
     panel.setLine(1, p99);
     panel.setLimit(static_cast<double>(limitMs));
 }

@@ -1,6 +1,7 @@
 // What every view shares: the health sentence above, the line of time and the drawer below.
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
+#include "tests/support/still_link.h"
 #include "ui/board/board_view.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/drawer.h"
@@ -144,6 +145,18 @@ private Q_SLOTS:
         QVERIFY(!fade->isEnabled());
         stage.bench.link.setState(LinkState::kLost, "gone");
         QTRY_VERIFY(fade->isEnabled());
+    }
+
+    void median_thatFilesDoNotKeep_isNotCalledZero()
+    {
+        StillLink link(EngineSight::kEnded);
+        EngineBridge bridge(link);
+        Theme theme;
+        MainWindow window(bridge, theme, {.persist = false});
+        window.show();
+        window.showView(QStringLiteral("charts"));
+        link.readAgain(EngineSight::kEnded);
+        QTRY_VERIFY(showsText(window, QStringLiteral("p50 ") + unknownText()));
     }
 
     void scrubbing_takesAllViewsBack_andItsEndIsLive()
