@@ -1,6 +1,7 @@
 // The gestures of an operator with a real pointer and real keys: an X server of its own, a window
 // manager, and events that come from outside the program.
 #include "tests/support/console_bench.h"
+#include "tests/support/virtual_display.h"
 #include "ui/board/board_view.h"
 #include "ui/board/plan_draft.h"
 #include "ui/views/handbook.h"
@@ -12,7 +13,6 @@
 #include <QMenu>
 #include <QProcess>
 #include <QPushButton>
-#include <QStandardPaths>
 #include <QtTest>
 
 #include <algorithm>
@@ -25,42 +25,6 @@ using namespace foreshard;
 using namespace foreshard::ui;
 
 namespace {
-
-// Gone with the program, whatever becomes of it.
-struct VirtualDisplay {
-    QProcess server;
-    QProcess manager;
-
-    static bool canBe()
-    {
-        const QStringList programs = {QStringLiteral("Xvfb"), QStringLiteral("openbox"),
-                                      QStringLiteral("xdotool")};
-        return std::none_of(programs.begin(), programs.end(), [](const QString& program) {
-            return QStandardPaths::findExecutable(program).isEmpty();
-        });
-    }
-    // Finds a free number by itself.
-    bool start()
-    {
-        server.start(QStringLiteral("Xvfb"),
-                     {QStringLiteral("-displayfd"), QStringLiteral("1"), QStringLiteral("-screen"),
-                      QStringLiteral("0"), QStringLiteral("1400x900x24"),
-                      QStringLiteral("-nolisten"), QStringLiteral("tcp")});
-        if (!server.waitForStarted() || !server.waitForReadyRead(10'000)) return false;
-        const QByteArray number = server.readAllStandardOutput().trimmed();
-        qputenv("DISPLAY", ':' + number);
-        qputenv("QT_QPA_PLATFORM", "xcb");
-        manager.start(QStringLiteral("openbox"), {});
-        return manager.waitForStarted();
-    }
-    ~VirtualDisplay()
-    {
-        for (QProcess* process : {&manager, &server}) {
-            process->terminate();
-            process->waitForFinished(3000);
-        }
-    }
-};
 
 class Hand {
 public:
