@@ -288,7 +288,7 @@ Status EngineHost::bindSink(bool fresh)
 Status EngineHost::checkSinkFile()
 {
     if (options_.sink.kind != SinkUri::Kind::kFile) return {};
-    FS_TRY_STATUS(refuseTheSource(options_.edge.schema.source, options_.sink.target, "sink"));
+    FS_TRY_STATUS(refuseTheSource(options_.edge.schema, options_.sink.target, "sink"));
     FS_TRY(const std::uint64_t owner, sinkStreamOf(*disk_, options_.sink.target));
     if (owner == 0 || owner == stream_) return {};
     return Error{Errc::kInvalid, "sink " + options_.sink.target
@@ -398,7 +398,7 @@ Status EngineHost::startParts()
     FS_TRY_STATUS(parts_->start());
     FS_TRY_STATUS(listenForProducers());
     // The predictor starts last, so that a failed start leaves no model running.
-    return startPredictor();
+    return options_.predictorWaits ? Status{} : startPredictor();
 }
 
 Status EngineHost::listenForMembers()

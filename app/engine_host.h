@@ -39,6 +39,7 @@ struct EngineHostOptions {
     bool shardsGiven = false;       // likewise
     bool predictor = true;          // run the model in this process
     std::string predictorEndpoint;  // or ask a microservice there
+    bool predictorWaits = false;    // for EngineHost::startPredictor()
     std::string modelPath;
     std::vector<std::string> modulePaths;
     std::vector<SigningKey> modelKeys;  // TorchForecaster::Options::keys
@@ -61,6 +62,10 @@ public:
     // running, which nothing waits for: the process must end with _exit then. May be called again;
     // of the others only outcome() and state() may be called after it.
     bool close();
+
+    // While LibTorch is loaded, no other thread can load a library: a window wants to be first.
+    // REQUIRES: `predictorWaits`; once, on the thread that closes the engine.
+    Status startPredictor();
 
     // Any thread.
     void stop();
@@ -103,7 +108,6 @@ private:
     Status startParts();
     Status listenForProducers();
     Status listenForMembers();
-    Status startPredictor();
     EngineOptions engineOptions();
     EngineSeats seats();
     void prepareNodes();

@@ -1,5 +1,6 @@
 #include "app/report_json.h"
 
+#include "app/operator_report.h"
 #include "app/plan_report.h"
 #include "app/text_line.h"
 #include "engine/model/plain_text.h"
@@ -73,6 +74,7 @@ Json shardJson(const ShardSnapshot& shard, WallMillis now)
                  {"predicted_p10", shareOf(shard.predictedP10)},
                  {"predicted_p90", shareOf(shard.predictedP90)},
                  {"actual", shareOf(shard.actual)},
+                 {"closing", shareOf(shard.closing)},
                  {"waiting", shareOf(shard.waiting)},
                  {"interval_ms", shard.intervalMs},
                  {"interval_reason", shard.intervalReason},
@@ -222,6 +224,7 @@ Json sourceJson(const SourceSnapshot& source)
     return {{"uri", source.uri},
             {"records_rejected", source.recordsRejected},
             {"records_invalid_utf8", source.bytesInvalidUtf8},
+            {"filtered", source.recordsFiltered},
             {"blank", source.blankLines},
             {"times_unreadable", source.timesUnreadable},
             {"next_offset", source.nextOffset},
@@ -289,6 +292,7 @@ Json fullJson(const ClusterSnapshot& s)
     json["plans"] = plansJson(s);
     json["planner"] = nameOf(s.balance);
     json["proposals"] = proposalsJson(s);
+    json["operators"] = operatorsJson(s);
     json["drills"] = drillsJson(s);
     json["policy"] = textOf(s.policy);
     json["checkpoints"] = {{"count", s.checkpointCount},
@@ -520,7 +524,8 @@ std::string statusText(const ClusterSnapshot& s)
            + "\nshard map version " + std::to_string(s.raft.commit)
            + " (for --expect-version)\npredictor: " + s.predictor.gate + scoreText(s.predictor)
            + "\nintervals: " + textOf(s.policy) + promiseText(s) + "\nplanner: " + nameOf(s.balance)
-           + openProposal(s) + sinkLine(s.sink) + "\n\n" + nodeLines(s) + "\n" + shardLines(s);
+           + openProposal(s) + sinkLine(s.sink) + "\n" + operatorLines(s) + "\n" + nodeLines(s)
+           + "\n" + shardLines(s);
 }
 
 std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
@@ -532,6 +537,7 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
     if (part == "events") return eventLines(s);
     if (part == "plans") return planLines(s);
     if (part == "proposals") return proposalLines(s);
+    if (part == "operators") return operatorLines(s);
     if (part == "drills") return drillLines(s);
     return statusText(s);
 }

@@ -2,11 +2,13 @@
 
 #include "app/model_keys.h"
 #include "app/program_paths.h"
+#include "app/stream_words.h"
 #include "engine/env/real/posix_disk.h"
-#include "engine/model/aggregates.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/policy_text.h"
+#include "engine/operator/user_operator.h"
 #include "engine/predict/torch_forecaster.h"
+#include "engine/source/row_shaper.h"
 #include "engine/source/shop_script.h"
 #include "engine/source/source_uri.h"
 
@@ -111,15 +113,69 @@ Status checkEndpoints(const RunWords& words)
     return checkEndpoint("--predictor", words.predictor);
 }
 
-Status checkAggregates(const RunWords& words, const StreamSchema& schema)
+// Its drills are no part of what a data directory is made with: they go into `drills`.
+std::string withoutDrills(std::string text, std::string& drills)
 {
-    if (!words.aggregates.empty() && !words.value.empty()) {
-        return Error{Errc::kInvalid,
-                     "--agg and --value: each says what to keep of a key: give one "
-                     "of them, --value F means count,sum(F),min(F),max(F)"};
+    for (std::size_t at = text.find('?');
+         at < text.size() && text.compare(at + 1, 7, "config=") != 0;) {
+        const std::size_t end = std::min(text.find('&', at + 1), text.size());
+        if (text.compare(at + 1, 7, "poison=") != 0) {
+            at = end;
+            continue;
+        }
+        drills += (drills.empty() ? "?" : "&") + text.substr(at + 1, end - at - 1);
+        text.erase(end == text.size() ? at : at + 1, end - at);
     }
-    const Result<AggregateList> aggregates = aggregatesOf(schema);
-    return aggregates.ok() ? Status{} : Status{aggregates.error()};
+    return text;
+}
+
+bool isWork(const RunWords& words)
+{
+    return words.operators.size() == 1
+           && (words.operators[0] == "work" || words.operators[0].starts_with("work?"));
+}
+
+Status addSources(const RunWords& words, StreamSchema& schema)
+{
+    std::vector<std::string> all = words.moreSources;
+    all.insert(all.begin(), words.source);
+    for (const std::string& source : all) {
+        const auto [name, uri] = splitName(source);
+        schema.sources.push_back({name, uri});
+    }
+    schema.source = schema.sources.front().uri;
+    for (const std::string& option : words.sourceOptions) {
+        const auto its = std::find_if(
+            schema.sources.begin(), schema.sources.end(),
+            [&](const NamedSource& one) { return option.starts_with(one.name + '.'); });
+        if (its == schema.sources.end())
+            return invalid("--set", option,
+                           "NAME.OPTION=VALUE, with the name of a --source NAME=URI");
+        its->options.push_back(option.substr(its->name.size() + 1));
+    }
+    if (all.size() > 1) return {};
+    FS_TRY(schema, schemaOfSource(schema, 0));
+    schema.sources.clear();
+    return {};
+}
+
+// All rows of a frame leave in one message: where a record may put out many, frames are shorter.
+Status fitToJob(const RunWords& words, EdgeOptions& edge)
+{
+    constexpr std::uint64_t kFewRows = 16;
+    constexpr std::uint64_t kRowsOfAJoin = 256;
+    FS_TRY(const Job job, jobOf(edge.schema));
+    if (words.routing == "class" && !job.mergesKeys())
+        return invalid("--routing", "class",
+                       "keyed, as this operator needs all records of a key in one shard");
+    std::uint64_t rows = 0;
+    for (const OperatorPlan& plan : job.operators) {
+        if (plan.kind == OperatorKind::kJoin) rows += kRowsOfAJoin;
+        if (plan.timed()) rows += static_cast<std::uint64_t>(plan.spanMs / plan.everyMs);
+    }
+    if (words.sink != RunWords{}.sink)
+        edge.frameBytes = edge.frameBytes * kFewRows / std::max(kFewRows, rows);
+    return {};
 }
 
 // Boxes keep what the newest checkpoints need, whatever was asked for: the promise saves shards so
@@ -135,10 +191,13 @@ IntervalPolicySetting fitted(IntervalPolicySetting policy, std::uint64_t retainB
 
 Result<OperatorSpec> operatorOf(const RunWords& words)
 {
+    std::string drills;
+    for (const std::string& text : words.operators)
+        withoutDrills(text, drills);
     FS_TRY(OperatorSpec spec,
-           parseOperator(words.operatorName.empty() ? "aggregate" : words.operatorName));
+           parseOperator(isWork(words) ? words.operators[0] : "aggregate" + drills));
     if (!spec.workByValue || !words.value.empty()) return spec;
-    return invalid("--operator", words.operatorName, "with it --value, the field with the cost");
+    return invalid("--operator", words.operators[0], "with it --value, the field with the cost");
 }
 
 }  // namespace
@@ -174,7 +233,7 @@ Status useScenario(RunWords& words)
     if (words.aggregates.empty()) fill(words.value, "amount");
     // Waits as a call to elsewhere would: a quarter of each node, so that one that is near its
     // limit stands out: the one with the hot key. With twice as much every shard is high in a sale.
-    fill(words.operatorName, "work?scale=0.8");
+    if (words.operators.empty()) words.operators = {"work?scale=0.8"};
     // A demo left open all day must not fill the disk.
     if (words.retain == 0 && words.retainAge.empty()) {
         words.retain = 256U << 20U;
@@ -183,21 +242,44 @@ Status useScenario(RunWords& words)
     return {};
 }
 
+Result<StreamSchema> streamSchema(const RunWords& words)
+{
+    if (!words.aggregates.empty() && !words.value.empty()) {
+        return Error{Errc::kInvalid,
+                     "--agg and --value: each says what to keep of a key: give one "
+                     "of them, --value F means count,sum(F),min(F),max(F)"};
+    }
+    StreamSchema schema{words.source, words.pattern,   words.key,        words.time,  words.type,
+                        words.value,  words.recordMax, words.aggregates, words.where, words.lets};
+    FS_TRY_STATUS(addSources(words, schema));
+    PosixDisk disk;
+    std::string drills;
+    for (const std::string& given : words.operators) {
+        const std::string text = withoutDrills(given, drills);
+        if (isWork(words) || (words.operators.size() == 1 && text == "aggregate")) break;
+        FS_TRY(schema.operators.emplace_back(), describeOperator(disk, text));
+    }
+    // What is wrong with an expression is said before a data directory is made.
+    for (std::size_t i = 0; i < std::max<std::size_t>(1, schema.sources.size()); ++i) {
+        FS_TRY([[maybe_unused]] const RowShaper shaper, RowShaper::make(schema, i, {}));
+    }
+    return schema;
+}
+
 Result<EngineHostOptions> engineOptions(const RunWords& words)
 {
     EngineHostOptions options;
     ControlOptions& control = options.control;
     EdgeOptions& edge = options.edge;
-    FS_TRY(const SourceUri uri, parseSourceUri(words.source));
+    FS_TRY(edge.schema, streamSchema(words));
+    FS_TRY(const SourceUri uri, parseSourceUri(edge.schema.source));
     if (uri.kind == SourceKind::kPushed && words.untilEnd) {
         return Error{Errc::kInvalid,
                      "--until-end with " + words.source
                          + ": producers may push for ever, so there is no end: leave the flag out, "
                            "and stop the engine with SIGTERM"};
     }
-    edge.schema = {words.source, words.pattern, words.key,       words.time,
-                   words.type,   words.value,   words.recordMax, words.aggregates};
-    FS_TRY_STATUS(checkAggregates(words, edge.schema));
+    FS_TRY_STATUS(fitToJob(words, edge));
     FS_TRY(edge.ratePerSecond, parseRate(words.rate));
     edge.finishAtEnd = words.untilEnd;
     edge.boxes.retainBytes = words.retain;
@@ -229,7 +311,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words)
                        "0.05 to 86400 seconds");
     options.operatorTimeout = Nanos{static_cast<std::int64_t>(words.operatorTimeout * 1e9)};
     control.dataDirectory = words.data;
-    control.sourceUri = words.source;
+    control.sourceUri = sourcesOf(edge.schema);
     control.reserveBytes = words.diskReserve == 0 ? 0 : kReserveFileBytes;
     control.untilEnd = words.untilEnd;
     control.keepCheckpoints = words.keepCheckpoints;

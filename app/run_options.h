@@ -12,7 +12,11 @@ struct RunWords {
     std::string scenario;  // of the made-up shop; empty: none. See useScenario()
     std::string source;
     std::string pattern, key, time, type, value, aggregates;
-    std::string operatorName;  // empty: aggregate
+    std::string where;
+    std::vector<std::string> lets;           // NAME=EXPRESSION
+    std::vector<std::string> operators;      // empty: aggregate
+    std::vector<std::string> moreSources;    // behind `source`; all are NAME=URI then
+    std::vector<std::string> sourceOptions;  // NAME.key=FIELD
     std::string data;
     std::uint32_t nodes = 0;    // 0: 4, or what the data directory has
     std::uint32_t shards = 0;   // 0: 16, or what the data directory has
@@ -47,6 +51,9 @@ struct RunWords {
 // end to its history, as far as nobody has said otherwise. Nothing without a scenario. kInvalid:
 // there is none of this name, or the source is another one.
 Status useScenario(RunWords& words);
+
+// The stream and what is done with it; scripts and plug-ins are read. kInvalid names the flag.
+Result<StreamSchema> streamSchema(const RunWords& words);
 
 // kInvalid names the flag and the value.
 Result<EngineHostOptions> engineOptions(const RunWords& words);

@@ -17,4 +17,11 @@ Status refuseTheSource(const std::string& source, const std::string& path, const
                                        "file of its own"};
 }
 
+Status refuseTheSource(const StreamSchema& schema, const std::string& path, const std::string& what)
+{
+    for (const NamedSource& source : schema.sources)
+        FS_TRY_STATUS(refuseTheSource(source.uri, path, what));
+    return refuseTheSource(schema.source, path, what);
+}
+
 }  // namespace foreshard

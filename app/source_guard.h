@@ -1,6 +1,7 @@
 #pragma once
 // What is written must not be what is read.
 #include "engine/base/result.h"
+#include "engine/model/record.h"
 
 #include <string>
 
@@ -9,5 +10,8 @@ namespace foreshard {
 // kInvalid, naming `what` and `path`: the file that `path` leads to is the one that the source URI
 // reads. Looks at the file system. Any thread.
 Status refuseTheSource(const std::string& source, const std::string& path, const std::string& what);
+// The same for every source of a stream.
+Status refuseTheSource(const StreamSchema& schema, const std::string& path,
+                       const std::string& what);
 
 }  // namespace foreshard

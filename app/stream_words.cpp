@@ -1,12 +1,21 @@
 #include "app/stream_words.h"
 
+#include "engine/base/crc32c.h"
 #include "engine/source/source_uri.h"
 
 namespace foreshard {
 
+std::string sourcesOf(const StreamSchema& schema, const std::string& between)
+{
+    std::string text;
+    for (const NamedSource& source : schema.sources)
+        text += (text.empty() ? "" : between) + source.name + '=' + source.uri;
+    return text.empty() ? schema.source : text;
+}
+
 std::string describe(const StreamSchema& schema)
 {
-    std::string text = "--source " + schema.source;
+    std::string text = "--source " + sourcesOf(schema, " --source ");
     const auto add = [&text](const char* flag, const std::string& value) {
         if (!value.empty()) text += std::string(" ") + flag + " " + value;
     };
@@ -16,6 +25,17 @@ std::string describe(const StreamSchema& schema)
     add("--type", schema.typeField);
     add("--value", schema.valueField);
     add("--agg", schema.aggregates);
+    add("--where", schema.where);
+    for (const std::string& let : schema.lets)
+        add("--let", let);
+    for (const NamedSource& source : schema.sources)
+        for (const std::string& option : source.options)
+            add("--set", source.name + '.' + option);
+    for (const OperatorText& one : schema.operators) {
+        add("--operator", one.text);
+        if (!one.code.empty())
+            text += " (its code has the checksum " + std::to_string(crc32c(one.code)) + ")";
+    }
     if (schema.recordBytesMax != StreamSchema{}.recordBytesMax)
         add("--record-max", std::to_string(schema.recordBytesMax));
     return text;

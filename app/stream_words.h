@@ -11,4 +11,7 @@ std::string describe(const StreamSchema& schema);
 // Producers may push to another endpoint than before.
 bool isSameStream(StreamSchema stored, const StreamSchema& wanted);
 
+// Its URI, or "a=URI and b=URI".
+std::string sourcesOf(const StreamSchema& schema, const std::string& between = " and ");
+
 }  // namespace foreshard

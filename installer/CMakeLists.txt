@@ -51,7 +51,10 @@ if(TARGET foreshard)
     install(TARGETS foreshard RUNTIME DESTINATION bin COMPONENT engine)
     fs_install_manual(foreshard engine MANUAL manual COMPLETION completion)
     install(FILES foreshard@.service ${CMAKE_SOURCE_DIR}/resources/default.toml
+        ${CMAKE_SOURCE_DIR}/resources/examples/rises.c ${CMAKE_SOURCE_DIR}/resources/examples/rises.lua
         DESTINATION share/doc/foreshard/examples COMPONENT engine)
+    install(FILES ${CMAKE_SOURCE_DIR}/resources/include/foreshard/plugin.h DESTINATION include/foreshard COMPONENT engine)
+    install(DIRECTORY ${CMAKE_SOURCE_DIR}/resources/handbook/operators DESTINATION share/doc/foreshard COMPONENT engine)
     fs_install_documents(engine foreshard)
 endif()
 

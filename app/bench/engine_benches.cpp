@@ -51,7 +51,7 @@ std::function<void(RunWords&)> work(std::uint32_t nodes)
 {
     // 22 us a record of 100 bytes, times this: 1 us.
     return [nodes](RunWords& words) {
-        words.operatorName = "work?scale=0.04545&mode=busy";
+        words.operators.emplace_back() = "work?scale=0.04545&mode=busy";
         words.nodes = nodes;
         words.durability = "none";
     };

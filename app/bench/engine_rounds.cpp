@@ -4,7 +4,7 @@
 #include "app/producer.h"
 #include "app/run_options.h"
 #include "engine/archive/results.h"
-#include "engine/operator/aggregate_operator.h"
+#include "engine/operator/operator_set.h"
 #include "engine/source/source.h"
 #include "engine/wire/codec.h"
 

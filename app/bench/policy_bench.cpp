@@ -115,7 +115,7 @@ Result<std::unique_ptr<EngineHost>> start(const Stream& stream, const std::strin
     words.nodes = kNodes;
     words.policy = part.policy;
     words.rate = std::to_string(kRate);
-    words.operatorName =
+    words.operators.emplace_back() =
         line("work?mode=wait&scale=%.6f", scale) + (part.dear ? "&state=large" : "");
     FS_TRY(EngineHostOptions options, engineOptions(words));
     if (part.seconds > 0)

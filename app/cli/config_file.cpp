@@ -141,6 +141,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
     std::string section;
     std::string said;
     std::string raw;
+    CLI::ConfigItem ofSources{{"run"}, "set", {}};  // NAME.key = "customer"
     for (int number = 1; std::getline(input, raw); ++number) {
         const std::string line = trimmed(raw);
         const std::string where = "line " + std::to_string(number);
@@ -158,10 +159,16 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         }
         const std::size_t equals = line.find('=');
         const std::string key = trimmed(line.substr(0, equals));
-        if (equals == std::string::npos || !isName(key))
+        const bool ofSource = section == "run" && key.find('.') != std::string::npos;
+        if (equals == std::string::npos || !(ofSource || isName(key)))
             refuse(where + ": ", "'" + line + "' is no `name = value`");
         const std::string place = where + ", key '" + key + "': ";
         const Value value = parseValue(trimmed(line.substr(equals + 1)), place);
+        if (ofSource || (section == "run" && key == "set")) {
+            for (const std::string& text : value.texts)
+                said += " " + ofSources.inputs.emplace_back(ofSource ? key + '=' + text : text);
+            continue;
+        }
         check(section, key, value, place);
         CLI::ConfigItem item;
         if (!section.empty()) item.parents = {section};
@@ -177,6 +184,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
             said += (said.back() == '=' ? "" : ",") + text;
         entries.push_back(std::move(item));
     }
+    if (!ofSources.inputs.empty()) entries.push_back(ofSources);
     std::fprintf(stderr, "foreshard: configured:%s\n", printable(said).c_str());
     return entries;
 }

@@ -394,7 +394,7 @@ void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
     ctl.add_subcommand("events", "what control has told since it began; `history` has the rest")
         ->callback([flags, &exitCode] { exitCode = show(*flags, "events"); });
     for (const char* part :
-         {"shards", "nodes", "raft", "checkpoints", "plans", "proposals", "drills"}) {
+         {"shards", "nodes", "raft", "checkpoints", "plans", "proposals", "drills", "operators"}) {
         ctl.add_subcommand(part, std::string("the ") + part)->callback([flags, part, &exitCode] {
             exitCode = show(*flags, part);
         });

@@ -3,6 +3,8 @@
 #include "app/cli/commands.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/whole_file.h"
+#include "app/operator_report.h"
+#include "app/stream_words.h"
 #include "engine/archive/archive.h"
 #include "engine/archive/locate.h"
 #include "engine/archive/proof.h"
@@ -17,6 +19,7 @@
 #include <limits>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <optional>
 
 namespace foreshard {
@@ -78,30 +81,59 @@ struct ResultFlags {
     std::string data;
     std::string format = "csv";
     ResultQuery query;
-    std::string orderBy = "key";
+    std::string where;
+    std::string orderBy;
     std::optional<std::uint64_t> limit;
 };
 
+Status chooseRows(ResultTable& table, const ResultFlags& flags)
+{
+    if (!flags.where.empty()) FS_TRY_STATUS(keepWhere(table, flags.where));
+    const std::size_t most = std::min(table.size(), flags.limit.value_or(table.size()));
+    if (!flags.orderBy.empty()) {
+        FS_TRY(const ResultOrder order, parseOrder(flags.orderBy, table.header()));
+        arrange(table, order, most);
+    } else if (flags.limit) {
+        std::vector<std::size_t> first(most);
+        std::iota(first.begin(), first.end(), std::size_t{0});
+        table.choose(first);
+    }
+    return {};
+}
+
 int results(const ResultFlags& flags)
 {
-    const auto& [data, format, query, orderBy, limit] = flags;
+    const auto& [data, format, query, where, orderBy, limit] = flags;
     if (const Status folder = checkDataFolder(data); !folder.ok())
         return reportError(folder.error());
     PosixDisk disk;
     const auto keyed = operatorOf(disk, data);
     if (!keyed.ok()) return reportError(keyed.error().during("read the results in " + data));
     ProgressLine progress("results", "bytes", errorScreen());
-    const Result<ResultOrder> order = parseOrder(orderBy, (*keyed)->columns());
-    if (!order.ok()) return reportError(order.error());
     Result<ResultTable> table = readResults(disk, data, **keyed, query, progress.watch());
     progress.clear();
     if (!table.ok()) return reportError(table.error());
     sayBeyond(*table, format);
+    for (const OperatorSnapshot& one : table->operators()) {
+        const bool asked =
+            one.name == (query.name.empty() ? table->operators()[0].name : query.name);
+        if (asked && one.figures.late > 0 && !query.key && !query.asOf)
+            say(lateText(one), Tone::kWarning);
+    }
     if (query.key && table->size() == 0) {
-        return reportError({Errc::kNotFound, "results: no record has the key " + *query.key
+        const std::string what = (*keyed)->members() == 0 ? "record" : "row";
+        return reportError({Errc::kNotFound, "results: no " + what + " has the key " + *query.key
                                                  + ": check how it is written"});
     }
-    if (limit || orderBy != "key") arrange(*table, *order, limit.value_or(table->size()));
+    if (const Status chosen = chooseRows(*table, flags); !chosen.ok())
+        return reportError(chosen.error());
+    if (query.name.empty() && table->operators().size() > 1) {
+        std::string names;
+        for (const OperatorSnapshot& one : table->operators())
+            names += (names.empty() ? "" : ", ") + one.name;
+        say("results: of the first of the operators " + names + ": --operator NAME chooses",
+            Tone::kNote);
+    }
     if (format == "jsonl") return printOut(formatJsonl(*table));
     return printOut(formatCsv(*table, onTerminal() ? For::kTerminal : For::kFile));
 }
@@ -127,8 +159,21 @@ Status checkRange(const Archive& archive, const std::string& data, Offset from,
                                  + " records, header and rejected rows included: use that or less"};
 }
 
+// Which of several sources has this name. Nothing: all are wanted.
+Result<std::optional<std::size_t>> sourceNamed(Disk& disk, const std::string& data,
+                                               const std::string& name)
+{
+    if (name.empty()) return {std::nullopt};
+    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
+    for (std::size_t i = 0; i < schema.sources.size(); ++i)
+        if (schema.sources[i].name == name) return {i};
+    return Error{Errc::kInvalid, "rebuild --source " + name + ": the stream is of "
+                                     + sourcesOf(schema)
+                                     + ": give the name of one of several, or leave it out"};
+}
+
 int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
-            const std::string& proofPath)
+            const std::string& proofPath, const std::string& sourceName)
 {
     if (const Status folder = checkDataFolder(data); !folder.ok())
         return reportError(folder.error());
@@ -138,6 +183,8 @@ int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
     if (const Status range = checkRange(*archive, data, from, givenTo); !range.ok())
         return reportError(range.error());
     const Offset to = givenTo.value_or(std::numeric_limits<Offset>::max());
+    const auto source = sourceNamed(disk, data, sourceName);
+    if (!source.ok()) return reportError(source.error());
     std::optional<WholeFile> file;
     std::optional<ProofWriter> proof;
     if (!proofPath.empty()) {
@@ -160,7 +207,7 @@ int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
     const auto write = [&](const RecordView& record) -> Status {
         end = record.offset + 1;
         if (proof) FS_TRY_STATUS(proof->add(record));
-        out.append(record.raw);
+        if (source->value_or(record.source) == record.source) out.append(record.raw);
         return out.size() >= (1U << 20U) ? flush() : Status{};
     };
     // On a terminal the stream itself shows how far it is.
@@ -366,6 +413,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
         ResultFlags results;
         std::string data;
         std::string proof;
+        std::string source;
         Offset from = 0;
         std::optional<Offset> to;
     };
@@ -376,7 +424,12 @@ void addDataCommands(CLI::App& app, int& exitCode)
         ->check(CLI::IsMember({"csv", "jsonl"}));
     addOption(*command, "--as-of OFFSET", flags->results.query.asOf,
               "the state after exactly the records with an offset below this");
-    addOption(*command, "--key K", flags->results.query.key, "the row of this key only");
+    addOption(*command, "--key K", flags->results.query.key,
+              "the rows of this key only; of several fields: a,b");
+    addOption(*command, "--operator NAME", flags->results.query.name,
+              "which of several operators (the first)");
+    addOption(*command, "--where EXPR", flags->results.where,
+              "only rows for which this SQL expression over the header's columns holds");
     addOption(*command, "--order-by COLUMN", flags->results.orderBy,
               "by a column of the header (key), lowest first; \"count desc\": highest first");
     addOption(*command, "--limit N", flags->results.limit, "the first N rows only");
@@ -388,8 +441,11 @@ void addDataCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--from OFFSET", flags->from, "first offset");
     addOption(*command, "--to OFFSET", flags->to, "one past the last offset");
     addOption(*command, "--proof FILE", flags->proof, "write what the range consists of to FILE");
+    addOption(*command, "--source NAME", flags->source,
+              "of several sources this one alone, as its file was")
+        ->excludes("--proof");
     command->callback([flags, &exitCode] {
-        exitCode = rebuild(flags->data, flags->from, flags->to, flags->proof);
+        exitCode = rebuild(flags->data, flags->from, flags->to, flags->proof, flags->source);
     });
 
     addLocate(app, exitCode);

@@ -5,6 +5,7 @@
 #include "app/cli/error_lines.h"
 #include "app/cli/predictor_watch.h"
 #include "app/cli/run_progress.h"
+#include "app/operator_report.h"
 #include "app/report_json.h"
 #include "app/run_options.h"
 #include "app/scenario_player.h"
@@ -247,14 +248,16 @@ bool mostRejected(const SourceSnapshot& source)
         source.recordsRejected - rejectsFor(source, RejectReason::kGrownLine);
     if (rejected == 0 || (source.startOffset > 0 && rejected <= kFew)) return false;
     const std::uint64_t rows = rejected - rejectsFor(source, RejectReason::kContinuation);
-    return source.recordsIn == 0 || rows > source.recordsIn;
+    const std::uint64_t fine = source.recordsIn + source.recordsFiltered;
+    return fine == 0 || rows > fine;
 }
 
 Error mostRejectedError(const SourceSnapshot& source)
 {
+    const std::uint64_t rows = source.recordsRejected + source.recordsIn + source.recordsFiltered;
     return {Errc::kIo, "most rows were rejected, "
                            + std::to_string(source.recordsRejected) + " of "
-                           + std::to_string(source.recordsRejected + source.recordsIn)
+                           + std::to_string(rows)
                            + ": the flags that name the fields do not fit the source, or it is "
                              "not in this format: correct them and start with a new data "
                              "directory; what was taken stays in this one"};
@@ -282,6 +285,8 @@ void sayOfSource(const SourceSnapshot& source)
                   "flags that name the fields",
             Tone::kWarning);
     }
+    if (source.recordsFiltered > 0 && source.recordsIn > 0)
+        say("--where left " + std::to_string(source.recordsFiltered) + " rows out", Tone::kNote);
     if (source.timesUnreadable > 0) {
         say(std::to_string(source.timesUnreadable)
                 + " records have a time that cannot be read: they count, with an unknown time: "
@@ -300,6 +305,8 @@ int conclude(EngineHost& host, const RunFlags& flags, const PredictorWatch& pred
     const std::string silent = predictor.atTheEnd(answers + last.predictor.missed, answers);
     if (!silent.empty()) say(silent, Tone::kWarning);
     sayOfSource(last.source);
+    for (const std::string& warning : operatorWarnings(last))
+        say(warning, Tone::kWarning);
     if (last.deadLetters > 0) {
         say(std::to_string(last.deadLetters)
                 + " records are in the dead-letter log: the operator failed on them: list them "
@@ -338,12 +345,15 @@ std::string noRestartReason(const std::string& source)
 
 int run(RunFlags& flags)
 {
-    blockSignals();
     std::vector<Drill> drills;
     for (const std::string& text : flags.drills) {
         Result<Drill> drill = parseDrill(text);
         if (!drill.ok()) return reportError(drill.error());
         drills.push_back(*drill);
+    }
+    if (std::vector<std::string>& sources = flags.words.moreSources; !sources.empty()) {
+        flags.words.source = sources.front();
+        sources.erase(sources.begin());
     }
     const Status played = useScenario(flags.words);
     Result<EngineHostOptions> options =
@@ -352,6 +362,7 @@ int run(RunFlags& flags)
         const Error& error = options.error();
         return reportError({error.code, flags.configPlace(error.message) + error.message});
     }
+    blockSignals();  // not before: a script may hang when it is tried
     // A service has no end, and other lines say more.
     const bool seen = flags.words.untilEnd && !flags.summary && !flags.verbose;
     const auto progress = std::make_shared<RunProgress>(
@@ -368,9 +379,11 @@ int run(RunFlags& flags)
     }
     const Status report = flags.report.empty() || flags.report == "-"
                               ? Status{}
-                              : refuseTheSource(flags.words.source, flags.report, "report");
+                              : refuseTheSource(options->edge.schema, flags.report, "report");
     if (!report.ok()) return reportError(report.error());
-    options->noRestart = noRestartReason(flags.words.source);
+    options->noRestart = noRestartReason(options->edge.schema.source);
+    for (const std::string& note : notesOnJob(options->edge.schema, flags.words.untilEnd))
+        say(note, Tone::kNote);
     // Whoever stops the program wants it to end; the next run compresses the rest.
     const auto leisure = std::make_shared<bool>(false);
     options->compressOn = [leisure] { return *leisure && waitForSignal(20) == 0; };
@@ -399,9 +412,11 @@ void addStreamOptions(CLI::App& command, RunWords& words)
 {
     CLI::Option* source =
         addOption(command, "--source csv:FILE|jsonl:FILE|lines:FILE|-|zmq:ENDPOINT|synth:NAME",
-                  words.source,
+                  words.moreSources,
                   "where records come from; FILE may be - (standard input); zmq: takes what "
-                  "`foreshard produce` pushes; synth:NAME?rate=R&count=N&seed=S makes them up")
+                  "`foreshard produce` pushes; synth:NAME?rate=R&count=N&seed=S makes them up; "
+                  "several files: NAME=URI again and again")
+            ->allow_extra_args(false)
             ->required();
     std::string names;
     std::string acts;
@@ -412,7 +427,8 @@ void addStreamOptions(CLI::App& command, RunWords& words)
     addOption(command, "--scenario " + names, words.scenario,
               "a demo instead of --source: a made-up online shop and its cluster" + acts)
         ->each([source](const std::string&) { source->required(false); });
-    addOption(command, "--key FIELD", words.key, "field that keys the state");
+    addOption(command, "--key FIELD", words.key,
+              "field that keys the state; several: customer,region");
     addOption(command, "--value FIELD", words.value,
               "numeric field to aggregate: keeps its count, sum, min and max");
     addOption(command, "--agg LIST", words.aggregates,
@@ -423,6 +439,36 @@ void addStreamOptions(CLI::App& command, RunWords& words)
     addOption(command, "--type FIELD", words.type, "field with the record type");
     addOption(command, "--pattern REGEX", words.pattern,
               "lines: expression with groups (?P<name>...); a value - counts as 0");
+}
+
+// What is done with them.
+void addOperatorOptions(CLI::App& command, RunWords& words)
+{
+    addOption(command, "--where EXPR", words.where,
+              "only rows for which this SQL expression holds: \"total > 100 AND country = 'DE'\"");
+    addOption(command, "--let NAME=EXPR", words.lets,
+              "a field more, for all other flags: 'net=total / 1.19'; again for more")
+        ->allow_extra_args(false);
+    addOption(command, "--set NAME.OPTION=VALUE", words.sourceOptions,
+              "key, time, type, pattern, where or let of one of several sources: b.key=order_id")
+        ->allow_extra_args(false);
+    addOption(
+        command,
+        "--operator "
+        "aggregate|window:tumbling|window:sliding|window:session|topk|distinct|dedup|join|lua:FILE|"
+        "plugin:FILE|work",
+        words.operators,
+        "what is done with the records (aggregate), in quotes; several: NAME=OPERATOR again and "
+        "again. "
+        "window:tumbling?size=60s, window:sliding?size=60s&every=10s, window:session?gap=30s, each "
+        "with &early=1s and &agg=LIST; "
+        "topk?k=10 of the keys, with &by=COLUMN and &size=1h; topk?k=3&of=FIELD of each key's "
+        "records; distinct?of=FIELD; dedup?within=10m; join?within=60s&kind=inner|left. "
+        "&lateness=10s waits for records out of order, &keep=7d bounds the results, &select=F,G "
+        "names the fields of records that are put out. "
+        "work?scale=S&mode=busy|wait&state=small|large costs time; drill: "
+        "?poison=throw|crash|hang|flaky:KEY misbehaves on that key")
+        ->allow_extra_args(false);
 }
 
 // Who goes on when one ends.
@@ -483,10 +529,7 @@ void addRunCommand(CLI::App& app, int& exitCode)
         app.add_subcommand("run", "run an engine on a stream; resumes an existing --data");
     addStreamOptions(*command, words);
     addOption(*command, "--data DIR", words.data, "data directory")->required();
-    addOption(*command, "--operator aggregate|work", words.operatorName,
-              "what is done with the records (aggregate); "
-              "work?scale=S&mode=busy|wait&state=small|large costs time; drill: "
-              "?poison=throw|crash|hang|flaky:KEY misbehaves on that key");
+    addOperatorOptions(*command, words);
     addOption(*command, "--on-poison skip|stop", words.onPoison,
               "what happens to a record on which the operator fails 3 times (skip): it "
               "goes to the dead-letter log, or the engine stops");

@@ -184,9 +184,13 @@ Status Archive::sortFrames()
     firstBatch_ = std::max(firstBatch_, frames_.front().batch);
     if (emptied_ && lostSegment_.empty())
         firstBatch_ = std::max(firstBatch_, firstOfWholeRun(missing, whole));
-    begin_ = frames_.back().firstOffset;
+    // A frame of time stands behind the record that it names.
+    const auto beginOf = [](const FrameEntry& f) {
+        return f.firstOffset + (f.records == 0 ? 1 : 0);
+    };
+    begin_ = beginOf(frames_.back());
     for (const FrameEntry& frame : frames_) {
-        if (frame.batch >= firstBatch_) begin_ = std::min(begin_, frame.firstOffset);
+        if (frame.batch >= firstBatch_) begin_ = std::min(begin_, beginOf(frame));
         end_ = std::max(end_, frame.lastOffset + 1);
     }
     if (whole < provenBatch_) noteLostEnd();

@@ -62,6 +62,7 @@ bool mayHold(const ArchivedSegment& segment, const LocateCommand& what)
 
 bool frameMayHold(const FrameEntry& frame, const LocateCommand& what)
 {
+    if (frame.records == 0) return false;
     return what.byKey || (frame.firstOffset <= what.offset && what.offset <= frame.lastOffset);
 }
 
@@ -122,8 +123,8 @@ std::string resultOf(Disk& disk, const DataDirectory& dataDirectory, const std::
     const auto table = readResults(disk, dataDirectory, **keyed, {{}, key}, goOn);
     if (!table.ok() || table->size() == 0) return {};
     std::vector<Cell> cells;
-    table->cells(0, cells);
-    std::string text = "its result: ";
+    table->cells(table->size() - 1, cells);
+    std::string text = table->size() == 1 ? "its result: " : "the last of its results: ";
     for (std::size_t i = 0; i < cells.size(); ++i)
         text += (i == 0 ? "" : ", ") + table->columns()[i] + ' ' + jsonCell(cells[i]);
     return text + "; ";

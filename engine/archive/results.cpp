@@ -4,7 +4,8 @@
 #include "engine/archive/proof_range.h"
 #include "engine/archive/shard_replay.h"
 #include "engine/control/log/single_control_log.h"
-#include "engine/operator/aggregate_operator.h"
+#include "engine/operator/operator_set.h"
+#include "engine/wire/record_codec.h"
 
 #include <algorithm>
 #include <limits>
@@ -118,8 +119,20 @@ public:
                    replay(disk, dataDirectory, id));
         }
         std::vector<std::unique_ptr<KeyedState>> states;
-        for (auto& [id, replayed] : replayed_)
+        std::vector<ShardReplay::Pending> frames;
+        for (auto& [id, replayed] : replayed_) {
             states.push_back(std::move(replayed.state));
+            frames.insert(frames.end(), replayed.pending.begin(), replayed.pending.end());
+        }
+        if (frames.empty()) return states;
+        // A key may have gone from one shard to another behind their checkpoints: in one state its
+        // records find what they follow.
+        for (; states.size() > 1; states.pop_back())
+            states.front()->unite(*states.back());
+        std::sort(frames.begin(), frames.end(),
+                  [](const auto& a, const auto& b) { return a.frame < b.frame; });
+        for (const ShardReplay::Pending& one : frames)
+            FS_TRY_STATUS(shards_.at(one.frame->shard).apply(*states.front(), one, to_));
         return states;
     }
 
@@ -197,8 +210,7 @@ Result<std::vector<std::unique_ptr<KeyedState>>> replayAll(const KeyedOperator& 
     const auto apply = [&](const RecordView& record) -> Status {
         if (records++ % kAtOnce == 0) state.beginFrame();
         const bool counts = (!wanted || wanted(record.key)) && archive.applies(record);
-        if (counts) state.apply(record, nullptr);
-        return {};
+        return counts ? replayRecord(state, record) : Status{};
     };
     FS_TRY_STATUS(archive.rebuild(0, to, apply, &work));
     return states;
@@ -212,14 +224,47 @@ std::uint64_t bytesFor(const std::map<ShardId, ShardReplay>& shards, Offset to)
     return bytes;
 }
 
+// The stream time in front of `to`.
+Result<std::int64_t> streamTimeAt(const Archive& archive, Offset to)
+{
+    std::int64_t ms = kNoTime;
+    const std::vector<FrameEntry>& frames = archive.frames();
+    const auto before = [to](const FrameEntry& frame) { return frame.firstOffset < to; };
+    const auto last = std::find_if(frames.rbegin(), frames.rend(), before);
+    for (auto entry = last; entry != frames.rend() && entry->batch == last->batch; ++entry) {
+        FS_TRY(const Frame frame, archive.read(*entry));
+        if (entry->lastOffset < to) ms = std::max(ms, frame.header.eventTimeMs);
+        RecordUnpacker records(frame.records);
+        for (RecordView record; records.next(record) && record.offset < to;)
+            ms = std::max(ms, record.streamTimeMs);
+    }
+    return ms;
+}
+
+Result<std::size_t> memberOf(const KeyedOperator& keyed, const std::string& name)
+{
+    const std::vector<OperatorSnapshot> all = operatorsIn(keyed);
+    std::string names;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (name.empty() || all[i].name == name) return i;
+        names += (i == 0 ? "" : ", ") + all[i].name;
+    }
+    return Error{Errc::kInvalid, "--operator " + printable(name)
+                                     + ": the stream has none of this name: give " + names};
+}
+
 Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
                             const KeyedOperator& keyed, const Archive& archive,
                             const ControlState& known, const ResultQuery& query,
                             const WorkWatch& watch = {})
 {
     const std::optional<Offset> asOf = query.asOf;
+    FS_TRY(const std::size_t member, memberOf(keyed, query.name));
     KeyFilter wanted;
-    if (query.key) wanted = [&query](BytesView key) { return key == *query.key; };
+    // Whether a key is in a top list depends on the others.
+    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
+    if (query.key && (set == nullptr || set->job().operators[member].top == 0))
+        wanted = [&query](BytesView key) { return key == *query.key; };
     if (!asOf) FS_TRY_STATUS(archive.endHolds());
     WorkCount work(watch);
     std::map<ShardId, ShardReplay> shards =
@@ -235,7 +280,7 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
     if (!states.ok() && asOf) {
         Result<std::vector<std::unique_ptr<KeyedState>>> all =
             replayAll(keyed, archive, wanted, *asOf, work);
-        if (all.ok()) return ResultTable(keyed, std::move(*all));
+        if (all.ok()) states = std::move(all);
     }
     if (!states.ok() && states.error().code == Errc::kGap) {
         return Error{Errc::kGap,
@@ -243,24 +288,18 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
                          + firstThatCanBeHad(disk, dataDirectory, shards, archive.end())};
     }
     if (!states.ok()) return states.error();
-    return ResultTable(keyed, std::move(*states));
-}
-
-std::vector<const KeyedState*> pointersTo(const std::vector<std::unique_ptr<KeyedState>>& shards)
-{
-    std::vector<const KeyedState*> pointers;
-    for (const std::unique_ptr<KeyedState>& shard : shards)
-        pointers.push_back(shard.get());
-    return pointers;
+    if (mergesKeys(keyed)) return ResultTable(keyed, std::move(*states), member);
+    FS_TRY(const std::int64_t streamTimeMs, streamTimeAt(archive, to));
+    constexpr std::size_t kAtOnce = 4096;  // whose undoing is kept
+    for (const std::unique_ptr<KeyedState>& state : *states) {
+        do
+            state->beginFrame();
+        while (state->passTime(streamTimeMs, to, nullptr, kAtOnce) > 0);
+    }
+    return ResultTable(keyed, std::move(*states), member, streamTimeMs);
 }
 
 }  // namespace
-
-ResultTable::ResultTable(const KeyedOperator& keyed,
-                         std::vector<std::unique_ptr<KeyedState>> shards)
-    : operator_(&keyed), shards_(std::move(shards)), keys_(keyed, pointersTo(shards_))
-{
-}
 
 Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory)
 {
@@ -285,7 +324,13 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
                                      + std::to_string(archive.end())
                                      + ": use --as-of with that or less"};
     }
-    return tableOf(disk, dataDirectory, keyed, archive, known, query, watch);
+    FS_TRY(ResultTable table, tableOf(disk, dataDirectory, keyed, archive, known, query, watch));
+    if (!query.key) return table;
+    std::vector<std::size_t> own;
+    for (std::size_t row = 0; row < table.size(); ++row)
+        if (table.key(row) == *query.key) own.push_back(row);
+    table.choose(own);
+    return table;
 }
 
 Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,
@@ -293,44 +338,6 @@ Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirector
 {
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     return tableOf(disk, dataDirectory, keyed, archive, ControlState(), {});
-}
-
-std::string formatCsv(const ResultTable& table, For reader)
-{
-    const bool shown = reader == For::kTerminal;
-    const auto field = [shown](BytesView text) { return csvField(shown ? printable(text) : text); };
-    std::string out = "key";
-    for (const std::string& column : table.columns())
-        out += ',' + field(column);
-    out += '\n';
-    std::vector<Cell> cells;
-    for (std::size_t row = 0; row < table.size(); ++row) {
-        table.cells(row, cells);
-        out += field(table.key(row));
-        for (const Cell& cell : cells) {
-            const auto* text = std::get_if<BytesView>(&cell);
-            out += ',' + (text == nullptr ? csvCell(cell) : field(*text));
-        }
-        out += '\n';
-    }
-    return out;
-}
-
-std::string formatJsonl(const ResultTable& table)
-{
-    std::vector<std::string> names;
-    for (const std::string& column : table.columns())
-        names.push_back(',' + jsonString(column) + ':');
-    std::string out;
-    std::vector<Cell> cells;
-    for (std::size_t row = 0; row < table.size(); ++row) {
-        table.cells(row, cells);
-        out += "{\"key\":" + jsonString(table.key(row));
-        for (std::size_t i = 0; i < cells.size(); ++i)
-            out += names[i] + jsonCell(cells[i]);
-        out += "}\n";
-    }
-    return out;
 }
 
 }  // namespace foreshard

@@ -7,6 +7,7 @@
 #include "engine/model/plain_text.h"
 #include "engine/model/record.h"
 #include "engine/operator/keyed_state.h"
+#include "engine/source/parsed_batch.h"
 
 #include <memory>
 #include <optional>
@@ -15,47 +16,69 @@
 
 namespace foreshard {
 
-// The results of all keys, sorted by key in byte order. Borrows its operator.
+class OperatorSet;
+struct OperatorPlan;
+
+// The results of one operator, sorted by key in byte order, and the rows of a key by time; a top
+// list by rank. Borrows its operator.
 class ResultTable {
 public:
-    ResultTable(const KeyedOperator& keyed, std::vector<std::unique_ptr<KeyedState>> shards);
+    // `member`: which of an OperatorSet; final rows that have expired by `streamTimeMs` are left
+    // out.
+    ResultTable(const KeyedOperator& keyed, std::vector<std::unique_ptr<KeyedState>> shards,
+                std::size_t member = 0, std::int64_t streamTimeMs = kNoTime);
 
+    // "key", or the fields of a key that has several; then columns().
+    const std::vector<std::string>& header() const { return header_; }
     const std::vector<std::string>& columns() const { return operator_->columns(); }
-    std::size_t size() const { return chosen_ ? chosen_->size() : keys_.rows().size(); }
-    BytesView key(std::size_t row) const { return keys_.rows()[placeOf(row)].key; }
-    // Texts live as long as the table.
-    void cells(std::size_t row, std::vector<Cell>& out) const
-    {
-        operator_->result(keys_.rows()[placeOf(row)].state, out);
-    }
+    std::size_t size() const { return rows_.size(); }
+    BytesView key(std::size_t row) const { return rows_[row].key; }
+    // Of columns(). Texts live as long as the table.
+    void cells(std::size_t row, std::vector<Cell>& out) const;
+    // A row as header() names it.
+    struct Line {
+        std::vector<Cell> cells;
+        std::vector<std::string> keyParts;  // that the first cells point to
+    };
+    void line(std::size_t row, Line& out) const;
     // From now on the table has these rows, in this order. REQUIRES: each is below size().
     void choose(const std::vector<std::size_t>& rows);
+    // Of all operators of the stream.
+    const std::vector<OperatorSnapshot>& operators() const { return operators_; }
 
 private:
-    std::size_t placeOf(std::size_t row) const { return chosen_ ? (*chosen_)[row] : row; }
+    void addRows(const OperatorSet& set, std::size_t member, std::int64_t streamTimeMs);
+    void keepTop(const OperatorPlan& plan);
 
     const KeyedOperator* operator_;
     std::vector<std::unique_ptr<KeyedState>> shards_;
     MergedKeys keys_;
-    std::optional<std::vector<std::size_t>> chosen_;
+    std::vector<std::string> header_;
+    std::vector<OperatorSnapshot> operators_;
+    std::vector<MergedKeys::Row> rows_;  // without a fixed part, the rest is packed cells
+    ByteArena packed_;
 };
 
 // "count desc", "key", "max(price)": a column as the header names it, lowest first unless `desc`
 // follows. What is missing comes last either way. kInvalid names the columns that there are.
 struct ResultOrder {
-    std::size_t column = 0;  // 0: the key
+    std::size_t column = 0;  // of the header
     bool descending = false;
 };
-Result<ResultOrder> parseOrder(const std::string& text, const std::vector<std::string>& columns);
-// The first `most` rows in that order; rows that are equal stay sorted by key.
+Result<ResultOrder> parseOrder(const std::string& text, const std::vector<std::string>& header);
+// The first `most` rows in that order; rows that are equal keep their order.
 void arrange(ResultTable& table, const ResultOrder& order, std::size_t most);
+
+// Leaves the rows for which an SQL expression over the header's columns holds. kInvalid.
+Status keepWhere(ResultTable& table, const std::string& expression);
 
 // The operator that the data directory was made with.
 Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory);
 
 struct ResultQuery {
     std::optional<Offset> asOf;
-    std::optional<Bytes> key;  // the row of this key only, if there is one
+    std::optional<Bytes> key;  // the rows of this key only, if there are any
+    std::string name = {};     // of the operator; empty: the first one
 };
 
 // With `asOf`: the state after exactly the records with an offset
@@ -73,7 +96,7 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
 Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,
                                    const KeyedOperator& keyed);
 
-// "key" and the columns, then the rows; fields are quoted where CSV asks for it.
+// The header, then the rows; fields are quoted where CSV asks for it.
 enum class For {
     kFile,
     kTerminal  // keys and texts as printable() shows them

@@ -1,6 +1,8 @@
 #include "engine/archive/shard_replay.h"
 
 #include "engine/checkpoint/checkpoint_store.h"
+#include "engine/model/plain_text.h"
+#include "engine/operator/operator_set.h"
 #include "engine/wire/record_codec.h"
 
 #include <algorithm>
@@ -110,38 +112,47 @@ bool ShardReplay::beganBefore(Offset to) const
                        [to](const CheckpointInfo& info) { return info.offset <= to; });
 }
 
-Status ShardReplay::apply(KeyedState& state, const Start& start, Offset to, const Cut* cut) const
+Status replayRecord(KeyedState& state, const RecordView& record)
 {
-    std::size_t behind = frames_.size();  // the seam
-    if (cut != nullptr) {
-        const auto since = std::find_if(frames_.begin(), frames_.end(), [cut](const auto* frame) {
-            return frame->epoch >= cut->since;
-        });
-        behind = static_cast<std::size_t>(since - frames_.begin());
+    try {
+        state.apply(record, nullptr);
+        return {};
+    } catch (const std::bad_alloc&) {
+        throw;
+    } catch (const std::exception& exception) {
+        const std::string offset = std::to_string(record.offset);
+        return Error{Errc::kBusy,
+                     "the operator fails on the record at offset " + offset + " ("
+                         + printable(exception.what())
+                         + "): no engine has given it up yet: let `run` go on, or use --as-of "
+                         + offset};
     }
-    const auto pass = [&](std::size_t next) {
-        if (cut == nullptr || next < behind) return;
-        static_cast<void>(cutOut(state, std::exchange(cut, nullptr)->keys));
-    };
-    for (std::size_t i = indexBehind(start.n); i < frames_.size(); ++i) {
-        if (frames_[i]->firstOffset >= to) break;
-        pass(i);
-        FS_TRY(const Frame frame, archive_.read(*frames_[i]));
-        work_.did(frames_[i]->place.size);
-        RecordUnpacker records(frame.records);
-        RecordView record;
-        state.beginFrame();
-        while (records.next(record) && record.offset < to) {
-            const bool wanted = !wanted_ || wanted_(record.key);
-            if (wanted && archive_.applies(record)) state.apply(record, nullptr);
-        }
-        FS_TRY_STATUS(records.status());
-        // A frame that is cut at `to` has not brought its time yet.
-        if (frames_[i]->lastOffset >= to) break;
-        state.passTime(frame.header.eventTimeMs, frame.header.lastOffset, nullptr);
+}
+
+std::vector<ShardReplay::Pending> ShardReplay::behind(const Start& start, Offset to,
+                                                      const Cut* cut) const
+{
+    std::vector<Pending> pending;
+    for (std::size_t i = indexBehind(start.n); i < frames_.size() && frames_[i]->firstOffset < to;
+         ++i) {
+        const bool before = cut != nullptr && frames_[i]->epoch < cut->since;
+        pending.push_back({frames_[i], before ? cut->keys : KeyFilter{}});
     }
-    pass(behind);
-    return {};
+    return pending;
+}
+
+Status ShardReplay::apply(KeyedState& state, const Pending& pending, Offset to) const
+{
+    FS_TRY(const Frame frame, archive_.read(*pending.frame));
+    work_.did(pending.frame->place.size);
+    RecordUnpacker records(frame.records);
+    state.beginFrame();
+    for (RecordView record; records.next(record) && record.offset < to;) {
+        const bool wanted =
+            (!wanted_ || wanted_(record.key)) && !(pending.gone && pending.gone(record.key));
+        if (wanted && archive_.applies(record)) FS_TRY_STATUS(replayRecord(state, record));
+    }
+    return records.status();
 }
 
 Result<ShardReplay::Replayed> ShardReplay::at(Disk& disk, const DataDirectory& dataDirectory,
@@ -160,7 +171,11 @@ Result<ShardReplay::Replayed> ShardReplay::at(Disk& disk, const DataDirectory& d
             continue;
         }
         const bool before = cut && start.slotsSince < cut->since;
-        FS_TRY_STATUS(apply(**state, start, to, before ? &*cut : nullptr));
+        if (before) static_cast<void>(cutOut(**state, cut->keys));
+        std::vector<Pending> pending = behind(start, to, before ? &*cut : nullptr);
+        if (!mergesKeys(operator_)) return Replayed{std::move(*state), start, std::move(pending)};
+        for (const Pending& one : pending)
+            FS_TRY_STATUS(apply(**state, one, to));
         return Replayed{std::move(*state), start};
     }
     if (unreadable) return *unreadable;

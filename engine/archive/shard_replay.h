@@ -15,6 +15,9 @@
 
 namespace foreshard {
 
+// kBusy: the operator fails on it, and no engine has given it up yet.
+Status replayRecord(KeyedState& state, const RecordView& record);
+
 class ShardReplay {
 public:
     // What the replays of all shards share; all of it is borrowed.
@@ -44,9 +47,16 @@ public:
         Offset offset = 0;
         Epoch slotsSince;
     };
+    // A frame that is still to be applied, without the keys that `gone` names, if it is given.
+    struct Pending {
+        const FrameEntry* frame = nullptr;
+        KeyFilter gone = {};
+    };
     struct Replayed {
         std::unique_ptr<KeyedState> state;
         Start start;
+        // Where parts of a key cannot be merged, `state` is that of the start, and these follow.
+        std::vector<Pending> pending = {};
     };
     // What is gone from the shard where it was split: a new one has begun with it.
     struct Cut {
@@ -70,6 +80,7 @@ public:
     // the first frame that is missing; kCorrupt names file and offset.
     Result<Replayed> at(Disk& disk, const DataDirectory& dataDirectory, Offset to,
                         const std::optional<Cut>& cut = {}) const;
+    Status apply(KeyedState& state, const Pending& pending, Offset to) const;
     // What at() will read, if its first choice of a checkpoint holds.
     std::uint64_t bytesFor(Offset to) const;
     // The lowest offset from which on at() succeeds for every offset; empty when there is none.
@@ -85,7 +96,7 @@ private:
     FrameNo missing(const Start& start, Offset to) const;
     Result<std::unique_ptr<KeyedState>> load(Disk& disk, const DataDirectory& dataDirectory,
                                              const Start& start) const;
-    Status apply(KeyedState& state, const Start& start, Offset to, const Cut* cut) const;
+    std::vector<Pending> behind(const Start& start, Offset to, const Cut* cut) const;
 
     const KeyedOperator& operator_;
     KeyFilter wanted_;

@@ -272,7 +272,8 @@ private:
         const auto count = [this, &next](const RecordView& record) {
             next = record.offset + 1;
             ++report_.records;
-            if (record.kind == RecordKind::kRejected) ++report_.rejected;
+            if (record.kind == RecordKind::kRejected && record.reason != RejectReason::kFiltered)
+                ++report_.rejected;
             return Status{};
         };
         Status status = archive.rebuild(next, kEnd, count, &work_);

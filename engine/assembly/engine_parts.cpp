@@ -1,6 +1,6 @@
 #include "engine/assembly/engine_parts.h"
 
-#include "engine/operator/aggregate_operator.h"
+#include "engine/operator/operator_set.h"
 
 #include <algorithm>
 
@@ -40,6 +40,8 @@ NodeOptions EngineParts::nodeOptions(NodeId id)
 Status EngineParts::start()
 {
     FS_TRY(operator_, makeOperator(options_.edge.schema));
+    options_.control.operators = operatorsIn(*operator_);
+    options_.control.mergesKeys = mergesKeys(*operator_);
     // The edge reads the control log before control appends to it, so it goes first.
     FS_TRY_STATUS(seats_.run(*seats_.edge, [this] {
         edge_ = std::make_unique<EdgeDriver>(*seats_.edge, edgeOptions());

@@ -82,6 +82,19 @@ Status removeRests(Disk& disk, const std::string& directory)
     return {};
 }
 
+// The frames of the newest batch; and of the newest with records, as time says nothing of a source.
+std::vector<FrameEntry> lastBatches(const std::vector<const FrameEntry*>& frames)
+{
+    std::uint64_t withRecords = 0;
+    for (const FrameEntry* frame : frames)
+        if (frame->records > 0) withRecords = frame->batch;
+    std::vector<FrameEntry> last;
+    for (const FrameEntry* frame : frames)
+        if (frame->batch == frames.back()->batch || frame->batch == withRecords)
+            last.push_back(*frame);
+    return last;
+}
+
 // `builder` is null where the index is to be made from the segment.
 Bytes indexOf(const IndexedSegment& segment, SegmentIndexBuilder* builder)
 {
@@ -211,9 +224,7 @@ Status BoxStore::adoptNewest(const std::vector<const FrameEntry*>& kept)
     FS_TRY(const Bytes sealed, box.journal->read(startOf(newest.place), newest.place.size));
     FS_TRY(const FrameHeader header, decodeFrameHeader(sealed));
     source_ = header.sourceAfter;
-    for (const FrameEntry* frame : kept) {
-        if (frame->batch == newest.batch) lastBatchFound_.push_back(*frame);
-    }
+    lastBatchFound_ = lastBatches(kept);
     if (mutant(Mutant::kLoseSourcePosition)) source_.byte = 0;
     return {};
 }

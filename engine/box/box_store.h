@@ -63,7 +63,7 @@ public:
     Status append(std::vector<BoxFrame> frames, File::Done done);
     // The sealed frame as appended, from memory or disk. REQUIRES: core().find() knows it.
     Result<SharedBytes> read(const FrameEntry& frame);
-    // The frames of the newest whole batch that open() found.
+    // The frames of the newest whole batch that open() found, and of the newest with records.
     const std::vector<FrameEntry>& lastBatchFound() const { return lastBatchFound_; }
     void truncate(ShardId shard, FrameNo n);
     void saved(ShardId shard, FrameNo n) { core_.saved(shard, n); }

@@ -110,16 +110,21 @@ Status CheckpointStore::read(Disk& disk, const DataDirectory& dataDirectory,
     const std::string where = path + " at offset " + std::to_string(info.position);
     FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
     std::vector<std::uint32_t> records;
+    Bytes buffer;
+    BytesView sealed;  // what is left of it
     for (std::uint64_t done = 0; done < info.bytes;) {
-        const std::uint64_t length = std::min(kReadAtOnce, info.bytes - done);
-        FS_TRY(const Bytes sealed,
-               file->read(info.position + done, static_cast<std::size_t>(length)));
-        const Result<EnvelopeView> envelope = openEnvelope(sealed);
+        Result<EnvelopeView> envelope = openEnvelope(sealed);
+        if (!envelope.ok()) {
+            const std::uint64_t length = std::min(kReadAtOnce, info.bytes - done);
+            FS_TRY(buffer, file->read(info.position + done, static_cast<std::size_t>(length)));
+            sealed = buffer;
+            envelope = openEnvelope(sealed);
+        }
         if (!envelope.ok()) return damaged(info, where);
         records.push_back(envelope->crc);
         done += envelope->size;
-        FS_TRY(const CheckpointData data,
-               decodeCheckpointData(BytesView(sealed).substr(0, envelope->size)));
+        FS_TRY(const CheckpointData data, decodeCheckpointData(sealed.substr(0, envelope->size)));
+        sealed.remove_prefix(envelope->size);
         if (data.shard != info.shard || data.n != info.n) {
             return Error{Errc::kCorrupt, where
                                              + " holds another checkpoint than the control log "

@@ -4,7 +4,7 @@ fs_add_module(engine_control_core
         assign_message.cpp
         balancer.cpp
         checkpoint_core.cpp
-        command_core.cpp
+        closing_forecast.cpp command_core.cpp
         control_core.cpp
         drain_watch.cpp
         drill_core.cpp

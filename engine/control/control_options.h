@@ -48,6 +48,8 @@ struct ControlOptions {
     bool membersElsewhere = false;  // those beside the first are processes of their own
     std::function<void(std::uint32_t member)> memberRemoved = {};  // of them; on control's strand
     std::string sourceUri;
+    std::vector<OperatorSnapshot> operators = {};  // without figures
+    bool mergesKeys = true;                        // see Job
     std::uint32_t nodes = 4;
     std::uint32_t shards = 16;
     // With which a new data directory begins; empty: all alike, over the nodes in turn.

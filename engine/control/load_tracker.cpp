@@ -62,8 +62,10 @@ void LoadTracker::onNodeReport(const NodeReport& report)
     node.busyNanos = report.busyNanos;
     node.netBytes = report.netBytes;
     if (!report.costs.empty()) costs_[report.node] = report.costs;
-    for (const NodeShardReport& entry : report.shards)
+    for (const NodeShardReport& entry : report.shards) {
         measure(shards_[entry.shard], entry);
+        closings_.onReport(entry.shard, entry.timers);
+    }
 }
 
 void LoadTracker::measure(Shard& shard, const NodeShardReport& entry)
@@ -118,7 +120,10 @@ void LoadTracker::fillIn(ShardTick& tick, const EdgeShardReport& report, NodeId 
     tick.nodeNetwork = node.network;
     shard.usual += kNewInUsual * (tick.actual - shard.usual);
     if (shard.second.size() == kTicksPerSecond) shard.second.erase(shard.second.begin());
-    shard.second.push_back({tick.records, tick.bytes, tick.actual});
+    const Ppm closing = shareOf(static_cast<double>(closings_.takeSpent(tick.shard).count()),
+                                kTickNanos * ticksAReport_);
+    shard.usualClosing += kNewInUsual * (closing - shard.usualClosing);
+    shard.second.push_back({tick.records, tick.bytes, tick.actual + closing});
     ShardLoad& load = loads_[tick.shard];
     load.tick = tick;
     load.rate = rateOf(shard.second);
@@ -144,6 +149,7 @@ PredictRequest LoadTracker::onEdgeReport(const EdgeReport& report,
 {
     PredictRequest request;
     request.tick = ++number_;
+    closings_.onStreamTime(report.source.streamTimeMs, now);
     ticksAReport_ = slowPace(owner.size());
     for (const EdgeShardReport& entry : report.shards) {
         const auto node = owner.find(entry.tick.shard);
@@ -200,12 +206,27 @@ std::map<NodeId, NodeAhead> LoadTracker::nodesAhead(const AssignmentState& assig
     return nodes;
 }
 
+// Where windows open and close again within a horizon, their timers are not set yet: no less is
+// expected than they have taken lately.
+void LoadTracker::addClosing(ShardId id, ShardLoad& load) const
+{
+    const Shard* const shard = shards_.find(id);
+    for (std::size_t i = 0; shard != nullptr && i < kHorizonMs.size(); ++i) {
+        const Ppm known = closings_.of(id, kHorizonMs[i]);
+        const Ppm closing = known == 0 ? 0 : std::max(known, clampPpm(shard->usualClosing));
+        if (i == kOneSecond) load.closing = closing;
+        for (Ppm* quantile : {&load.ahead[i].p10, &load.ahead[i].p50, &load.ahead[i].p90})
+            *quantile = std::min(kLoadMax, *quantile + closing);
+    }
+}
+
 void LoadTracker::decide(const AssignmentState& assignment, Instant now)
 {
     const double mean = meanOfUsual(assignment);
     for (const auto& [id, shard] : assignment.shards) {
         ShardLoad& load = loads_[id];
         load.ahead = forecasts_.forecast(id, now);
+        addClosing(id, load);
         if (!options_.forecasts)
             load.ahead.fill({id, load.rate.load, load.rate.load, load.rate.load});
         load.forecast = load.ahead[kOneSecond];

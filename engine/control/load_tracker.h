@@ -4,6 +4,7 @@
 // what was forecast against what came, and falls back to the reactive estimate whenever the gate
 // says so. Pure: time arrives with each call.
 #include "engine/base/time.h"
+#include "engine/control/closing_forecast.h"
 #include "engine/model/message.h"
 #include "engine/model/record_cost.h"
 #include "engine/model/shard_table.h"
@@ -41,6 +42,7 @@ public:
         double nanosPerRecord = 0;  // measured lately
         LoadForecast forecast;      // the one in force, of the next second
         ForecastCore::Ahead ahead;  // of every horizon
+        Ppm closing = 0;            // the part of `forecast` that timers bring
         LoadClass loadClass = LoadClass::kLow;
         IntervalDecision interval;
     };
@@ -115,10 +117,12 @@ private:
         Fading expected;                           // by the edge, which knows no shard's own cost
         std::vector<Work> second;                  // the ticks of the last second
         double usual = 0;                          // load of the last seconds, the older ones less
+        double usualClosing = 0;                   // likewise
         std::optional<Nanos> checkpointCost = {};  // measured
     };
     void measure(Shard& shard, const NodeShardReport& entry);
     void fillIn(ShardTick& tick, const EdgeShardReport& report, NodeId node);
+    void addClosing(ShardId shard, ShardLoad& load) const;
     Rate rateOf(const std::vector<Work>& second) const;
     double meanOfUsual(const AssignmentState& assignment) const;
     Nanos checkpointCost(ShardId shard) const;
@@ -126,6 +130,7 @@ private:
 
     Options options_;
     ForecastCore forecasts_;
+    ClosingForecast closings_;
     LoadClassifier classifier_;
     std::map<NodeId, Node> nodes_;
     ShardTable<Shard> shards_;

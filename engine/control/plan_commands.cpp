@@ -55,6 +55,15 @@ std::string namesOf(const std::vector<PlanStep>& steps)
     return text;
 }
 
+// The console reads the moves of a dry run from these words, to carry out just those.
+Result<PlanCommands::Outcome> withEachStep(Result<PlanCommands::Outcome> outcome)
+{
+    if (!outcome.ok() || !outcome->entry) return outcome;
+    for (const PlanStep& step : outcome->entry->steps)
+        if (outcome->entry->steps.size() > 1) outcome->text += "; " + namesOf({step});
+    return outcome;
+}
+
 }  // namespace
 
 std::optional<Result<PlanCommands::Outcome>> PlanCommands::take(Instant now, const Command& command,
@@ -70,7 +79,9 @@ std::optional<Result<PlanCommands::Outcome>> PlanCommands::take(Instant now, con
             [&](const DrainCommand& m) -> Taken { return drain(m.node); },
             [&](const CordonCommand& m) -> Taken { return cordon(m); },
             [&](const StandbyCommand& m) -> Taken { return standby(m); },
-            [&](const RebalanceCommand&) -> Taken { return rebalance(); },
+            [&](const RebalanceCommand&) -> Taken {
+                return command.dryRun ? withEachStep(rebalance()) : rebalance();
+            },
             [&](const RescaleCommand& m) -> Taken { return rescale(m.shards); },
             [&](const PlanCommand& m) -> Taken { return plan(m); },
             [&](const CancelCommand& m) -> Taken { return cancel(now, command, m, effects); },
@@ -215,10 +226,11 @@ Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolat
         return opened(std::move(merges),
                       "leave the records of " + key + " to " + count(isolate.over, "shard"));
     }
-    if (putsOut_) {
+    if (wholeKeys_) {
         return Error{Errc::kUnsupported,
                      "isolate --over: each of its shards knows a part of the key's result, and a "
-                     "sink wants all of it: leave --over out, or run without --sink"};
+                     "sink wants all of it, as does every operator but aggregate: leave --over "
+                     "out, or aggregate without --sink"};
     }
     FS_TRY(NodeId to, nodeFor(isolate.to));
     FS_TRY_STATUS(mayReslot(view_.assignment));

@@ -29,14 +29,14 @@ public:
         std::vector<ShardId> changed = {};          // whose owners are to be told then
     };
 
-    // `putsOut`: there is a sink.
+    // `wholeKeys`: a sink or an operator needs all records of a key in one shard.
     PlanCommands(const ControlView& view, OwnershipCore& ownership, const ReshardCore& reshards,
-                 const Planner& planner, bool putsOut)
+                 const Planner& planner, bool wholeKeys)
         : view_(view),
           ownership_(ownership),
           reshards_(reshards),
           planner_(planner),
-          putsOut_(putsOut)
+          wholeKeys_(wholeKeys)
     {
     }
 
@@ -70,7 +70,7 @@ private:
     OwnershipCore& ownership_;
     const ReshardCore& reshards_;
     const Planner& planner_;
-    bool putsOut_;
+    bool wholeKeys_;
 };
 
 }  // namespace foreshard

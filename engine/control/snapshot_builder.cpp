@@ -139,6 +139,7 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
         shard.lastCheckpoint = *newest;
     }
     shard.ahead.assign(load.ahead.begin(), load.ahead.end());
+    shard.closing = load.closing;
     shard.waiting = load.tick.backlog;
     return shard;
 }
@@ -280,6 +281,31 @@ SinkSnapshot SnapshotBuilder::sink() const
     return snapshot;
 }
 
+std::vector<OperatorSnapshot> SnapshotBuilder::operators()
+{
+    const std::int64_t source = view_.edge.report().source.streamTimeMs;
+    std::int64_t slowest = source;
+    std::vector<OperatorSnapshot> all = options_.operators;
+    for (const auto& [id, owner] : view_.assignment.shards) {
+        if (owner.slots.empty()) continue;  // another one takes its state over
+        const NodeShardReport* const entry = view_.reported(id);
+        // A sum without a shard that restores would not be true.
+        if (entry == nullptr) return operators_.empty() ? options_.operators : operators_;
+        for (std::size_t i = 0; i < std::min(all.size(), entry->operators.size()); ++i)
+            all[i].figures.add(entry->operators[i]);
+        const TimerReport& timers = entry->timers;
+        if (entry->applied < view_.edge.of(id).lastN && timers.streamTimeMs != kNoTime)
+            slowest = std::min(slowest, timers.streamTimeMs);
+        if (timers.nextMs > kNoTime) slowest = std::min(slowest, timers.nextMs - 1);
+    }
+    for (OperatorSnapshot& one : all) {
+        if (!one.timed || source == kNoTime) continue;
+        one.watermarkMs = slowest - one.latenessMs;
+        one.lagMs = source - slowest;
+    }
+    return operators_ = all;
+}
+
 void SnapshotBuilder::addPlans(ClusterSnapshot& snapshot) const
 {
     const std::vector<PlanRecord>& plans = view_.assignment.plans;
@@ -362,6 +388,7 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.deadLetters = view_.letters.count();
     snapshot.refusedMessages = engine.refusedMessages;
     snapshot.sink = sink();
+    snapshot.operators = operators();
     return snapshot;
 }
 

@@ -82,6 +82,7 @@ private:
     void addTotals(ClusterSnapshot& snapshot, bool firstLife) const;
     RunTotals totals() const;
     SinkSnapshot sink() const;
+    std::vector<OperatorSnapshot> operators();
     void addPlans(ClusterSnapshot& snapshot) const;
     void refreshStates();
 
@@ -89,6 +90,7 @@ private:
     Parts parts_;
     const ControlOptions& options_;
     RecoveryForecast recoveries_;
+    std::vector<OperatorSnapshot> operators_;  // when all shards were last heard of
     HistoryRings rings_;
     RunFigures figures_;
     LatencyFigures latency_;        // until records were applied

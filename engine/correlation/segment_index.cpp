@@ -62,7 +62,7 @@ std::optional<FrameEntry> SegmentIndex::frameOfOffset(Offset offset) const
 {
     if (offset < firstOffset_ || offset > lastOffset_) return std::nullopt;
     for (const auto& entry : frames_) {
-        if (offset < entry.firstOffset || offset > entry.lastOffset) continue;
+        if (entry.records == 0 || offset < entry.firstOffset || offset > entry.lastOffset) continue;
         const auto set = offsets_.find(entry.shard);
         if (set != offsets_.end() && set->second.contains(offset - firstOffset_)) return entry;
     }

@@ -55,8 +55,21 @@ BatchCore::Cut BatchCore::cut(const std::vector<RecordView>& records)
         add(record, out);
     std::sort(begun_.begin(), begun_.end());
     for (const auto& [id, shard] : begun_)
-        cutFrame(id, *shard, out);
+        if (shard->packer.count() > 0) cutFrame(id, *shard, out);
     begun_.clear();
+    return out;
+}
+
+BatchCore::Cut BatchCore::cutTime(const std::vector<ShardId>& shards,
+                                  const SourcePosition& position)
+{
+    Cut out;
+    for (const ShardId id : shards) {
+        Shard& shard = shardOf(id);
+        shard.firstOffset = shard.lastOffset = position.nextOffset - 1;
+        shard.streamTimeMs = position.streamTimeMs;
+        cutFrame(id, shard, out);
+    }
     return out;
 }
 
@@ -73,13 +86,13 @@ void BatchCore::add(const RecordView& record, Cut& out)
         begun_.emplace_back(id, &shard);
     }
     shard.lastOffset = record.offset;
+    shard.streamTimeMs = record.streamTimeMs;
     shard.packer.add(record);
     shard.indexed.offsets.push_back(record.offset);
     if (data || !record.key.empty()) shard.indexed.keyHashes.push_back(hash);
     if (data) {
         ++out.dataRecords;
         shard.nanos += static_cast<double>(cost.nanos);
-        eventTimeMs_ = std::max(eventTimeMs_, record.eventTimeMs);
         const std::uint32_t slot = slotOfHash(hash);
         shard.arrivals.add(record, cost, slots_.add(slot, cost.nanos));
         if (slot == shard.hotSlot && slot != shard.hotKeySlot) {
@@ -92,7 +105,6 @@ void BatchCore::add(const RecordView& record, Cut& out)
 
 void BatchCore::cutFrame(ShardId id, Shard& shard, Cut& out) const
 {
-    if (shard.packer.count() == 0) return;
     BoxFrame cut;
     cut.box = shard.box;
     FrameHeader& header = cut.frame.header;
@@ -101,7 +113,7 @@ void BatchCore::cutFrame(ShardId id, Shard& shard, Cut& out) const
     header.firstOffset = shard.firstOffset;
     header.lastOffset = shard.lastOffset;
     header.records = shard.packer.count();
-    header.eventTimeMs = eventTimeMs_;
+    header.eventTimeMs = shard.streamTimeMs;
     cut.frame.records = shard.packer.take();
     // Reserve: the next frame will hold about as many records.
     IndexedRecords next;

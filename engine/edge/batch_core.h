@@ -50,6 +50,8 @@ public:
 
     // REQUIRES: assign() has succeeded.
     Cut cut(const std::vector<RecordView>& records);
+    // Frames without records; `position` is that behind the newest record.
+    Cut cutTime(const std::vector<ShardId>& shards, const SourcePosition& position);
     // By shard: what arrived in a tick that took `span`, and since the start; the rest is empty.
     std::vector<EdgeShardReport> closeTick(Nanos span);
 
@@ -63,7 +65,8 @@ private:
         IndexedRecords indexed;  // of the records in it
         Offset firstOffset = 0;
         Offset lastOffset = 0;
-        double nanos = 0;  // that the records in the packer are expected to cost
+        std::int64_t streamTimeMs = kNoTime;  // at lastOffset
+        double nanos = 0;                     // that the records in the packer are expected to cost
         std::uint32_t hotSlot = SlotLoads::kNoSlot;
         std::uint32_t hotKeySlot = SlotLoads::kNoSlot;  // that hotKey is of
         Bytes hotKey;
@@ -79,7 +82,6 @@ private:
     std::map<ShardId, Shard> shards_;
     std::vector<Shard*> byId_;                       // of shards_, by number: for every record
     std::vector<std::pair<ShardId, Shard*>> begun_;  // have records in their packer
-    std::int64_t eventTimeMs_ = 0;                   // the latest so far
     SlotLoads slots_;
 };
 

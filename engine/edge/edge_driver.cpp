@@ -80,7 +80,10 @@ void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
     std::visit(Overloaded{
                    [this](const RouteTable& m) { onRoutes(m); },
                    [this](const Subscribe& m) { delivery_->onSubscribe(m); },
-                   [this](const Applied& m) { delivery_->onApplied(m); },
+                   [this](const Applied& m) {
+                       delivery_->onApplied(m);
+                       ingest_->heard(m);
+                   },
                    [this](const Truncate& m) { delivery_->onTruncate(m); },
                    [this](const Retain& m) { delivery_->onRetain(m); },
                    [this](const RecordCosts& m) { ingest_->price(m.costs); },

@@ -1,6 +1,7 @@
 #include "engine/edge/ingest.h"
 
 #include "engine/base/crash_point.h"
+#include "engine/model/job.h"
 #include "engine/source/pipe_resume.h"
 
 #include <utility>
@@ -9,6 +10,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kIdle = 2ms;
+constexpr Nanos kTimeEvery = 20ms;
 constexpr Nanos kSpaceAgain = 200ms;
 // A batch costs a sync of every box, and a frame as much with one record as with many. Where few
 // records arrive, each batch waits for more of them; longer where they go to hundreds of shards.
@@ -30,7 +32,6 @@ Ingest::Ingest(Env& env, const EdgeOptions& options, BoxStore& boxes, BacklogCor
       heard_(std::move(heard)),
       memory_(env.disk, options.dataDirectory),
       batches_(options.frameBytes),
-      gate_(options.backlogBytesMax),
       space_(options.lowSpaceBytes)
 {
 }
@@ -44,12 +45,16 @@ Status Ingest::open(PushQueue* pushed)
                       &memory_.stored(), options_.finishAtEnd, {pushed, options_.parser.get()}));
     if (options_.wrapSource) source_ = options_.wrapSource(std::move(source_));
     notes_.begin(options_.schema.source, position_.nextOffset);
+    FS_TRY(const Job job, jobOf(options_.schema));
+    time_ = StreamTimeCore(job.reachMs(), position_);
+    if (time_.on()) bringTime();
     return {};
 }
 
 Status Ingest::assign(const RouteTable& routes)
 {
     FS_TRY_STATUS(batches_.assign(routes));
+    time_.assign(routes);
     routed_ = true;
     spaceAsked_ = {};  // the last answer may be old
     pace_.gather = routes.shards.size() >= kManyShards ? kGatherForMany : kGather;
@@ -77,7 +82,7 @@ void Ingest::goOn()
                           isOver(),        unwritten_.has_value(),
                           pace_.keepsUp,   boxes_.batchesInFlight(),
                           backlog_.bytes()};
-    switch (gate_.next(state, [this] { return spaceIsLow(); })) {
+    switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;
         case ReadStep::kWaitForSpace:
@@ -124,7 +129,10 @@ Status Ingest::readBatch()
     notes_.ended(batch.end);
     if (source_->continues())
         notes_.continues(continuationNote(options_.schema.source, position_.byte));
-    if (batch.parsed.records.empty()) return {};
+    if (batch.parsed.records.empty()) {
+        if (batch.end) time_.end();
+        return {};
+    }
     unwritten_ = std::move(batch);
     crashPoint("source.taken");
     return {};
@@ -153,14 +161,36 @@ void Ingest::writeUnwritten()
 Status Ingest::append(Source::Batch batch)
 {
     const Offset first = batch.parsed.records.front().offset;
-    BatchCore::Cut cut = batches_.cut(batch.parsed.records);
+    time_.take(batch.parsed.records);
     notes_.taken(batch.parsed);
     position_ = batch.after;
-    stampFrames(cut.frames, boxes_.core(), {position_, env_.strand.wallNow(), batch.due, first});
+    time_.note(position_);
+    if (batch.end) time_.end();
+    return append(batches_.cut(batch.parsed.records), batch.due, first);
+}
+
+void Ingest::bringTime()
+{
+    env_.strand.postAfter(kTimeEvery, lifetime_.guard([this] { bringTime(); }));
+    if (!routed_ || halted_ || stopped_ || boxes_.batchesInFlight() >= kBatchesInFlightMax) return;
+    const Instant now = env_.strand.now();
+    const std::vector<ShardId> shards = time_.waiting(now, backlog_.bytes() == 0);
+    if (shards.empty() || backlog_.bytes() > options_.backlogBytesMax || spaceIsLow()) return;
+    time_.note(position_);
+    const Status status =
+        append(batches_.cutTime(shards, position_), {now}, position_.nextOffset - 1);
+    if (!status.ok()) heard_.fail(status.error().during("close windows"));
+}
+
+Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
+{
+    stampFrames(cut.frames, boxes_.core(), {position_, env_.strand.wallNow(), due, first});
     std::vector<std::pair<ShardId, FrameNo>> frames;
     frames.reserve(cut.frames.size());
     Appended appended{cut.dataRecords, position_, {}};
-    for (const BoxFrame& frame : cut.frames) {
+    const Instant now = env_.strand.now();
+    for (BoxFrame& frame : cut.frames) {
+        time_.grant(frame.frame.header, now);
         const ShardId shard = frame.frame.header.shard;
         frames.emplace_back(shard, frame.frame.header.n);
         const bool again = !appended.shards.empty() && appended.shards.back() == shard;

@@ -12,6 +12,7 @@
 #include "engine/edge/source_memory.h"
 #include "engine/edge/source_notes.h"
 #include "engine/edge/space_watch.h"
+#include "engine/edge/stream_time_core.h"
 #include "engine/env/env.h"
 #include "engine/model/message.h"
 #include "engine/source/source.h"
@@ -51,7 +52,9 @@ public:
     void tick(Instant now);
 
     // The source has ended or reading was stopped, and all that was read is handed to the boxes.
-    bool finished() const { return isOver() && !unwritten_; }
+    // At its end, no window is open either.
+    bool finished() const { return isOver() && !unwritten_ && (stopped_ || time_.settled()); }
+    void heard(const Applied& applied) { time_.heard(applied); }
     const SourceSnapshot& report() const { return notes_.report(); }
     // By shard: what arrived in a tick that took `span`.
     std::vector<EdgeShardReport> closeTick(Nanos span) { return batches_.closeTick(span); }
@@ -66,6 +69,9 @@ private:
     Status readBatch();
     void writeUnwritten();
     Status append(Source::Batch batch);
+    Status append(BatchCore::Cut cut, const SourceTiming& due, Offset first);
+    // Sends frames of time to the shards that wait for them, again and again.
+    void bringTime();
     // What a batch brought, for when it is durable.
     struct Appended {
         std::uint64_t records = 0;
@@ -90,7 +96,7 @@ private:
     SourceMemory memory_;
     std::unique_ptr<Source> source_;
     BatchCore batches_;
-    ReadGate gate_;
+    StreamTimeCore time_;
     SpaceWatch space_;
     SourceNotes notes_;
     SourcePosition position_;                 // behind the newest batch handed to the boxes

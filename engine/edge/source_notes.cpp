@@ -33,8 +33,9 @@ void SourceNotes::sayAbsent()
 {
     const bool enough = report_.end ? records_ > 0 : records_ >= kRecordsWithoutField;
     if (absentField_.empty() || !enough) return;
-    continues("no record so far has a field '" + absentField_
-              + "': what is kept of it stays empty: check how --agg spells it");
+    continues(
+        "no record so far has a field '" + absentField_
+        + "': what is kept of it stays empty: check how --agg, --where and the others spell it");
 }
 
 void SourceNotes::taken(const ParsedBatch& parsed)
@@ -44,6 +45,7 @@ void SourceNotes::taken(const ParsedBatch& parsed)
     sayAbsent();
     report_.recordsRejected += parsed.rejected;
     report_.rejectedLines += parsed.rejectedLines;
+    report_.recordsFiltered += parsed.filtered;
     report_.blankLines += parsed.blankLines;
     report_.timesUnreadable += parsed.timesUnreadable;
     report_.bytesInvalidUtf8 += parsed.invalidUtf8;
@@ -53,7 +55,7 @@ void SourceNotes::taken(const ParsedBatch& parsed)
         report_.rejectsByReason[reason] += parsed.byReason[reason];
     for (std::size_t i = 0; i < parsed.records.size(); ++i) {
         const RejectReason reason = parsed.records[i].reason;
-        if (reason == RejectReason::kNone || reason == RejectReason::kBlankLine) continue;
+        if (!isFault(reason)) continue;
         report_.newestReject = {parsed.lines[i], reason};
         if (report_.firstReject.line == 0) report_.firstReject = report_.newestReject;
     }
@@ -66,6 +68,7 @@ void SourceNotes::durable(std::uint64_t records, const SourcePosition& after)
     report_.recordsIn += records;
     report_.nextOffset = after.nextOffset;
     report_.bytesIn = after.byte;
+    report_.streamTimeMs = after.streamTimeMs;
 }
 
 void SourceNotes::fullDisk(const std::string& directory)

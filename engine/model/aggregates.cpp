@@ -60,14 +60,6 @@ std::optional<std::string> takeField(BytesView& inside)
     return field;
 }
 
-std::size_t indexOf(std::vector<std::string>& fields, const std::string& field)
-{
-    const auto found = std::find(fields.begin(), fields.end(), field);
-    if (found != fields.end()) return static_cast<std::size_t>(found - fields.begin());
-    fields.push_back(field);
-    return fields.size() - 1;
-}
-
 Result<AggregateCall> parseCall(BytesView text, AggregateList& list)
 {
     AggregateCall call;
@@ -95,11 +87,19 @@ Result<AggregateCall> parseCall(BytesView text, AggregateList& list)
         inside = {};
     }
     if (!inside.empty()) return wrong(text, "text stands behind the field");
-    call.field = indexOf(takesText(call.function) ? list.texts : list.numbers, *field);
+    call.field = placeField(takesText(call.function) ? list.texts : list.numbers, *field);
     return call;
 }
 
 }  // namespace
+
+std::size_t placeField(std::vector<std::string>& fields, const std::string& field)
+{
+    const auto found = std::find(fields.begin(), fields.end(), field);
+    if (found != fields.end()) return static_cast<std::size_t>(found - fields.begin());
+    fields.push_back(field);
+    return fields.size() - 1;
+}
 
 Result<AggregateList> parseAggregates(const std::string& text)
 {

@@ -54,6 +54,9 @@ struct AggregateList {
     bool required = false;
 };
 
+// Where `field` stands in `fields`; it is added if it is not there.
+std::size_t placeField(std::vector<std::string>& fields, const std::string& field);
+
 // "count, sum(price), quantile(latency,0.99)"; a field with a comma, a bracket or blanks at an end
 // stands in double quotes. kInvalid names the part that is wrong.
 Result<AggregateList> parseAggregates(const std::string& text);

@@ -25,8 +25,11 @@ struct FrameHeader {
     // When its first record was due at the source, or was read when the source has no pace;
     // monotonic in the edge's process, for latency only.
     Instant dueAt;
-    // The latest event time of any shard's records up to here, as far as this edge has read them.
+    // The stream time at lastOffset, and how many keys that wait for it are called behind the
+    // records, at most. A frame without records only brings time; both its offsets are that of the
+    // stream's newest record.
     std::int64_t eventTimeMs = 0;
+    std::uint32_t timers = 0;
 };
 
 // `records` is the packed form of wire/record_codec.h.

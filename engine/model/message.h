@@ -39,6 +39,7 @@ struct Subscribed : Tenure {
 struct Applied : Tenure {
     NodeId node;
     FrameNo n = 0;
+    std::int64_t wakeMs = kNeverMs;  // the earliest stream time that a key waits for, behind n
 };
 // control -> edge: the whole table; an older version never replaces a newer one.
 struct RouteTable {
@@ -189,6 +190,8 @@ struct NodeShardReport : Tenure {
     std::int64_t lagMicros = 0;        // from when its newest records were due to when it had them
     bool unborn =
         false;  // it applies its records, and has not heard that its first state is listed
+    std::vector<OperatorFigures> operators = {};
+    TimerReport timers = {};
 };
 // node -> control, every 50 ms: also the heartbeat.
 struct NodeReport {

@@ -3,6 +3,7 @@
 // record itself: the other numbers, then the texts, packed one behind the other (wire/FORMAT.md).
 // Pure.
 #include "engine/base/bytes.h"
+#include "engine/model/record.h"
 
 #include <cstddef>
 #include <optional>
@@ -15,6 +16,18 @@ void packValue(Bytes& out, std::optional<BytesView> text);
 
 // Number `index` (from 1 on: 0 is RecordView::value). NaN when the record has none.
 double numberIn(BytesView moreValues, std::size_t index);
+
+// The record as it is written, without its line end.
+inline BytesView lineOf(const RecordView& record)
+{
+    return record.raw.substr(0, record.raw.find_last_not_of("\r\n") + 1);
+}
+
+// As numberIn(), from 0 on.
+inline double numberOf(const RecordView& record, std::size_t index)
+{
+    return index == 0 ? record.value : numberIn(record.moreValues, index);
+}
 
 // Text `index` behind `numbers` numbers, RecordView::value among them. Nothing when the record has
 // none.

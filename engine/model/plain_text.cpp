@@ -1,6 +1,7 @@
 #include "engine/model/plain_text.h"
 
 #include "engine/base/check.h"
+#include "engine/model/event_time.h"
 
 #include <charconv>
 #include <cmath>
@@ -151,6 +152,7 @@ std::string csvCell(const Cell& cell)
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return std::to_string(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return plainDecimal(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return csvField(*text);
+    if (const auto* time = std::get_if<EventTime>(&cell)) return isoMoment(time->ms);
     return {};
 }
 
@@ -159,6 +161,7 @@ std::string jsonCell(const Cell& cell)
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return std::to_string(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return jsonNumber(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return jsonString(*text);
+    if (const auto* time = std::get_if<EventTime>(&cell)) return '"' + isoMoment(time->ms) + '"';
     return "null";
 }
 

@@ -49,6 +49,14 @@ const char* rejectReasonText(RejectReason reason)
             return "value is beyond the largest number";
         case RejectReason::kGrownLine:
             return "goes on with a line that was counted before it was complete";
+        case RejectReason::kFiltered:
+            return "left out by --where";
+        case RejectReason::kMixedTypes:
+            return "an expression reckons with a field that is no number";
+        case RejectReason::kNoValue:
+            return "an expression has no value, as after a division by zero";
+        case RejectReason::kExpressionFailed:
+            return "an expression failed: an overflow, too long a text, or no JSON";
     }
     return "unknown reason";
 }

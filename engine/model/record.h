@@ -2,6 +2,7 @@
 // One item of the stream, as the edge sees it and as a frame carries it.
 #include "engine/base/bytes.h"
 #include "engine/base/ids.h"
+#include "engine/model/event_time.h"
 
 #include <cstdint>
 #include <string>
@@ -37,9 +38,20 @@ enum class RejectReason : std::uint8_t {
     kValueMissing,
     kValueInexact,  // an integer that a double cannot hold
     kValueTooLarge,
-    kGrownLine,  // the rest of a line that was counted as complete at the end of the source
+    kGrownLine,   // the rest of a line that was counted as complete at the end of the source
+    kFiltered,    // by --where; counted apart
+    kMixedTypes,  // an expression reckons with a field that holds text
+    kNoValue,     // an expression makes NULL of fields that are all there
+    kExpressionFailed,
 };
-inline constexpr int kRejectReasonCount = 22;
+inline constexpr int kRejectReasonCount = 26;
+
+// Something is wrong with such a row: it was not just left out.
+constexpr bool isFault(RejectReason reason)
+{
+    return reason != RejectReason::kNone && reason != RejectReason::kBlankLine
+           && reason != RejectReason::kFiltered;
+}
 
 // A sentence for people, e.g. "value is not a number".
 const char* rejectReasonText(RejectReason reason);
@@ -55,6 +67,10 @@ struct RecordView {
     BytesView type;        // empty when the stream has no type field; at most 255 bytes
     BytesView key;
     BytesView raw;  // verbatim, with its line end
+    // With this record, where an operator goes by event time. A source says how far the record may
+    // bring it; the edge sees to it that it never falls.
+    std::int64_t streamTimeMs = kNoTime;
+    std::uint8_t source = 0;  // of several, by StreamSchema::sources
 };
 
 // How far a source has been consumed; rides in the buffer box, so it is as durable as the records.
@@ -63,8 +79,33 @@ struct SourcePosition {
     std::uint64_t line = 0;  // lines consumed, for messages
     Offset nextOffset = 0;   // offset the next record will get
     std::uint64_t hash = 0;  // SourceFingerprint::hash() of the bytes in front; 0: not known
+    Bytes cursor = {};       // what else a source must know to go on; only that source reads it
+    // The edge's notes: the latest event time, and the stream time.
+    std::int64_t latestMs = kNoTime;
+    std::int64_t streamTimeMs = kNoTime;
 
     friend bool operator==(const SourcePosition&, const SourcePosition&) = default;
+};
+
+// One of several sources of a stream. What is empty is as the StreamSchema says.
+struct NamedSource {
+    std::string name;
+    std::string uri;
+    std::vector<std::string> options =
+        {};  // "key=customer", "where=total > 0": see schemaOfSource()
+
+    friend bool operator==(const NamedSource&, const NamedSource&) = default;
+};
+
+// An operator as it was asked for: see model/job.h.
+struct OperatorText {
+    std::string text;  // "daily=window:tumbling?size=1d"
+    // Of a user's own: the script or the plug-in's SHA-256, and the fields that it asks for.
+    std::string code = {};
+    std::vector<std::string> numbers = {};
+    std::vector<std::string> texts = {};
+
+    friend bool operator==(const OperatorText&, const OperatorText&) = default;
 };
 
 // What fields a record has and where they are; written once into the data directory.
@@ -77,6 +118,10 @@ struct StreamSchema {
     std::string valueField;
     std::uint64_t recordBytesMax = 1U << 20U;
     std::string aggregates = {};  // what is kept of a key; empty: count, sum, min, max of the value
+    std::string where = {};       // an SQL expression; empty: every row counts
+    std::vector<std::string> lets = {};        // NAME=EXPRESSION, each may use those before it
+    std::vector<OperatorText> operators = {};  // empty: aggregate
+    std::vector<NamedSource> sources = {};  // empty, or two and more; `source` is the first one's
 
     friend bool operator==(const StreamSchema&, const StreamSchema&) = default;
 };

@@ -10,6 +10,7 @@
 #include "engine/model/drill.h"
 #include "engine/model/event.h"
 #include "engine/model/load.h"
+#include "engine/model/operator_figures.h"
 #include "engine/model/output.h"
 #include "engine/model/proposal.h"
 #include "engine/model/raft_role.h"
@@ -95,6 +96,7 @@ struct ShardSnapshot {
     Ppm hottestShare = 0;       // of what arrives for the shard
     Ppm waiting = 0;  // work that lies in the buffer box undone; kOneNode: a second of one node
     bool promiseKept = true;  // false: the policy is `promise`, and it would be away for longer
+    Ppm closing = 0;          // the part of `predicted` that is the closing of windows
     friend bool operator==(const ShardSnapshot&, const ShardSnapshot&) = default;
 };
 
@@ -212,6 +214,8 @@ struct SourceSnapshot {
     std::uint64_t timesUnreadable = 0;  // records that count, with an unknown time
     RejectNote firstReject;
     RejectNote newestReject;
+    std::uint64_t recordsFiltered = 0;    // left out by --where
+    std::int64_t streamTimeMs = kNoTime;  // where an operator goes by event time
 };
 
 struct SinkSnapshot {
@@ -265,6 +269,7 @@ struct ClusterSnapshot {
     BalanceMode balance = BalanceMode::kOff;
     std::vector<ProposalSnapshot> proposals;  // newest last, at most 32
     std::vector<DrillSnapshot> drills;        // newest last, at most 32
+    std::vector<OperatorSnapshot> operators;
 };
 
 }  // namespace foreshard

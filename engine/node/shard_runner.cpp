@@ -388,7 +388,7 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
         reportRecovery(after);
         crashPoint("frame.apply.after");
     }
-    context_.send("edge", Applied{assigned_, context_.node, core_.appliedN()});
+    context_.send("edge", Applied{assigned_, context_.node, core_.appliedN(), wakeMs()});
     crashPoint("applied.sent");
 }
 
@@ -462,11 +462,32 @@ bool ShardRunner::tryRecords(const SharedFrame& frame)
     }
     // The envelope's checksum held, so a record that does not parse was packed wrongly here.
     FS_CHECK(records.status().ok());
-    state_->passTime(frame.header.eventTimeMs, frame.header.lastOffset, outputs_.rows());
+    passTime(frame.header);
     recordsApplied_ += data;
     if (core_.state() == ShardState::kReplaying) replayed_ += data;
     if (cost.count() > 0) context_.env.strand.spend(cost, context_.operatorSpec.workBusy);
     return true;
+}
+
+std::int64_t ShardRunner::wakeMs() const
+{
+    const TimerQueue::Timer* const next = state_->timers().next();
+    return next == nullptr ? kNeverMs : next->ms;
+}
+
+void ShardRunner::passTime(const FrameHeader& frame)
+{
+    if (frame.timers == 0) return;
+    timers_.streamTimeMs = frame.eventTimeMs;
+    // What closing costs is forecast by itself, and no part of what a record costs.
+    const bool closes = wakeMs() <= frame.eventTimeMs;
+    const Nanos records = closes ? context_.clock.lap() : Nanos{0};
+    timers_.fired +=
+        state_->passTime(frame.eventTimeMs, frame.lastOffset, outputs_.rows(), frame.timers);
+    state_->beginFrame();  // forgets the keys that are spent
+    if (!closes) return;
+    timers_.firedNanos += context_.clock.lap().count();
+    context_.clock.resume(records);
 }
 
 void ShardRunner::reportRecovery(Instant now)
@@ -503,6 +524,9 @@ NodeShardReport ShardRunner::report() const
     report.outputsFull = outputs_.full();
     report.outputFloor = outputs_.floor();
     report.unborn = seam_->isUnborn();
+    report.operators = state_->figures();
+    report.timers = timers_;
+    state_->timers().describe(report.timers);
     const bool lately = context_.env.strand.now() - newestApplied_ < kQuiet;
     if (lately && newestDue_.nanos > 0)
         report.lagMicros = std::max<std::int64_t>(0, (newestApplied_ - newestDue_).count() / 1000);

@@ -118,6 +118,8 @@ private:
     // records is quarantined.
     bool applyRecords(const SharedFrame& frame);
     bool tryRecords(const SharedFrame& frame);
+    void passTime(const FrameHeader& frame);
+    std::int64_t wakeMs() const;
     void sayPoisoned(Instant now);
     void applyFrame(const SharedFrame& frame);
     bool passSeam();  // false: not yet
@@ -142,6 +144,7 @@ private:
     std::uint64_t recordsApplied_ = 0;
     std::int64_t busyNanos_ = 0;
     std::int64_t checkpointNanos_ = 0;
+    TimerReport timers_;
     Instant newestDue_;      // of the frame that was applied last
     Instant newestApplied_;  // and when that was
     Instant began_;

@@ -39,14 +39,11 @@ Result<bool> ShardSeam::takeOver(KeyedState& state, CheckpointId& bad)
     FS_TRY(const std::vector<CheckpointStore::Part> taken,
            CheckpointStore::load(context_.env.disk, context_.dataDirectory, seam_.taken, &bad));
     KeyedState parts(state.keyed());
-    KeyFilter others;
-    if (!seam_.shared.empty()) others = [&shared](BytesView key) { return !shared(key); };
     for (const CheckpointStore::Part& part : taken) {
         bad = part.id;
-        FS_TRY_STATUS(state.load(part.state, others));
-        if (!seam_.shared.empty()) FS_TRY_STATUS(parts.load(part.state, shared));
+        FS_TRY_STATUS(parts.load(part.state));
     }
-    state.unite(parts);
+    state.unite(parts, shared);
     return true;
 }
 

@@ -2,4 +2,15 @@
 fs_add_module(engine_operator
     SOURCES aggregate_operator.cpp cost_meter.cpp distinct_sketch.cpp exact_sum.cpp hang_watch.cpp key_table.cpp
         keyed_state.cpp operator_guard.cpp quantile_sketch.cpp records_ahead.cpp
+        final_rows.cpp item_operator.cpp merged_keys.cpp operator_set.cpp record_operators.cpp sorted_items.cpp
+        timer_queue.cpp window_operators.cpp
     DEPENDS fs_engine_env fs_engine_wire)
+
+# Scripts and plug-ins: a target of their own, so that nothing else sees LuaJIT.
+fs_add_module(engine_operator_user
+    SOURCES lua_code.cpp plugin_code.cpp user_code.cpp user_operator.cpp
+    DEPENDS fs_engine_env fs_engine_wire
+    PRIVATE_DEPENDS PkgConfig::LUAJIT PkgConfig::SODIUM ${CMAKE_DL_LIBS})
+target_include_directories(fs_engine_operator_user PRIVATE ${CMAKE_SOURCE_DIR}/resources/include)
+fs_embed_text(fs_engine_operator_user kLuaSandbox ${CMAKE_CURRENT_SOURCE_DIR}/lua_sandbox.lua)
+target_link_libraries(fs_engine_operator PRIVATE fs_engine_operator_user)

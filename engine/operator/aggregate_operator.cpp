@@ -17,13 +17,7 @@ namespace {
 constexpr double kNone = std::numeric_limits<double>::quiet_NaN();
 constexpr std::size_t kWord = sizeof(double);
 
-template <class Plain>
-void store(char* at, Plain value)
-{
-    std::memcpy(at, &value, sizeof value);
-}
-
-void addOne(char* at) { store(at, loadNumber<std::uint64_t>(at) + 1); }
+void addOne(char* at) { storeNumber(at, loadNumber<std::uint64_t>(at) + 1); }
 
 // The extreme of the two; `best` is a NaN while there is none.
 double better(AggregateFunction function, double best, double value)
@@ -122,8 +116,7 @@ void AggregateOperator::apply(const KeyState& state, const RecordView& record, E
         if (part.call.function == AggregateFunction::kCount) {
             addOne(state.fixed() + part.at);
         } else if (!takesText(part.call.function)) {
-            const double number =
-                part.call.field == 0 ? record.value : numberIn(record.moreValues, part.call.field);
+            const double number = numberOf(record, part.call.field);
             if (!std::isnan(number)) applyNumber(state, part, number);
         } else if (const auto text = textIn(record.moreValues, numbers_, part.call.field)) {
             applyText(state, part, record.offset, *text);
@@ -141,7 +134,7 @@ void AggregateOperator::applyNumber(const KeyState& state, const Part& part, dou
     switch (part.call.function) {
         case AggregateFunction::kMin:
         case AggregateFunction::kMax:
-            store(at, better(part.call.function, loadNumber<double>(at), number));
+            storeNumber(at, better(part.call.function, loadNumber<double>(at), number));
             return;
         case AggregateFunction::kStddev: {
             const double square = number * number;
@@ -196,8 +189,8 @@ void AggregateOperator::addTo(const KeyState& state, SumPlace place, double valu
     auto high = loadNumber<double>(at);
     auto low = loadNumber<double>(at + kWord);
     if (ExactSum::addShort(high, low, value)) {
-        store(at, high);
-        store(at + kWord, low);
+        storeNumber(at, high);
+        storeNumber(at + kWord, low);
         return;
     }
     ExactSum sum = sumAt(state.view(), place);
@@ -223,8 +216,8 @@ void AggregateOperator::setSum(const KeyState& state, SumPlace place, const Exac
 {
     const Bytes rest = sum.packRest();
     const bool wide = rest.size() == ExactSum::kWideBytes;
-    store(state.fixed() + place.at, sum.value());
-    store(state.fixed() + place.at + kWord, wide ? kNone : sum.rest());
+    storeNumber(state.fixed() + place.at, sum.value());
+    storeNumber(state.fixed() + place.at + kWord, wide ? kNone : sum.rest());
     if (wide || !state.rest().empty())
         setSection(state.restToWrite(), sections_, place.section, wide ? BytesView(rest) : "");
 }
@@ -252,12 +245,12 @@ void AggregateOperator::merge(const KeyState& state, const KeyStateView& other) 
                 mergeSum(state, other, {part.at + kWord, part.section});
                 [[fallthrough]];
             case AggregateFunction::kCount:
-                store(at, loadNumber<std::uint64_t>(at) + loadNumber<std::uint64_t>(theirs));
+                storeNumber(at, loadNumber<std::uint64_t>(at) + loadNumber<std::uint64_t>(theirs));
                 break;
             case AggregateFunction::kMin:
             case AggregateFunction::kMax:
                 if (const auto best = loadNumber<double>(theirs); !std::isnan(best))
-                    store(at, better(part.call.function, loadNumber<double>(at), best));
+                    storeNumber(at, better(part.call.function, loadNumber<double>(at), best));
                 break;
             case AggregateFunction::kFirst:
             case AggregateFunction::kLast:
@@ -325,6 +318,11 @@ Cell AggregateOperator::cellOf(const KeyStateView& state, const Part& part)
 void AggregateOperator::result(const KeyStateView& state, std::vector<Cell>& row) const
 {
     row.clear();
+    appendResult(state, row);
+}
+
+void AggregateOperator::appendResult(const KeyStateView& state, std::vector<Cell>& row) const
+{
     for (const Part& part : parts_)
         row.push_back(cellOf(state, part));
 }
@@ -367,12 +365,6 @@ Status AggregateOperator::check(const KeyStateView& state) const
         }
     }
     return {};
-}
-
-Result<std::unique_ptr<KeyedOperator>> makeOperator(const StreamSchema& schema)
-{
-    FS_TRY(const AggregateList list, aggregatesOf(schema));
-    return Result<std::unique_ptr<KeyedOperator>>(std::make_unique<AggregateOperator>(list));
 }
 
 }  // namespace foreshard

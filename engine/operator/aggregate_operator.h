@@ -22,6 +22,7 @@ public:
     void apply(const KeyState& state, const RecordView& record, Emitter* out) const override;
     void merge(const KeyState& state, const KeyStateView& other) const override;
     void result(const KeyStateView& state, std::vector<Cell>& row) const override;
+    void appendResult(const KeyStateView& state, std::vector<Cell>& row) const;
     Status check(const KeyStateView& state) const override;
 
 private:
@@ -52,8 +53,5 @@ private:
     std::size_t sections_ = 0;
     std::size_t numbers_ = 0;  // that a record has
 };
-
-// The operator of a stream. kInvalid: its aggregates are none.
-Result<std::unique_ptr<KeyedOperator>> makeOperator(const StreamSchema& schema);
 
 }  // namespace foreshard

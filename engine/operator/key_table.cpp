@@ -85,10 +85,13 @@ KeyEntry* KeyTable::find(BytesView key, std::uint64_t hash) const
     return nullptr;
 }
 
-KeyEntry& KeyTable::add(BytesView key, std::uint64_t hash)
+std::uint32_t KeyTable::allocate(std::size_t bytes)
 {
-    FS_CHECK(key.size() <= std::numeric_limits<std::uint32_t>::max());
-    const std::size_t bytes = bytesOf(key.size());
+    if (const auto free = erased_.find(bytes); free != erased_.end() && !free->second.empty()) {
+        const std::uint32_t number = free->second.back();
+        free->second.pop_back();
+        return number;
+    }
     if (blocks_.empty() || blocks_.back().size - blocks_.back().used < bytes) {
         const std::size_t next =
             blocks_.empty() ? kFirstBlockBytes : std::min(2 * blocks_.back().size, kBlockBytesMax);
@@ -98,24 +101,34 @@ KeyEntry& KeyTable::add(BytesView key, std::uint64_t hash)
         blocks_.push_back({std::unique_ptr<char[]>(new char[size]), size, 0});
     }
     Block& block = blocks_.back();
-    auto* const entry = new (block.bytes.get() + block.used) KeyEntry;
+    new (block.bytes.get() + block.used) KeyEntry;
+    const std::size_t number = (blocks_.size() - 1) << kPlaceBits | block.used / 8;
+    block.used += bytes;
+    return static_cast<std::uint32_t>(number);
+}
+
+KeyEntry& KeyTable::add(BytesView key, std::uint64_t hash)
+{
+    FS_CHECK(key.size() <= std::numeric_limits<std::uint32_t>::max());
+    const std::uint32_t number = allocate(bytesOf(key.size()));
+    KeyEntry* const entry = entryOf(number);
+    entry->gone = 0;
     entry->keyLength = static_cast<std::uint32_t>(key.size());
     if (!key.empty()) std::memcpy(static_cast<void*>(entry + 1), key.data(), key.size());
     std::memcpy(entry->fixed(), initial_.data(), initial_.size());
     if (tooMany(size_ + 1, slots_.size())) resize(std::max(kFirstSlots, 2 * slots_.size()));
-    const std::size_t number = (blocks_.size() - 1) << kPlaceBits | block.used / 8;
-    put({tagOf(hash), static_cast<std::uint32_t>(number)});
-    block.used += bytes;
+    put({tagOf(hash), number});
     ++size_;
     return *entry;
 }
 
-void KeyTable::forget(const KeyEntry& entry)
+std::uint32_t KeyTable::forget(const KeyEntry& entry)
 {
     const std::size_t mask = slots_.size() - 1;
     std::size_t hole = tagOf(keyHash(entry.key())) & mask;
     while (entryOf(slots_[hole].entry) != &entry)
         hole = (hole + 1) & mask;
+    const std::uint32_t number = slots_[hole].entry;
     // Those behind it move up, as far as their searches begin no later than at the hole.
     for (std::size_t at = (hole + 1) & mask; slots_[at].entry != kFree; at = (at + 1) & mask) {
         if (((at - slots_[at].tag) & mask) < ((at - hole) & mask)) continue;
@@ -124,22 +137,14 @@ void KeyTable::forget(const KeyEntry& entry)
     }
     slots_[hole] = {};
     --size_;
+    return number;
 }
 
 void KeyTable::erase(KeyEntry& entry)
 {
-    forget(entry);
+    erased_[bytesOf(entry.keyLength)].push_back(forget(entry));
     entry.rest.reset();
     entry.gone = 1;
-}
-
-void KeyTable::removeNewest(KeyEntry& entry)
-{
-    forget(entry);
-    while (blocks_.back().used == 0)
-        blocks_.pop_back();
-    blocks_.back().used -= bytesOf(entry.keyLength);
-    entry.~KeyEntry();
 }
 
 void KeyTable::fetchPlace(std::uint64_t hash) const

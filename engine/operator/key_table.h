@@ -1,12 +1,14 @@
 #pragma once
-// KeyTable holds the keys of a shard, each with the fixed part of its state: in blocks, in the
-// order of first sight, so that no entry ever moves, and found through an index of open addressing
+// KeyTable holds the keys of a shard, each with the fixed part of its state: in blocks,
+// so that no entry ever moves, and found through an index of open addressing
 // with linear probing. A place of that index has 8 bytes and tells most strangers apart without a
 // look at their entries: a key is found with two waits for memory, and both can begin ahead of
 // need. Used on one thread.
 #include "engine/base/bytes.h"
+#include "engine/operator/keyed_operator.h"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -26,6 +28,7 @@ struct KeyEntry {
     BytesView key() const { return {reinterpret_cast<const char*>(this + 1), keyLength}; }
     const char* fixed() const { return key().data() + (keyLength + 7U) / 8 * 8; }
     char* fixed() { return const_cast<char*>(std::as_const(*this).fixed()); }
+    KeyStateView state() const { return {fixed(), rest ? BytesView(*rest) : BytesView{}}; }
 };
 
 class KeyTable {
@@ -51,10 +54,9 @@ public:
     KeyEntry* find(BytesView key, std::uint64_t hash) const;
     // REQUIRES: the key is not there.
     KeyEntry& add(BytesView key, std::uint64_t hash);
-    // Its memory stays until the table ends, as add() goes on behind it.
+    // Its memory stays until the table ends, and add() gives it to another key of the same size,
+    // with `changedIn` as it was.
     void erase(KeyEntry& entry);
-    // Gives the memory back as well. REQUIRES: no entry was added after this one.
-    void removeNewest(KeyEntry& entry);
 
     // Begin to fetch what find() will need: first the place in the index; and once that had time to
     // arrive, the entry.
@@ -91,11 +93,13 @@ private:
     KeyEntry* entryOf(std::uint32_t number) const;
     void resize(std::size_t slots);
     void put(Slot slot);
-    void forget(const KeyEntry& entry);
+    std::uint32_t forget(const KeyEntry& entry);  // gives its number
+    std::uint32_t allocate(std::size_t bytes);
 
     const BytesView initial_;
     std::vector<Block> blocks_;
     std::vector<Slot> slots_;  // none, or a power of two, and never full
+    std::map<std::size_t, std::vector<std::uint32_t>> erased_;  // by their bytes
     std::size_t size_ = 0;
 };
 

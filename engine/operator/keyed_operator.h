@@ -6,11 +6,14 @@
 // that is restored and replayed has the same state, byte for byte, and puts out the same rows.
 #include "engine/base/result.h"
 #include "engine/model/cell.h"
+#include "engine/model/operator_figures.h"
 #include "engine/model/record.h"
+#include "engine/wire/little_endian.h"
 
+#include <algorithm>
 #include <cstdint>
-#include <limits>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,23 +31,48 @@ class KeyState {
 public:
     KeyState(char* fixed, std::unique_ptr<Bytes>& rest) : fixed_(fixed), rest_(rest) {}
 
+    // Whose rest is a section (sections.h) of that of `all`; its length stands at `lengthAt`.
+    KeyState(char* fixed, const KeyState& all, std::size_t lengthAt)
+        : fixed_(fixed), rest_(all.rest_), begin_(lengthAt + sizeof(std::uint32_t))
+    {
+    }
+
     char* fixed() const { return fixed_; }
-    BytesView rest() const { return rest_ == nullptr ? BytesView{} : BytesView(*rest_); }
+    BytesView rest() const
+    {
+        if (begin_ == 0) return rest_ == nullptr ? BytesView{} : BytesView(*rest_);
+        return {rest_->data() + begin_, loadNumber<std::uint32_t>(length())};
+    }
+    // REQUIRES: it is no section.
     Bytes& restToWrite() const
     {
         if (rest_ == nullptr) rest_ = std::make_unique<Bytes>();
         return *rest_;
     }
+    // Cuts its end off, or adds zeros. Gives where it begins now.
+    char* resizeRest(std::size_t size) const
+    {
+        const std::size_t had = rest().size();
+        const std::size_t kept = std::min(had, size);
+        Bytes& all = restToWrite();
+        all.replace(begin_ + kept, had - kept, size - kept, '\0');
+        if (all.size() < all.capacity() / 4) all.shrink_to_fit();
+        if (begin_ > 0) storeNumber(length(), static_cast<std::uint32_t>(size));
+        return all.data() + begin_;
+    }
     KeyStateView view() const { return {fixed_, rest()}; }
 
 private:
+    char* length() const { return rest_->data() + begin_ - sizeof(std::uint32_t); }
+
     char* fixed_;
     std::unique_ptr<Bytes>& rest_;  // null while there are no such bytes
+    std::size_t begin_ = 0;
 };
 
 class KeyedOperator {
 public:
-    static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
+    static constexpr std::int64_t kNever = kNeverMs;
 
     virtual ~KeyedOperator() = default;
 
@@ -57,18 +85,45 @@ public:
     // on this record; nothing of its frame is then applied.
     virtual void apply(const KeyState& state, const RecordView& record, Emitter* out) const = 0;
 
-    // The event time in ms at which the key wants onTime(), as its state says.
+    // The stream time at which the key wants onTime(), as its state says.
     virtual std::int64_t wakeAt(const KeyStateView&) const { return kNever; }
-    // Called once the event time of the stream has come to wakeAt(), behind the records of the
-    // frame that brought it there; again until wakeAt() lies ahead.
+    // Called with wakeAt() once the stream time has come there: soon, and in any case before the
+    // key's next record. So nothing depends on how the stream was cut into frames. It is called
+    // again until wakeAt() has moved on, and must not fail.
     virtual void onTime(const KeyState&, std::int64_t, Emitter*) const {}
+    // The state is that of a key without any record again: the engine forgets the key.
+    virtual bool isSpent(const KeyStateView&) const { return false; }
 
     // As if the records of `other` had been applied, too: a key may have been in several shards.
-    virtual void merge(const KeyState& state, const KeyStateView& other) const = 0;
+    // Only asked where Job::mergesKeys().
+    virtual void merge(const KeyState&, const KeyStateView&) const { FS_CHECK(false); }
     // The current result of the key. Texts live as long as the state is not changed.
-    virtual void result(const KeyStateView& state, std::vector<Cell>& row) const = 0;
+    virtual void result(const KeyStateView&, std::vector<Cell>& row) const { row.clear(); }
+    // The same for an operator that may have any number of rows of a key, without the final ones.
+    virtual void results(const KeyStateView& state, Emitter& out) const
+    {
+        std::vector<Cell> row;
+        result(state, row);
+        if (!row.empty()) out.put({}, row);
+    }
+    // See OperatorFigures::open.
+    virtual std::uint64_t openIn(const KeyStateView&) const { return 1; }
+
+    // Of an OperatorSet: how many operators it has. It always gets an Emitter, and measure() adds
+    // `open` and `bytes` of a key to the figures of each, or takes them off.
+    virtual std::size_t members() const { return 0; }
+    virtual void measure(const KeyStateView&, bool, std::span<OperatorFigures>) const {}
+
     // kCorrupt when no records lead to such a state: asked for everything that is restored.
     virtual Status check(const KeyStateView& state) const = 0;
 };
+
+// Calls onTime() for all that the key has waited for up to `streamTimeMs`.
+inline void catchUp(const KeyedOperator& keyed, const KeyState& state, std::int64_t streamTimeMs,
+                    Emitter* out)
+{
+    for (std::int64_t ms = 0; (ms = keyed.wakeAt(state.view())) <= streamTimeMs;)
+        keyed.onTime(state, ms, out);
+}
 
 }  // namespace foreshard

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <limits>
 #include <new>
+#include <stdexcept>
 #include <utility>
 
 namespace foreshard {
@@ -17,21 +18,25 @@ constexpr std::size_t kHeadBytes = 2 * sizeof(std::uint32_t);
 // What an entry has room for. A full pack forgets all numbers, long before one comes again.
 constexpr std::uint32_t kPackNumberMax = (1U << 29U) - 1;
 
-// Says to which key and record the rows of one call belong.
-class KeyEmitter final : public Emitter {
-public:
-    KeyEmitter(RowTaker* rows, Offset offset, BytesView key)
-        : rows_(rows), offset_(offset), key_(key)
-    {
-    }
-    void emit(const std::vector<Cell>& row) override { rows_->take(offset_, key_, row); }
-    Emitter* orNull() { return rows_ == nullptr ? nullptr : this; }
+void appendEntry(Bytes& out, BytesView key, BytesView fixed, BytesView rest)
+{
+    appendNumber(out, static_cast<std::uint32_t>(key.size()));
+    appendNumber(out, static_cast<std::uint32_t>(rest.size()));
+    out.append(key).append(fixed).append(rest);
+}
 
-private:
-    RowTaker* rows_;
-    Offset offset_;
-    BytesView key_;
-};
+void pack(Bytes& out, KeyEntry& entry, std::size_t fixedBytes, std::uint32_t side)
+{
+    appendEntry(out, entry.key(), {entry.fixed(), fixedBytes}, entry.state().rest);
+    entry.changedIn = 0;
+    entry.side = side & 1U;
+}
+
+// Ends a piece of a pack that has become long.
+void cutOff(Bytes& out, Pieces& pieces)
+{
+    if (out.size() >= KeyedState::kPartBytes) pieces.emplace_back(std::exchange(out, {}));
+}
 
 Bytes packAtOnce(KeyedState& state, KeyedState::Pack what)
 {
@@ -60,37 +65,107 @@ KeyFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared)
     };
 }
 
+// Says to which key and record the rows of one call belong.
+class KeyedState::KeyEmitter final : public Emitter {
+public:
+    KeyEmitter(KeyedState& state, RowTaker* rows, Offset offset, BytesView key)
+        : state_(state), rows_(rows), offset_(offset), key_(key)
+    {
+    }
+    void emit(const std::vector<Cell>& row) override
+    {
+        constexpr std::size_t kCellBytes = 9;
+        // The final row will say it all.
+        if (early_ && state_.rowBytes_ > kRowBytesMax / 2) return;
+        state_.rowBytes_ += key_.size() + (row.size() + 2) * kCellBytes;
+        for (const Cell& cell : row)
+            if (const auto* text = std::get_if<BytesView>(&cell)) state_.rowBytes_ += text->size();
+        rows_->take(offset_, key_, row);
+    }
+    void put(const RowMark& mark, const std::vector<Cell>& row) override
+    {
+        early_ = mark.kind == RowKind::kEarly;
+        state_.final_.put(key_, mark, row);
+    }
+    bool listens() const override { return rows_ != nullptr; }
+    Emitter* orNull() { return rows_ == nullptr && state_.open_.empty() ? nullptr : this; }
+
+private:
+    KeyedState& state_;
+    RowTaker* rows_;
+    Offset offset_;
+    BytesView key_;
+    bool early_ = false;  // the row that was put last
+};
+
 KeyedState::KeyedState(const KeyedOperator& keyed)
-    : operator_(keyed), fixedBytes_(keyed.initial().size()), table_(keyed.initial())
+    : operator_(keyed),
+      fixedBytes_(keyed.initial().size()),
+      table_(keyed.initial()),
+      timers_(keyed),
+      final_(keyed.members()),
+      open_(keyed.members())
 {
-}
-
-KeyedState::~KeyedState() = default;
-
-KeyStateView KeyedState::view(const Entry& entry) const
-{
-    return {entry.fixed(), entry.rest == nullptr ? BytesView{} : BytesView(*entry.rest)};
 }
 
 KeyedState::Entry& KeyedState::add(BytesView key, std::uint64_t hash)
 {
     Entry& entry = table_.add(key, hash);
     entry.side = side_ & 1U;
+    // In the memory of a forgotten key it may be among the changed ones already.
+    if (entry.changedIn != packNumber_) entry.changedIn = 0;
+    keyBytes_ += key.size();
+    if (!open_.empty()) operator_.measure(entry.state(), true, open_);
     return entry;
+}
+
+void KeyedState::erase(Entry& entry)
+{
+    keyBytes_ -= entry.keyLength + entry.state().rest.size();
+    if (!open_.empty()) operator_.measure(entry.state(), false, open_);
+    table_.erase(entry);
+}
+
+std::vector<OperatorFigures> KeyedState::figures() const
+{
+    const std::size_t bytes = keyBytes_ + keys() * (kHeadBytes + fixedBytes_);
+    if (open_.empty()) return {{.open = keys(), .bytes = bytes}};
+    std::size_t shared = bytes;
+    for (const OperatorFigures& own : open_)
+        shared -= own.bytes;
+    std::vector<OperatorFigures> all = final_.figures();
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        all[i].add(open_[i]);
+        all[i].bytes += shared / all.size();
+    }
+    return all;
 }
 
 void KeyedState::beginFrame()
 {
-    for (const Undo& undo : undo_)
-        undo.entry->touched = 0;
+    for (const Undo& undo : undo_) {
+        Entry& entry = *undo.entry;
+        entry.touched = 0;
+        if (open_.empty() || !operator_.isSpent(entry.state())) continue;
+        if (spent_) {
+            if (spent_->empty() || spent_->back().size() >= kPartBytes) spent_->emplace_back();
+            appendEntry(spent_->back(), entry.key(), operator_.initial(), {});
+        }
+        erase(entry);
+    }
     undo_.clear();
     undoFixed_.clear();
+    final_.beginFrame();
+    rowBytes_ = 0;
 }
 
 void KeyedState::touch(Entry& entry, bool added)
 {
     if (entry.touched) return;
-    if (packing_ && packing_->lacks(entry)) pack(packing_->out, entry);
+    if (packing_ && packing_->lacks(entry)) {
+        pack(packing_->out, entry, fixedBytes_, side_);
+        cutOff(packing_->out, packing_->parts);
+    }
     entry.touched = 1;
     const bool marked = entry.changedIn != packNumber_;
     undo_.push_back(
@@ -103,18 +178,21 @@ void KeyedState::touch(Entry& entry, bool added)
 template <class Change>
 void KeyedState::changeState(Entry& entry, Change&& change)
 {
-    const std::int64_t before = operator_.wakeAt(view(entry));
+    const std::int64_t before = operator_.wakeAt(entry.state());
+    keyBytes_ -= entry.state().rest.size();
+    if (!open_.empty()) operator_.measure(entry.state(), false, open_);
     // Also when the operator fails half-way: what it has changed is taken back from there.
     struct Keep {
         KeyedState& all;
         Entry& entry;
         std::int64_t before;
-        ~Keep()
+        ~Keep() noexcept(false)
         {
-            const std::int64_t after = all.operator_.wakeAt(all.view(entry));
-            if (after == before) return;
-            if (before != KeyedOperator::kNever) all.wakes_.erase({before, &entry});
-            if (after != KeyedOperator::kNever) all.wakes_.insert({after, &entry});
+            const KeyStateView state = entry.state();
+            all.keyBytes_ += state.rest.size();
+            if (!all.open_.empty()) all.operator_.measure(state, true, all.open_);
+            const std::int64_t after = all.operator_.wakeAt(state);
+            if (after != before && after != kNeverMs) all.timers_.add(entry, after);
         }
     } const keep{*this, entry, before};
     change(KeyState(entry.fixed(), entry.rest));
@@ -125,20 +203,39 @@ void KeyedState::apply(const RecordView& record, std::uint64_t hash, RowTaker* r
     Entry* const found = table_.find(record.key, hash);
     Entry& entry = found == nullptr ? add(record.key, hash) : *found;
     touch(entry, found == nullptr);
-    KeyEmitter out(rows, record.offset, entry.key());
-    changeState(entry,
-                [&](const KeyState& state) { operator_.apply(state, record, out.orNull()); });
+    KeyEmitter out(*this, rows, record.offset, entry.key());
+    changeState(entry, [&](const KeyState& state) {
+        if (record.streamTimeMs != kNoTime)
+            catchUp(operator_, state, record.streamTimeMs, out.orNull());
+        operator_.apply(state, record, out.orNull());
+    });
+    if (open_.empty()) return;
+    if (entry.state().rest.size() > kKeyBytesMax)
+        throw std::length_error(
+            "its key holds more than 24 MiB: give a finer key, or a shorter span or lateness");
+    if (rowBytes_ > kRowBytesMax)
+        throw std::length_error(
+            "it and the records beside it put out more than 24 MiB: give a finer key, a shorter "
+            "span, or select fewer fields");
 }
 
-void KeyedState::passTime(std::int64_t timeMs, Offset offset, RowTaker* rows)
+std::size_t KeyedState::passTime(std::int64_t timeMs, Offset offset, RowTaker* rows,
+                                 std::size_t most)
 {
-    while (!wakes_.empty() && wakes_.begin()->first <= timeMs) {
-        Entry& entry = *wakes_.begin()->second;
+    constexpr std::size_t kManyRowBytes = 2U << 20U;
+    std::size_t called = 0;
+    for (; called < most && rowBytes_ < kManyRowBytes; ++called) {
+        const TimerQueue::Timer* const timer = timers_.next();
+        if (timer == nullptr || timer->ms > timeMs) break;
+        Entry& entry = *timer->entry;
         touch(entry, false);
-        KeyEmitter out(rows, offset, entry.key());
-        changeState(entry,
-                    [&](const KeyState& state) { operator_.onTime(state, timeMs, out.orNull()); });
+        KeyEmitter out(*this, rows, offset, entry.key());
+        changeState(entry, [&, ms = timer->ms](const KeyState& state) {
+            operator_.onTime(state, ms, out.orNull());
+        });
     }
+    final_.expire(timeMs);
+    return called;
 }
 
 void KeyedState::takeBack()
@@ -154,21 +251,10 @@ void KeyedState::takeBack()
         });
         entry.touched = 0;
         if (last.marked) entry.changedIn = 0;
-        if (last.added) table_.removeNewest(entry);
+        if (last.added) erase(entry);
     }
+    final_.takeBack();
     undoFixed_.clear();
-}
-
-void KeyedState::pack(Bytes& out, Entry& entry) const
-{
-    const KeyStateView state = view(entry);
-    appendNumber(out, entry.keyLength);
-    appendNumber(out, static_cast<std::uint32_t>(state.rest.size()));
-    out.append(entry.key());
-    out.append(state.fixed, fixedBytes_);
-    out.append(state.rest);
-    entry.changedIn = 0;
-    entry.side = side_ & 1U;
 }
 
 void KeyedState::beginPack(Pack what)
@@ -184,6 +270,12 @@ void KeyedState::beginPack(Pack what)
     const bool full = what == Pack::kFull;
     if (full) side_ ^= 1U;
     packing.side = side_;
+    packing.parts = final_.pack(full);
+    // In front of the states: a forgotten key may have come again.
+    if (!full && spent_)
+        for (Bytes& keys : *spent_)
+            packing.parts.emplace_back(std::move(keys));
+    spent_.emplace();
     packing.end = table_.end();
     const std::size_t entries = full ? keys() : packing.changed.size();
     packing.out.reserve(std::min(kPartBytes, entries * (kHeadBytes + fixedBytes_ + 16)));
@@ -192,18 +284,17 @@ void KeyedState::beginPack(Pack what)
 bool KeyedState::packMore(std::size_t bytes)
 {
     Packing& packing = *packing_;
-    if (packing.out.size() >= kPartBytes)
-        packing.parts.emplace_back(std::exchange(packing.out, {}));
+    cutOff(packing.out, packing.parts);
     const std::size_t until = packing.out.size() + bytes;
     while (packing.what == Pack::kFull && packing.out.size() < until) {
         Entry* const entry = table_.next(packing.from, packing.end);
         if (entry == nullptr) return true;
-        if (packing.lacks(*entry)) pack(packing.out, *entry);
+        if (packing.lacks(*entry)) pack(packing.out, *entry, fixedBytes_, side_);
     }
     if (packing.what == Pack::kFull) return packing.from == packing.end;
     for (; packing.next < packing.changed.size() && packing.out.size() < until; ++packing.next) {
         Entry& entry = *packing.changed[packing.next];
-        if (packing.lacks(entry)) pack(packing.out, entry);
+        if (!entry.gone && packing.lacks(entry)) pack(packing.out, entry, fixedBytes_, side_);
     }
     return packing.next == packing.changed.size();
 }
@@ -232,11 +323,16 @@ Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
             Packed& one = some[count];
             const auto keyLength = reader.take<std::uint32_t>();
             const auto restLength = reader.take<std::uint32_t>();
-            one.key = reader.takeBytes(keyLength);
-            one.fixed = reader.takeBytes(fixedBytes_);
+            const bool row = (keyLength & FinalRows::kMark) != 0;
+            one.key = reader.takeBytes(keyLength & ~FinalRows::kMark);
+            one.fixed = reader.takeBytes(row ? 0 : fixedBytes_);
             one.rest = reader.takeBytes(restLength);
             if (!reader.ok()) return Error{Errc::kCorrupt, "packed state is cut short"};
             if (wanted && !wanted(one.key)) continue;
+            if (row) {
+                FS_TRY_STATUS(final_.load(one.key, one.rest));
+                continue;
+            }
             one.hash = keyHash(one.key);
             table_.fetchPlace(one.hash);
             ++count;
@@ -259,6 +355,7 @@ Status KeyedState::loadOne(const Packed& packed, char* fixed)
         std::memcpy(entry.fixed(), fixed, fixedBytes_);
         entry.rest = packed.rest.empty() ? nullptr : std::make_unique<Bytes>(packed.rest);
     });
+    if (operator_.isSpent(entry.state())) erase(entry);
     return {};
 }
 
@@ -266,6 +363,7 @@ void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
 {
     beginFrame();
     reserve(keys() + other.keys());
+    final_.unite(other.final_);
     // Some at a time, as in load(): else it waits for memory at every key.
     struct Theirs {
         BytesView key;
@@ -291,6 +389,7 @@ void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
         count = 0;
     };
     other.forEach([&](BytesView key, const KeyStateView& theirs) {
+        if (operator_.isSpent(theirs)) return;
         some[count] = {key, theirs, keyHash(key)};
         table_.fetchPlace(some[count].hash);
         if (++count == some.size()) take();
@@ -302,13 +401,18 @@ void KeyedState::beginCut(KeyShare share, std::size_t parts)
 {
     FS_CHECK(!cutting_);
     beginFrame();
-    std::erase_if(wakes_,
-                  [&](const Sooner::Wake& wake) { return share(wake.second->key()) != kStays; });
+    timers_.removeIf([&](BytesView key) { return share(key) != kStays; });
     cutting_ = std::make_unique<Cutting>();
     cutting_->share = std::move(share);
     cutting_->end = table_.end();
     cutting_->parts.resize(parts);
     cutting_->out.resize(parts);
+    final_.removeIf([&cutting = *cutting_](const FinalRows::Row& row) {
+        const std::size_t part = cutting.share(row.key);
+        if (part < cutting.out.size())
+            cutOff(cutting.out[part] += row.packed, cutting.parts[part].state);
+        return part != kStays;
+    });
 }
 
 bool KeyedState::cutMore(std::size_t entries)
@@ -320,18 +424,20 @@ bool KeyedState::cutMore(std::size_t entries)
         if (entry == nullptr) break;
         const std::size_t part = cutting.share(entry->key());
         if (part == kStays) continue;
-        if (packing_ && packing_->lacks(*entry)) pack(packing_->out, *entry);
+        if (packing_ && packing_->lacks(*entry)) pack(packing_->out, *entry, fixedBytes_, side_);
         if (part != kForgotten) {
             Bytes& out = cutting.out[part];
-            pack(out, *entry);
+            pack(out, *entry, fixedBytes_, side_);
             ++cutting.parts[part].keys;
-            if (out.size() >= kPartBytes)
-                cutting.parts[part].state.emplace_back(std::exchange(out, {}));
+            cutOff(out, cutting.parts[part].state);
         }
-        table_.erase(*entry);
+        erase(*entry);
     }
-    if (entries > 0) std::erase_if(changed_, [](const Entry* entry) { return entry->gone != 0; });
-    return entries > 0;
+    if (entries == 0) return false;
+    for (Entry* const entry : changed_)
+        if (entry->gone) entry->changedIn = 0;
+    std::erase_if(changed_, [](const Entry* entry) { return entry->gone != 0; });
+    return true;
 }
 
 std::vector<KeyedState::Part> KeyedState::takeCut()
@@ -351,44 +457,6 @@ Pieces cutOut(KeyedState& state, const KeyFilter& keys)
     while (!state.cutMore(SIZE_MAX)) {
     }
     return std::move(state.takeCut().front().state);
-}
-
-MergedKeys::MergedKeys(const KeyedOperator& keyed, const std::vector<const KeyedState*>& shards)
-{
-    std::size_t keys = 0;
-    for (const KeyedState* shard : shards)
-        keys += shard->keys();
-    std::vector<Row> all;
-    all.reserve(keys);
-    for (const KeyedState* shard : shards) {
-        shard->forEach([&all](BytesView key, const KeyStateView& state) {
-            all.push_back({key, state});
-        });
-    }
-    // Stable: a key's shards are merged in their order.
-    std::stable_sort(all.begin(), all.end(),
-                     [](const Row& a, const Row& b) { return a.key < b.key; });
-    rows_.reserve(all.size());
-    for (const Row& row : all) {
-        const bool again = !rows_.empty() && rows_.back().key == row.key;
-        if (!again) {
-            rows_.push_back(row);
-            continue;
-        }
-        Row& merged = rows_.back();
-        const bool begun = !sums_.empty() && sums_.back().fixed.get() == merged.state.fixed;
-        if (!begun) {
-            const std::size_t bytes = keyed.initial().size();
-            Sum& sum = sums_.emplace_back();
-            sum.fixed.reset(new char[bytes]);
-            std::memcpy(sum.fixed.get(), merged.state.fixed, bytes);
-            if (!merged.state.rest.empty()) sum.rest = std::make_unique<Bytes>(merged.state.rest);
-        }
-        Sum& sum = sums_.back();
-        const KeyState state(sum.fixed.get(), sum.rest);
-        keyed.merge(state, row.state);
-        merged.state = state.view();
-    }
 }
 
 }  // namespace foreshard

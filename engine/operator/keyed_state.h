@@ -1,6 +1,6 @@
 #pragma once
 // KeyedState is the state of one shard, whatever its operator: what the operator knows of each key,
-// in the order of first sight. It remembers what a frame has changed, to take it back, and which
+// and its final rows. It remembers what a frame has changed, to take it back, and which
 // keys changed since the last pack, so that a checkpoint can hold those only. Packed form:
 // engine/node/FORMAT.md. Used on one thread.
 #include "engine/base/bytes.h"
@@ -8,13 +8,15 @@
 #include "engine/base/shared_bytes.h"
 #include "engine/model/assignment.h"
 #include "engine/model/key_hash.h"
+#include "engine/operator/final_rows.h"
 #include "engine/operator/key_table.h"
 #include "engine/operator/keyed_operator.h"
+#include "engine/operator/timer_queue.h"
 
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <set>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -39,9 +41,13 @@ KeyFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared);
 
 class KeyedState {
 public:
+    // Beyond these a checkpoint or a message could not hold it: apply() throws, so the record is
+    // given up. The second one counts with a sink only.
+    static constexpr std::size_t kKeyBytesMax = 24U << 20U;
+    static constexpr std::size_t kRowBytesMax = 24U << 20U;  // of one frame
+
     // Borrows the operator.
     explicit KeyedState(const KeyedOperator& keyed);
-    ~KeyedState();
     KeyedState(const KeyedState&) = delete;
     KeyedState& operator=(const KeyedState&) = delete;
 
@@ -56,10 +62,16 @@ public:
     }
     // Where apply() will look for the key; asked ahead of need, memory is fetched meanwhile.
     const KeyTable& table() const { return table_; }
-    // The event time of the stream has come to `timeMs`: calls the keys that wait for it, the
-    // earliest first, then by key. Their rows belong to the record at `offset`.
-    void passTime(std::int64_t timeMs, Offset offset, RowTaker* rows);
+    // The stream time has come to `timeMs`: calls the keys that wait for it in the order of
+    // timers(), `most` of them, and fewer when the frame has many rows. Gives how many. Their rows
+    // belong to the record at `offset`.
+    std::size_t passTime(std::int64_t timeMs, Offset offset, RowTaker* rows,
+                         std::size_t most = SIZE_MAX);
+    TimerQueue& timers() { return timers_; }
 
+    const FinalRows& finalRows() const { return final_; }
+    // By operator.
+    std::vector<OperatorFigures> figures() const;
     const KeyedOperator& keyed() const { return operator_; }
     std::size_t keys() const { return table_.size(); }
     std::size_t changedKeys() const { return changed_.size(); }
@@ -100,7 +112,7 @@ public:
     template <class F>
     void forEach(F visit) const
     {
-        table_.forEach([&](const Entry& entry) { visit(entry.key(), view(entry)); });
+        table_.forEach([&](const Entry& entry) { visit(entry.key(), entry.state()); });
     }
 
 private:
@@ -138,22 +150,15 @@ private:
         BytesView key, fixed, rest;
         std::uint64_t hash = 0;
     };
-    struct Sooner {
-        using Wake = std::pair<std::int64_t, Entry*>;
-        bool operator()(const Wake& a, const Wake& b) const
-        {
-            return a.first != b.first ? a.first < b.first : a.second->key() < b.second->key();
-        }
-    };
+    class KeyEmitter;
 
-    KeyStateView view(const Entry& entry) const;
     Entry& add(BytesView key, std::uint64_t hash);
+    void erase(Entry& entry);
     // The entry is about to change. `added`: for this.
     void touch(Entry& entry, bool added);
-    // Calls `change` with the entry's state, and then keeps wakes_ true to it.
+    // Calls `change` with the entry's state, and then keeps timers and figures true to it.
     template <class Change>
     void changeState(Entry& entry, Change&& change);
-    void pack(Bytes& out, Entry& entry) const;
     // `fixed`: room for an aligned copy.
     Status loadOne(const Packed& packed, char* fixed);
 
@@ -167,7 +172,13 @@ private:
     std::unique_ptr<Cutting> cutting_;
     std::vector<Undo> undo_;  // as long as the frame
     Bytes undoFixed_;
-    std::set<Sooner::Wake, Sooner> wakes_;  // of the keys that wait for a time
+    TimerQueue timers_;
+    FinalRows final_;
+    std::vector<OperatorFigures> open_;  // of the keys, by member of an OperatorSet
+    std::size_t keyBytes_ = 0;           // of all keys and their rests
+    std::size_t rowBytes_ = 0;           // that this frame has put out, about
+    // The keys that were forgotten since the last pack, packed. Nothing before the first one.
+    std::optional<std::vector<Bytes>> spent_;
 };
 
 // Takes these keys out at once; gives them like takeCut().

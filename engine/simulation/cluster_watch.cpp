@@ -3,7 +3,7 @@
 #include "engine/archive/archive.h"
 #include "engine/base/overloaded.h"
 #include "engine/model/addresses.h"
-#include "engine/operator/aggregate_operator.h"
+#include "engine/operator/operator_set.h"
 #include "engine/simulation/message_text.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -57,6 +57,11 @@ void ClusterWatch::checkDisk(bool end)
     records_.checkBoxes(disk_, *archive);
     checkpoints_.checkDisk(*archive);
     rebuild_.check(disk_, dataDirectory_, *archive, stream_.input, {shape_.retainBytes == 0, end});
+    // Whatever seam a crash has left half passed. Dead records may not have been given up yet.
+    const bool known = shape_.retainBytes == 0 && (end || stream_.deadKeys.empty());
+    if (known && !stream_.schema.operators.empty() && archive->end() > 1)
+        records_.checkOperators(disk_, dataDirectory_, stream_,
+                                end ? archive->end() / 2 : archive->end() - 1);
 }
 
 void ClusterWatch::checkProgress(bool finished)

@@ -27,6 +27,8 @@ struct RandomStream {
     std::map<Bytes, ExpectedValue> expected;
     std::set<Bytes> deadKeys;   // of records that the operator never takes; not in `expected`
     std::uint64_t records = 0;  // data records
+    // Of several sources, by path; `input` is what they are merged to then.
+    std::map<std::string, Bytes> files;
 };
 
 // Csv, jsonl or lines with `rows` rows, now and then broken ones, quotes, CRLF, over-long lines, no

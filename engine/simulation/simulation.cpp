@@ -4,11 +4,13 @@
 #include "engine/control/log/single_control_log.h"
 #include "engine/env/sim/faults.h"
 #include "engine/env/sim/world.h"
+#include "engine/model/job.h"
 #include "engine/simulation/bit_rot.h"
 #include "engine/simulation/cluster_shape.h"
 #include "engine/simulation/cluster_watch.h"
 #include "engine/simulation/explained_disk.h"
 #include "engine/simulation/hostile_sender.h"
+#include "engine/simulation/operator_stream.h"
 #include "engine/simulation/planned_commands.h"
 #include "engine/simulation/random_stream.h"
 #include "engine/simulation/removed_segment.h"
@@ -67,10 +69,11 @@ WorldOptions worldOptions(const SimulationOptions& options)
     return world;
 }
 
-RandomStream drawStream(SplitMix64& random, std::uint64_t records, std::uint64_t seed)
+RandomStream drawStream(SplitMix64& random, std::uint64_t records, const SimulationOptions& options)
 {
+    if (words(options.faultSet).contains("operators")) return makeOperatorStream(random, records);
     RandomStream stream = makeRandomStream(random, records);
-    drawAggregates(stream, seed);
+    drawAggregates(stream, options.seed);
     return stream;
 }
 
@@ -80,7 +83,7 @@ public:
         : options_(options),
           random_(options.seed ^ 0x72756EULL),
           shape_(drawShape(random_, options.length)),
-          stream_(drawStream(random_, shape_.records, options.seed)),
+          stream_(drawStream(random_, shape_.records, options)),
           plan_(drawFaults(options.seed, shape_.length)),
           faults_(words(options.faultSet)),
           poisoned_(options.seed, shape_.nodes, stream_,
@@ -90,6 +93,7 @@ public:
           watch_(world_, operator_.disk, kData, shape_, stream_,
                  world_.now() + shape_.length + kProgressMax)
     {
+        if (!jobOf(stream_.schema)->mergesKeys()) shape_.routing = RoutingMode::kKeyed;
         drawSink(shape_, options.seed);
         drawKeep(shape_, options.seed);
         drawLog(shape_, options.seed);
@@ -116,6 +120,8 @@ public:
     {
         world_.note(describe(shape_));
         world_.disk().putFile(stream_.path, stream_.input);
+        for (const auto& [path, bytes] : stream_.files)
+            world_.disk().putFile(path, bytes);
         const Status open = operator_.network.open("operator", operator_.strand,
                                                    [](const std::string&, const Bytes&) {});
         FS_CHECK(open.ok());
@@ -488,6 +494,8 @@ SimulationReport Run::report()
         report_.lastTrace.erase(report_.lastTrace.begin(),
                                 report_.lastTrace.end() - static_cast<std::ptrdiff_t>(kTraceLines));
     report_.shape = describe(shape_);
+    for (const OperatorText& one : stream_.schema.operators)
+        report_.shape += " " + one.text;
     report_.faultPlan = describe(plan_);
     return report_;
 }
@@ -497,9 +505,11 @@ SimulationReport Run::report()
 Status checkFaultSet(const std::string& faultSet)
 {
     std::set<std::string> known = {
-        "all",     "none",           "network",        "disk",           "commands", "poison",
-        "reshard", "plans",          "standby",        "members",        "pieces",   "crash-sink",
-        "hostile", "remove-segment", "replace-source", "replace-control"};
+        "all",      "none",           "network",        "disk",
+        "commands", "poison",         "reshard",        "plans",
+        "standby",  "members",        "pieces",         "crash-sink",
+        "hostile",  "remove-segment", "replace-source", "replace-control",
+        "operators"};
     for (const FaultKind kind : kFaultKinds)
         known.insert(faultName(kind));
     for (const std::string& word : words(faultSet)) {

@@ -5,12 +5,14 @@ fs_add_module(engine_source
         json_scan.cpp
         jsonl_format.cpp
         lines_format.cpp
+        merged_source.cpp
         nearest_name.cpp
         pipe_resume.cpp
         push_queue.cpp
         readable.cpp
         record_parser.cpp
         row_reader.cpp
+        row_shaper.cpp
         shop_script.cpp
         shop_stream.cpp
         source.cpp
@@ -21,5 +23,5 @@ fs_add_module(engine_source
         text_check.cpp
         utf8.cpp
         warped_source.cpp
-    DEPENDS fs_engine_model fs_engine_env fs_engine_wire
+    DEPENDS fs_engine_model fs_engine_env fs_engine_wire fs_engine_expression
     PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::XXHASH)

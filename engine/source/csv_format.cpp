@@ -97,8 +97,8 @@ bool opensField(BytesView row, std::size_t at)
 
 class CsvFormat final : public RecordFormat {
 public:
-    CsvFormat(const StreamSchema& schema, AggregateList aggregates)
-        : schema_(schema), values_(std::move(aggregates))
+    CsvFormat(const StreamSchema& schema, ValueFields values)
+        : schema_(schema), values_(std::move(values))
     {
     }
 
@@ -120,6 +120,7 @@ private:
     RowEnd wholeRow(BytesView row, const ScanState& state) const;
     bool holdsRows(BytesView row) const;
     Result<Column> find(const std::string& wanted, const std::vector<std::string>& names) const;
+    Status findValues(const std::vector<std::string>& names);
 
     StreamSchema schema_;
     std::size_t columns_ = 0;
@@ -238,6 +239,16 @@ Result<CsvFormat::Column> CsvFormat::find(const std::string& wanted,
     return Column(static_cast<std::size_t>(found - names.begin()));
 }
 
+Status CsvFormat::findValues(const std::vector<std::string>& names)
+{
+    valueColumns_.clear();
+    for (std::size_t i = 0; i < values_.count(); ++i) {
+        FS_TRY(const Column column, find(values_.name(i), names));
+        valueColumns_.push_back(*column);
+    }
+    return {};
+}
+
 Status CsvFormat::readHeader(BytesView raw)
 {
     const BytesView line = withoutLineEnd(raw);
@@ -258,6 +269,7 @@ Status CsvFormat::readHeader(BytesView raw)
     for (const Field& field : fields_)
         names.emplace_back(trimmed(fieldText(field, arena)));
     columns_ = names.size();
+    if (values_.shapes()) return findValues(names);
     const auto findOptional = [&](const std::string& wanted) -> Result<Column> {
         return wanted.empty() ? Result<Column>(Column()) : find(wanted, names);
     };
@@ -267,11 +279,7 @@ Status CsvFormat::readHeader(BytesView raw)
     if (!key.ok()) return key.error();
     FS_TRY(time_, findOptional(schema_.timeField));
     FS_TRY(type_, findOptional(schema_.typeField));
-    valueColumns_.clear();
-    for (std::size_t i = 0; i < values_.count(); ++i) {
-        FS_TRY(const Column column, find(values_.name(i), names));
-        valueColumns_.push_back(*column);
-    }
+    FS_TRY_STATUS(findValues(names));
     if (values_.numbers() > 0) value_ = valueColumns_.front();
     key_ = **key;
     return {};
@@ -294,7 +302,7 @@ RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& ou
         record.eventTimeMs = time.value_or(0);
         out.timesUnreadable += time ? 0U : 1U;
     }
-    if (values_.count() == 0) return RejectReason::kNone;
+    if (values_.count() == 0 && !values_.shapes()) return RejectReason::kNone;
     if (values_.plain()) return readValue(fieldText(fields_[*value_], out.arena), record.value);
     return values_.read(record, out.arena, [&](std::size_t i) -> std::optional<BytesView> {
         const Field& field = fields_[valueColumns_[i]];
@@ -305,11 +313,11 @@ RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& ou
 
 }  // namespace
 
-Result<std::unique_ptr<RecordFormat>> makeCsvFormat(const StreamSchema& schema)
+Result<std::unique_ptr<RecordFormat>> makeCsvFormat(const StreamSchema& schema, std::size_t source)
 {
-    FS_TRY(AggregateList aggregates, aggregatesOf(schema));
+    FS_TRY(ValueFields values, ValueFields::of(schema, source, EmptyFields::kEmptyText));
     return Result<std::unique_ptr<RecordFormat>>(
-        std::make_unique<CsvFormat>(schema, std::move(aggregates)));
+        std::make_unique<CsvFormat>(schema, std::move(values)));
 }
 
 }  // namespace foreshard

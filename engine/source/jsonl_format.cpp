@@ -35,9 +35,9 @@ struct ValuesSeen {
 
 class JsonlFormat final : public RecordFormat {
 public:
-    JsonlFormat(const StreamSchema& schema, AggregateList aggregates)
+    JsonlFormat(const StreamSchema& schema, ValueFields values)
         : hasTime_(!schema.timeField.empty()),
-          values_(std::move(aggregates)),
+          values_(std::move(values)),
           scan_(paths(schema, values_)),
           seen_(std::make_shared<ValuesSeen>(values_.count()))
     {
@@ -65,12 +65,14 @@ private:
     {
         std::vector<std::string> paths{schema.keyField.empty() ? "key" : schema.keyField,
                                        schema.timeField, schema.typeField};
+        if (values.shapes()) paths.assign(kValue, {});
         for (std::size_t i = 0; i < values.count(); ++i)
             paths.push_back(values.name(i));
         return paths;
     }
     RejectReason readPlainValue(double& value) const;
     std::optional<BytesView> valueText(std::size_t i) const;
+    RejectReason shape(RecordView& record, ByteArena& arena);
     void noteValues();
 
     bool hasTime_;
@@ -105,6 +107,15 @@ std::optional<BytesView> JsonlFormat::valueText(std::size_t i) const
     return there ? std::optional<BytesView>(field.text) : std::nullopt;
 }
 
+RejectReason JsonlFormat::shape(RecordView& record, ByteArena& arena)
+{
+    noteValues();
+    return values_.read(record, arena, [&](std::size_t i) {
+        const FieldText text = valueText(i);
+        return text && scan_.at(kValue + i).decoded ? arena.store(*text) : text;
+    });
+}
+
 void JsonlFormat::noteValues()
 {
     if (allSeen_) return;
@@ -131,6 +142,7 @@ RejectReason JsonlFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
     for (std::size_t i = 0; i < values_.count(); ++i)
         twice = twice || scan_.at(kValue + i).twice;
     if (twice) return RejectReason::kFieldTwice;
+    if (values_.shapes()) return shape(record, out.arena);
     const JsonScan::Captured& key = scan_.at(kKey);
     if (const RejectReason reason = readKey(key); reason != RejectReason::kNone) return reason;
     if (hasTime_) {
@@ -159,11 +171,12 @@ RejectReason JsonlFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
 
 }  // namespace
 
-Result<std::unique_ptr<RecordFormat>> makeJsonlFormat(const StreamSchema& schema)
+Result<std::unique_ptr<RecordFormat>> makeJsonlFormat(const StreamSchema& schema,
+                                                      std::size_t source)
 {
-    FS_TRY(AggregateList aggregates, aggregatesOf(schema));
+    FS_TRY(ValueFields values, ValueFields::of(schema, source, EmptyFields::kMissing));
     return Result<std::unique_ptr<RecordFormat>>(
-        std::make_unique<JsonlFormat>(schema, std::move(aggregates)));
+        std::make_unique<JsonlFormat>(schema, std::move(values)));
 }
 
 }  // namespace foreshard

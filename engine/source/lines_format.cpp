@@ -37,10 +37,10 @@ struct Groups {
 class LinesFormat final : public RecordFormat {
 public:
     // `pattern` may be null.
-    LinesFormat(std::shared_ptr<const re2::RE2> pattern, Groups groups, AggregateList aggregates)
+    LinesFormat(std::shared_ptr<const re2::RE2> pattern, Groups groups, ValueFields values)
         : pattern_(std::move(pattern)),
           groups_(std::move(groups)),
-          values_(std::move(aggregates)),
+          values_(std::move(values)),
           found_(static_cast<std::size_t>(groups_.highest()) + 1)
     {
     }
@@ -89,6 +89,8 @@ RejectReason LinesFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
     if (!pattern_) {
         record.key = line;
         record.value = 1;
+        if (values_.shapes())
+            return values_.read(record, out.arena, [line](std::size_t) { return FieldText(line); });
         return RejectReason::kNone;
     }
     const re2::StringPiece text(line.data(), line.size());
@@ -106,7 +108,7 @@ RejectReason LinesFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
         record.eventTimeMs = time.value_or(0);
         out.timesUnreadable += time ? 0U : 1U;
     }
-    if (values_.count() == 0) return RejectReason::kNone;
+    if (values_.count() == 0 && !values_.shapes()) return RejectReason::kNone;
     if (!values_.plain())
         return values_.read(record, out.arena, [this](std::size_t i) { return valueText(i); });
     const BytesView field = trimmed(group(groups_.values.front()));
@@ -170,11 +172,12 @@ RowEnd findLineEnd(BytesView pending, ScanState& state)
     return {line == BytesView::npos ? line : line + 1, RejectReason::kNone};
 }
 
-Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema)
+Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema,
+                                                      std::size_t source)
 {
     using Made = Result<std::unique_ptr<RecordFormat>>;
-    FS_TRY(AggregateList aggregates, aggregatesOf(schema));
-    const ValueFields values(aggregates);
+    FS_TRY(ValueFields values, ValueFields::of(schema, source, EmptyFields::kDash));
+    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     Groups groups;
     groups.values.resize(values.count());
     std::vector<std::pair<const std::string*, int*>> fields{
@@ -182,32 +185,33 @@ Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema
         {&schema.timeField, &groups.time},
         {&schema.typeField, &groups.type},
     };
+    if (values.shapes()) fields.clear();
     for (std::size_t i = 0; i < values.count(); ++i)
         fields.emplace_back(&values.name(i), &groups.values[i]);
-    if (schema.pattern.empty()) {
+    if (own.pattern.empty()) {
         for (const auto& [name, number] : fields)
-            if (!name->empty())
+            if (!name->empty() && !(values.shapes() && *name == "key"))
                 return Error{Errc::kInvalid, "field '" + *name
                                                  + "' not found: lines have no fields without a "
                                                    "pattern: give --pattern with a group (?P<"
                                                  + *name + ">...)"};
-        return Made(std::make_unique<LinesFormat>(nullptr, groups, std::move(aggregates)));
+        return Made(std::make_unique<LinesFormat>(nullptr, groups, std::move(values)));
     }
     re2::RE2::Options options;
     options.set_encoding(re2::RE2::Options::EncodingLatin1);
     options.set_log_errors(false);
     options.set_max_mem(kPatternMemory);
-    auto pattern = std::make_unique<re2::RE2>(withNamedGroups(schema.pattern), options);
+    auto pattern = std::make_unique<re2::RE2>(withNamedGroups(own.pattern), options);
     if (!pattern->ok())
-        return Error{Errc::kInvalid, "pattern '" + schema.pattern + "' cannot be used: "
+        return Error{Errc::kInvalid, "pattern '" + own.pattern + "' cannot be used: "
                                          + pattern->error() + ": see RE2's syntax"};
     for (const auto& [name, number] : fields) {
         const bool isKey = number == &groups.key;
         if (name->empty() && !isKey) continue;
         FS_TRY(*number, findGroup(*pattern, name->empty() ? "key" : *name));
     }
-    return Made(std::make_unique<LinesFormat>(std::move(pattern), std::move(groups),
-                                              std::move(aggregates)));
+    return Made(
+        std::make_unique<LinesFormat>(std::move(pattern), std::move(groups), std::move(values)));
 }
 
 }  // namespace foreshard

@@ -101,6 +101,7 @@ struct ParsedBatch {
     std::uint64_t invalidUtf8 = 0;      // accepted records with invalid UTF-8 outside the key
     std::uint64_t rejectedLines = 0;    // of the rejected rows
     std::uint64_t blankLines = 0;       // kept as rejected records, counted only here
+    std::uint64_t filtered = 0;         // by --where; likewise
     std::uint64_t timesUnreadable = 0;  // accepted records
     std::array<std::uint64_t, kRejectReasonCount> byReason{};  // adds up to `rejected`
     std::string absentField;  // asked for, and in no record so far; empty: there is none
@@ -112,6 +113,7 @@ struct ParsedBatch {
         rejected += part.rejected;
         invalidUtf8 += part.invalidUtf8;
         rejectedLines += part.rejectedLines;
+        filtered += part.filtered;
         blankLines += part.blankLines;
         timesUnreadable += part.timesUnreadable;
         for (std::size_t i = 0; i < byReason.size(); ++i)

@@ -59,8 +59,10 @@ public:
 RowEnd findLineEnd(BytesView pending, ScanState& state);
 
 // kInvalid when the schema makes no sense for the format (a bad pattern, an unknown group).
-Result<std::unique_ptr<RecordFormat>> makeCsvFormat(const StreamSchema& schema);
-Result<std::unique_ptr<RecordFormat>> makeJsonlFormat(const StreamSchema& schema);
-Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema);
+Result<std::unique_ptr<RecordFormat>> makeCsvFormat(const StreamSchema& schema, std::size_t source);
+Result<std::unique_ptr<RecordFormat>> makeJsonlFormat(const StreamSchema& schema,
+                                                      std::size_t source);
+Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema,
+                                                      std::size_t source);
 
 }  // namespace foreshard

@@ -10,17 +10,18 @@ namespace {
 
 constexpr std::size_t kNone = BytesView::npos;
 
-Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, RecordFormatKind kind)
+Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, RecordFormatKind kind,
+                                                 std::size_t source)
 {
     switch (kind) {
         case RecordFormatKind::kCsv:
-            return makeCsvFormat(schema);
+            return makeCsvFormat(schema, source);
         case RecordFormatKind::kJsonl:
-            return makeJsonlFormat(schema);
+            return makeJsonlFormat(schema, source);
         case RecordFormatKind::kLines:
             break;
     }
-    return makeLinesFormat(schema);
+    return makeLinesFormat(schema, source);
 }
 
 }  // namespace
@@ -241,11 +242,11 @@ std::uint64_t RecordParser::openRowLine() const
 }
 
 Result<std::unique_ptr<RecordParser>> makeParser(const StreamSchema& schema,
-                                                 RecordFormatKind format)
+                                                 RecordFormatKind format, std::size_t source)
 {
     if (schema.recordBytesMax == 0)
         return Error{Errc::kInvalid, "record limit is 0: no record fits: give at least 1 byte"};
-    FS_TRY(auto made, makeFormat(schema, format));
+    FS_TRY(auto made, makeFormat(schema, format, source));
     return std::make_unique<RecordParser>(std::move(made), format,
                                           static_cast<std::size_t>(schema.recordBytesMax));
 }

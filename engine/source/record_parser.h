@@ -114,8 +114,9 @@ private:
     std::vector<Part> parts_;  // made when they are needed first
 };
 
-// kInvalid: a field, pattern or limit that makes no sense for the format.
+// `source`: which of several. kInvalid: a field, pattern or limit that makes no sense for the
+// format.
 Result<std::unique_ptr<RecordParser>> makeParser(const StreamSchema& schema,
-                                                 RecordFormatKind format);
+                                                 RecordFormatKind format, std::size_t source = 0);
 
 }  // namespace foreshard

@@ -17,16 +17,26 @@ std::uint64_t lineFeeds(BytesView raw)
     return count;
 }
 
+}  // namespace
+
 void countRejected(const RecordView& record, bool rowStart, ParsedBatch& out)
 {
     if (record.reason == RejectReason::kBlankLine) ++out.blankLines;
-    if (record.reason == RejectReason::kBlankLine || !rowStart) return;
+    if (record.reason == RejectReason::kFiltered) ++out.filtered;
+    if (!isFault(record.reason) || !rowStart) return;
     ++out.rejected;
     ++out.byReason[static_cast<std::size_t>(record.reason)];
     out.rejectedLines += lineFeeds(record.raw) + (record.raw.back() == '\n' ? 0 : 1);
 }
 
-}  // namespace
+void reject(RecordView& record, RejectReason reason)
+{
+    const RecordView row = std::exchange(record, {});
+    record.offset = row.offset;
+    record.kind = RecordKind::kRejected;
+    record.reason = reason;
+    record.raw = row.raw;
+}
 
 void pass(SourcePosition& position, BytesView raw, const RowCut& cut)
 {
@@ -49,12 +59,7 @@ void RowReader::read(BytesView block, std::span<const RowCut> cuts, SourcePositi
         record.reason = cut.reason;
         if (cut.reason == RejectReason::kNone) parseFields(record, out);
         if (record.reason != RejectReason::kNone) {
-            const RejectReason reason = record.reason;
-            record = {};
-            record.offset = position.nextOffset;
-            record.kind = RecordKind::kRejected;
-            record.reason = reason;
-            record.raw = raw;
+            reject(record, record.reason);
             countRejected(record, cut.rowStart, out);
         }
         lines[i] = position.line + 1;

@@ -23,6 +23,11 @@ struct RowCut {
 // Moves `position` behind the row `raw`.
 void pass(SourcePosition& position, BytesView raw, const RowCut& cut);
 
+// Leaves the record its offset and its text.
+void reject(RecordView& record, RejectReason reason);
+// `rowStart`: see RowCut.
+void countRejected(const RecordView& record, bool rowStart, ParsedBatch& out);
+
 class RowReader {
 public:
     explicit RowReader(std::unique_ptr<RecordFormat> format) : format_(std::move(format)) {}

@@ -1,6 +1,7 @@
 #include "engine/source/source.h"
 
 #include "engine/base/mutant.h"
+#include "engine/source/merged_source.h"
 #include "engine/source/pacer.h"
 #include "engine/source/pipe_resume.h"
 #include "engine/source/record_parser.h"
@@ -302,20 +303,23 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
         return Error{Errc::kInvalid,
                      "rate cannot be used: it is not a number of records per "
                      "second: give 0 for no limit, or more"};
-    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
+    if (!schema.sources.empty() && !help.only)
+        return openMerged(schema, disk, resumeAt, ratePerSecond, finishAtEnd, help);
+    const std::string& name = help.only ? schema.sources.at(*help.only).uri : schema.source;
+    FS_TRY(const SourceUri uri, parseSourceUri(name));
     std::unique_ptr<Source> source;
     if (uri.kind == SourceKind::kSynth) {
         FS_TRY(const SynthOptions options, synthOptions(uri, schema));
-        FS_TRY(AggregateList aggregates, aggregatesOf(schema));
-        source = std::make_unique<SynthSource>(schema.source, options, std::move(aggregates),
-                                               resumeAt, ratePerSecond);
+        FS_TRY(ValueFields values, ValueFields::of(schema, 0, EmptyFields::kMissing));
+        source = std::make_unique<SynthSource>(schema.source, options, std::move(values), resumeAt,
+                                               ratePerSecond);
         return source;
     }
     ParsingSource::Parts parts;
-    parts.uri = schema.source;
+    parts.uri = name;
     parts.ratePerSecond = ratePerSecond;
     parts.finishAtEnd = finishAtEnd;
-    FS_TRY(parts.parser, makeParser(schema, uri.format).during(parts.uri));
+    FS_TRY(parts.parser, makeParser(schema, uri.format, help.only.value_or(0)).during(parts.uri));
     if (help.runner != nullptr) parts.parser->readInParts(*help.runner);
     if (uri.kind == SourceKind::kPushed) {
         FS_CHECK(help.pushed != nullptr);

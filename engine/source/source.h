@@ -14,6 +14,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace foreshard {
@@ -36,6 +37,7 @@ struct StoredStream {
 struct SourceHelp {
     PushQueue* pushed = nullptr;   // where zmq: takes what producers push
     PartRunner* runner = nullptr;  // null: the fields of all records are found on one thread
+    std::optional<std::size_t> only = {};  // of several sources this one alone
 };
 
 class Source {
@@ -95,6 +97,8 @@ public:
 //
 // zmq: what producers push comes out of help.pushed; it goes on where the stored stream ends, and
 // nothing is compared.
+//
+// Several sources: see merged_source.h.
 //
 // stored: null when nothing is; otherwise it must outlive the source.
 //

@@ -2,6 +2,7 @@
 
 #include "engine/base/split_mix.h"
 #include "engine/source/nearest_name.h"
+#include "engine/source/row_reader.h"
 #include "engine/source/shop_stream.h"
 
 #include <algorithm>
@@ -102,7 +103,7 @@ BytesView fieldOf(BytesView line, std::size_t column)
 {
     for (; column > 0; --column)
         line.remove_prefix(line.find(',') + 1);
-    return line.substr(0, line.find(','));
+    return line.substr(0, line.find_first_of(",\n"));
 }
 
 // The fields that a stream's lines have, and what each may be.
@@ -129,11 +130,11 @@ Status checkFields(const StreamSchema& schema, const Fields& fields)
         {&schema.typeField, {"type"}},
         {&schema.valueField, {fields.value}},
     }};
+    FS_TRY(const ValueFields values, ValueFields::of(schema, 0, EmptyFields::kMissing));
     for (const auto& [given, own] : asked)
-        if (!given->empty() && std::find(own.begin(), own.end(), *given) == own.end())
+        if (!values.shapes() && !given->empty()
+            && std::find(own.begin(), own.end(), *given) == own.end())
             return unknown(*given, "leave it out or say '" + own.front() + "'");
-    FS_TRY(AggregateList aggregates, aggregatesOf(schema));
-    const ValueFields values(std::move(aggregates));
     for (std::size_t i = 0; i < values.count(); ++i)
         if (columnOf(fields.columns, values.name(i)) == fields.columns.size())
             return unknown(values.name(i), "use one of them");
@@ -279,12 +280,12 @@ RecordView SynthGenerator::record(std::uint64_t i, ByteArena& arena) const
     return record;
 }
 
-SynthSource::SynthSource(std::string uri, const SynthOptions& options, AggregateList aggregates,
+SynthSource::SynthSource(std::string uri, const SynthOptions& options, ValueFields values,
                          const SourcePosition& resumeAt, double ratePerSecond)
     : uri_(std::move(uri)),
       options_(options),
       stream_(madeStream(options)),
-      values_(std::move(aggregates)),
+      values_(std::move(values)),
       position_(resumeAt),
       pacer_(ratePerSecond)
 {
@@ -320,7 +321,10 @@ Result<Source::Batch> SynthSource::read(std::size_t bytesMax, Instant now)
             const auto field = [&](std::size_t value) -> std::optional<BytesView> {
                 return fieldOf(record.raw, columnOf(stream_->columns(), values_.name(value)));
             };
-            FS_CHECK(values_.read(record, batch.parsed.arena, field) == RejectReason::kNone);
+            const RejectReason reason = values_.read(record, batch.parsed.arena, field);
+            record.type = record.type.substr(0, UINT8_MAX);
+            if (reason != RejectReason::kNone) reject(record, reason);
+            countRejected(record, true, batch.parsed);
         }
         bytes += record.raw.size();
         batch.parsed.records.push_back(record);

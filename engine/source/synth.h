@@ -73,7 +73,7 @@ private:
 class SynthSource final : public Source {
 public:
     // ratePerSecond: a further limit; 0: none.
-    SynthSource(std::string uri, const SynthOptions& options, AggregateList aggregates,
+    SynthSource(std::string uri, const SynthOptions& options, ValueFields values,
                 const SourcePosition& resumeAt, double ratePerSecond);
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;

@@ -5,6 +5,7 @@
 #include "engine/model/more_values.h"
 #include "engine/source/field_values.h"
 #include "engine/source/parsed_batch.h"
+#include "engine/source/row_shaper.h"
 
 #include <cstddef>
 #include <limits>
@@ -13,9 +14,52 @@
 
 namespace foreshard {
 
+struct FieldCounts {
+    std::size_t numbers = 0;
+    std::size_t texts = 0;
+};
+
+// `field(i)` is the text of field i, the numbers first, or nothing when the record has none. An
+// empty one counts as missing: a number is NaN then; one that cannot be read rejects the record.
+template <class Field>
+RejectReason readFields(RecordView& record, ByteArena& arena, Bytes& scratch, FieldCounts counts,
+                        Field&& field)
+{
+    scratch.clear();
+    for (std::size_t i = 0; i < counts.numbers + counts.texts; ++i) {
+        const FieldText text = field(i);
+        if (i >= counts.numbers) {
+            packValue(scratch, text && !text->empty() ? text : std::nullopt);
+            continue;
+        }
+        double number = std::numeric_limits<double>::quiet_NaN();
+        if (text && !trimmed(*text).empty()) {
+            const RejectReason reason = readValue(*text, number);
+            if (reason != RejectReason::kNone) return reason;
+        }
+        if (i == 0)
+            record.value = number;
+        else
+            packValue(scratch, number);
+    }
+    record.moreValues = arena.store(scratch);
+    return RejectReason::kNone;
+}
+
 class ValueFields {
 public:
-    explicit ValueFields(AggregateList list) : list_(std::move(list)) {}
+    // `source`: which of several. kInvalid: see jobOf() and RowShaper.
+    static Result<ValueFields> of(const StreamSchema& schema, std::size_t source, EmptyFields empty)
+    {
+        ValueFields values;
+        if (RowShaper::isNeeded(schema)) {
+            FS_TRY(values.shaper_, RowShaper::make(schema, source, empty));
+            values.list_.texts = values.shaper_->inputs();
+        } else {
+            FS_TRY(values.list_, aggregatesOf(schema));
+        }
+        return values;
+    }
 
     std::size_t numbers() const { return list_.numbers.size(); }
     std::size_t count() const { return numbers() + list_.texts.size(); }
@@ -26,35 +70,24 @@ public:
     }
     // One number is wanted, and every record must have it: `--value`.
     bool plain() const { return list_.required; }
+    // read() finds key, time and type as well, among these fields; their texts must live as long as
+    // the record.
+    bool shapes() const { return shaper_.has_value(); }
 
-    // `field(i)` is the text of field i, or nothing when the record has none. An empty one counts
-    // as missing: a number is NaN then; one that cannot be read rejects the record.
+    // `field`: see readFields().
     template <class Field>
     RejectReason read(RecordView& record, ByteArena& arena, Field&& field)
     {
-        packed_.clear();
-        for (std::size_t i = 0; i < count(); ++i) {
-            const std::optional<BytesView> text = field(i);
-            if (i >= numbers()) {
-                packValue(packed_, text && !text->empty() ? text : std::nullopt);
-                continue;
-            }
-            double number = std::numeric_limits<double>::quiet_NaN();
-            if (text && !trimmed(*text).empty()) {
-                const RejectReason reason = readValue(*text, number);
-                if (reason != RejectReason::kNone) return reason;
-            }
-            if (i == 0)
-                record.value = number;
-            else
-                packValue(packed_, number);
-        }
-        record.moreValues = arena.store(packed_);
-        return RejectReason::kNone;
+        if (!shaper_)
+            return readFields(record, arena, packed_, {numbers(), list_.texts.size()}, field);
+        for (std::size_t i = 0; i < count(); ++i)
+            shaper_->set(i, field(i));
+        return shaper_->shape(record, arena);
     }
 
 private:
     AggregateList list_;
+    std::optional<RowShaper> shaper_;
     Bytes packed_;
 };
 

@@ -33,6 +33,7 @@ FS_MESSAGE(Applied)
     FS_FIELD(shard, Shard);
     FS_FIELD(epoch, Epoch);
     FS_FIELD(n, N);
+    FS_DETAIL(wakeMs, WakeMs);
 }
 
 FS_MESSAGE(RouteTable)
@@ -178,6 +179,16 @@ FS_MESSAGE(Quarantined)
     FS_FIELD(offset, Offset);
 }
 
+FS_DESCRIBE(TimerReport)
+{
+    FS_DETAIL(streamTimeMs, StreamTimeMs);
+    FS_DETAIL(nextMs, NextMs);
+    FS_DETAIL(waiting, Waiting);
+    FS_DETAIL(sample, Sample);
+    FS_DETAIL(fired, Fired);
+    FS_DETAIL(firedNanos, FiredNanos);
+}
+
 FS_DESCRIBE(NodeShardReport)
 {
     FS_FIELD(shard, Shard);
@@ -195,6 +206,8 @@ FS_DESCRIBE(NodeShardReport)
     FS_DETAIL(outputFloor, OutputFloor);
     FS_DETAIL(lagMicros, LagMicros);
     FS_DETAIL(unborn, Unborn);
+    FS_DETAIL(operators, Operators);
+    FS_DETAIL(timers, Timers);
 }
 
 FS_DESCRIBE(RecordCost)

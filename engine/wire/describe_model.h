@@ -5,6 +5,7 @@
 #include "engine/model/dead_letter.h"
 #include "engine/model/frame.h"
 #include "engine/model/load.h"
+#include "engine/model/operator_figures.h"
 #include "engine/model/plan_forecast.h"
 #include "engine/model/record.h"
 #include "engine/wire/describe_assignment.h"
@@ -12,7 +13,7 @@
 namespace foreshard {
 
 // Of StreamSchema; a directory with a newer one is refused.
-inline constexpr std::uint32_t kSchemaVersion = 2;
+inline constexpr std::uint32_t kSchemaVersion = 3;
 
 FS_MESSAGE(CheckpointInfo)
 {
@@ -67,6 +68,15 @@ FS_DESCRIBE(PlanForecast)
     FS_DETAIL(records, Records);
     FS_DETAIL(pauseMs, PauseMs);
     FS_DETAIL(durationMs, DurationMs);
+}
+
+FS_DESCRIBE(OperatorFigures)
+{
+    FS_DETAIL(open, Open);
+    FS_DETAIL(closed, Closed);
+    FS_DETAIL(late, Late);
+    FS_DETAIL(dropped, Dropped);
+    FS_DETAIL(bytes, Bytes);
 }
 
 FS_DESCRIBE(ShardTick)
@@ -192,6 +202,9 @@ FS_DESCRIBE(SourcePosition)
     FS_DETAIL(line, Line);
     FS_DETAIL(nextOffset, NextOffset);
     FS_DETAIL(hash, Hash);
+    FS_DETAIL(cursor, Cursor);
+    FS_DETAIL(latestMs, LatestMs);
+    FS_DETAIL(streamTimeMs, StreamTimeMs);
 }
 
 FS_DESCRIBE(FrameHeader)
@@ -209,6 +222,7 @@ FS_DESCRIBE(FrameHeader)
     FS_DETAIL(wallMs, WallMs);
     FS_DETAIL(dueAt, DueAt);
     FS_DETAIL(eventTimeMs, EventTimeMs);
+    FS_DETAIL(timers, Timers);
 }
 
 FS_MESSAGE(Frame)
@@ -227,6 +241,21 @@ FS_MESSAGE(CheckpointData)
     FS_DETAIL(outputs, Outputs);
 }
 
+FS_DESCRIBE(NamedSource)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(uri, Uri);
+    FS_DETAIL(options, Options);
+}
+
+FS_DESCRIBE(OperatorText)
+{
+    FS_DETAIL(text, Text);
+    FS_DETAIL(code, Code);
+    FS_DETAIL(numbers, Numbers);
+    FS_DETAIL(texts, Texts);
+}
+
 FS_MESSAGE(StreamSchema)
 {
     FS_FIELD(source, Source);
@@ -238,6 +267,10 @@ FS_MESSAGE(StreamSchema)
     FS_DETAIL(recordBytesMax, RecordBytesMax);
     FS_DETAIL(aggregates, Aggregates);
     FS_VERSION(Version, kSchemaVersion);
+    FS_DETAIL(where, Where);
+    FS_DETAIL(lets, Lets);
+    FS_DETAIL(operators, Operators);
+    FS_DETAIL(sources, Sources);
 }
 
 }  // namespace foreshard

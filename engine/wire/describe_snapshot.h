@@ -40,6 +40,7 @@ FS_DESCRIBE(ShardSnapshot)
     FS_DETAIL(ahead, Ahead);
     FS_DETAIL(waiting, Waiting);
     FS_DETAIL(promiseKept, PromiseKept);
+    FS_DETAIL(closing, Closing);
 }
 
 FS_DESCRIBE(NodeSnapshot)
@@ -139,6 +140,8 @@ FS_DESCRIBE(SourceSnapshot)
     FS_DETAIL(newestReject.line, NewestRejectLine);
     FS_DETAIL(newestReject.reason, NewestRejectReason);
     FS_DETAIL(note, Note);
+    FS_DETAIL(recordsFiltered, RecordsFiltered);
+    FS_DETAIL(streamTimeMs, StreamTimeMs);
 }
 
 FS_DESCRIBE(SinkSnapshot)
@@ -204,6 +207,17 @@ FS_DESCRIBE(DrillSnapshot)
     FS_DETAIL(outcome, Outcome);
 }
 
+FS_DESCRIBE(OperatorSnapshot)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(text, Text);
+    FS_DETAIL(timed, Timed);
+    FS_DETAIL(latenessMs, LatenessMs);
+    FS_DETAIL(watermarkMs, WatermarkMs);
+    FS_DETAIL(lagMs, LagMs);
+    FS_DETAIL(figures, Figures);
+}
+
 FS_MESSAGE(ClusterSnapshot)
 {
     FS_FIELD(seq, Seq);
@@ -246,6 +260,7 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(balance, Balance);
     FS_DETAIL(proposals, Proposals);
     FS_DETAIL(drills, Drills);
+    FS_DETAIL(operators, Operators);
 }
 
 FS_DESCRIBE(ListChange)

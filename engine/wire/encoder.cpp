@@ -44,20 +44,22 @@ Bytes encode(const Message& message)
 // As encodeAs(), but built where it stays: most of all bytes are frames.
 Bytes encodeFrame(const Frame& frame)
 {
-    constexpr std::size_t kWordsOfHeader = 64;  // more than it needs
-    constexpr std::size_t kTableBytes = 8;      // of one segment
-    const std::size_t words = frame.records.size() / sizeof(capnp::word) + kWordsOfHeader;
+    // More than it needs.
+    const std::size_t wordsOfHeader =
+        64 + frame.header.sourceAfter.cursor.size() / sizeof(capnp::word);
+    constexpr std::size_t kTableBytes = 8;  // of one segment
+    const std::size_t words = frame.records.size() / sizeof(capnp::word) + wordsOfHeader;
     constexpr std::size_t kFront = kEnvelopeHeadBytes + kTableBytes;
     const std::size_t wordsOfRecords = frame.records.size() / sizeof(capnp::word);
     Bytes envelope = makeBytes(kFront + words * sizeof(capnp::word), [&](char* to) {
         char* const begin = to + kFront;
         FS_CHECK(reinterpret_cast<std::uintptr_t>(begin) % sizeof(capnp::word) == 0);
         // The builder wants zeros. What the records will cover needs none: they begin within the
-        // first kWordsOfHeader words, and end behind as many words as they fill.
-        const std::size_t zeros = std::min(words, kWordsOfHeader) * sizeof(capnp::word);
+        // first wordsOfHeader words, and end behind as many words as they fill.
+        const std::size_t zeros = std::min(words, wordsOfHeader) * sizeof(capnp::word);
         std::memset(to, 0, kFront + zeros);
         std::memset(begin + wordsOfRecords * sizeof(capnp::word), 0,
-                    kWordsOfHeader * sizeof(capnp::word));
+                    wordsOfHeader * sizeof(capnp::word));
         capnp::FlatMessageBuilder message({reinterpret_cast<capnp::word*>(begin), words});
         write(message.initRoot<WireOf<Frame>::Schema>(), frame);
         const auto segments = message.getSegmentsForOutput();

@@ -40,6 +40,10 @@ void readPlain(Rep in, Id<Tag, Rep>& out)
     out.value = in;
 }
 inline void readPlain(std::int64_t in, Instant& out) { out.nanos = in; }
+inline void readPlain(capnp::Text::Reader in, std::string& out)
+{
+    out.assign(in.begin(), in.size());
+}
 
 template <class Enum>
 void readEnum(std::uint8_t in, Enum& out, Damage& damage)

@@ -25,6 +25,7 @@ Rep plain(Id<Tag, Rep> id)
 {
     return id.value;
 }
+inline capnp::Text::Reader plain(const std::string& text) { return {text.data(), text.size()}; }
 inline std::int64_t plain(Instant at) { return at.nanos; }
 
 template <class Builder, class List>

@@ -125,6 +125,14 @@ struct LoadForecast {
   horizon @4 :UInt8 = 2;
 }
 
+struct OperatorFigures {
+  open @0 :UInt64;
+  closed @1 :UInt64;
+  late @2 :UInt64;
+  dropped @3 :UInt64;
+  bytes @4 :UInt64;
+}
+
 struct ShardTick {
   shard @0 :UInt32;
   records @1 :UInt32;
@@ -319,6 +327,7 @@ struct Applied {
   shard @1 :UInt32;
   epoch @2 :UInt64;
   n @3 :UInt64;
+  wakeMs @4 :Int64;
 }
 
 struct RouteTable {
@@ -445,6 +454,15 @@ struct Recovered {
   recordsReplayed @6 :UInt64;
 }
 
+struct TimerReport {
+  streamTimeMs @0 :Int64;
+  nextMs @1 :Int64;
+  waiting @2 :UInt64;
+  sample @3 :List(Int64);
+  fired @4 :UInt64;
+  firedNanos @5 :Int64;
+}
+
 struct NodeShardReport {
   shard @0 :UInt32;
   epoch @1 :UInt64;
@@ -461,6 +479,8 @@ struct NodeShardReport {
   outputFloor @12 :UInt64;
   lagMicros @13 :Int64;
   unborn @14 :Bool;
+  operators @15 :List(OperatorFigures);
+  timers @16 :TimerReport;
 }
 
 struct NodeReport {
@@ -739,6 +759,7 @@ struct ShardSnapshot {
   ahead @31 :List(LoadForecast);
   waiting @32 :Int32;
   promiseKept @33 :Bool = true;
+  closing @34 :Int32;
 }
 
 struct NodeSnapshot {
@@ -830,6 +851,8 @@ struct SourceSnapshot {
   newestRejectReason @16 :UInt8;
   note @17 :Text;
   startOffset @18 :UInt64;
+  recordsFiltered @19 :UInt64;
+  streamTimeMs @20 :Int64;
 }
 
 struct SinkSnapshot {
@@ -891,6 +914,16 @@ struct DrillSnapshot {
   outcome @14 :Text;
 }
 
+struct OperatorSnapshot {
+  name @0 :Text;
+  text @1 :Text;
+  timed @2 :Bool;
+  latenessMs @3 :Int64;
+  watermarkMs @4 :Int64;
+  lagMs @5 :Int64;
+  figures @6 :OperatorFigures;
+}
+
 struct ClusterSnapshot {
   seq @0 :UInt64;
   wallMs @1 :Int64;
@@ -932,6 +965,7 @@ struct ClusterSnapshot {
   balance @37 :Text;
   proposals @38 :List(ProposalSnapshot);
   drills @39 :List(DrillSnapshot);
+  operators @40 :List(OperatorSnapshot);
 }
 
 # model/snapshot_change.h
@@ -955,6 +989,9 @@ struct SourcePosition {
   line @1 :UInt64;
   nextOffset @2 :UInt64;
   hash @3 :UInt64;
+  cursor @4 :Data;
+  latestMs @5 :Int64;
+  streamTimeMs @6 :Int64;
 }
 
 struct FrameHeader {
@@ -971,6 +1008,7 @@ struct FrameHeader {
   wallMs @10 :Int64;
   dueAt @11 :Int64;
   eventTimeMs @12 :Int64;
+  timers @13 :UInt32;
 }
 
 struct Frame {
@@ -987,6 +1025,19 @@ struct CheckpointData {
   outputs @5 :Data;
 }
 
+struct NamedSource {
+  name @0 :Text;
+  uri @1 :Text;
+  options @2 :List(Text);
+}
+
+struct OperatorText {
+  text @0 :Text;
+  code @1 :Text;
+  numbers @2 :List(Text);
+  texts @3 :List(Text);
+}
+
 struct StreamSchema {
   source @0 :Text;
   pattern @1 :Text;
@@ -997,6 +1048,10 @@ struct StreamSchema {
   recordBytesMax @6 :UInt64;
   version @7 :UInt32;
   aggregates @8 :Text;
+  where @9 :Text;
+  lets @10 :List(Text);
+  operators @11 :List(OperatorText);
+  sources @12 :List(NamedSource);
 }
 
 # model/raft.h

@@ -31,6 +31,14 @@ Number loadNumber(const char* at)
     return value;
 }
 
+// Likewise.
+template <class Number>
+void storeNumber(char* at, Number value)
+{
+    static_assert(std::is_arithmetic_v<Number>);
+    std::memcpy(at, &value, sizeof(Number));
+}
+
 // Takes numbers and bytes off the front of `rest`; after the first shortage every answer is empty
 // and ok() is false.
 class NumberReader {

@@ -14,7 +14,8 @@ enum class Tag : std::uint8_t {
     kNothing = 0,
     kWhole = 1,
     kNumber = 2,
-    kText = 3
+    kText = 3,
+    kTime = 4
 };
 
 struct CellPacker {
@@ -38,6 +39,11 @@ struct CellPacker {
         appendNumber(packed, static_cast<std::uint32_t>(text.size()));
         packed.append(text);
     }
+    void operator()(EventTime time)
+    {
+        tag(Tag::kTime);
+        appendNumber(packed, time.ms);
+    }
     void tag(Tag tag) { packed += static_cast<char>(tag); }
 };
 
@@ -50,6 +56,8 @@ Cell takeCell(NumberReader& reader, bool& known)
             return reader.take<std::uint64_t>();
         case Tag::kNumber:
             return Number{reader.take<double>()};
+        case Tag::kTime:
+            return EventTime{reader.take<std::int64_t>()};
         case Tag::kText:
             return reader.takeBytes(reader.take<std::uint32_t>());
     }
@@ -59,6 +67,28 @@ Cell takeCell(NumberReader& reader, bool& known)
 
 }  // namespace
 
+void packCells(Bytes& out, const std::vector<Cell>& cells)
+{
+    for (const Cell& cell : cells)
+        std::visit(CellPacker{out}, cell);
+}
+
+bool unpackCells(BytesView packed, std::vector<Cell>& cells)
+{
+    NumberReader reader(packed);
+    bool known = true;
+    while (!reader.rest().empty() && reader.ok() && known)
+        cells.push_back(takeCell(reader, known));
+    return reader.ok() && known;
+}
+
+std::optional<std::int64_t> leadingTime(BytesView packed)
+{
+    NumberReader reader(packed);
+    if (static_cast<Tag>(reader.take<std::uint8_t>()) != Tag::kTime) return std::nullopt;
+    return reader.take<std::int64_t>();
+}
+
 void OutputPacker::add(Offset offset, BytesView key, const std::vector<Cell>& cells)
 {
     FS_CHECK(key.size() <= std::numeric_limits<std::uint32_t>::max());
@@ -67,8 +97,7 @@ void OutputPacker::add(Offset offset, BytesView key, const std::vector<Cell>& ce
     appendNumber(packed_, static_cast<std::uint32_t>(key.size()));
     appendNumber(packed_, static_cast<std::uint16_t>(cells.size()));
     packed_.append(key);
-    for (const Cell& cell : cells)
-        std::visit(CellPacker{packed_}, cell);
+    packCells(packed_, cells);
     ++count_;
 }
 

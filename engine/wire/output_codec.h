@@ -10,6 +10,13 @@
 
 namespace foreshard {
 
+// Cells alone, one behind the other; both append. Texts live as long as `packed`. False: damaged.
+void packCells(Bytes& out, const std::vector<Cell>& cells);
+bool unpackCells(BytesView packed, std::vector<Cell>& cells);
+
+// The first cell, if it is a time.
+std::optional<std::int64_t> leadingTime(BytesView packed);
+
 class OutputPacker {
 public:
     // Copies what it is given. REQUIRES: key and texts below 4 GiB.

@@ -11,6 +11,9 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kRecordHeadBytes = 36;
+// What follows the head.
+constexpr unsigned kMoreValues = 1;
+constexpr unsigned kPlaceInStream = 2;
 
 template <class Number>
 char* put(char* at, Number value)
@@ -36,9 +39,15 @@ void RecordPacker::add(const RecordView& record)
     at = put(at, static_cast<std::uint8_t>(record.kind));
     at = put(at, static_cast<std::uint8_t>(record.reason));
     at = put(at, static_cast<std::uint8_t>(record.type.size()));
-    at = put(at, static_cast<std::uint8_t>(record.moreValues.empty() ? 0 : 1));
+    const bool placed = record.streamTimeMs != kNoTime || record.source != 0;
+    at = put(at, static_cast<std::uint8_t>((record.moreValues.empty() ? 0 : kMoreValues)
+                                           | (placed ? kPlaceInStream : 0)));
     FS_CHECK(at == head + kRecordHeadBytes);
     packed_.append(head, kRecordHeadBytes);
+    if (placed) {
+        appendNumber(packed_, record.streamTimeMs);
+        appendNumber(packed_, record.source);
+    }
     if (!record.moreValues.empty()) {
         appendNumber(packed_, static_cast<std::uint32_t>(record.moreValues.size()));
         packed_.append(record.moreValues);
@@ -73,14 +82,22 @@ bool RecordUnpacker::next(RecordView& out)
     const auto reason = reader.take<std::uint8_t>();
     const auto typeLength = reader.take<std::uint8_t>();
     const auto more = reader.take<std::uint8_t>();
-    if (more == 1) record.moreValues = reader.takeBytes(reader.take<std::uint32_t>());
+    if ((more & kPlaceInStream) != 0) {
+        record.streamTimeMs = reader.take<std::int64_t>();
+        record.source = reader.take<std::uint8_t>();
+        if (record.streamTimeMs == kNoTime && record.source == 0)
+            return damaged("its place in the stream is none");
+    }
+    if ((more & kMoreValues) != 0)
+        record.moreValues = reader.takeBytes(reader.take<std::uint32_t>());
     record.type = reader.takeBytes(typeLength);
     record.key = reader.takeBytes(keyLength);
     record.raw = reader.takeBytes(rawLength);
     if (!reader.ok()) return damaged("the bytes end inside it");
     if (kind > static_cast<std::uint8_t>(RecordKind::kRejected)) return damaged("unknown kind");
     if (reason >= kRejectReasonCount) return damaged("unknown reject reason");
-    if (more > 1 || (more == 1 && record.moreValues.empty()))
+    if (more > (kMoreValues | kPlaceInStream)
+        || ((more & kMoreValues) != 0 && record.moreValues.empty()))
         return damaged("it does not say whether more values follow");
     record.kind = static_cast<RecordKind>(kind);
     record.reason = static_cast<RejectReason>(reason);

@@ -37,7 +37,8 @@ set(FORESHARD_E2E_TESTS
     tst_rows.cpp
     tst_scenario.cpp
     tst_source_identity.cpp
-    tst_time_travel.cpp)
+    tst_time_travel.cpp
+    tst_user_operators.cpp)
 # Of models that never come back, so of no use without LibTorch.
 if(TARGET foreshard_predictor)
     list(APPEND FORESHARD_E2E_TESTS tst_endings.cpp tst_model_keys.cpp

@@ -175,6 +175,28 @@ std::vector<Bytes> optionSeeds()
             kPattern};
 }
 
+// As an operator, as a filter, and as the key.
+void runJob(BytesView input)
+{
+    for (int use = 0; use < 3; ++use) {
+        StreamSchema schema = {"csv:a", "", "k", "t", "", ""};
+        if (use == 0) schema.operators = {{Bytes(input)}};
+        if (use == 1) schema.where = input;
+        if (use == 2) schema.lets = {"k=" + Bytes(input)};
+        const auto parser = makeParser(schema, RecordFormatKind::kCsv);
+        ParsedBatch batch;
+        if (parser.ok() && (*parser)->feed("k,t,v\na,1,2\nb,2,\nc,x,n/a\n", true, batch).ok())
+            FS_CHECK(batch.records.size() == 4);
+    }
+}
+
+std::vector<Bytes> jobSeeds()
+{
+    return {"w=window:sliding?size=60s&every=10s&lateness=0&agg=count,quantile(v,0.5)",
+            "topk?k=3&of=v&select=k,\"t\"", "v / (t - 1) > 1e+3 AND k NOT IN ('a', 'it''s')",
+            "CASE WHEN \"v\" IS NULL THEN date(t, 'unixepoch') ELSE substr(k, 1) || '.' END"};
+}
+
 // main() catches CLI::Error alone, so anything else that comes out is a finding.
 void runConfig(BytesView input)
 {
@@ -222,6 +244,7 @@ std::vector<FuzzTarget> textTargets()
         {"jsonl", runStream<RecordFormatKind::kJsonl>, jsonlSeeds},
         {"lines", runStream<RecordFormatKind::kLines>, lineSeeds},
         {"options", runOptions, optionSeeds},
+        {"job", runJob, jobSeeds},
         {"config", runConfig, configSeeds},
         {"model-manifest", runModelManifest, modelManifestSeeds},
     };

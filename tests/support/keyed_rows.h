@@ -2,7 +2,7 @@
 // The plain operator (count, sum, min and max of one value) for tests that need some operator, and
 // its results in a form that can be compared.
 #include "engine/archive/results.h"
-#include "engine/operator/aggregate_operator.h"
+#include "engine/operator/operator_set.h"
 
 #include <algorithm>
 #include <memory>

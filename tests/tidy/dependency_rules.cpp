@@ -17,9 +17,9 @@ const FolderTable& allowedFolders()
 {
     static const Names kBelowControl = {"base",    "model",   "env",        "wire",
                                         "journal", "predict", "checkpoint", "control/log"};
-    static const Names kBelowArchive = {"base",        "model",    "env",         "wire",
-                                        "journal",     "sharding", "source",      "checkpoint",
-                                        "correlation", "box",      "control/log", "operator"};
+    static const Names kBelowArchive = {
+        "base",       "model",       "env", "wire",        "journal",  "sharding",  "source",
+        "checkpoint", "correlation", "box", "control/log", "operator", "expression"};
     static const FolderTable kTable = [] {
         FolderTable table = {
             {"base", {}},
@@ -30,7 +30,8 @@ const FolderTable& allowedFolders()
             {"wire", {"base", "model"}},
             {"sharding", {"base", "model"}},
             {"delivery", {"base", "model"}},
-            {"source", {"base", "model", "env", "wire"}},
+            {"expression", {"base", "model"}},
+            {"source", {"base", "model", "env", "wire", "expression"}},
             {"history", {"base", "model", "env"}},
             {"correlation", {"base", "model", "wire"}},
             {"journal", {"base", "model", "env", "wire"}},
@@ -132,7 +133,10 @@ const std::vector<LibraryHome>& libraryHomes()
         {"Qt", {"Q"}, {"ui/", "app/console/", "tests/"}},
         {"LibTorch", {"torch/", "ATen/", "c10/", "caffe2/"}, {"engine/predict/torch/", "tests/"}},
         {"ZeroMQ", {"zmq"}, {"engine/env/real/", "app/", "tests/"}},
-        {"SQLite", {"sqlite3"}, {"engine/history/", "tests/engine/history/", "tests/e2e/"}},
+        {"SQLite",
+         {"sqlite3"},
+         {"engine/history/", "engine/expression/", "tests/engine/history/", "tests/e2e/"}},
+        {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
@@ -140,7 +144,8 @@ const std::vector<LibraryHome>& libraryHomes()
          {"engine/env/real/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
-         {"engine/env/real/", "engine/predict/torch/", "app/", "tests/"}},
+         {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp", "app/",
+          "tests/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;

@@ -85,6 +85,7 @@ bool FrameLedger::takesOver(ShardId id, Epoch epoch) const
 void FrameLedger::add(const Frame& frame, std::uint32_t crc)
 {
     const ShardId id = frame.header.shard;
+    streamTimeMs_ = std::max(streamTimeMs_, frame.header.eventTimeMs);
     passSeamOfParent(id);
     const bool held = takesOver(id, frame.header.epoch);
     if (!held) passSeam(id, frame.header.epoch);
@@ -121,9 +122,23 @@ void FrameLedger::apply(const Frame& frame, Keys& keys) const
             changes.push_back({n, changes.back().fixed, changes.back().rest});
         Change& change = changes.back();
         auto rest = std::make_unique<Bytes>(change.rest);
-        operator_.apply(KeyState(change.fixed.data(), rest), record, nullptr);
+        const KeyState state(change.fixed.data(), rest);
+        catchUp(operator_, state, record.streamTimeMs, nullptr);
+        operator_.apply(state, record, nullptr);
         change.rest = std::move(*rest);
     }
+}
+
+bool FrameLedger::comesTo(Change change, const KeyStateView& state) const
+{
+    auto rest = std::make_unique<Bytes>(std::move(change.rest));
+    const KeyState own(change.fixed.data(), rest);
+    while (change.fixed != BytesView(state.fixed, change.fixed.size()) || *rest != state.rest) {
+        const std::int64_t ms = operator_.wakeAt(own.view());
+        if (ms > streamTimeMs_) return false;
+        operator_.onTime(own, ms, nullptr);
+    }
+    return true;
 }
 
 FrameNo FrameLedger::newest(ShardId id) const
@@ -172,12 +187,12 @@ std::string FrameLedger::differs(ShardId id, FrameNo n, FrameNo since, Epoch slo
             const Change& wanted = *(behind - 1);
             const auto found = got.find(key);
             if (found == got.end()) {
-                if (wanted.n > since) return "lacks key " + key;
+                if (wanted.n > since && !comesTo(wanted, {operator_.initial().data(), {}}))
+                    return "lacks key " + key;
                 continue;
             }
             ++known;
-            const BytesView fixed(found->second.fixed, wanted.fixed.size());
-            if (fixed != wanted.fixed || found->second.rest != wanted.rest)
+            if (!comesTo(wanted, found->second))
                 return "has " + describe(operator_, found->second) + " for key " + key + ", not "
                        + describe(operator_, {wanted.fixed.data(), wanted.rest});
         }

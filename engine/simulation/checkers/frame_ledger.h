@@ -66,6 +66,8 @@ private:
         std::map<Epoch, Keys> keys{{Epoch{}, Keys{}}};  // by the epoch its slots were given in
     };
 
+    // It is that state, or becomes it as the time passes that some frame has brought.
+    bool comesTo(Change change, const KeyStateView& state) const;
     bool takesOver(ShardId shard, Epoch epoch) const;
     void apply(const Frame& frame, Keys& keys) const;
 
@@ -73,6 +75,7 @@ private:
     const std::set<Bytes>& deadKeys_;
     std::map<ShardId, Shard> shards_;
     std::map<ShardId, ShardAssignment> owners_;
+    std::int64_t streamTimeMs_ = kNoTime;
     LogIndex version_ = 0;
 };
 

@@ -119,7 +119,8 @@ void OutputsChecker::apply(const Frame& frame)
         if (record.kind != RecordKind::kData || dead_.contains(Bytes(record.key))) continue;
         shard.state.apply(record, &rows);
     }
-    shard.state.passTime(frame.header.eventTimeMs, frame.header.lastOffset, &rows);
+    shard.state.passTime(frame.header.eventTimeMs, frame.header.lastOffset, &rows,
+                         frame.header.timers);
     OutputPacker& packer = rows.packer;
     if (packer.count() == 0) return;
     OutputBatch batch;

@@ -2,7 +2,9 @@
 
 #include "engine/archive/results.h"
 #include "engine/model/plain_text.h"
+#include "engine/operator/operator_set.h"
 #include "engine/sharding/sharder.h"
+#include "engine/simulation/operator_stream.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/record_codec.h"
 
@@ -115,9 +117,39 @@ void RecordChecker::checkBoxes(Disk& disk, const Archive& archive)
     }
 }
 
+void RecordChecker::checkOperators(Disk& disk, const DataDirectory& dataDirectory,
+                                   const RandomStream& stream, std::optional<Offset> asOf)
+{
+    const std::vector<OperatorSnapshot> all = operatorsIn(operator_);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const std::string name =
+            "operator " + all[i].name + (asOf ? " as of " + std::to_string(*asOf) : "");
+        const auto table = readResults(disk, dataDirectory, operator_, {asOf, {}, all[i].name});
+        if (!table.ok()) return violations_.report("records", name + ": " + table.error().message);
+        const ResultTable reference = referenceResults(stream, operator_, i, asOf);
+        const auto text = [&](const ResultTable& one) {
+            const OperatorFigures& figures = one.operators()[i].figures;
+            std::string rows = formatCsv(one);
+            for (const std::uint64_t count : {figures.closed, figures.late, figures.dropped})
+                if (!asOf) rows += std::to_string(count) + ' ';
+            return rows;
+        };
+        const std::string got = text(*table);
+        const std::string wanted = text(reference);
+        if (got == wanted) continue;
+        const auto same =
+            std::mismatch(got.begin(), got.end(), wanted.begin(), wanted.end()).first - got.begin();
+        const std::size_t line = got.rfind('\n', static_cast<std::size_t>(same) - 1) + 1;
+        return violations_.report("records", name + " has " + printable(got.substr(line, 160))
+                                                 + " instead of "
+                                                 + printable(wanted.substr(line, 160)));
+    }
+}
+
 void RecordChecker::checkResults(Disk& disk, const DataDirectory& dataDirectory,
                                  const RandomStream& stream)
 {
+    if (!stream.schema.operators.empty()) return checkOperators(disk, dataDirectory, stream, {});
     const auto results = readResults(disk, dataDirectory, operator_);
     if (!results.ok())
         return violations_.report("records", "no results: " + results.error().message);

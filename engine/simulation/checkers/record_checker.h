@@ -38,6 +38,9 @@ public:
     void checkBoxes(Disk& disk, const Archive& archive);
     // REQUIRES: the engine has come to its end besides.
     void checkResults(Disk& disk, const DataDirectory& dataDirectory, const RandomStream& stream);
+    // Of a stream of makeOperatorStream(), also in front of an offset.
+    void checkOperators(Disk& disk, const DataDirectory& dataDirectory, const RandomStream& stream,
+                        std::optional<Offset> asOf);
 
 private:
     void report(ShardId shard, const std::string& text);

@@ -34,13 +34,20 @@ void SourceChecker::onFrame(const FrameHeader& header)
     const auto before = batches_.find(header.batch - 1);
     if (batch.partsMissing > 0 || before == batches_.end()) return;
     const Offset begin = before->second.after.nextOffset;
-    if (batch.firstOffset != begin || batch.records != batch.after.nextOffset - begin)
+    if ((batch.records > 0 && batch.firstOffset != begin)
+        || batch.records != batch.after.nextOffset - begin)
         report(header, "does not hold exactly the offsets from " + std::to_string(begin) + " to "
                            + std::to_string(batch.after.nextOffset));
 }
 
 void SourceChecker::checkOrder(const Batch& before, const Batch& behind, const FrameHeader& header)
 {
+    if (behind.records == 0) {
+        const bool falls = before.after.nextOffset > behind.after.nextOffset
+                           || before.after.streamTimeMs > behind.after.streamTimeMs;
+        if (falls) report(header, "brings time, and lies in front of its neighbour");
+        return;
+    }
     if (before.after.nextOffset > behind.firstOffset)
         return report(header, "overlaps its neighbour: offset " + std::to_string(behind.firstOffset)
                                   + " comes twice");

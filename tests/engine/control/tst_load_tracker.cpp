@@ -77,6 +77,26 @@ class LoadTrackerTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void windowsThatWillClose_areInTheForecast_andInWhatPlansGoBy()
+    {
+        LoadTracker tracker({1, 1, 0});
+        const AssignmentState state = oneShard();
+        NodeReport node = nodeReport(1s, 0s);
+        node.shards = {shardReport(0, 0s, 0)};
+        // A timer has cost 3 us; half of 600,000 wait for the minute's end.
+        node.shards[0].timers = {0, 60'000, 600'000, {60'000, 120'000}, 1'000'000, 3'000'000'000};
+        // The stream's time goes twice as fast as the clock.
+        for (int tick = 0; tick <= 295; ++tick) {
+            EdgeReport edge = edgeReport(0, 0, 0);
+            edge.source.streamTimeMs = tick * 200;
+            tracker.onEdgeReport(edge, kOwners, kBegin + tick * Nanos{100ms});
+            tracker.onNodeReport(node);
+            tracker.decide(state, kBegin + tick * Nanos{100ms});
+            QVERIFY(std::abs(tracker.planned(kShard).p50 - (tick < 270 ? 0 : 300'000)) < 1000);
+            QVERIFY(std::abs(tracker.of(kShard).closing - (tick < 290 ? 0 : 900'000)) < 1000);
+        }
+    }
+
     void nodeCpu_isTheBusyShareOfItsTime()
     {
         LoadTracker tracker({1, 1, 0});

@@ -323,6 +323,20 @@ private Q_SLOTS:
         QCOMPARE(rig.take(RebalanceCommand{})->entry->steps.size(), std::size_t{2});
     }
 
+    void rebalance_asADryRun_namesEachMove()
+    {
+        Rig rig;
+        for (std::uint32_t id = 0; id < 6; ++id)
+            rig.assignment.shards.at(ShardId{id}).node = kNode;
+        const auto outcome = rig.take(RebalanceCommand{}, true);
+        QCOMPARE(outcome->entry->steps.size(), std::size_t{2});
+        for (const PlanStep& step : outcome->entry->steps) {
+            const std::string words = "move shard " + std::to_string(step.shard.value) + " to node "
+                                      + std::to_string(step.to.value);
+            QVERIFY2(outcome->text.find(words) != std::string::npos, outcome->text.c_str());
+        }
+    }
+
     void nonsense_isRefused_whoeverSendsIt()
     {
         Rig rig;

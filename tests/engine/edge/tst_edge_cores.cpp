@@ -6,6 +6,7 @@
 #include "engine/edge/slot_loads.h"
 #include "engine/edge/source_notes.h"
 #include "engine/edge/space_watch.h"
+#include "engine/edge/stream_time_core.h"
 
 #include <QtTest>
 
@@ -92,6 +93,35 @@ class EdgeCoresTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void time_goesToAShardOnlyWhileAKeyWaitsForIt_withEverMoreTimers()
+    {
+        SourcePosition position;
+        position.latestMs = position.streamTimeMs = 100;
+        StreamTimeCore time(60, position);
+        RouteTable routes;
+        routes.shards.emplace_back().shard = kShard;
+        routes.shards.back().slots = {{0, kSlotCount}};
+        time.assign(routes);
+        Instant now{1'000'000'000};
+        FrameHeader frame;
+        frame.shard = kShard;
+        frame.eventTimeMs = 100;
+        for (const std::int64_t wakeMs : {90, 100, 120}) {
+            QCOMPARE(time.waiting(now, false).size(), std::size_t{1});
+            const std::uint32_t before = frame.timers;
+            ++frame.n;
+            time.grant(frame, now = now + 1s);
+            QVERIFY(frame.timers > before);
+            QVERIFY(time.waiting(now, false).empty());
+            QVERIFY(!time.waiting(now, true).empty());  // the answer was lost
+            time.heard({{kShard, Epoch{1}}, NodeId{}, frame.n, wakeMs});
+        }
+        QVERIFY(time.settled() && time.waiting(now, true).empty());
+        time.end();
+        QVERIFY(!time.settled());
+        QCOMPARE(time.nowMs(), std::int64_t{160});
+    }
+
     void backlog_growsWithFrames_andShrinksWithWhatIsApplied()
     {
         const BoxCore boxes = boxesWith(4);

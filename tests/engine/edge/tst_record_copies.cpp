@@ -6,8 +6,8 @@
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"
-#include "engine/operator/aggregate_operator.h"
 #include "engine/operator/keyed_state.h"
+#include "engine/operator/operator_set.h"
 #include "engine/source/source.h"
 #include "engine/wire/codec.h"
 

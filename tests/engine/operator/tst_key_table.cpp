@@ -72,7 +72,7 @@ void TstKeyTable::anyOrderOfChanges_isWhatAMapSays()
             newest.clear();
         } else if (what == 1 && !newest.empty()) {
             expected.erase(Bytes(newest.back()->key()));
-            table.removeNewest(*newest.back());
+            table.erase(*newest.back());
             newest.pop_back();
         }
         QCOMPARE(table.size(), expected.size());

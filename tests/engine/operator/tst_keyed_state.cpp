@@ -308,7 +308,7 @@ private Q_SLOTS:
         }
     }
 
-    void keysThatWaitForATime_areCalledByTime_thenByKey_alsoAfterARestore()
+    void keysThatWaitForATime_areCalledByTime_thenByHash_alsoAfterARestore()
     {
         const Sessions sessions;
         KeyedState state(sessions);
@@ -323,7 +323,8 @@ private Q_SLOTS:
             one->passTime(14, 1, &rows);
             QCOMPARE(rows.text, std::string());
             one->passTime(17, 2, &rows);
-            QCOMPARE(rows.text, std::string("2:b=2 2:a=1 2:c=1 "));
+            QCOMPARE(rows.text, std::string(keyHash("a") < keyHash("c") ? "2:b=2 2:a=1 2:c=1 "
+                                                                        : "2:b=2 2:c=1 2:a=1 "));
             one->passTime(100, 3, &rows);
             one->takeBack();  // it never was
             rows.text.clear();

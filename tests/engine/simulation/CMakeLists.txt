@@ -4,6 +4,9 @@ foreach(first 100001 100251)
     add_test(NAME seeds_${first} COMMAND foreshard simulate --seed ${first}..${last})
     set_tests_properties(seeds_${first} PROPERTIES TIMEOUT 600 LABELS seeds)
 endforeach()
+add_test(NAME seeds_operators
+    COMMAND foreshard simulate --seed 1..100 --faults all,operators,pieces,plans,standby)
+set_tests_properties(seeds_operators PROPERTIES TIMEOUT 600 LABELS seeds)
 
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)

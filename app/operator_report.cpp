@@ -1,0 +1,140 @@
+#include "app/operator_report.h"
+
+#include "engine/archive/archive.h"
+#include "engine/env/real/posix_disk.h"
+#include "engine/model/job.h"
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace foreshard {
+namespace {
+
+// Rounded up, in a unit that suits it.
+std::string spanText(std::int64_t ms)
+{
+    static constexpr std::pair<const char*, std::int64_t> kUnits[] = {
+        {"d", kDayMs}, {"h", 3'600'000}, {"m", 60'000}, {"s", 1000}};
+    for (const auto& [name, unit] : kUnits)
+        if (ms >= 3 * unit) return std::to_string((ms + unit - 1) / unit) + name;
+    return std::to_string(ms) + "ms";
+}
+
+// From how far the newest records in the boxes were out of order.
+std::string latenessAdvice(const std::string& data)
+{
+    constexpr Offset kLookedAt = 1'000'000;
+    RecordView worst;
+    worst.streamTimeMs = 0;
+    const auto behind = [](const RecordView& one) { return one.streamTimeMs - one.eventTimeMs; };
+    const auto look = [&](const RecordView& record) {
+        if (record.kind == RecordKind::kData && behind(record) > behind(worst)) worst = record;
+        return Status{};
+    };
+    PosixDisk disk;
+    const Result<Archive> archive = Archive::open(disk, data);
+    const Offset end = archive.ok() ? archive->end() : 0;
+    const bool read =
+        archive.ok()
+        && archive->rebuild(std::max(archive->begin(), end - std::min(end, kLookedAt)), end, look)
+               .ok();
+    const std::string next = ", with another --data; a --sink gets each of them";
+    if (!read || behind(worst) == 0) return "they are out of order: give more &lateness=" + next;
+    return "one of " + isoMoment(worst.eventTimeMs)
+           + " came when other records, or an end of the source, had brought the time to "
+           + isoMoment(worst.streamTimeMs)
+           + ": wait for such with &lateness=" + spanText(behind(worst)) + next;
+}
+
+}  // namespace
+
+nlohmann::ordered_json operatorsJson(const ClusterSnapshot& snapshot)
+{
+    using Json = nlohmann::ordered_json;
+    Json all = Json::array();
+    for (const OperatorSnapshot& one : snapshot.operators) {
+        all.push_back(
+            {{"name", one.name},
+             {"operator", one.text},
+             {"watermark_ms", one.watermarkMs == kNoTime ? Json() : Json(one.watermarkMs)},
+             {"lag_ms", one.lagMs},
+             {"open", one.figures.open},
+             {"closed", one.figures.closed},
+             {"late", one.figures.late},
+             {"dropped", one.figures.dropped},
+             {"state_bytes", one.figures.bytes}});
+    }
+    return all;
+}
+
+std::string operatorLines(const ClusterSnapshot& snapshot)
+{
+    using std::to_string;
+    std::string text;
+    for (const OperatorSnapshot& one : snapshot.operators) {
+        const OperatorFigures& figures = one.figures;
+        text += "operator "
+                + printable(one.name == one.text ? one.name : one.name + " (" + one.text + ")")
+                + ": " + to_string(figures.open);
+        if (one.timed) {
+            text += " open, " + to_string(figures.closed) + " closed, " + to_string(figures.late)
+                    + " late, " + to_string(figures.dropped) + " dropped, ";
+            text += one.watermarkMs == kNoTime
+                        ? "no watermark yet"
+                        : "watermark " + isoMoment(one.watermarkMs) + " (" + to_string(one.lagMs)
+                              + " ms behind the source)";
+        }
+        text += (one.timed ? ", " : " rows, ") + to_string(figures.bytes) + " bytes of state\n";
+    }
+    return text;
+}
+
+std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
+{
+    constexpr std::int64_t kLongDays = 30;
+    std::vector<std::string> notes;
+    const Job job = jobOf(schema).value();
+    for (const OperatorPlan& plan : job.operators) {
+        const std::int64_t days = (plan.spanMs + plan.latenessMs) / kDayMs;
+        if (plan.kind == OperatorKind::kSession && plan.spanMs >= kLongDays * kDayMs)
+            notes.push_back("operator " + plan.name + ": a session closes " + std::to_string(days)
+                            + " days of event time behind its last record (gap and lateness), "
+                              "or when the source ends: until then its key stays in memory, and"
+                              " a sink hears nothing of it unless you add &early=1h; `results` "
+                              "shows open ones, too");
+        if (plan.timed() && plan.keepMs == kNeverMs && !ends)
+            notes.push_back("operator " + plan.name
+                            + ": its final rows stay in memory for `results`, for ever: "
+                              "&keep=7d bounds that, and &keep=0 leaves them to the sink");
+    }
+    const auto aggregates = [](const OperatorPlan& plan) { return !plan.aggregates.calls.empty(); };
+    if (!schema.aggregates.empty()
+        && std::none_of(job.operators.begin(), job.operators.end(), aggregates))
+        notes.emplace_back("--agg is not used: none of the operators keeps aggregates");
+    return notes;
+}
+
+std::string lateText(const OperatorSnapshot& one)
+{
+    return "operator " + one.name + ": " + std::to_string(one.figures.late)
+           + " records came late, and are missing from results that were closed by then";
+}
+
+std::vector<std::string> operatorWarnings(const ClusterSnapshot& snapshot)
+{
+    std::vector<std::string> warnings;
+    const SourceSnapshot& source = snapshot.source;
+    if (source.recordsFiltered > 0 && source.recordsIn == 0)
+        warnings.push_back("--where left out all " + std::to_string(source.recordsFiltered)
+                           + " rows: check what it compares; texts stand in single quotes");
+    std::string advice;
+    for (const OperatorSnapshot& one : snapshot.operators) {
+        if (one.figures.late == 0) continue;
+        if (advice.empty()) advice = latenessAdvice(snapshot.dataDirectory);
+        warnings.push_back(lateText(one) + ": " + advice);
+    }
+    return warnings;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,168 @@
+#include "engine/archive/results.h"
+#include "engine/operator/operator_set.h"
+#include "engine/wire/output_codec.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+std::vector<const KeyedState*> pointersTo(const std::vector<std::unique_ptr<KeyedState>>& shards)
+{
+    std::vector<const KeyedState*> pointers;
+    for (const std::unique_ptr<KeyedState>& shard : shards)
+        pointers.push_back(shard.get());
+    return pointers;
+}
+
+// Rows that go by event time begin with one.
+std::int64_t timeOf(const MergedKeys::Row& row)
+{
+    return leadingTime(row.state.rest).value_or(kNoTime);
+}
+
+struct RowPacker final : Emitter {
+    void emit(const std::vector<Cell>& row) override { packCells(rows.emplace_back(), row); }
+    void put(const RowMark&, const std::vector<Cell>& row) override { emit(row); }
+    std::vector<Bytes> rows;
+};
+
+}  // namespace
+
+ResultTable::ResultTable(const KeyedOperator& keyed,
+                         std::vector<std::unique_ptr<KeyedState>> shards, std::size_t member,
+                         std::int64_t streamTimeMs)
+    : operator_(&keyed),
+      shards_(std::move(shards)),
+      keys_(keyed, pointersTo(shards_)),
+      header_{"key"},
+      operators_(operatorsIn(keyed))
+{
+    for (std::size_t i = 0; i < operators_.size(); ++i) {
+        if (streamTimeMs != kNoTime)
+            operators_[i].watermarkMs = streamTimeMs - operators_[i].latenessMs;
+        for (const std::unique_ptr<KeyedState>& shard : shards_)
+            operators_[i].figures.add(shard->figures()[i]);
+    }
+    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
+    if (set == nullptr) {
+        rows_ = keys_.rows();
+    } else {
+        operator_ = &set->member(member);
+        if (set->job().keyFields.size() > 1) header_ = set->job().keyFields;
+        addRows(*set, member, streamTimeMs);
+    }
+    header_.insert(header_.end(), columns().begin(), columns().end());
+    if (set != nullptr) keepTop(set->job().operators[member]);
+}
+
+void ResultTable::addRows(const OperatorSet& set, std::size_t member, std::int64_t streamTimeMs)
+{
+    for (const std::unique_ptr<KeyedState>& shard : shards_) {
+        shard->finalRows().forEach([&](const FinalRows::Row& row) {
+            if (row.member == member && row.keptUntilMs > streamTimeMs)
+                rows_.push_back({row.key, {nullptr, row.cells}});
+        });
+    }
+    const OperatorPlan& plan = set.job().operators[member];
+    for (const auto& [key, all] : keys_.rows()) {
+        if (plan.kind == OperatorKind::kAggregate) {
+            rows_.push_back({key, set.stateOf(all, member)});
+            continue;
+        }
+        RowPacker open;
+        operator_->results(set.stateOf(all, member), open);
+        for (const Bytes& row : open.rows)
+            rows_.push_back({key, {nullptr, packed_.store(row)}});
+    }
+    if (!plan.timed()) return;
+    std::stable_sort(rows_.begin(), rows_.end(), [](const auto& a, const auto& b) {
+        const int order = a.key.compare(b.key);
+        return order != 0 ? order < 0 : timeOf(a) < timeOf(b);
+    });
+}
+
+void ResultTable::keepTop(const OperatorPlan& plan)
+{
+    if (plan.top == 0 || plan.kind == OperatorKind::kTopRecords) return;
+    const auto by = std::find(header_.rbegin(), header_.rend(), plan.by);
+    arrange(*this, {static_cast<std::size_t>(header_.rend() - by) - 1, true},
+            plan.timed() ? size() : plan.top);
+    if (!plan.timed()) return;
+    std::map<std::int64_t, std::vector<MergedKeys::Row>> windows;
+    for (const MergedKeys::Row& row : std::exchange(rows_, {}))
+        if (auto& best = windows[timeOf(row)]; best.size() < plan.top) best.push_back(row);
+    for (const auto& [start, best] : windows)
+        rows_.insert(rows_.end(), best.begin(), best.end());
+}
+
+void ResultTable::cells(std::size_t row, std::vector<Cell>& out) const
+{
+    const KeyStateView& state = rows_[row].state;
+    if (state.fixed != nullptr) return operator_->result(state, out);
+    out.clear();
+    unpackCells(state.rest, out);
+    out.resize(columns().size());
+}
+
+void ResultTable::line(std::size_t row, Line& out) const
+{
+    cells(row, out.cells);
+    const std::size_t parts = header_.size() - columns().size();
+    out.cells.insert(out.cells.begin(), parts, key(row));
+    if (parts == 1) return;
+    out.keyParts = splitList(key(row));
+    out.keyParts.resize(parts);
+    for (std::size_t i = 0; i < parts; ++i)
+        out.cells[i] = BytesView(out.keyParts[i]);
+}
+
+void ResultTable::choose(const std::vector<std::size_t>& rows)
+{
+    const std::vector<MergedKeys::Row> all = std::exchange(rows_, {});
+    rows_.reserve(rows.size());
+    for (const std::size_t row : rows)
+        rows_.push_back(all[row]);
+}
+
+std::string formatCsv(const ResultTable& table, For reader)
+{
+    const bool shown = reader == For::kTerminal;
+    const auto field = [shown](BytesView text) {
+        return shown ? csvField(printable(text)) : csvField(text);
+    };
+    std::string out;
+    for (const std::string& column : table.header())
+        out += field(column) + ',';
+    out.back() = '\n';
+    ResultTable::Line line;
+    for (std::size_t row = 0; row < table.size(); ++row) {
+        table.line(row, line);
+        for (const Cell& cell : line.cells) {
+            const auto* text = std::get_if<BytesView>(&cell);
+            out.append(text == nullptr ? csvCell(cell) : field(*text)) += ',';
+        }
+        out.back() = '\n';
+    }
+    return out;
+}
+
+std::string formatJsonl(const ResultTable& table)
+{
+    std::vector<std::string> names;
+    for (const std::string& column : table.header())
+        names.push_back((names.empty() ? '{' : ',') + jsonString(column) + ':');
+    std::string out;
+    ResultTable::Line line;
+    for (std::size_t row = 0; row < table.size(); ++row) {
+        table.line(row, line);
+        for (std::size_t i = 0; i < names.size(); ++i)
+            out += names[i] + jsonCell(line.cells[i]);
+        out += "}\n";
+    }
+    return out;
+}
+
+}  // namespace foreshard

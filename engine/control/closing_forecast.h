@@ -1,0 +1,37 @@
+#pragma once
+// ClosingForecast sees the work of closing windows coming: the nodes say how many keys wait for
+// which stream time, and what a timer has cost; the edge's reports show how fast that time goes.
+// Pure.
+#include "engine/base/time.h"
+#include "engine/model/load.h"
+#include "engine/model/operator_figures.h"
+#include "engine/model/shard_table.h"
+
+#include <deque>
+#include <utility>
+
+namespace foreshard {
+
+class ClosingForecast {
+public:
+    void onStreamTime(std::int64_t streamTimeMs, Instant now);
+    void onReport(ShardId shard, const TimerReport& timers);
+    // The mean load that the shard's timers bring from now until `horizonMs` from now.
+    Ppm of(ShardId shard, std::int32_t horizonMs) const;
+    // What they have taken since the last call.
+    Nanos takeSpent(ShardId shard);
+
+private:
+    struct Shard {
+        TimerReport timers;
+        Nanos spent{0};
+    };
+
+    std::deque<std::pair<Instant, std::int64_t>> times_;  // of the last seconds
+    ShardTable<Shard> shards_;
+    // Sums in which what is older weighs less; until something is measured, a microsecond each.
+    double fired_ = 100;
+    double firedNanos_ = 100'000;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,279 @@
+#include "engine/expression/statement.h"
+
+#include "engine/model/aggregates.h"
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <cctype>
+
+namespace foreshard {
+namespace {
+
+constexpr int kTokensMax = 5000;
+
+// Lists of words, with a blank in front of each and behind it.
+constexpr BytesView kOfNumbers =
+    " abs acos asin atan atan2 ceil ceiling cos exp floor ln log log10 log2 mod pi pow power round "
+    "sign sin sqrt tan trunc ";
+constexpr BytesView kOfTexts =
+    " glob hex instr json_array_length json_extract json_type json_valid length like lower ltrim "
+    "replace rtrim substr substring trim unicode upper ";
+constexpr BytesView kOfTimes = " date datetime julianday strftime time unixepoch ";
+constexpr BytesView kOfAny = " char coalesce ifnull iif max min nullif typeof -> ->> ";
+constexpr BytesView kGiveTexts =
+    " char date datetime hex lower ltrim replace rtrim strftime substr substring time trim typeof "
+    "upper ";
+constexpr BytesView kKeywords =
+    " and as between case cast collate distinct else end escape false glob in is isnull like not "
+    "notnull null or then true when ";
+constexpr BytesView kArithmetic = " + - * / % & | << >> ~ ";
+constexpr BytesView kOrder = " < <= > >= between ";
+constexpr BytesView kEquality = " = == != <> is in when ";
+constexpr BytesView kOnTexts = " || like glob -> ->> collate ";
+
+bool among(BytesView word, BytesView list)
+{
+    return !word.empty() && word.find(' ') == BytesView::npos
+           && list.find(' ' + Bytes(word) + ' ') != BytesView::npos;
+}
+
+std::string lowered(BytesView text)
+{
+    std::string low(text);
+    for (char& c : low)
+        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return low;
+}
+
+struct Token {
+    enum Kind : std::uint8_t {
+        kNothing,
+        kWord,
+        kField,
+        kText,
+        kNumber,
+        kSign
+    };
+    Kind kind = kNothing;
+    BytesView written;
+    std::string value;  // without quotes; of a word in small letters
+
+    bool is(BytesView list) const { return (kind == kWord || kind == kSign) && among(value, list); }
+};
+
+bool isOfName(char c)
+{
+    const auto byte = static_cast<unsigned char>(c);
+    return std::isalnum(byte) != 0 || c == '_' || c == '.' || byte >= 0x80;
+}
+
+Result<Token> firstToken(BytesView text)
+{
+    const char first = text.front();
+    if (first == '\'' || first == '"' || first == '`') {
+        std::string value;
+        for (std::size_t at = 1; at < text.size(); value += text[at++]) {
+            if (text[at] == first && (++at == text.size() || text[at] != first))
+                return Token{first == '\'' ? Token::kText : Token::kField, text.substr(0, at),
+                             value};
+        }
+        return Error{Errc::kInvalid, std::string("a quote never closes: add a ") + first};
+    }
+    if (!isOfName(first)) {
+        std::size_t length = among(text.substr(0, 2), " <= >= == != <> || << >> -> -- /* ") ? 2 : 1;
+        if (text.starts_with("->>")) length = 3;
+        return Token{Token::kSign, text.substr(0, length), Bytes(text.substr(0, length))};
+    }
+    const bool number = first == '.' || (first >= '0' && first <= '9');
+    std::size_t end = 1;
+    const auto ofExponent = [&] {
+        return number && among(text.substr(end - 1, 2), " e+ e- E+ E- ");
+    };
+    while (end < text.size() && (isOfName(text[end]) || ofExponent()))
+        ++end;
+    return Token{number ? Token::kNumber : Token::kWord, text.substr(0, end),
+                 lowered(text.substr(0, end))};
+}
+
+class Tokens {
+public:
+    Status read(BytesView text);
+    int size() const { return static_cast<int>(all_.size()); }
+    const Token& operator[](int i) const
+    {
+        return i >= 0 && i < size() ? all_[static_cast<std::size_t>(i)] : nothing_;
+    }
+    bool isField(int i) const;
+    // Of the value that the tokens from `first` to `last` make.
+    FieldUse useOf(int first, int last) const;
+    Status check(int i) const;
+
+private:
+    // By the comparison on one side of token i; `step` is 1 or -1.
+    FieldUse comparedAs(int i, int step) const;
+    // The bracket, CASE or END around token i on that side; -1 or size(): there is none.
+    int around(int i, int step) const;
+    bool givesText(int i) const { return (*this)[i].is(kGiveTexts) && (*this)[i + 1].is(" ( "); }
+
+    std::vector<Token> all_;
+    Token nothing_;
+};
+
+Status Tokens::read(BytesView text)
+{
+    int open = 0;
+    for (std::size_t at = 0;
+         open >= 0 && (at = text.find_first_not_of(" \t\r\n", at)) != BytesView::npos;
+         at += all_.back().written.size()) {
+        FS_TRY(all_.emplace_back(), firstToken(text.substr(at)));
+        open += all_.back().is(" ( ") ? 1 : all_.back().is(" ) ") ? -1 : 0;
+    }
+    if (size() > kTokensMax)
+        return Error{Errc::kInvalid, "it has more than 5000 parts: give some of them a --let"};
+    if (open != 0) return Error{Errc::kInvalid, "its brackets are no pairs: count them"};
+    if (all_.empty()) return Error{Errc::kInvalid, "it is empty: give one like total > 100"};
+    return {};
+}
+
+bool Tokens::isField(int i) const
+{
+    const Tokens& at = *this;
+    if (at[i].kind != Token::kWord) return at[i].kind == Token::kField;
+    return !at[i].is(kKeywords) && !at[i + 1].is(" ( ") && !at[i - 1].is(" as collate distinct ");
+}
+
+FieldUse Tokens::comparedAs(int i, int step) const
+{
+    const Tokens& at = *this;
+    i += at[i + step].is(" not ") ? 2 * step : step;
+    if (at[i].is(kArithmetic)) return FieldUse::kNumber;
+    if (at[i].is(kOnTexts)) return FieldUse::kText;
+    const bool order = at[i].is(kOrder);
+    if ((!order && !at[i].is(kEquality)) || (step < 0 && at[i].is(" when "))) return FieldUse::kAny;
+    do
+        i += step;
+    while (at[i].is(" ( not - + "));
+    if (at[i].kind == Token::kText || givesText(at[i].is(" ) ") ? around(i, -1) - 1 : i))
+        return FieldUse::kText;
+    const bool number = at[i].kind == Token::kNumber || at[i + step].is(kArithmetic);
+    return order && number ? FieldUse::kNumber : FieldUse::kNumberOrText;
+}
+
+int Tokens::around(int i, int step) const
+{
+    for (int depth = 0; depth >= 0 && (i += step) >= 0 && i < size();)
+        depth += (*this)[i].is(" ( case ") ? step : (*this)[i].is(" ) end ") ? -step : 0;
+    return i;
+}
+
+FieldUse Tokens::useOf(int first, int last) const
+{
+    const Tokens& at = *this;
+    const Token& before = at[first - 1];
+    const Token& behind = at[last + 1];
+    if (before.is(" || ")) return FieldUse::kText;
+    if (before.is(kArithmetic)) return FieldUse::kNumber;
+    const bool chosen = before.is(" then else ") && behind.is(" when else end ");
+    for (const FieldUse use : {comparedAs(last, 1), comparedAs(first, -1)})
+        if (use != FieldUse::kAny && !chosen) return use;
+    if (behind.is(" as ") && at[last + 2].is(" text ")) return FieldUse::kText;
+    const int open = around(first, -1);
+    const int close = around(last, 1);
+    if (chosen) return useOf(open, close);
+    if (before.is(" and or not when ") || behind.is(" and or ")) return FieldUse::kNumberOrText;
+    if (!before.is(" ( , ") || !behind.is(" , ) ")) return FieldUse::kAny;
+    const Token& function = at[open - 1];
+    if (function.is(kOfNumbers)) return FieldUse::kNumber;
+    if (function.is(kOfTexts)) return FieldUse::kText;
+    if (function.is(" iif ") && first == open + 1) return FieldUse::kNumberOrText;
+    if (function.kind != Token::kWord || function.is(kKeywords)) return useOf(open, close);
+    if (!function.is(" coalesce ifnull iif max min nullif ")) return FieldUse::kAny;
+    // These hand the value on.
+    const FieldUse outer = useOf(open - 1, close);
+    const bool compares = function.is(" max min ")
+                          || (function.is(" nullif ") && at[close - 1].kind == Token::kNumber);
+    return outer == FieldUse::kAny && compares ? FieldUse::kNumberOrText : outer;
+}
+
+Status Tokens::check(int i) const
+{
+    const Tokens& at = *this;
+    const Token& token = at[i];
+    const auto wrong = [&](const std::string& why) {
+        return Error{Errc::kInvalid, printable(token.written) + " " + why};
+    };
+    if (token.is(" select with values exists ; ? : @ $ # [ -- /* "))
+        return wrong(
+            "has no place in an expression: leave it out; a field of such a name stands in double "
+            "quotes");
+    const bool call = token.kind == Token::kWord && at[i + 1].is(" ( ") && !token.is(kKeywords);
+    if (call && !isAllowedFunction(token.value))
+        return wrong(
+            "is no function that may be used: a column with brackets in its name stands in double "
+            "quotes; functions are"
+            + Bytes(kOfNumbers) + Bytes(kOfTexts.substr(1)) + Bytes(kOfTimes.substr(1))
+            + Bytes(kOfAny.substr(1, kOfAny.find(" ->") - 1)));
+    if (call && token.is(" min max ") && at[i + 3].is(" ) "))
+        return wrong(
+            "takes two arguments or more here, of one row: that of many rows is for --agg");
+    if (const int end = givesText(i) ? around(i + 1, 1) : size();
+        (at[end + 1].is(kOrder) || at[end + 1].is(kEquality)) && at[end + 2].kind == Token::kNumber
+        && !at[i - 1].is(kArithmetic))
+        return wrong(
+            "gives a text, and is compared with a number: put the number in single quotes, or "
+            "write CAST(... AS INTEGER)");
+    bool clock = token.is(" current_date current_time current_timestamp ");
+    if (call && token.is(kOfTimes)) {
+        clock = at[i + (token.is(" strftime ") ? 3 : 2)].is(" ) ");
+        for (int j = i; j < size(); ++j)
+            clock = clock
+                    || (at[j].kind == Token::kText
+                        && among(lowered(at[j].value), " now localtime utc "));
+    }
+    if (clock)
+        return wrong(
+            "would read this machine's clock or time zone, and the same stream must give the same "
+            "results: use a field of the record");
+    if (token.kind == Token::kText && (at[i - 1].is(kArithmetic) || at[i + 1].is(kArithmetic)))
+        return wrong(
+            "is a text, and is reckoned with: || joins texts; the name of a field stands in double "
+            "quotes or in none");
+    return {};
+}
+
+}  // namespace
+
+bool isAllowedFunction(BytesView name)
+{
+    return among(name, kOfNumbers) || among(name, kOfTexts) || among(name, kOfTimes)
+           || among(name, kOfAny);
+}
+
+Result<Statement> statementOf(BytesView expression)
+{
+    Tokens tokens;
+    FS_TRY_STATUS(tokens.read(expression));
+    Statement statement;
+    statement.sql = "SELECT (";
+    for (int i = 0; i < tokens.size(); ++i) {
+        FS_TRY_STATUS(tokens.check(i));
+        const Token& token = tokens[i];
+        if (!tokens.isField(i)) {
+            statement.meansNull |= token.is(" case nullif json_extract json_type -> ->> ")
+                                   || (token.is(" null ") && !tokens[i - 1].is(" is not "));
+            statement.sql.append(token.written) += ' ';
+            continue;
+        }
+        const Bytes name = token.kind == Token::kField ? token.value : Bytes(token.written);
+        statement.parameters.push_back({placeField(statement.fields, name), tokens.useOf(i, i)});
+        Statement::Parameter& parameter = statement.parameters.back();
+        parameter.likeFormer = tokens[i - 1].is(kOrder) && tokens.isField(i - 2);
+        if (tokens[i - 2].is(" nullif ") && tokens[i + 2].kind == Token::kText)
+            parameter.marker = tokens[i + 2].value;
+        statement.sql += "? ";
+    }
+    statement.sql += ')';
+    return statement;
+}
+
+}  // namespace foreshard

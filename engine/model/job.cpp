@@ -1,0 +1,429 @@
+#include "engine/model/job.h"
+
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <map>
+
+namespace foreshard {
+namespace {
+
+struct Form {
+    BytesView word;  // with a colon at its end a file follows
+    OperatorKind kind;
+    const char* parameters;
+    const char* example;
+};
+constexpr Form kForms[] = {
+    {"aggregate", OperatorKind::kAggregate, "agg", "?agg=count"},
+    {"window:tumbling", OperatorKind::kWindow, "size, lateness, early, keep, agg", "?size=60s"},
+    {"window:sliding", OperatorKind::kWindow, "size, every, lateness, early, keep, agg",
+     "?size=60s&every=10s"},
+    {"window:session", OperatorKind::kSession, "gap, lateness, early, keep, agg", "?gap=30s"},
+    {"topk", OperatorKind::kAggregate, "k, by, size, lateness, keep, agg, of, select", "?k=10"},
+    {"distinct", OperatorKind::kAggregate, "of", "?of=FIELD"},
+    {"dedup", OperatorKind::kDedup, "within, lateness, keep, select", "?within=10m"},
+    {"join", OperatorKind::kJoin, "within, kind, lateness, keep, select", "?within=60s"},
+    {"lua:", OperatorKind::kLua, "config", "FILE"},
+    {"plugin:", OperatorKind::kPlugin, "config", "FILE.so"},
+};
+
+std::vector<std::string> namesIn(BytesView list)
+{
+    std::vector<std::string> names = splitList(list);
+    for (std::string& name : names) {
+        name.erase(0, name.find_first_not_of(' '));
+        name.erase(name.find_last_not_of(' ') + 1);
+    }
+    return names;
+}
+
+// Reads what one --operator says.
+class PlanReader {
+public:
+    explicit PlanReader(std::string text) : given_(std::move(text)) {}
+
+    Status outline();
+    // Adds the fields that the operator needs to `job`.
+    Status complete(const StreamSchema& schema, Job& job);
+    OperatorPlan& plan() { return plan_; }
+
+private:
+    Error wrong(const std::string& why) const
+    {
+        return {Errc::kInvalid, "--operator " + printable(given_) + ": " + why};
+    }
+    Error lacks(const std::string& what) const
+    {
+        return wrong(what + " is missing: write it like '" + Bytes(form_->word) + form_->example
+                     + "', in quotes");
+    }
+    std::string take(const std::string& name);
+    Status readParameters(BytesView list);
+    Status readSpan(const std::string& name, std::int64_t& ms, bool needed);
+    Status readTimes(const StreamSchema& schema);
+    Status readTop(Job& job);
+    Status readAggregates(StreamSchema schema, Job& job);
+    Status readSelected(Job& job);
+    Status readJoin(Job& job);
+
+    std::string given_;
+    const Form* form_ = nullptr;
+    std::map<std::string, std::string> parameters_;  // that were not taken yet
+    OperatorPlan plan_;
+};
+
+Status PlanReader::outline()
+{
+    const auto [name, text] = splitName(given_);
+    plan_.text = text;
+    const std::string word = text.substr(0, text.find('?'));
+    std::string known;
+    for (const Form& form : kForms) {
+        const bool file = form.word.ends_with(':');
+        if (file ? word.starts_with(form.word) : word == form.word) form_ = &form;
+        known += Bytes(form.word) + (file ? form.example : "") + ", ";
+    }
+    if (form_ == nullptr)
+        return wrong("there is none of this name: give " + known + "or work alone");
+    plan_.name = name.empty() ? word.substr(0, word.find(':')) : name;
+    plan_.kind = form_->kind;
+    plan_.file = word.substr(form_->word.size());
+    if (form_->word.ends_with(':') && plan_.file.empty()) return lacks("the file");
+    FS_TRY_STATUS(readParameters(BytesView(text).substr(std::min(text.size(), word.size() + 1))));
+    plan_.config = take("config");
+    return {};
+}
+
+Status PlanReader::readParameters(BytesView list)
+{
+    const std::vector<std::string> known = namesIn(form_->parameters);
+    while (!list.empty()) {
+        // What a user's own code is told may hold anything.
+        const BytesView pair = list.starts_with("config=") ? list : list.substr(0, list.find('&'));
+        list.remove_prefix(std::min(list.size(), pair.size() + 1));
+        const std::string name(pair.substr(0, pair.find('=')));
+        if (std::find(known.begin(), known.end(), name) == known.end())
+            return wrong("it takes no parameter '" + printable(name) + "': known are "
+                         + form_->parameters);
+        if (pair.size() <= name.size() + 1) return lacks("the value of " + name);
+        if (!parameters_.emplace(name, pair.substr(name.size() + 1)).second)
+            return wrong(name + " stands twice: give it once");
+    }
+    return {};
+}
+
+std::string PlanReader::take(const std::string& name)
+{
+    const auto found = parameters_.extract(name);
+    return found.empty() ? std::string() : found.mapped();
+}
+
+Status PlanReader::readSpan(const std::string& name, std::int64_t& ms, bool needed)
+{
+    const std::string text = take(name);
+    if (text.empty()) return needed ? Status{lacks(name)} : Status{};
+    const std::optional<std::int64_t> span = parseSpanMs(text);
+    if (!span || (needed && *span == 0))
+        return wrong(name + "=" + printable(text)
+                             + " is no length of time: give a whole number with ms, s, m, h or "
+                               "d, from 1ms to 36600d (a year is 365d)");
+    ms = *span;
+    return {};
+}
+
+Status PlanReader::readTimes(const StreamSchema& schema)
+{
+    const bool window = plan_.kind == OperatorKind::kWindow;
+    const bool session = plan_.kind == OperatorKind::kSession;
+    FS_TRY_STATUS(readSpan(window ? "size" : session ? "gap" : "within", plan_.spanMs, true));
+    plan_.everyMs = plan_.spanMs;
+    // A window waits for stragglers until its end; the others have no end to wait for.
+    plan_.latenessMs = window ? 0 : plan_.spanMs;
+    FS_TRY_STATUS(readSpan("every", plan_.everyMs, form_->word == "window:sliding"));
+    FS_TRY_STATUS(readSpan("lateness", plan_.latenessMs, false));
+    FS_TRY_STATUS(readSpan("early", plan_.earlyMs, false));
+    FS_TRY_STATUS(readSpan("keep", plan_.keepMs, false));
+    if (plan_.everyMs > plan_.spanMs)
+        return wrong(
+            "every is longer than size: records between two windows would count for none: exchange "
+            "them");
+    if (plan_.spanMs / plan_.everyMs > Job::kOverlapMax)
+        return wrong("a record would be in " + std::to_string(plan_.spanMs / plan_.everyMs)
+                     + " windows, and 10000 are the most: give a longer every");
+    bool known = !schema.sources.empty() || !schema.timeField.empty();
+    for (std::size_t i = 0; i < schema.sources.size(); ++i) {
+        FS_TRY(const StreamSchema own, schemaOfSource(schema, i));
+        known = known && !own.timeField.empty();
+    }
+    if (known) return {};
+    return wrong("it goes by event time, and a source has none: name its field with --time");
+}
+
+Status PlanReader::readTop(Job& job)
+{
+    const std::string k = parameters_.contains("k") ? take("k") : "10";
+    const auto [end, error] = std::from_chars(k.data(), k.data() + k.size(), plan_.top);
+    if (error != std::errc{} || end != k.data() + k.size() || plan_.top == 0
+        || plan_.top > Job::kTopMax)
+        return wrong("k=" + printable(k) + " is no length of a list: give 1 to 100000");
+    if (parameters_.contains("of")) {
+        plan_.kind = OperatorKind::kTopRecords;
+        plan_.by = take("of");
+        plan_.numbers = {placeField(job.fields.numbers, plan_.by)};
+        return {};
+    }
+    plan_.by = take("by");
+    if (parameters_.contains("size")) plan_.kind = OperatorKind::kWindow;
+    return {};
+}
+
+Status PlanReader::readAggregates(StreamSchema schema, Job& job)
+{
+    if (parameters_.contains("agg")) schema.aggregates = take("agg");
+    if (form_->word == "distinct") {
+        if (!parameters_.contains("of")) return lacks("of");
+        schema.aggregates = "distinct(" + take("of") + ")";
+    }
+    if (!schema.operators.empty() && schema.aggregates.empty() && schema.valueField.empty())
+        schema.aggregates = "count";
+    FS_TRY(plan_.aggregates, aggregatesOf(schema));
+    const AggregateList& own = plan_.aggregates;
+    if (plan_.top > 0 && plan_.by.empty()) plan_.by = own.calls.front().name;
+    std::string columns;
+    bool ranked = plan_.top == 0;
+    for (AggregateCall& call : plan_.aggregates.calls) {
+        columns += (columns.empty() ? "" : ", ") + call.name;
+        ranked = ranked || call.name == plan_.by;
+        if (takesText(call.function))
+            call.field = placeField(job.fields.texts, own.texts[call.field]);
+        else if (call.function != AggregateFunction::kCount && !own.numbers.empty())
+            call.field = placeField(job.fields.numbers, own.numbers[call.field]);
+    }
+    if (ranked) return {};
+    return wrong("by=" + printable(plan_.by) + " is none of its columns: give " + columns
+                 + ", or add it to --agg");
+}
+
+Status PlanReader::readSelected(Job& job)
+{
+    const bool join = plan_.kind == OperatorKind::kJoin;
+    if (!parameters_.contains("select")) {
+        plan_.selected = {{join ? job.sources[0] + ".record" : "record"}};
+        if (join)
+            plan_.selected.push_back({job.sources[1] + ".record", SelectedField::kWholeRecord, 1});
+        return {};
+    }
+    for (const std::string& name : namesIn(take("select"))) {
+        if (name.empty() || name != printable(name))
+            return wrong("select has no name of a field between two commas: give select=F,G");
+        const bool second = join && name.starts_with(job.sources[1] + '.');
+        if (join && !second && !name.starts_with(job.sources[0] + '.'))
+            return wrong(name + " does not say whose field it is: write " + job.sources[0] + '.'
+                         + name + " or " + job.sources[1] + '.' + name);
+        plan_.selected.push_back({name, placeField(job.fields.texts, name), second});
+    }
+    if (plan_.selected.size() <= AggregateList::kCallsMax) return {};
+    return wrong("select has more than 64 fields: leave it out, for the whole record");
+}
+
+Status PlanReader::readJoin(Job& job)
+{
+    if (job.sources.size() != 2)
+        return wrong("it needs two sources: give --source a=URI --source b=URI");
+    const std::string kind = take("kind");
+    plan_.left = kind == "left";
+    if (plan_.left || kind.empty() || kind == "inner") return {};
+    return wrong("kind=" + printable(kind) + " is no kind of join: give inner or left");
+}
+
+Status PlanReader::complete(const StreamSchema& schema, Job& job)
+{
+    if (form_->word == "topk") FS_TRY_STATUS(readTop(job));
+    switch (plan_.kind) {
+        case OperatorKind::kWindow:
+        case OperatorKind::kSession:
+            FS_TRY_STATUS(readTimes(schema));
+            [[fallthrough]];
+        case OperatorKind::kAggregate:
+            FS_TRY_STATUS(readAggregates(schema, job));
+            break;
+        case OperatorKind::kJoin:
+            FS_TRY_STATUS(readJoin(job));
+            [[fallthrough]];
+        case OperatorKind::kDedup:
+            FS_TRY_STATUS(readTimes(schema));
+            [[fallthrough]];
+        case OperatorKind::kTopRecords:
+            FS_TRY_STATUS(readSelected(job));
+            break;
+        case OperatorKind::kLua:
+        case OperatorKind::kPlugin:
+            break;
+    }
+    if (parameters_.empty()) return {};
+    return wrong(parameters_.begin()->first
+                 + " does not go with its other parameters: leave it out");
+}
+
+Status addOperator(Job& job, const StreamSchema& schema, const OperatorText& text)
+{
+    PlanReader reader(text.text);
+    FS_TRY_STATUS(reader.outline());
+    FS_TRY_STATUS(reader.complete(schema, job));
+    OperatorPlan& plan = reader.plan();
+    plan.code = text.code;
+    for (const std::string& field : text.numbers)
+        plan.numbers.push_back(placeField(job.fields.numbers, field));
+    for (const std::string& field : text.texts)
+        plan.texts.push_back(placeField(job.fields.texts, field));
+    for (const OperatorPlan& other : job.operators) {
+        if (other.name != plan.name) continue;
+        return Error{Errc::kInvalid,
+                     "--operator " + printable(text.text) + ": another one is called " + plan.name
+                         + ", too: give each a name of its own, as in --operator NAME="
+                         + printable(plan.text)};
+    }
+    job.operators.push_back(std::move(plan));
+    return {};
+}
+
+Status addSources(Job& job, const StreamSchema& schema)
+{
+    job.keyFields = keyFieldsOf(schema);
+    for (std::size_t i = 0; i < schema.sources.size(); ++i) {
+        FS_TRY(const StreamSchema own, schemaOfSource(schema, i));
+        const std::string& name = schema.sources[i].name;
+        if (name.empty() || placeField(job.sources, name) != i)
+            return Error{Errc::kInvalid, "--source " + printable(own.source)
+                             + ": each of several sources needs a name of its own: give --source"
+                               " a=URI --source b=URI"};
+        if (i == 0) job.keyFields = keyFieldsOf(own);
+        if (keyFieldsOf(own).size() != job.keyFields.size())
+            return Error{Errc::kInvalid,
+                         "--source " + name + ": its key has not as many fields as that of "
+                             + job.sources[0] + ": no two would be the same: give as many"};
+    }
+    return {};
+}
+
+}  // namespace
+
+std::int64_t Job::reachMs() const
+{
+    std::int64_t reach = 0;
+    // Only a window leaves its last millisecond out.
+    for (const OperatorPlan& plan : operators)
+        if (plan.timed())
+            reach = std::max(reach, plan.spanMs + plan.latenessMs
+                                        + (plan.kind == OperatorKind::kWindow ? 0 : 1));
+    return reach;
+}
+
+bool Job::mergesKeys() const
+{
+    return std::all_of(operators.begin(), operators.end(), [](const OperatorPlan& plan) {
+        return plan.kind == OperatorKind::kAggregate;
+    });
+}
+
+std::vector<OperatorSnapshot> Job::snapshots() const
+{
+    std::vector<OperatorSnapshot> all;
+    for (const OperatorPlan& plan : operators)
+        all.push_back({plan.name, plan.text, plan.timed(), plan.latenessMs});
+    return all;
+}
+
+Result<Job> jobOf(const StreamSchema& schema)
+{
+    if (schema.operators.size() > Job::kOperatorsMax || schema.sources.size() > Job::kSourcesMax)
+        return Error{
+            Errc::kInvalid,
+            "a stream has at most 16 operators and 16 sources: give the others another --data"};
+    Job job;
+    FS_TRY_STATUS(addSources(job, schema));
+    job.fields.required = schema.aggregates.empty() && !schema.valueField.empty();
+    if (job.fields.required) job.fields.numbers = {schema.valueField};
+    if (schema.operators.empty()) FS_TRY_STATUS(addOperator(job, schema, {"aggregate"}));
+    for (const OperatorText& text : schema.operators)
+        FS_TRY_STATUS(addOperator(job, schema, text));
+    for (OperatorPlan& plan : job.operators) {
+        plan.aggregates.numbers = job.fields.numbers;
+        plan.aggregates.texts = job.fields.texts;
+    }
+    return job;
+}
+
+Result<OperatorPlan> outlineOf(const std::string& text)
+{
+    PlanReader reader(text);
+    FS_TRY_STATUS(reader.outline());
+    return std::move(reader.plan());
+}
+
+Result<StreamSchema> schemaOfSource(const StreamSchema& schema, std::size_t source)
+{
+    if (schema.sources.empty()) return schema;
+    StreamSchema own = schema;
+    const NamedSource& named = schema.sources.at(source);
+    own.source = named.uri;
+    own.lets.clear();
+    const std::map<std::string, std::string*> words = {{"key", &own.keyField},
+                                                       {"time", &own.timeField},
+                                                       {"type", &own.typeField},
+                                                       {"pattern", &own.pattern},
+                                                       {"where", &own.where}};
+    for (const std::string& option : named.options) {
+        const auto [name, value] = splitName(option);
+        if (name == "let")
+            own.lets.push_back(value);
+        else if (name == "where" && !own.where.empty())
+            own.where = '(' + own.where + ") AND (" + value + ')';
+        else if (words.contains(name))
+            *words.at(name) = value;
+        else
+            return Error{
+                Errc::kInvalid,
+                "--set " + printable(named.name + '.' + option)
+                    + ": a source has no such option: give key, time, type, pattern, where or let"};
+    }
+    own.lets.insert(own.lets.end(), schema.lets.begin(), schema.lets.end());
+    return own;
+}
+
+std::vector<std::string> keyFieldsOf(const StreamSchema& schema)
+{
+    if (schema.keyField.find(',') != std::string::npos) return namesIn(schema.keyField);
+    return {schema.keyField.empty() ? "key" : schema.keyField};
+}
+
+std::pair<std::string, std::string> splitName(const std::string& text)
+{
+    const auto end = std::find_if(text.begin(), text.end(), [](unsigned char c) {
+        return std::isalnum(c) == 0 && c != '_' && c != '-';
+    });
+    if (end == text.begin() || end == text.end() || *end != '=') return {"", text};
+    return {std::string(text.begin(), end), std::string(end + 1, text.end())};
+}
+
+std::vector<std::string> splitList(BytesView list)
+{
+    std::vector<std::string> fields(1);
+    bool quoted = false;
+    for (std::size_t i = 0; i < list.size(); ++i) {
+        if (quoted && list.substr(i, 2) == "\"\"")
+            fields.back() += list[i++];
+        else if (list[i] == '"')
+            quoted = !quoted;
+        else if (list[i] == ',' && !quoted)
+            fields.emplace_back();
+        else
+            fields.back() += list[i];
+    }
+    return fields;
+}
+
+}  // namespace foreshard

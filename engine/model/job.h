@@ -1,0 +1,106 @@
+#pragma once
+// A Job is what is done with a stream: its operators with their parameters, and the fields that
+// they need of a record. It follows from the StreamSchema alone. Pure.
+#include "engine/base/result.h"
+#include "engine/model/aggregates.h"
+#include "engine/model/operator_figures.h"
+#include "engine/model/record.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+enum class OperatorKind : std::uint8_t {
+    kAggregate,  // distinct, too, and topk of the keys
+    kWindow,     // tumbling or sliding
+    kSession,
+    kTopRecords,
+    kDedup,
+    kJoin,
+    kLua,
+    kPlugin
+};
+
+// A field that an operator puts out as it is written.
+struct SelectedField {
+    static constexpr std::size_t kWholeRecord = SIZE_MAX;
+
+    std::string column;
+    std::size_t text = kWholeRecord;  // index into Job::fields.texts
+    std::uint8_t source = 0;          // of a join
+};
+
+struct OperatorPlan {
+    std::string name;
+    std::string text;  // as given, without the name
+    OperatorKind kind = OperatorKind::kAggregate;
+    // Its own calls, over the fields of the whole job.
+    AggregateList aggregates;
+    std::int64_t spanMs = 0;   // size, gap or within; 0: it does not go by event time
+    std::int64_t everyMs = 0;  // between the starts of two windows
+    std::int64_t latenessMs = 0;
+    std::int64_t earlyMs = 0;        // 0: no early results
+    std::int64_t keepMs = kNeverMs;  // final rows stay in the results for so long
+    std::size_t top = 0;             // k of topk; else 0
+    std::string by;                  // the column that topk goes by
+    bool left = false;  // a join puts out records of its first source without a partner
+    std::vector<SelectedField> selected;
+    std::string file;    // of a script or plug-in
+    std::string config;  // for it
+    std::string code;    // see OperatorText
+    // Where the fields that it asks for stand in Job::fields.
+    std::vector<std::size_t> numbers;
+    std::vector<std::size_t> texts;
+
+    bool timed() const { return spanMs > 0; }
+    // The stream time up to which a row is kept that became final at `closedMs`.
+    std::int64_t keptUntil(std::int64_t closedMs) const
+    {
+        return keepMs == kNeverMs ? kNeverMs : closedMs + keepMs;
+    }
+};
+
+struct Job {
+    static constexpr std::size_t kOperatorsMax = 16;
+    static constexpr std::size_t kSourcesMax = 16;
+    static constexpr std::int64_t kOverlapMax = 10'000;  // sliding windows that a record is in
+    static constexpr std::size_t kTopMax = 100'000;
+
+    std::vector<OperatorPlan> operators;
+    // Without calls. `required`: every record must have the first number. With several sources a
+    // name may begin with that of one and a dot: the others have no such field then.
+    AggregateList fields;
+    std::vector<std::string> keyFields;
+    std::vector<std::string> sources;  // their names, if there are several
+
+    // So far behind the latest event time everything is closed; 0: nothing goes by event time.
+    std::int64_t reachMs() const;
+    // The records of a key may be dealt out to several shards.
+    bool mergesKeys() const;
+    // Their names and what else never changes.
+    std::vector<OperatorSnapshot> snapshots() const;
+};
+
+// kInvalid names what is wrong, and what there is.
+Result<Job> jobOf(const StreamSchema& schema);
+
+// Only name, text, kind, file and config of what `--operator` says.
+Result<OperatorPlan> outlineOf(const std::string& text);
+
+// The schema of one of several sources: its options (key, time, type, pattern, where, let) stand
+// for those of the stream; its lets come first, and both wheres count. kInvalid: another option.
+Result<StreamSchema> schemaOfSource(const StreamSchema& schema, std::size_t source);
+
+// Those of --key.
+std::vector<std::string> keyFieldsOf(const StreamSchema& schema);
+
+// "daily=window:tumbling?size=1d" as its name and the rest; the name is empty where there is none.
+std::pair<std::string, std::string> splitName(const std::string& text);
+
+// The fields of a line of CSV: how names are listed, and how the parts of a key are joined.
+std::vector<std::string> splitList(BytesView list);
+
+}  // namespace foreshard

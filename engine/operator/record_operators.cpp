@@ -1,0 +1,217 @@
+// The operators that put out records, not aggregates: join, dedup, and the top list of each key.
+#include "engine/model/more_values.h"
+#include "engine/operator/item_operator.h"
+#include "engine/wire/output_codec.h"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+
+namespace foreshard {
+namespace {
+
+class RecordOperator : public ItemOperator {
+protected:
+    using ItemOperator::ItemOperator;
+
+    void addColumns(const std::string& first, std::size_t source)
+    {
+        columns_.push_back(first);
+        for (const SelectedField& field : plan_.selected)
+            if (field.source == source) columns_.push_back(field.column);
+    }
+    // What is put out of a record.
+    void select(const RecordView& record, std::size_t source, std::vector<Cell>& row) const
+    {
+        for (const SelectedField& field : plan_.selected) {
+            if (field.source != source) continue;
+            const std::optional<BytesView> text =
+                field.text == SelectedField::kWholeRecord
+                    ? lineOf(record)
+                    : textIn(record.moreValues, plan_.aggregates.numbers.size(), field.text);
+            row.push_back(text ? Cell(*text) : Cell{});
+        }
+    }
+    Bytes packSelected(const RecordView& record, std::size_t source) const
+    {
+        std::vector<Cell> cells;
+        select(record, source, cells);
+        Bytes packed;
+        packCells(packed, cells);
+        return packed;
+    }
+    bool isItem(const ItemsView& items, std::size_t list, std::size_t i) const override
+    {
+        std::vector<Cell> cells;
+        const auto own = [list](const SelectedField& field) { return field.source == list; };
+        return unpackCells(items.bytes(i), cells)
+               && std::ssize(cells)
+                      == std::count_if(plan_.selected.begin(), plan_.selected.end(), own);
+    }
+    bool isLate(const RecordView& record) const
+    {
+        return record.eventTimeMs < record.streamTimeMs - plan_.latenessMs;
+    }
+    // From a record's time to when no other can come that is near enough to it.
+    std::int64_t stay() const { return plan_.spanMs + plan_.latenessMs + 1; }
+    // Forgets the items that have stayed long enough by `ms`, and waits for the next one.
+    void expire(const KeyState& state, std::int64_t ms) const
+    {
+        setTime(state, kWake, kNever);
+        for (std::size_t list = 0; list < layout_.lists; ++list) {
+            SortedItems items(layout_, state, list);
+            items.erase(0, items.from(ms - stay() + 1));
+            if (items.size() > 0) bringForward(state, kWake, items.order(0) + stay());
+        }
+        clearIfSpent(state);
+    }
+};
+
+// A list for each source; the body of an item says whether it has had a partner. A pair is put out
+// with the later of its records (a symmetric join: Wilschut and Apers, 1991).
+class Join final : public RecordOperator {
+public:
+    Join(const OperatorPlan& plan, const std::vector<std::string>& sources)
+        : RecordOperator(plan, {8, 2, 1})
+    {
+        addColumns(sources[0] + ".event_time", 0);
+        addColumns(sources[1] + ".event_time", 1);
+    }
+
+    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    {
+        if (isLate(record)) return out->put({RowKind::kLate}, {});
+        const std::int64_t time = record.eventTimeMs;
+        const std::size_t side = record.source == 0 ? 0 : 1;
+        SortedItems own(layout_, state, side);
+        const std::size_t at = own.from(time + 1);
+        own.insert(at, time);
+        own.setBytes(at, packSelected(record, side));
+        bringForward(state, kWake, time + stay());
+        SortedItems others(layout_, state, 1 - side);
+        std::vector<Cell> row;
+        for (std::size_t i = others.from(time - plan_.spanMs);
+             i < others.size() && others.order(i) <= time + plan_.spanMs; ++i) {
+            *own.bodyToWrite(at) = *others.bodyToWrite(i) = 1;
+            row.clear();
+            if (side == 0) append(own, at, row);
+            append(others, i, row);
+            if (side == 1) append(own, at, row);
+            putFinal(out, record.streamTimeMs, row);
+        }
+    }
+
+    void onTime(const KeyState& state, std::int64_t ms, Emitter* out) const override
+    {
+        SortedItems left(layout_, state);
+        // One row a call, however many records have the same time: the engine decides how many fit.
+        for (bool put = false; plan_.left && left.size() > 0 && left.order(0) + stay() <= ms;
+             left.erase(0, 1)) {
+            if (*left.body(0) != 0) continue;
+            if (std::exchange(put, true)) return;
+            std::vector<Cell> row;
+            append(left, 0, row);
+            row.resize(columns_.size());
+            putFinal(out, ms, row);
+        }
+        expire(state, ms);
+    }
+
+private:
+    void append(const ItemsView& items, std::size_t i, std::vector<Cell>& row) const
+    {
+        row.reserve(columns_.size());
+        row.emplace_back(EventTime{items.order(i)});
+        unpackCells(items.bytes(i), row);
+    }
+};
+
+// The items are the times of the records that have passed.
+class Dedup final : public RecordOperator {
+public:
+    explicit Dedup(const OperatorPlan& plan) : RecordOperator(plan, {8, 1, 0})
+    {
+        addColumns("event_time", 0);
+    }
+
+    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    {
+        if (isLate(record)) return out->put({RowKind::kLate}, {});
+        const std::int64_t time = record.eventTimeMs;
+        SortedItems passed(layout_, state);
+        const std::size_t i = passed.from(time - plan_.spanMs + 1);
+        if (i < passed.size() && passed.order(i) < time + plan_.spanMs)
+            return out->put({RowKind::kDropped}, {});
+        passed.insert(i, time);
+        bringForward(state, kWake, time + stay());
+        std::vector<Cell> row = {EventTime{time}};
+        select(record, 0, row);
+        putFinal(out, record.streamTimeMs, row);
+    }
+    void onTime(const KeyState& state, std::int64_t ms, Emitter*) const override
+    {
+        expire(state, ms);
+    }
+
+private:
+    bool isItem(const ItemsView&, std::size_t, std::size_t) const override { return true; }
+};
+
+// The items are the best records, the best first; of equal ones the earlier.
+class TopRecords final : public RecordOperator {
+public:
+    explicit TopRecords(const OperatorPlan& plan) : RecordOperator(plan, {8, 1, 0})
+    {
+        columns_ = {"rank"};
+        addColumns(plan.by, 0);
+    }
+
+    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    {
+        const double value = numberOf(record, plan_.numbers.front());
+        if (std::isnan(value)) return;
+        const std::int64_t order = ~sortable(std::bit_cast<std::int64_t>(value + 0.0));
+        SortedItems best(layout_, state);
+        const std::size_t i = best.from(order + 1);
+        if (i >= plan_.top) return;
+        if (best.size() == plan_.top) best.erase(plan_.top - 1, 1);
+        best.insert(i, order);
+        best.setBytes(i, packSelected(record, 0));
+        if (out != nullptr) out->emit(rowAt(best, i));
+    }
+    void results(const KeyStateView& state, Emitter& out) const override
+    {
+        const ItemsView best(layout_, state);
+        for (std::size_t i = 0; i < best.size(); ++i)
+            out.put({}, rowAt(best, i));
+    }
+
+private:
+    // The bits of a double, ordered as the doubles are; and back again.
+    static std::int64_t sortable(std::int64_t bits) { return bits < 0 ? bits ^ INT64_MAX : bits; }
+    static std::vector<Cell> rowAt(const ItemsView& best, std::size_t i)
+    {
+        std::vector<Cell> row = {std::uint64_t{i + 1},
+                                 Number{std::bit_cast<double>(sortable(~best.order(i)))}};
+        unpackCells(best.bytes(i), row);
+        return row;
+    }
+};
+
+}  // namespace
+
+std::unique_ptr<KeyedOperator> makeJoin(const OperatorPlan& plan,
+                                        const std::vector<std::string>& sources)
+{
+    return std::make_unique<Join>(plan, sources);
+}
+std::unique_ptr<KeyedOperator> makeDedup(const OperatorPlan& plan)
+{
+    return std::make_unique<Dedup>(plan);
+}
+std::unique_ptr<KeyedOperator> makeTopRecords(const OperatorPlan& plan)
+{
+    return std::make_unique<TopRecords>(plan);
+}
+
+}  // namespace foreshard

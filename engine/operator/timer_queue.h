@@ -1,0 +1,40 @@
+#pragma once
+// TimerQueue holds the keys of a shard that wait for a stream time: a binary heap, the earliest
+// first, then by the key's hash, so that ordering them looks at no entry. A timer that its key no
+// longer wants stays until its turn. Used on one thread.
+#include "engine/model/operator_figures.h"
+#include "engine/operator/key_table.h"
+#include "engine/operator/keyed_operator.h"
+
+#include <functional>
+#include <vector>
+
+namespace foreshard {
+
+class TimerQueue {
+public:
+    struct Timer {
+        std::int64_t ms = 0;
+        std::uint64_t hash = 0;
+        KeyEntry* entry = nullptr;
+    };
+
+    // Borrows the operator.
+    explicit TimerQueue(const KeyedOperator& keyed) : operator_(keyed) {}
+
+    // The key has come to wait for this time.
+    void add(KeyEntry& entry, std::int64_t ms);
+    // The earliest one; null: no key waits. Valid until the next call.
+    const Timer* next();
+    void removeIf(const std::function<bool(BytesView key)>& leaves);
+    // Fills in nextMs, waiting and sample.
+    void describe(TimerReport& report);
+
+private:
+    bool wanted(const Timer& timer) const;
+
+    const KeyedOperator& operator_;
+    std::vector<Timer> heap_;
+};
+
+}  // namespace foreshard
