@@ -1,0 +1,68 @@
+"""The real program in a folder of its own, for the tests beside this file."""
+import csv
+import io
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import time
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PROGRAM = pathlib.Path(os.environ.get("FORESHARD", ROOT / "build/bin/foreshard"))
+
+
+def rows_of(text):
+    return list(csv.reader(io.StringIO(text, newline="")))
+
+
+class ProgramTest(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+        self.endpoint = f"ipc://{self.folder}/engine"
+
+    def append(self, name, *lines):
+        with open(self.folder / name, "a", encoding="latin-1") as file:
+            file.writelines(line + "\n" for line in lines)
+
+    def read(self, name):
+        path = self.folder / name
+        return path.read_text("latin-1") if path.exists() else ""
+
+    def call(self, *arguments, code=0):
+        done = subprocess.run([PROGRAM, *map(str, arguments)], cwd=self.folder, timeout=120,
+                              stdin=subprocess.DEVNULL, capture_output=True, encoding="latin-1")
+        if code is not None:
+            self.assertEqual(done.returncode, code, done.stderr)
+        return done
+
+    def finish(self, *arguments, code=0):
+        return self.call("run", "--data", "data", "--predictor", "off", "--until-end",
+                         "--report", "-", *arguments, code=code)
+
+    def start(self, *arguments):
+        engine = subprocess.Popen([PROGRAM, "run", "--data", "data", "--predictor", "off",
+                                   "--listen", self.endpoint, *arguments], cwd=self.folder)
+        self.addCleanup(engine.wait)
+        self.addCleanup(engine.kill)
+        return engine
+
+    def ctl(self, *arguments):
+        return self.call("ctl", "--connect", self.endpoint, *arguments, code=None)
+
+    def status(self):
+        done = self.ctl("status", "--json")
+        return json.loads(done.stdout) if done.returncode == 0 else None
+
+    def results(self, *arguments):
+        return rows_of(self.call("results", "--data", "data", *arguments).stdout)
+
+    def wait_for(self, condition):
+        end = time.monotonic() + 60
+        while not (answer := condition()):
+            self.assertLess(time.monotonic(), end, "it never came")
+            time.sleep(0.02)
+        return answer
