@@ -1,6 +1,7 @@
 #include "app/bench/engine_benches.h"
 
 #include "app/bench/json_limit.h"
+#include "app/bench/operator_benches.h"
 #include "app/bench/peer.h"
 #include "app/parser_threads.h"
 
@@ -144,7 +145,9 @@ Status runOperators(Bench& bench)
     bench.report.addRatio("aggregate_of_5", kPlainLoop, false);
     bench.report.addRatio("work_1_us_2_nodes", "work_1_us_1_node", false);
     bench.report.note("operators: with --durability none; plain_loop keeps count and sum");
-    return {};
+    FS_TRY_STATUS(benchEachOperator(bench));
+    FS_TRY_STATUS(benchClosing(bench));
+    return benchOperatorMemory(bench);
 }
 
 Status runCheckpoint(Bench& bench)
