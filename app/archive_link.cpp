@@ -1,5 +1,6 @@
 #include "app/archive_link.h"
 
+#include "app/kept_history.h"
 #include "engine/archive/locate.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/write_times.h"
@@ -44,6 +45,12 @@ Status ArchiveLink::readAgain()
     ClusterSnapshot& snapshot = picture.snapshot;
     // File times are the last resort: a copy has those of its making.
     if (snapshot.wallMs == 0) snapshot.wallMs = newestWriteMs(dataDirectory_.path());
+    // No events: is it because nothing has happened?
+    const Status history =
+        snapshot.events.empty() ? checkHistory(dataDirectory_.history()) : Status{};
+    if (!history.ok())
+        snapshot.events.push_back({1, snapshot.wallMs, EventSeverity::kWarning, EventKind::kHistory,
+                                   history.error().message});
     snapshot.seq = ++seq_;
     const std::lock_guard<std::mutex> lock(mutex_);
     snapshot_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));

@@ -1,5 +1,6 @@
 #include "app/console_insight.h"
 
+#include "app/kept_history.h"
 #include "app/recording.h"
 #include "app/remembered_rows.h"
 #include "app/result_rows.h"
@@ -115,7 +116,16 @@ ui::Insight consoleInsight(const std::string& data)
             return [data, question](const WorkWatch&) { return readResultRows(data, question); };
         };
         insight.verify = [data]() -> ui::Work<std::string> {
-            return [data](const WorkWatch& watch) { return checkStored(data, watch); };
+            return [data](const WorkWatch& watch) -> Result<std::string> {
+                FS_TRY(std::string sound, checkStored(data, watch));
+                FS_TRY_STATUS(checkHistory(DataDirectory(data).history()));
+                return sound;
+            };
+        };
+        insight.kept = [data](ui::WallRange range) -> ui::Work<ui::KeptHistory> {
+            return [data, range](const WorkWatch&) {
+                return readKeptHistory(DataDirectory(data).history(), range);
+            };
         };
     }
     insight.why = [data](const ui::SnapshotHistory& history, ShardId shard,

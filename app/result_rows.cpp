@@ -4,8 +4,10 @@
 #include "engine/archive/verify.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/model/plain_text.h"
+#include "engine/operator/operator_set.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <sstream>
 #include <utility>
@@ -36,47 +38,191 @@ std::vector<std::size_t> fitting(const ResultTable& table, const std::string& as
     return rows;
 }
 
-std::vector<std::string> textsOf(const ResultTable& table, std::size_t row,
-                                 std::vector<Cell>& cells)
+std::optional<double> figureIn(const Cell& cell)
 {
-    std::vector<std::string> texts = {printable(table.key(row))};
-    table.cells(row, cells);
-    for (const Cell& cell : cells) {
-        const auto* text = std::get_if<BytesView>(&cell);
-        texts.push_back(text == nullptr ? csvCell(cell) : printable(*text));
+    if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return static_cast<double>(*whole);
+    if (const auto* number = std::get_if<Number>(&cell)) return number->value;
+    return std::nullopt;
+}
+
+void addRows(const ResultTable& table, std::size_t most, ui::ResultRows& answer)
+{
+    answer.kinds.resize(answer.headers.size());
+    ResultTable::Line line;
+    for (std::size_t row = 0; row < std::min(most, table.size()); ++row) {
+        table.line(row, line);
+        line.cells.resize(answer.headers.size());
+        std::vector<std::string>& texts = answer.rows.emplace_back();
+        for (const Cell& cell : line.cells) {
+            ui::ColumnKind& kind = answer.kinds[texts.size()];
+            if (figureIn(cell)) kind = ui::ColumnKind::kNumber;
+            if (std::holds_alternative<EventTime>(cell)) kind = ui::ColumnKind::kTime;
+            const auto* text = std::get_if<BytesView>(&cell);
+            texts.push_back(text == nullptr ? csvCell(cell) : printable(*text));
+        }
+        answer.keyOfRow.emplace_back(table.key(row));
     }
-    return texts;
+}
+
+ui::Fold foldOf(const std::string& column, const OperatorPlan& plan)
+{
+    for (const AggregateCall& call : plan.aggregates.calls) {
+        if (call.name != column) continue;
+        if (call.function == AggregateFunction::kMin) return ui::Fold::kLowest;
+        if (call.function == AggregateFunction::kMax) return ui::Fold::kHighest;
+        if (call.function == AggregateFunction::kCount || call.function == AggregateFunction::kSum)
+            return ui::Fold::kSum;
+    }
+    return ui::Fold::kMean;
+}
+
+// The figures of one column in one bar.
+struct Tally {
+    double rows = 0;
+    double sum = 0;
+    double lowest = HUGE_VAL;
+    double highest = -HUGE_VAL;
+
+    void add(double figure)
+    {
+        *this = {rows + 1, sum + figure, std::min(lowest, figure), std::max(highest, figure)};
+    }
+    double folded(ui::Fold fold) const
+    {
+        switch (fold) {
+            case ui::Fold::kRows:
+                return rows;
+            case ui::Fold::kSum:
+                return sum;
+            case ui::Fold::kLowest:
+                return lowest;
+            case ui::Fold::kHighest:
+                return highest;
+            case ui::Fold::kMean:
+                return sum / rows;
+        }
+        return sum;
+    }
+};
+
+// Nothing of a column without numbers.
+void addSeries(ui::ResultBars& bars, ui::ResultSeries series, const std::vector<Tally>& tallies)
+{
+    bool any = false;
+    for (const Tally& tally : tallies) {
+        std::optional<double>& bar = series.bars.emplace_back();
+        if (tally.rows == 0 || !std::isfinite(tally.folded(series.fold))) continue;
+        bar = tally.folded(series.fold);
+        any = true;
+    }
+    if (any) bars.series.push_back(std::move(series));
+}
+
+// A multiple of `grainMs`, so that each bar has as many windows; a round one if there is such.
+std::int64_t stepFor(std::int64_t spanMs, std::int64_t grainMs)
+{
+    const std::int64_t least = spanMs / (ui::ResultBars::kBarsMax - 2) + 1;
+    if (grainMs >= least) return grainMs;
+    for (const std::int64_t seconds : {1, 5, 10, 30, 60, 300, 600, 1800, 3600, 10'800, 21'600,
+                                       86'400, 604'800, 1'209'600, 2'419'200}) {
+        const std::int64_t step = seconds * 1000;
+        if (step >= least && step <= 8 * least && step % grainMs == 0) return step;
+    }
+    return floorTo(least + grainMs - 1, grainMs);
+}
+
+// Calls visit(ms, cells) for each row that begins with a time.
+template <class Visit>
+void forTimedRows(const ResultTable& table, Visit visit)
+{
+    std::vector<Cell> cells;
+    for (std::size_t row = 0; row < table.size(); ++row) {
+        table.cells(row, cells);
+        const auto* time = std::get_if<EventTime>(&cells.front());
+        if (time != nullptr && isEventTime(time->ms)) visit(time->ms, cells);
+    }
+}
+
+ui::ResultBars barsOf(const ResultTable& table, const OperatorPlan& plan, std::int64_t watermarkMs)
+{
+    ui::ResultBars bars;
+    std::int64_t first = kNeverMs;
+    std::int64_t last = kNoTime;
+    const bool windows = plan.kind == OperatorKind::kWindow;
+    forTimedRows(table, [&](std::int64_t ms, const std::vector<Cell>& cells) {
+        first = std::min(first, ms);
+        last = std::max(last, ms);
+        if (!windows && plan.kind != OperatorKind::kSession) return;
+        const auto* end = std::get_if<EventTime>(&cells[1]);
+        if (end != nullptr && end->ms > watermarkMs)
+            bars.openFromMs = std::min(bars.openFromMs, ms);
+    });
+    if (first > last) return bars;
+    bars.stepMs = stepFor(last - first, windows ? plan.everyMs : 1000);
+    bars.fromMs = floorTo(first, bars.stepMs);
+    const auto barOf = [&bars](std::int64_t ms) {
+        return static_cast<std::size_t>((ms - bars.fromMs) / bars.stepMs);
+    };
+    const std::vector<std::string>& columns = table.columns();
+    // In the place of the time, the rows are counted.
+    std::vector tallies(columns.size(), std::vector<Tally>(barOf(last) + 1));
+    forTimedRows(table, [&](std::int64_t ms, const std::vector<Cell>& cells) {
+        tallies.front()[barOf(ms)].add(1);
+        for (std::size_t i = 1; i < columns.size(); ++i)
+            if (const auto figure = figureIn(cells[i])) tallies[i][barOf(ms)].add(*figure);
+    });
+    for (std::size_t i = 1; i < columns.size(); ++i)
+        addSeries(bars, {columns[i], foldOf(columns[i], plan)}, tallies[i]);
+    addSeries(bars, {}, tallies.front());
+    return bars;
+}
+
+OperatorPlan planOf(const KeyedOperator& keyed, const std::string& name)
+{
+    const auto* set = dynamic_cast<const OperatorSet*>(&keyed);
+    if (set == nullptr) return {};
+    for (const OperatorPlan& plan : set->job().operators)
+        if (plan.name == name) return plan;
+    return set->job().operators.front();
 }
 
 }  // namespace
+
+ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
+                            const ui::ResultQuestion& question)
+{
+    ui::ResultRows answer;
+    answer.headers = table.header();
+    answer.operators = table.operators();
+    for (std::size_t i = 0; i < answer.operators.size(); ++i)
+        if (answer.operators[i].name == plan.name) answer.member = i;
+    for (std::size_t i = 0; plan.top > 0 && i < answer.headers.size(); ++i)
+        if (answer.headers[i] == plan.by) answer.rankedBy = i;
+    answer.all = table.size();
+    table.choose(fitting(table, question.words));
+    answer.fitting = table.size();
+    if (plan.timed())
+        answer.overTime = barsOf(table, plan, answer.operators[answer.member].watermarkMs);
+    if (question.by && *question.by < answer.headers.size())
+        arrange(table, {*question.by, true}, question.most);
+    addRows(table, question.most, answer);
+    return answer;
+}
 
 Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQuestion& question)
 {
     PosixDisk disk;
     FS_TRY(const auto keyed, operatorOf(disk, data));
+    const OperatorPlan plan = planOf(*keyed, question.name);
     ResultQuery query;
+    query.name = plan.name;
     query.asOf = question.asOf;
     // A running engine removes segments meanwhile that no longer count.
     Result<ResultTable> read = readResults(disk, data, *keyed, query);
     for (int again = 0; again < 3 && !read.ok() && read.error().code == Errc::kNotFound; ++again)
         read = readResults(disk, data, *keyed, query);
     if (!read.ok()) return read.error();
-    ResultTable& table = *read;
-    ui::ResultRows answer;
-    answer.headers = {"key"};
-    answer.headers.insert(answer.headers.end(), table.columns().begin(), table.columns().end());
-    answer.allKeys = table.size();
-    table.choose(fitting(table, question.words));
-    answer.keys = table.size();
-    const ResultOrder highestFirst{question.by ? *question.by + 1 : 0, true};
-    const bool known = question.by && *question.by < table.columns().size();
-    arrange(table, known ? highestFirst : ResultOrder{}, question.most);
-    std::vector<Cell> cells;
-    for (std::size_t row = 0; row < table.size(); ++row) {
-        answer.rows.push_back(textsOf(table, row, cells));
-        answer.keyOfRow.emplace_back(table.key(row));
-    }
-    return answer;
+    return resultRowsOf(*read, plan, question);
 }
 
 Result<std::string> checkStored(const std::string& data, const WorkWatch& watch)

@@ -6,6 +6,13 @@
 
 namespace foreshard {
 
+class ResultTable;
+struct OperatorPlan;
+
+// Of the question only words, order and number count. Takes rows out of the table.
+ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
+                            const ui::ResultQuestion& question);
+
 // Reads the whole table: seconds for millions of keys.
 Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQuestion& question);
 

@@ -13,6 +13,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+constexpr int kDecisionsSearched = 64;
 constexpr std::int64_t kSampleEveryMs = 1000;
 constexpr std::int64_t kAroundMs = 60'000;  // events of the cluster that may have to do with it
 
@@ -67,6 +68,40 @@ std::string ago(WallMillis then, WallMillis at)
                          : std::to_string(seconds / 60) + " min before";
 }
 
+long long numberOf(const Json& detail, const char* key)
+{
+    const auto found = detail.find(key);
+    return found != detail.end() && found->is_number() ? found->get<long long>() : 0;
+}
+
+bool keepsTheInterval(const HistoryRow& decision)
+{
+    const Json detail = detailOf(decision);
+    const long long wasMs = numberOf(detail, "was_ms");
+    return wasMs != 0 && wasMs == numberOf(detail, "interval_ms");
+}
+
+// The newest and the one before it; of one that changed nothing, the last that did.
+std::vector<HistoryRow> tellingOf(const std::vector<HistoryRow>& decisions)
+{
+    if (decisions.size() <= 2) return decisions;
+    const auto change = std::find_if_not(decisions.rbegin(), decisions.rend(), keepsTheInterval);
+    const bool earlier = change != decisions.rbegin() && change != decisions.rend();
+    return {earlier ? *change : decisions[decisions.size() - 2], decisions.back()};
+}
+
+std::string lastChangeOf(const ShardMoment& moment)
+{
+    const auto change =
+        std::find_if_not(moment.decisions.rbegin(), moment.decisions.rend(), keepsTheInterval);
+    if (change == moment.decisions.rend()) return {};
+    const Json detail = detailOf(*change);
+    if (numberOf(detail, "was_ms") == 0) return {};
+    return line("  interval changed: from %lld to %lld ms (", numberOf(detail, "was_ms"),
+                numberOf(detail, "interval_ms"))
+           + ago(change->event.wallMs, moment.at) + ")\n";
+}
+
 }  // namespace
 
 Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<WallMillis> at)
@@ -98,8 +133,9 @@ Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<Wa
     query.kind = "decision";
     query.shard = shard;
     query.until = answer.at;
-    query.limit = 2;
-    FS_TRY(answer.decisions, read(query));
+    query.limit = kDecisionsSearched;
+    FS_TRY(const std::vector<HistoryRow> decisions, read(query));
+    answer.decisions = tellingOf(decisions);
     FS_TRY(answer.move, lastOf(read, "move", shard, answer.at));
     FS_TRY(answer.checkpoint, lastOf(read, "checkpoint", shard, answer.at));
     FS_TRY(answer.recovery, lastOf(read, "recovery", shard, answer.at));
@@ -129,12 +165,9 @@ std::string textOf(const ShardMoment& answer,
                 percentOf(now, "actual"), percentOf(now, "predicted"));
     if (answer.next) out += line("; it had %.3g %%", percentOf(detailOf(*answer.next), "actual"));
     out += "\n";
-    const auto count = [&now](const char* key) {
-        const auto found = now.find(key);
-        return found != now.end() && found->is_number() ? found->get<long long>() : 0;
-    };
-    out += line("  %lld records behind, %lld to apply again if its node had died\n", count("lag"),
-                count("buffered_records"));
+    out += line("  %lld records behind, %lld to apply again if its node had died\n",
+                numberOf(now, "lag"), numberOf(now, "buffered_records"));
+    out += lastChangeOf(answer);
     if (!answer.decisions.empty()) {
         const HistoryRow& decision = answer.decisions.back();
         const Json from = detailOf(decision);
@@ -146,10 +179,11 @@ std::string textOf(const ShardMoment& answer,
             percentOf(from, "p50"), percentOf(from, "p10"), percentOf(from, "p90"),
             percentOf(from, "actual"), percentOf(from, "backlog") / 100);
     }
-    if (answer.decisions.size() > 1) {
+    if (answer.decisions.size() > 1 && !keepsTheInterval(answer.decisions.back())) {
         const HistoryEvent& before = answer.decisions.front().event;
-        out +=
-            "    instead of: " + shown(before.text) + " (" + ago(before.wallMs, answer.at) + ")\n";
+        // Its reason is mostly that of the line above, with other figures.
+        const std::string what = before.text.substr(0, before.text.find(", "));
+        out += "    instead of: " + shown(what) + " (" + ago(before.wallMs, answer.at) + ")\n";
     }
     const std::pair<const char*, const std::optional<HistoryRow>*> last[] = {
         {"moved", &answer.move}, {"saved", &answer.checkpoint}, {"restored", &answer.recovery}};

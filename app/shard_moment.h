@@ -19,7 +19,7 @@ struct ShardMoment {
     WallMillis at = 0;
     std::optional<HistoryRow> sample;   // then
     std::optional<HistoryRow> next;     // a second later
-    std::vector<HistoryRow> decisions;  // of its interval: the last two until then, newest last
+    std::vector<HistoryRow> decisions;  // of its interval: an earlier change, then the newest
     std::optional<HistoryRow> move;     // the last one, and the last checkpoint and recovery
     std::optional<HistoryRow> checkpoint;
     std::optional<HistoryRow> recovery;

@@ -1,6 +1,8 @@
 #include "app/stream_preview.h"
 
+#include "app/stream_trial.h"
 #include "engine/base/bytes.h"
+#include "engine/source/field_values.h"
 
 #include <algorithm>
 #include <array>
@@ -18,7 +20,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Row = std::vector<std::string>;
 
-constexpr std::size_t kRead = 64U << 10U;
+constexpr std::size_t kRead = 256U << 10U;
 constexpr std::size_t kRowsMax = 20;
 constexpr std::size_t kLineMax = 4096;  // std::regex takes a frame of the stack for each character
 
@@ -31,15 +33,15 @@ const std::array<LogForm, 2>& logForms()
 {
     static const std::array<LogForm, 2> kForms = {
         {// The common log format of web servers, with or without what follows it.
-         {R"(^(?P<client>\S+) \S+ \S+ \[[^\]]+\] "(?P<method>\S+) (?P<path>[^ ?"]+)[^"]*" )"
-          R"((?P<status>\d+) (?P<bytes>\d+|-))",
-          R"(^(\S+) \S+ \S+ \[[^\]]+\] "(\S+) ([^ ?"]+)[^"]*" (\d+) (\d+|-))",
-          {"client", "method", "path", "status", "bytes"}},
+         {R"(^(?P<client>\S+) \S+ \S+ \[(?P<time>[^\]]+)\] "(?P<method>\S+) )"
+          R"((?P<path>[^ ?"]+)[^"]*" (?P<status>\d+) (?P<bytes>\d+|-))",
+          R"(^(\S+) \S+ \S+ \[([^\]]+)\] "(\S+) ([^ ?"]+)[^"]*" (\d+) (\d+|-))",
+          {"client", "time", "method", "path", "status", "bytes"}},
          {R"(^\s*(?P<first_word>\S+))", R"(^\s*(\S+))", {"first_word"}}}};
     return kForms;
 }
 
-Result<Row> firstLines(const std::string& path)
+Result<Bytes> firstBytes(const std::string& path)
 {
     std::error_code none;
     if (std::filesystem::exists(path, none) && !std::filesystem::is_regular_file(path, none))
@@ -53,15 +55,21 @@ Result<Row> firstLines(const std::string& path)
     text.resize(static_cast<std::size_t>(file.gcount()));
     if (text.find('\0') != std::string::npos)
         return Error{Errc::kInvalid, path + " is no text: choose CSV, JSON lines or a log"};
+    return text;
+}
+
+Row firstLines(const Bytes& text)
+{
+    constexpr BytesView kByteOrderMark = "\xEF\xBB\xBF";
+    const std::size_t first = text.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
     Row lines;
-    for (std::size_t at = 0; at < text.size() && lines.size() <= kRowsMax;) {
+    for (std::size_t at = first; at < text.size() && lines.size() <= kRowsMax;) {
         const std::size_t end = std::min(text.find('\n', at), text.size());
         std::string line = text.substr(at, std::min(end - at, kLineMax));
         if (!line.empty() && line.back() == '\r') line.pop_back();
         if (!line.empty()) lines.push_back(std::move(line));
         at = end + 1;
     }
-    if (lines.empty()) return Error{Errc::kInvalid, path + " is empty: choose another file"};
     return lines;
 }
 
@@ -130,17 +138,45 @@ ui::StreamPreview asLines(const std::string& path, const Row& lines)
     return best;
 }
 
+// Any number could be one: it is taken for a time from 2001 to 2100.
+bool looksLikeATime(const std::string& text)
+{
+    const std::optional<std::int64_t> ms = parseEventTime(text);
+    return ms && (!parseNumber(text) || (*ms >= 978'307'200'000 && *ms < 4'102'444'800'000));
+}
+
+std::string timeFieldOf(const ui::StreamPreview& preview)
+{
+    for (std::size_t i = 0; i < preview.fields.size(); ++i) {
+        const auto times = std::count_if(preview.rows.begin(), preview.rows.end(),
+                                         [i](const Row& row) { return looksLikeATime(row[i]); });
+        if (2 * times > std::ssize(preview.rows)) return preview.fields[i];
+    }
+    return {};
+}
+
+ui::StreamPreview recognised(const std::string& path, const Row& lines)
+{
+    if (auto json = asJson(path, lines)) return *std::move(json);
+    if (auto csv = asCsv(path, lines)) return *std::move(csv);
+    return asLines(path, lines);
+}
+
 }  // namespace
 
 Result<ui::StreamPreview> previewStream(const std::string& path)
 {
-    FS_TRY(const Row lines, firstLines(path));
-    if (auto json = asJson(path, lines)) return *std::move(json);
-    if (auto csv = asCsv(path, lines)) return *std::move(csv);
-    ui::StreamPreview text = asLines(path, lines);
-    if (text.rows.empty())
+    FS_TRY(const Bytes bytes, firstBytes(path));
+    const Row lines = firstLines(bytes);
+    if (lines.empty()) return Error{Errc::kInvalid, path + " is empty: choose another file"};
+    ui::StreamPreview preview = recognised(path, lines);
+    if (preview.rows.empty())
         return Error{Errc::kInvalid, path + " has no words: choose CSV, JSON lines or a log"};
-    return text;
+    preview.timeField = timeFieldOf(preview);
+    const FileStart file{preview.source, preview.pattern, preview.fields, bytes,
+                         bytes.size() < kRead};
+    preview.tryOut = [file](const ui::JobWords& job) { return tryJob(file, job); };
+    return preview;
 }
 
 }  // namespace foreshard

@@ -1,4 +1,4 @@
-// foreshard-console: joins a window and an engine, embedded or elsewhere.
+// foreshard-console: joins a window and engines, embedded or elsewhere.
 #include "app/archive_link.h"
 #include "app/console/options.h"
 #include "app/console_insight.h"
@@ -9,15 +9,19 @@
 #include "app/run_options.h"
 #include "app/scenario_player.h"
 #include "app/stream_preview.h"
+#include "app/stream_trial.h"
+#include "engine/base/check.h"
 #include "engine/env/real/last_words.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/plain_text.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/engine_bridge.h"
+#include "ui/theme/formatting.h"
 #include "ui/theme/theme.h"
 #include "ui/theme/translation.h"
-#include "ui/views/main_window.h"
+#include "ui/views/cluster_window.h"
 #include "ui/views/start_page.h"
+#include "ui/views/status_message_bar.h"
 #include "ui/views/tour.h"
 
 #include <QApplication>
@@ -29,11 +33,13 @@
 #include <QTemporaryDir>
 #include <QTimer>
 
+#include <algorithm>
 #include <clocale>
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
 #include <initializer_list>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -50,12 +56,17 @@ volatile std::sig_atomic_t stopAsked = 0;
 // Behind it stands the number of the process that it belongs to.
 const QString kFolders = QStringLiteral("foreshard-console-");
 
-// What stands behind the window; the link goes first, then the engine, then its folder.
+// By then the window has painted, and has loaded the libraries that it needs for that.
+constexpr std::uint64_t kSnapshotsBeforeModel = 3;
+
+// What stands behind a cluster; bridge and link go first, then the engine, then its folder.
 struct Backend {
     std::unique_ptr<QTemporaryDir> folder;
     std::unique_ptr<EngineHost> engine;
     std::unique_ptr<ScenarioPlayer> scenario;
     std::unique_ptr<ui::EngineLink> link;
+    std::unique_ptr<ui::EngineBridge> bridge;
+    bool modelWaits = false;
     std::string data = {};  // the data directory, when it is on this machine
 };
 
@@ -68,10 +79,9 @@ int fail(const Error& error, int code)
 RunWords streamWords(const QString& stream)
 {
     const ui::StreamWords chosen = ui::streamOf(stream);
-    RunWords words;
+    RunWords words = runWordsOf(chosen.job);
     words.source = chosen.source.toStdString();
     words.pattern = chosen.pattern.toStdString();
-    words.key = chosen.key.toStdString();
     words.value = chosen.value.toStdString();
     words.rate = chosen.rate.toStdString();
     // One left open all day must not fill the disk.
@@ -111,6 +121,7 @@ Status startInside(const ui::SavedCluster& cluster, Backend& backend)
     }
     backend.data = words.data = backend.folder->path().toStdString();
     FS_TRY(EngineHostOptions options, engineOptions(words));
+    backend.modelWaits = options.predictorWaits = true;
     FS_TRY(backend.engine, EngineHost::start(std::move(options)));
     if (demo) backend.scenario = std::make_unique<ScenarioPlayer>(*backend.engine, words.source);
     FS_TRY(backend.link, NetworkLink::embedded(backend.engine->network()));
@@ -177,7 +188,7 @@ std::optional<QString> languageOf(const QCommandLineParser& parser, bool persist
 }
 
 // Saves the window and ends with 0, or 1 when the picture cannot be written.
-void takePicture(ui::MainWindow& window, const QString& path)
+void takePicture(QWidget& window, const QString& path)
 {
     if (window.grab().save(path)) return QCoreApplication::exit(0);
     std::fprintf(stderr,
@@ -237,10 +248,9 @@ struct Showing {
     const QCommandLineParser& parser;
     ui::MainWindow::Options options;
     ui::ThemeKind kind;
-    std::optional<ui::SavedCluster> next = {};  // what the console is to go on with
 };
 
-void savePictureLater(ui::MainWindow& window, const QCommandLineParser& parser)
+void savePictureLater(QWidget& window, const QCommandLineParser& parser)
 {
     if (!parser.isSet(QStringLiteral("screenshot"))) return;
     const double seconds = parser.value(QStringLiteral("after")).toDouble();
@@ -249,56 +259,29 @@ void savePictureLater(ui::MainWindow& window, const QCommandLineParser& parser)
                        [&window, path] { takePicture(window, path); });
 }
 
-// Until the window is closed, or somebody wants to see another engine.
-int showWindow(Showing& showing, Backend& backend)
+// Once, to whom it is new.
+void offerTour(ui::MainWindow& view)
 {
-    const QCommandLineParser& parser = showing.parser;
-    ui::Theme theme;
-    theme.apply(showing.application, showing.kind);
-    ui::EngineBridge bridge(*backend.link);
-    bridge.insight() = consoleInsight(backend.data);
-    ui::MainWindow window(bridge, theme, showing.options);
-    // The window brings back the theme it was closed with; what was asked for now wins.
-    if (parser.isSet(QStringLiteral("theme"))) theme.apply(showing.application, showing.kind);
-    const QStringList size = parser.value(QStringLiteral("size")).split(QLatin1Char('x'));
-    if (size.size() == 2) window.resize(size[0].toInt(), size[1].toInt());
-    window.show();
-    // Once, to whom it is new.
     QSettings kept = ui::consoleSettings();
     const QString seen = QStringLiteral("tour/seen");
-    if (showing.options.persist && showing.options.cluster.kind == ui::ClusterKind::kDemo
-        && !kept.value(seen).toBool()) {
-        kept.setValue(seen, true);
-        window.tour().begin();
-    }
-    QObject::connect(
-        &window, &ui::MainWindow::connectRequested, &window,
-        [&window, &showing](const QString& endpoint) {
-            // The one who only looks at files goes on only looking.
-            showing.next = {ui::ClusterKind::kConnect, endpoint, {}, ui::ClusterMode::kReadOnly};
-            window.closeUnasked();
-        });
-    QObject::connect(&window, &ui::MainWindow::startRequested, &window, [&] {
-        ui::StartPage page(theme, previewStream, &window);
-        if (page.exec() != QDialog::Accepted) return;
-        showing.next = page.chosen();
-        window.closeUnasked();
-    });
+    if (kept.value(seen).toBool()) return;
+    kept.setValue(seen, true);
+    view.tour().begin();
+}
+
+void buildBridge(Backend& backend, ui::ClusterKind kind)
+{
+    backend.bridge = std::make_unique<ui::EngineBridge>(*backend.link);
+    ui::EngineBridge* bridge = backend.bridge.get();
+    bridge->insight() = consoleInsight(backend.data);
+    if (kind != ui::ClusterKind::kConnect) return;
     // An engine elsewhere may turn out to have its files here.
-    QObject::connect(&bridge, &ui::EngineBridge::figuresChanged, &window, [&] {
-        if (showing.options.cluster.kind != ui::ClusterKind::kConnect) return;
+    QObject::connect(bridge, &ui::EngineBridge::figuresChanged, bridge, [&backend] {
         const std::string here = backend.link->directoryHere();
         if (here == backend.data) return;
         backend.data = here;
-        bridge.insight() = consoleInsight(here);
+        backend.bridge->insight() = consoleInsight(here);
     });
-    QTimer watch;
-    QObject::connect(&watch, &QTimer::timeout, &window, [&window] {
-        if (stopAsked != 0) window.closeUnasked();
-    });
-    watch.start(200);
-    savePictureLater(window, parser);
-    return QApplication::exec();
 }
 
 // What is wrong with the options; empty: nothing.
@@ -327,70 +310,149 @@ int usage(const QString& what)
     return 2;
 }
 
-// The link goes first, then the engine, then its folder. Nothing: all is closed; else the program
-// can only end at once.
-std::optional<int> closeBackend(Backend& backend, int code)
+// False: its model still runs, and the program can only end with _exit. All else is closed.
+bool closeBackend(Backend& backend)
 {
+    backend.bridge.reset();
     backend.link.reset();
     backend.scenario.reset();
-    if (backend.engine && !backend.engine->close()) {
-        // Its model never ends. Everything else is closed; the demo's folder is ours to remove.
-        backend.folder.reset();
-        std::fflush(nullptr);
-        return code;
-    }
-    backend = {};
-    return std::nullopt;
+    const bool closed = !backend.engine || backend.engine->close();
+    backend.folder.reset();
+    return closed;
 }
 
-// Nothing: somebody has closed the page.
-std::optional<ui::SavedCluster> ask(const Showing& showing, const std::string& problem)
+// The window, and what stands behind each of its clusters.
+class Console {
+public:
+    explicit Console(Showing showing);
+    // Until the window is closed; the exit code. Without a cluster somebody is asked for one.
+    int run(const std::optional<ui::SavedCluster>& named);
+
+private:
+    Status open(ui::SavedCluster cluster);
+    // Until one is open; false: somebody has closed the page.
+    bool ask(QWidget* parent);
+    void watchLive(ui::MainWindow& files, const QString& endpoint);
+    void watch();
+    int show();
+
+    Showing showing_;
+    ui::Theme theme_;
+    std::list<Backend> backends_;
+    std::unique_ptr<ui::ClusterWindow> window_;
+    QTimer timer_;
+};
+
+Console::Console(Showing showing) : showing_(std::move(showing))
 {
-    ui::Theme theme;
     const QString kept = ui::consoleSettings().value(QStringLiteral("window/theme")).toString();
-    const bool own = showing.kind == ui::ThemeKind::kSystem && !kept.isEmpty();
-    theme.apply(showing.application, own ? ui::themeKindFromName(kept) : showing.kind);
+    const bool own =
+        showing_.options.persist && showing_.kind == ui::ThemeKind::kSystem && !kept.isEmpty();
+    theme_.apply(showing_.application, own ? ui::themeKindFromName(kept) : showing_.kind);
+    window_ = std::make_unique<ui::ClusterWindow>(theme_);
+    QObject::connect(window_.get(), &ui::ClusterWindow::removed, window_.get(),
+                     [this](const ui::EngineBridge* bridge) {
+                         const auto gone = std::ranges::find_if(
+                             backends_,
+                             [bridge](const Backend& one) { return one.bridge.get() == bridge; });
+                         if (closeBackend(*gone)) backends_.erase(gone);
+                     });
+    QObject::connect(&timer_, &QTimer::timeout, window_.get(), [this] { watch(); });
+    timer_.start(100);
+}
+
+Status Console::open(ui::SavedCluster cluster)
+{
+    cluster = ui::asRemembered(cluster);
+    if (window_->showCluster(cluster)) return {};
+    if (window_->full())
+        return Error{Errc::kBusy, "open one more cluster: the window is full: close one of them"};
+    Backend opened;
+    FS_TRY_STATUS(openBackend(cluster, opened));
+    Backend& backend = backends_.emplace_back(std::move(opened));
+    buildBridge(backend, cluster.kind);
+    ui::MainWindow::Options options = showing_.options;
+    options.cluster = cluster;
+    ui::MainWindow& view = window_->add(*backend.bridge, options);
+    if (options.persist) ui::saveCluster(cluster);
+    if (options.persist && cluster.kind == ui::ClusterKind::kDemo) offerTour(view);
+    QObject::connect(&view, &ui::MainWindow::startRequested, &view, [this] { ask(window_.get()); });
+    QObject::connect(&view, &ui::MainWindow::connectRequested, &view,
+                     [this, &view](const QString& endpoint) { watchLive(view, endpoint); });
+    return {};
+}
+
+bool Console::ask(QWidget* parent)
+{
+    for (QString problem;;) {
+        ui::StartPage page(theme_, previewStream, parent);
+        page.showProblem(problem);
+        if (page.exec() != QDialog::Accepted || !page.chosen()) return false;
+        const Status status = open(*page.chosen());
+        if (status.ok()) return true;
+        problem = ui::engineText(status.error().message);
+    }
+}
+
+// The one who only looks at files goes on only looking.
+void Console::watchLive(ui::MainWindow& files, const QString& endpoint)
+{
+    const Status status =
+        open({ui::ClusterKind::kConnect, endpoint, {}, ui::ClusterMode::kReadOnly});
+    if (status.ok()) return window_->remove(files);
+    const QString problem = ui::engineText(status.error().message);
+    files.messages().showError(problem, problem);
+}
+
+void Console::watch()
+{
+    if (stopAsked != 0) {
+        if (QWidget* dialog = QApplication::activeModalWidget())
+            dialog->close();
+        else
+            window_->closeUnasked();
+        return;
+    }
+    for (Backend& backend : backends_) {
+        const bool seen =
+            backend.bridge && backend.bridge->snapshotsSeen() >= kSnapshotsBeforeModel;
+        if (!seen || !std::exchange(backend.modelWaits, false)) continue;
+        // Only one that is asked elsewhere can be refused.
+        const Status started = backend.engine->startPredictor();
+        FS_CHECK(started.ok());
+    }
+}
+
+int Console::show()
+{
+    const QCommandLineParser& parser = showing_.parser;
+    // The window brings back the theme it was closed with; what was asked for now wins.
+    if (parser.isSet(QStringLiteral("theme")) && theme_.kind() != showing_.kind)
+        theme_.apply(showing_.application, showing_.kind);
+    const QStringList size = parser.value(QStringLiteral("size")).split(QLatin1Char('x'));
+    if (size.size() == 2) window_->resize(size[0].toInt(), size[1].toInt());
+    window_->show();
+    savePictureLater(*window_, parser);
+    return QApplication::exec();
+}
+
+int Console::run(const std::optional<ui::SavedCluster>& named)
+{
+    // Who has named it on the command line is told there.
+    if (const Status status = named ? open(*named) : Status{}; !status.ok())
+        return fail(status.error(), status.error().code == Errc::kInvalid ? 2 : 1);
     // Closing the page is not the end: a window follows.
     QGuiApplication::setQuitOnLastWindowClosed(false);
-    ui::StartPage page(theme, previewStream);
-    page.showProblem(QString::fromStdString(printable(problem)));
-    QTimer watch;
-    QObject::connect(&watch, &QTimer::timeout, &page, [&page] {
-        if (stopAsked != 0) page.reject();
-    });
-    watch.start(200);
-    const bool chosen = page.exec() == QDialog::Accepted;
+    if (!named && !ask(nullptr)) return 0;
     QGuiApplication::setQuitOnLastWindowClosed(true);
-    return chosen ? page.chosen() : std::nullopt;
-}
-
-// One cluster after the other, until a window is closed without naming the next.
-int showClusters(Showing& showing, std::optional<ui::SavedCluster> cluster)
-{
-    const bool named = cluster.has_value();
-    std::string problem;
-    int code = 0;
-    for (bool first = true;; first = false) {
-        if (!cluster) cluster = ask(showing, std::exchange(problem, {}));
-        if (!cluster) return code;
-        cluster = ui::asRemembered(*cluster);
-        Backend backend;
-        if (const Status status = openBackend(*cluster, backend); !status.ok()) {
-            // Who has named it on the command line is told there.
-            if (first && named)
-                return fail(status.error(), status.error().code == Errc::kInvalid ? 2 : 1);
-            problem = status.error().message;
-            cluster.reset();
-            continue;
-        }
-        if (showing.options.persist) ui::saveCluster(*cluster);
-        showing.options.cluster = *cluster;
-        showing.next.reset();
-        code = showWindow(showing, backend);
-        if (const std::optional<int> end = closeBackend(backend, code)) _exit(*end);
-        if (!showing.next) return code;
-        cluster = showing.next;
-    }
+    const int code = show();
+    window_.reset();
+    bool closed = true;
+    for (Backend& backend : backends_)
+        closed = closeBackend(backend) && closed;
+    if (closed) return code;
+    std::fflush(nullptr);
+    _exit(code);
 }
 
 }  // namespace
@@ -437,6 +499,5 @@ int main(int argc, char** argv)
             QStringLiteral("unknown language '%1'").arg(parser.value(QStringLiteral("language"))));
     ui::speak(*language);
 
-    Showing showing{application, parser, options, *kind};
-    return showClusters(showing, namedCluster(parser));
+    return Console({application, parser, options, *kind}).run(namedCluster(parser));
 }

@@ -5,6 +5,7 @@
 <context>
     <name>console</name>
     <message><source>.</source><comment>decimal mark</comment><translation>,</translation></message>
+    <message><source>%1 of %2 shards: select another one to see it</source><translation>%1 von %2 Shards: einen anderen auswählen, um ihn zu sehen</translation></message>
     <message><source>%1&#xa;Check that it is running and reachable; the console goes on trying.</source><translation>%1&#xa;Läuft sie, und ist sie erreichbar? Die Konsole versucht es weiter.</translation></message>
     <message><source>%1 (read-only)</source><translation>%1 (nur lesen)</translation></message>
     <message><source>%1 - Foreshard</source><translation>%1 - Foreshard</translation></message>
@@ -13,12 +14,16 @@
     <message><source>%1 catches up</source><translation>%1 holt auf</translation></message>
     <message><source>%1 checkpoints</source><translation>%1 Checkpoints</translation></message>
     <message><source>%1 checkpoints kept</source><translation>%1 Checkpoints vorhanden</translation></message>
+    <message><source>%1, %2 alerts</source><translation>%1, %2 Alarme</translation></message>
+    <message><source>%1, 1 alert</source><translation>%1, 1 Alarm</translation></message>
     <message><source>1 commit at %1 UTC, in term %2.</source><translation>1 Commit um %1 UTC, in Term %2.</translation></message>
     <message><source>%1 commits from %2 to %3 UTC</source><translation>%1 Commits von %2 bis %3 UTC</translation></message>
     <message><source>%1 does not exist</source><translation>%1 gibt es nicht</translation></message>
     <message><source>%1 election since %2 UTC; term %3 began at %4.</source><translation>%1 Wahl seit %2 UTC; Term %3 begann um %4.</translation></message>
     <message><source>%1 elections since %2 UTC; term %3 began at %4.</source><translation>%1 Wahlen seit %2 UTC; Term %3 begann um %4.</translation></message>
     <message><source>%1 events</source><translation>%1 Ereignisse</translation></message>
+    <message><source>%1   (not possible now)</source><translation>%1   (jetzt nicht möglich)</translation></message>
+    <message><source>%1 fell out; shards were back after %2</source><translation>%1 fiel aus; Shards waren nach %2 zurück</translation></message>
     <message><source>%1 fell out</source><translation>%1 fiel aus</translation></message>
     <message><source>%1 frames LOST</source><translation>%1 Frames VERLOREN</translation></message>
     <message><source>%1 from %2</source><translation>%1 ab %2</translation></message>
@@ -43,7 +48,7 @@
     <message><source>%1 nodes up</source><translation>%1 Knoten laufen</translation></message>
     <message><source>%1 of %2</source><translation>%1 von %2</translation></message>
     <message><source>%1 of %2 events</source><translation>%1 von %2 Ereignissen</translation></message>
-    <message><source>%1 of %2 keys, %3. The first %4 rows are shown. A click on a column's name puts its highest first; Enter on a row finds the key's records.</source><translation>%1 von %2 Schlüsseln, %3. Gezeigt sind die ersten %4 Zeilen. Ein Klick auf einen Spaltennamen ordnet nach dieser Spalte, Höchste zuerst; Enter auf einer Zeile findet die Records des Schlüssels.</translation></message>
+    <message><source>%1 of %2 rows, %3. The first %4 are shown. A click on a column's name puts its highest first; Enter on a row finds the key's records.</source><translation>%1 von %2 Zeilen, %3. Gezeigt sind die ersten %4. Ein Klick auf einen Spaltennamen ordnet nach dieser Spalte, Höchste zuerst; Enter auf einer Zeile findet die Records des Schlüssels.</translation></message>
     <message><source>%1 of %2 shards</source><translation>%1 von %2 Shards</translation></message>
     <message><source>%1 of %2 steps done</source><translation>%1 von %2 Schritten fertig</translation></message>
     <message><source>%1 of %2%3</source><translation>%1 von %2%3</translation></message>
@@ -103,6 +108,8 @@
     <message><source>A checkpoint every %1: %2.</source><translation>Ein Checkpoint alle %1: %2.</translation></message>
     <message><source>A click opens the list, another one closes it</source><translation>Ein Klick öffnet die Liste, ein zweiter schließt sie</translation></message>
     <message><source>A cluster inside this program, on a stream that is made up. It is gone when you leave.</source><translation>Ein Cluster in diesem Programm, mit einem erfundenen Stream. Beim Verlassen ist er weg.</translation></message>
+    <message><source>a full lane is %1 records</source><translation>eine volle Bahn sind %1 Records</translation></message>
+    <message><source>a mark is a change of owner</source><translation>ein Strich ist ein Wechsel des Besitzers</translation></message>
     <message><source>a node fell out; %1 was back after %2</source><translation>ein Knoten fiel aus; %1 war nach %2 zurück</translation></message>
     <message><source>A node has to do more than</source><translation>Ein Knoten hat mehr zu tun als</translation></message>
     <message><source>A node without room lets records wait at the next burst. Move or split one of its shards.</source><translation>Ohne Reserve lässt ein Knoten bei der nächsten Spitze Records warten. Einen seiner Shards verschieben oder teilen.</translation></message>
@@ -119,9 +126,29 @@
     <message><source>Actor</source><translation>Von</translation></message>
     <message><source>acts by itself</source><translation>handelt selbst</translation></message>
     <message><source>Actual</source><translation>Ist</translation></message>
+    <message><source>As entered below</source><translation>Wie unten eingegeben</translation></message>
+    <message><source>Close one of several clusters</source><translation>Einen von mehreren Clustern schließen</translation></message>
+    <message><source>Close this cluster</source><translation>Diesen Cluster schließen</translation></message>
+    <message><source>Ctrl+Tab</source><translation>Strg+Tab</translation></message>
+    <message><source>Ctrl+W</source><translation>Strg+W</translation></message>
+    <message><source>Figures are known from %1 to %2.</source><translation>Zahlen sind von %1 bis %2 bekannt.</translation></message>
+    <message><source>It ends before it begins.</source><translation>Das Ende liegt vor dem Anfang.</translation></message>
+    <message><source>It was on %1, which is dead. Its records wait in the buffer box until it is restored; none is lost.</source><translation>Er lag auf %1, und der ist tot. Seine Records warten in der Pufferbox, bis er wiederhergestellt ist; keiner geht verloren.</translation></message>
+    <message><source>Last 24 hours</source><translation>Letzte 24 Stunden</translation></message>
+    <message><source>Last hour</source><translation>Letzte Stunde</translation></message>
+    <message><source>Later rows are left out: choose a shorter time.</source><translation>Spätere Zeilen fehlen: einen kürzeren Zeitraum wählen.</translation></message>
+    <message><source>load light, but uneven</source><translation>Last gering, aber ungleich</translation></message>
+    <message><source>Nothing out of the ordinary is known.</source><translation>Nichts Ungewöhnliches ist bekannt.</translation></message>
+    <message><source>Open clusters</source><translation>Offene Cluster</translation></message>
+    <message><source>Records since each shard's checkpoint</source><translation>Records seit dem Checkpoint, je Shard</translation></message>
+    <message><source>Report of a time range</source><translation>Bericht über einen Zeitraum</translation></message>
+    <message><source>Report of a time range…</source><translation>Bericht über einen Zeitraum…</translation></message>
+    <message><source>Save the report…</source><translation>Bericht speichern…</translation></message>
+    <message><source>The next cluster; with Shift the one before</source><translation>Nächster Cluster; mit Umschalt der vorige</translation></message>
+    <message><source>Time range</source><translation>Zeitraum</translation></message>
+    <message><source>Which node had each shard</source><translation>Welcher Knoten welchen Shard hatte</translation></message>
     <message><source>— actual %1</source><translation>— Ist %1</translation></message>
     <message><source>Actual load</source><translation>Ist-Last</translation></message>
-    <message><source>Add up</source><translation>Summiert wird</translation></message>
     <message><source>Against %1</source><translation>Gegenüber %1</translation></message>
     <message><source>Alerts</source><translation>Alarme</translation></message>
     <message><source>■ recording</source><translation>■ Aufzeichnung</translation></message>
@@ -251,12 +278,12 @@
     <message><source>Shard map</source><translation>Shard-Karte</translation></message>
     <message><source>Shard map, as the log makes it</source><translation>Shard-Karte, wie das Log sie ergibt</translation></message>
     <message><source>1 move done</source><translation>1 Umzug fertig</translation></message>
+    <message><source>All views show %1 UTC: %2</source><translation>Alle Ansichten zeigen %1 UTC: %2</translation></message>
     <message><source>All views show %1 UTC, as far as it is remembered. Nothing can be changed there.</source><translation>Alle Ansichten zeigen %1 UTC, soweit es bekannt ist. Dort lässt sich nichts ändern.</translation></message>
     <message><source>   Enter: move   Space: gather   Esc: leave</source><translation>   Enter: verschieben   Leertaste: sammeln   Esc: lassen</translation></message>
     <message><source>%1 records; %2</source><translation>%1 Records; %2</translation></message>
     <message><source>%1 records in the first %2 frames; there may be more. Search by offset for a later one.</source><translation>%1 Records in den ersten %2 Frames; es kann mehr geben. Ein späterer findet sich nach Offset.</translation></message>
     <message><source>read at %1 UTC</source><translation>gelesen um %1 UTC</translation></message>
-    <message><source>Stop and choose</source><translation>Beenden und wählen</translation></message>
     <message><source>Copy details</source><translation>Details kopieren</translation></message>
     <message><source>Copy rows</source><translation>Zeilen kopieren</translation></message>
     <message><source>cordon</source><translation>Sperre</translation></message>
@@ -293,7 +320,7 @@
     <message><source>done, paused %1 ms</source><translation>fertig, %1 ms Pause</translation></message>
     <message><source>Draft: %1</source><translation>Entwurf: %1</translation></message>
     <message><source>Drag</source><translation>Ziehen</translation></message>
-    <message><source>Drag a card to a node, or press M.   Arrows: walk   S: split   J: merge   B: balance   I: interval   C: checkpoint   T: table</source><translation>Karte ziehen oder M.   Pfeile: bewegen   S: teilen   J: zusammenlegen   B: ausgleichen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
+    <message><source>Drag a card to a node, or press M.   D: draft   S: split   J: merge   B: balance   I: interval   C: checkpoint   T: table</source><translation>Karte ziehen oder M.   D: Entwurf   S: teilen   J: zusammenlegen   B: ausgleichen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
     <message><source>Drag the card to another node, or press M, choose one with the arrows, and Enter. Ctrl+Z takes it back.</source><translation>Die Karte auf einen anderen Knoten ziehen, oder M drücken, einen mit den Pfeilen wählen, dann Enter. Strg+Z nimmt es zurück.</translation></message>
     <message><source>Drag to look closer, double-click to see everything at that moment</source><translation>Ziehen zeigt es näher, ein Doppelklick zeigt alles in diesem Moment</translation></message>
     <message><source>Drag, Esc</source><translation>Ziehen, Esc</translation></message>
@@ -390,7 +417,6 @@
     <message><source>Highest first</source><translation>Höchste zuerst</translation></message>
     <message><source>Highest load of a second</source><translation>Höchste Last einer Sekunde</translation></message>
     <message><source>Hold back a buffer box for 2 s</source><translation>Eine Pufferbox für 2 s anhalten</translation></message>
-    <message><source>How the file begins</source><translation>Wie die Datei anfängt</translation></message>
     <message><source>Id</source><translation>Id</translation></message>
     <message><source>○ idle</source><translation>○ untätig</translation></message>
     <message><source>If %1 died now, %2 would go on at once: it follows the shard.</source><translation>Fiele %1 jetzt aus, machte %2 sofort weiter: er folgt dem Shard.</translation></message>
@@ -454,7 +480,7 @@
     <message><source>Last 2 minutes</source><translation>Letzte 2 min</translation></message>
     <message><source>last checkpoints are written</source><translation>letzte Checkpoints werden geschrieben</translation></message>
     <message><source>Last frame n</source><translation>Letzter Frame n</translation></message>
-    <message><source>Last heard</source><translation>Zuletzt gehört</translation></message>
+    <message><source>Last heard</source><translation>Gehört</translation></message>
     <message><source>last known</source><translation>zuletzt bekannt</translation></message>
     <message><source>Last minute</source><translation>Letzte Minute</translation></message>
     <message><source>◌ late</source><translation>◌ verspätet</translation></message>
@@ -503,7 +529,7 @@
     <message><source>M, then ← →</source><translation>M, dann ← →</translation></message>
     <message><source>Made of it</source><translation>Anmerkung</translation></message>
     <message><source>Mark</source><translation>Markierung</translation></message>
-    <message><source>Markdown (*.md)</source><translation>Markdown (*.md)</translation></message>
+    <message><source>Markdown (*.md);;Picture (*.png)</source><translation>Markdown (*.md);;Bild (*.png)</translation></message>
     <message><source>Marked area</source><translation>Markierter Bereich</translation></message>
     <message><source>Match</source><translation>Match</translation></message>
     <message><source>? maybe</source><translation>? vielleicht</translation></message>
@@ -584,9 +610,7 @@
     <message><source>Nothing has happened yet.</source><translation>Noch ist nichts geschehen.</translation></message>
     <message><source>Nothing here.</source><translation>Hier ist nichts.</translation></message>
     <message><source>nothing lost</source><translation>nichts verloren</translation></message>
-    <message><source>Nothing out of the ordinary.</source><translation>Nichts Außergewöhnliches.</translation></message>
     <message><source>Nothing selected.&#xa;&#xa;Click a card or the head of a node on the board to see its loads, interval and recovery here.</source><translation>Nichts gewählt.&#xa;&#xa;Ein Klick auf eine Karte oder den Kopf eines Knotens auf dem Board zeigt hier Last, Intervall und Wiederherstellung.</translation></message>
-    <message><source>nothing: records are counted</source><translation>nichts: Records werden gezählt</translation></message>
     <message><source>now</source><translation>jetzt</translation></message>
     <message><source>nowhere: `run --sink` says where results are to go</source><translation>nirgendwohin: `run --sink` sagt, wohin die Ergebnisse sollen</translation></message>
     <message><source>Number of shards</source><translation>Anzahl der Shards</translation></message>
@@ -644,6 +668,7 @@
     <message><source>Processor</source><translation>Prozessor</translation></message>
     <message><source>Production</source><translation>Produktion</translation></message>
     <message><source>Promised</source><translation>Zusage</translation></message>
+    <message><source>Proposal %1: %2; a plan would bring it to %3.</source><translation>Vorschlag %1: %2; ein Plan brächte ihn auf %3.</translation></message>
     <message><source>Proposals</source><translation>Vorschläge</translation></message>
     <message><source>Proposals, newest first</source><translation>Vorschläge, neueste zuerst</translation></message>
     <message><source>proposes</source><translation>schlägt vor</translation></message>
@@ -689,8 +714,6 @@
     <message><source>Replay</source><translation>Replay</translation></message>
     <message><source>Replayed</source><translation>Nachgeholt</translation></message>
     <message><source>replays %1 records</source><translation>Replay von %1 Records</translation></message>
-    <message><source>Report of the last ten minutes</source><translation>Bericht über die letzten zehn Minuten</translation></message>
-    <message><source>Report of the last ten minutes…</source><translation>Bericht über die letzten zehn Minuten…</translation></message>
     <message><source>reports</source><translation>meldet</translation></message>
     <message><source>Restore default layout</source><translation>Anordnung zurücksetzen</translation></message>
     <message><source>Results</source><translation>Ergebnisse</translation></message>
@@ -739,6 +762,7 @@
     <message><source>Show all again</source><translation>Wieder alles zeigen</translation></message>
     <message><source>Show as charts</source><translation>Als Diagramme</translation></message>
     <message><source>Show as heatmap</source><translation>Als Heatmap</translation></message>
+    <message><source>Show the proposal</source><translation>Vorschlag zeigen</translation></message>
     <message><source>Show as table</source><translation>Als Tabelle</translation></message>
     <message><source>Show as timeline</source><translation>Als Zeitachse</translation></message>
     <message><source>Show everything that is known (F). Step through a lane with comma and dot, zoom with W and S, pan with A and D. Shift and drag mark an area to sum up.</source><translation>Zeigt alles Bekannte (F). Mit Komma und Punkt durch eine Bahn gehen, mit W und S zoomen, mit A und D verschieben. Umschalt und Ziehen markiert einen Bereich und fasst ihn zusammen.</translation></message>
@@ -771,6 +795,7 @@
     <message><source>Start</source><translation>Starten</translation></message>
     <message><source>Start the demo</source><translation>Demo starten</translation></message>
     <message><source>◌ starting</source><translation>◌ startet</translation></message>
+    <message><source>Stage a move in a draft plan…</source><translation>Umzug in einem Planentwurf vormerken…</translation></message>
     <message><source>State</source><translation>Status</translation></message>
     <message><source>■ stopped</source><translation>■ gestoppt</translation></message>
     <message><source>◑ stopping</source><translation>◑ stoppt</translation></message>
@@ -893,7 +918,6 @@
     <message><source>working off the rest</source><translation>der Rest wird abgearbeitet</translation></message>
     <message><source>Zoom and pan; Ctrl and the wheel zoom at the pointer</source><translation>Zoomen und verschieben; Strg und Mausrad zoomen am Zeiger</translation></message>
     <message><source>No plan can be undone</source><translation>Kein Plan lässt sich rückgängig machen</translation></message>
-    <message><source>%1, beside the highest here</source><translation>%1, neben dem höchsten hier</translation></message>
     <message><source>Move its shards away…</source><translation>Seine Shards wegschieben…</translation></message>
     <message><source>Give it no more shards</source><translation>Ihm keine Shards mehr geben</translation></message>
     <message><source>Let it have shards again</source><translation>Ihm wieder Shards geben</translation></message>
@@ -914,6 +938,105 @@
     <message><source>Line</source><translation>Zeile</translation></message>
     <message><source>Rehearsing on a virtual cluster…</source><translation>Probe auf einem virtuellen Cluster…</translation></message>
     <message><source>Rehearsing on a virtual cluster: %1 %</source><translation>Probe auf einem virtuellen Cluster: %1 %</translation></message>
+    <message><source>1 record late</source><translation>1 Record verspätet</translation></message>
+    <message><source>%1 records late</source><translation>%1 Records verspätet</translation></message>
+    <message><source>They are missing from results that were closed when they came. Give the operator a longer lateness, in a new data directory.</source><translation>Sie fehlen in Ergebnissen, die bei ihrer Ankunft schon geschlossen waren. Dem Operator eine längere Wartezeit (lateness) geben, in einem neuen Datenverzeichnis.</translation></message>
+    <message><source>Results over event time</source><translation>Ergebnisse über der Ereigniszeit</translation></message>
+    <message><source>%1 to %2 UTC, a bar for every %3</source><translation>%1 bis %2 UTC, ein Balken je %3</translation></message>
+    <message><source>%1; hollow: still open</source><translation>%1; hohl: noch offen</translation></message>
+    <message><source>%1 from %2 UTC: %3</source><translation>%1 ab %2 UTC: %3</translation></message>
+    <message><source>still open</source><translation>noch offen</translation></message>
+    <message><source>Number of rows</source><translation>Anzahl der Zeilen</translation></message>
+    <message><source>%1, added up</source><translation>%1, addiert</translation></message>
+    <message><source>%1, the lowest</source><translation>%1, kleinster Wert</translation></message>
+    <message><source>%1, the highest</source><translation>%1, größter Wert</translation></message>
+    <message><source>%1, mean of the rows</source><translation>%1, Mittel der Zeilen</translation></message>
+    <message><source>Over event time</source><translation>Über der Ereigniszeit</translation></message>
+    <message><source>Figure of the chart</source><translation>Größe im Diagramm</translation></message>
+    <message><source>Show as chart</source><translation>Als Diagramm zeigen</translation></message>
+    <message><source>Operator</source><translation>Operator</translation></message>
+    <message><source>Operators</source><translation>Operatoren</translation></message>
+    <message><source>Open</source><comment>windows</comment><translation>Offen</translation></message>
+    <message><source>State size</source><translation>Zustand</translation></message>
+    <message><source>Lag in event time</source><translation>Verzug in Ereigniszeit</translation></message>
+    <message><source>Late so far</source><translation>Bisher verspätet</translation></message>
+    <message><source>its keys</source><translation>seine Schlüssel</translation></message>
+    <message><source>records that wait for a partner</source><translation>Records, die auf einen Partner warten</translation></message>
+    <message><source>records that it remembers</source><translation>Records, die er sich merkt</translation></message>
+    <message><source>slices of windows, of each key</source><translation>Abschnitte von Fenstern, je Schlüssel</translation></message>
+    <message><source>windows, of each key</source><translation>Fenster, je Schlüssel</translation></message>
+    <message><source>no work ahead</source><translation>keine Arbeit in Sicht</translation></message>
+    <message><source>%1 of a node, most in %2</source><translation>%1 eines Knotens, v. a. %2</translation></message>
+    <message><source>Watermark (UTC)</source><translation>Wassermarke (UTC)</translation></message>
+    <message><source>Lag</source><translation>Verzug</translation></message>
+    <message><source>Closed</source><translation>Fertig</translation></message>
+    <message><source>Late</source><translation>Verspätet</translation></message>
+    <message><source>Duplicates</source><translation>Duplikate</translation></message>
+    <message><source>Show its results</source><translation>Seine Ergebnisse zeigen</translation></message>
+    <message><source>Does</source><translation>Aufgabe</translation></message>
+    <message><source>Lateness</source><translation>Wartezeit</translation></message>
+    <message><source>Open are</source><translation>Offen sind</translation></message>
+    <message><source>Stream</source><translation>Stream</translation></message>
+    <message><source>Event time (UTC)</source><translation>Ereigniszeit (UTC)</translation></message>
+    <message><source>Left out by --where</source><translation>Von --where entfernt</translation></message>
+    <message><source>Closing windows</source><translation>Fensterschluss</translation></message>
+    <message><source>These figures are worked out from the data directory. How they change is drawn here while the console is connected to an engine.</source><translation>Diese Zahlen sind aus dem Datenverzeichnis berechnet. Ihr Verlauf steht hier, solange die Konsole mit einer Engine verbunden ist.</translation></message>
+    <message><source>The figures of operators are not kept of this moment. Go to a later one on the line of time.</source><translation>Von diesem Moment sind keine Zahlen der Operatoren aufbewahrt. Auf der Zeitleiste einen späteren wählen.</translation></message>
+    <message><source>No operators yet. Their watermarks, windows and late records are shown here as soon as an engine answers.</source><translation>Noch keine Operatoren. Ihre Wassermarken, Fenster und verspäteten Records stehen hier, sobald eine Engine antwortet.</translation></message>
+    <message><source>%1 does not go by event time: no record is late for it.</source><translation>%1 richtet sich nicht nach der Ereigniszeit: kein Record kommt dafür zu spät.</translation></message>
+    <message><source>No record has come too late for %1.</source><translation>Kein Record kam für %1 zu spät.</translation></message>
+    <message><source>△ Records that came too late for %1: %2. They are missing from results that were closed by then; a longer lateness waits for them.</source><translation>△ Records, die für %1 zu spät kamen: %2. Sie fehlen in Ergebnissen, die schon geschlossen waren; eine längere Wartezeit (lateness) hilft.</translation></message>
+    <message><source>One result for each key</source><translation>Ein Ergebnis je Schlüssel</translation></message>
+    <message><source>Windows, one after the other</source><translation>Fenster, eines nach dem anderen</translation></message>
+    <message><source>Windows that overlap</source><translation>Fenster, die sich überlappen</translation></message>
+    <message><source>Windows that end with a pause</source><translation>Fenster, die mit einer Pause enden</translation></message>
+    <message><source>The highest keys</source><translation>Die höchsten Schlüssel</translation></message>
+    <message><source>The highest keys of each window</source><translation>Die höchsten Schlüssel je Fenster</translation></message>
+    <message><source>The highest records of each key</source><translation>Die höchsten Records je Schlüssel</translation></message>
+    <message><source>Count different values</source><translation>Verschiedene Werte zählen</translation></message>
+    <message><source>Drop duplicates</source><translation>Duplikate verwerfen</translation></message>
+    <message><source>One field, or several with commas between them</source><translation>Ein Feld, oder mehrere mit Kommas dazwischen</translation></message>
+    <message><source>none; windows need one</source><translation>keine; Fenster brauchen eine</translation></message>
+    <message><source>Event time</source><translation>Ereigniszeit</translation></message>
+    <message><source>Work out</source><translation>Berechnet wird</translation></message>
+    <message><source>NAME=EXPRESSION, one a line</source><translation>NAME=AUSDRUCK, einer je Zeile</translation></message>
+    <message><source>New fields</source><translation>Neue Felder</translation></message>
+    <message><source>a condition in SQL; empty: all</source><translation>eine Bedingung in SQL; leer: alle</translation></message>
+    <message><source>Only rows where</source><translation>Nur Zeilen mit</translation></message>
+    <message><source>How many</source><translation>Wie viele</translation></message>
+    <message><source>Of the field</source><translation>Vom Feld</translation></message>
+    <message><source>Length</source><translation>Länge</translation></message>
+    <message><source>A new one every</source><translation>Ein neues alle</translation></message>
+    <message><source>Pause of</source><translation>Pause von</translation></message>
+    <message><source>Within</source><translation>Innerhalb von</translation></message>
+    <message><source>how long to wait for stragglers</source><translation>für Nachzügler</translation></message>
+    <message><source>Examples for %1</source><translation>Beispiele für %1</translation></message>
+    <message><source>What is wrong with %1</source><translation>Was an %1 falsch ist</translation></message>
+    <message><source>Examples ▾</source><translation>Beispiele ▾</translation></message>
+    <message><source>✓ stays</source><translation>✓ bleibt</translation></message>
+    <message><source>△ late</source><translation>△ verspätet</translation></message>
+    <message><source>duplicate</source><translation>Duplikat</translation></message>
+    <message><source>left out</source><translation>ausgelassen</translation></message>
+    <message><source>%1 of %2 stay</source><translation>%1 von %2 bleiben</translation></message>
+    <message><source>%1 left out</source><translation>%1 ausgelassen</translation></message>
+    <message><source>%1 late</source><translation>%1 verspätet</translation></message>
+    <message><source>%1 dropped as duplicates</source><translation>%1 als Duplikate verworfen</translation></message>
+    <message><source>%1 rejected (line %2: %3)</source><translation>%1 abgewiesen (Zeile %2: %3)</translation></message>
+    <message><source>none has a field %1</source><translation>keine hat ein Feld %1</translation></message>
+    <message><source>The first rows</source><translation>Die ersten Zeilen</translation></message>
+    <message><source>Their results</source><translation>Ihre Ergebnisse</translation></message>
+    <message><source>The same as a command</source><translation>Dasselbe als Befehl</translation></message>
+    <message><source>Copy the command</source><translation>Befehl kopieren</translation></message>
+    <message><source>How fast the file is read</source><translation>Wie schnell die Datei gelesen wird</translation></message>
+    <message><source>Wait %1 for late ones</source><translation>%1 auf Nachzügler warten</translation></message>
+    <message><source>as they were before the fault</source><translation>wie sie vor dem Fehler waren</translation></message>
+    <message><source>none, until what is marked at the left is mended</source><translation>keine, bis der links genannte Fehler behoben ist</translation></message>
+    <message><source>%1 of %2 rows</source><translation>%1 von %2 Zeilen</translation></message>
+    <message><source>What happens</source><translation>Was geschieht</translation></message>
+    <message><source>%1 (new)</source><translation>%1 (neu)</translation></message>
+    <message><source>Which operator for what</source><translation>Welcher Operator wofür</translation></message>
+    <message><source>△ records late</source><translation>△ Nachzügler</translation></message>
+    <message><source>%1, compared</source><translation>%1 im Vergleich</translation></message>
 </context>
 <context>
     <name>engine</name>
@@ -1088,6 +1211,7 @@
     <message><source>goes on with a line that was counted before it was complete</source><translation>geht weiter mit einer Zeile, die vor ihrem Ende gezählt wurde</translation></message>
     <message><source>high</source><translation>hoch</translation></message>
     <message><source>history</source><translation>Verlauf</translation></message>
+    <message><source>history.sqlite cannot be read: past events and charts are missing, no record is: put a copy back, or remove it</source><translation>history.sqlite ist nicht lesbar: frühere Ereignisse und Diagramme fehlen, aber kein Record: eine Kopie zurücklegen oder die Datei entfernen</translation></message>
     <message><source>hot key: one customer asks for %1 again and again, half of all records, for %2</source><translation>häufiger Schlüssel: ein Kunde fragt immer wieder nach %1, die Hälfte aller Records, %2 lang</translation></message>
     <message><source>  in the minute before:</source><translation>  in der Minute davor:</translation></message>
     <message><source>indented line does not match the pattern</source><translation>die eingerückte Zeile passt nicht zum Muster</translation></message>
@@ -1098,6 +1222,7 @@
     <message><source>interval policy classes</source><translation>Intervallstrategie nach Klasse</translation></message>
     <message><source>interval shard %L1 %2 ms</source><translation>Intervall von Shard %L1: %2 ms</translation></message>
     <message><source>interval shard %L1 auto</source><translation>Intervall von Shard %L1: automatisch</translation></message>
+    <message><source>  interval changed: from %1 to %2 ms (%3)</source><translation>  Intervall geändert: von %1 auf %2 ms (%3)</translation></message>
     <message><source>  interval: %1 (%2)</source><translation>  Intervall: %1 (%2)</translation></message>
     <message><source>isolate %1: %2</source><translation>%1 isolieren: %2</translation></message>
     <message><source>it does not fit any more: the busiest node has %1 ahead, %2 were forecast without the plan</source><translation>er passt nicht mehr: der vollste Knoten hat %1 vor sich, Prognose ohne Plan %2</translation></message>
@@ -1177,6 +1302,7 @@
     <message><source>nothing is lost</source><translation>nichts ging verloren</translation></message>
     <message><source>off</source><translation>aus</translation></message>
     <message><source>on</source><translation>an</translation></message>
+    <message><source>open one more cluster: the window is full: close one of them</source><translation>noch einen Cluster öffnen: das Fenster ist voll: einen davon schließen</translation></message>
     <message><source>operator</source><translation>Operator</translation></message>
     <message><source>other</source><translation>anderes</translation></message>
     <message><source>outputs</source><translation>Ausgaben</translation></message>
@@ -1246,6 +1372,7 @@
     <message><source>shard %L1 moves from %2 to %3</source><translation>Shard %L1 zieht um: %2 → %3</translation></message>
     <message><source>shard %L1: checkpoint %2, delta, frame %3, %4 bytes (%5)</source><translation>Shard %L1: Checkpoint %2, Delta, Frame %3, %4 Bytes (%5)</translation></message>
     <message><source>shard %L1: checkpoint %2, full, frame %3, %4 bytes (%5)</source><translation>Shard %L1: Checkpoint %2, voll, Frame %3, %4 Bytes (%5)</translation></message>
+    <message><source>shard %L1: checkpoint every %2 ms</source><translation>Shard %L1: Checkpoint alle %2 ms</translation></message>
     <message><source>shard %L1: checkpoint every %2 ms, as before: %3</source><translation>Shard %L1: Checkpoint alle %2 ms, wie vorher: %3</translation></message>
     <message><source>shard %L1: checkpoint every %2 ms, was %3: %4</source><translation>Shard %L1: Checkpoint alle %2 ms, vorher %3: %4</translation></message>
     <message><source>shard %L1: interval %2 ms</source><translation>Shard %L1: Intervall %2 ms</translation></message>
@@ -1321,6 +1448,35 @@
     <message><source>version %1: %2</source><translation>Version %1: %2</translation></message>
     <message><source>warning</source><translation>Warnung</translation></message>
     <message><source>what waited was worked off %1 behind its end</source><translation>was wartete, war %1 nach seinem Ende abgearbeitet</translation></message>
+    <message><source>left out by --where</source><translation>von --where ausgelassen</translation></message>
+    <message><source>an expression reckons with a field that is no number</source><translation>ein Ausdruck rechnet mit einem Feld, das keine Zahl ist</translation></message>
+    <message><source>an expression has no value, as after a division by zero</source><translation>ein Ausdruck hat keinen Wert, etwa nach einer Division durch null</translation></message>
+    <message><source>an expression failed: an overflow, too long a text, or no JSON</source><translation>ein Ausdruck schlug fehl: ein Überlauf, ein zu langer Text oder kein JSON</translation></message>
+    <message><source>records need a key: choose a field</source><translation>Records brauchen einen Schlüssel: ein Feld wählen</translation></message>
+    <message><source>csv column '%1' not found: the file has %2: did you mean '%3'?</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: ist '%3' gemeint?</translation></message>
+    <message><source>csv column '%1' not found: the file has %2: name one of these</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: eine davon nennen</translation></message>
+    <message><source>%1: write it as in SQL, such as total &gt; 100 AND country = 'DE'</source><translation>%1: wie in SQL schreiben, etwa total &gt; 100 AND country = 'DE'</translation></message>
+    <message><source>%1: a quote never closes: add a %2</source><translation>%1: ein Anführungszeichen bleibt offen: %2 ergänzen</translation></message>
+    <message><source>%1: its brackets are no pairs: count them</source><translation>%1: die Klammern sind keine Paare: nachzählen</translation></message>
+    <message><source>%1: it is empty: give one like total &gt; 100</source><translation>%1: der Ausdruck ist leer: einen wie total &gt; 100 angeben</translation></message>
+    <message><source>%1: it has no name: write NAME=EXPRESSION</source><translation>%1: der Name fehlt: NAME=AUSDRUCK schreiben</translation></message>
+    <message><source>%1 has no place in an expression: leave it out; a field of such a name stands in double quotes</source><translation>%1 gehört nicht in einen Ausdruck: weglassen; ein Feld dieses Namens steht in doppelten Anführungszeichen</translation></message>
+    <message><source>%1 is no function that may be used: a column with brackets in its name stands in double quotes; functions are%2</source><translation>%1 ist keine erlaubte Funktion: eine Spalte mit Klammern im Namen steht in doppelten Anführungszeichen; Funktionen sind%2</translation></message>
+    <message><source>%1 takes two arguments or more here, of one row: that of many rows is for --agg</source><translation>%1 nimmt hier zwei oder mehr Argumente aus einer Zeile: über viele Zeilen rechnet --agg</translation></message>
+    <message><source>--agg %1: %2: known are %3</source><translation>--agg %1: %2: bekannt sind %3</translation></message>
+    <message><source>there is no such function</source><translation>diese Funktion gibt es nicht</translation></message>
+    <message><source>count takes no field, it counts the records of the key</source><translation>count nimmt kein Feld, es zählt die Records des Schlüssels</translation></message>
+    <message><source>it needs a field</source><translation>ein Feld fehlt</translation></message>
+    <message><source>behind the field it needs a number from 0 to 1</source><translation>hinter dem Feld fehlt eine Zahl von 0 bis 1</translation></message>
+    <message><source>text stands behind the field</source><translation>hinter dem Feld steht Text</translation></message>
+    <message><source>a function is missing</source><translation>eine Funktion fehlt</translation></message>
+    <message><source>it stands twice, and columns need different names</source><translation>es steht doppelt, und Spalten brauchen verschiedene Namen</translation></message>
+    <message><source>%1: it goes by event time, and a source has none: name its field with --time</source><translation>%1: er richtet sich nach der Ereigniszeit, und eine Quelle hat keine: ihr Feld mit --time nennen</translation></message>
+    <message><source>%1 is no length of time: give a whole number with ms, s, m, h or d, from 1ms to 36600d (a year is 365d)</source><translation>%1 ist keine Dauer: eine ganze Zahl mit ms, s, m, h oder d angeben, von 1ms bis 36600d (ein Jahr ist 365d)</translation></message>
+    <message><source>%1 is no length of a list: give 1 to 100000</source><translation>%1 ist keine Länge einer Liste: 1 bis 100000 angeben</translation></message>
+    <message><source>%1 is missing: write it like '%2', in quotes</source><translation>%1 fehlt: wie '%2' schreiben, in Anführungszeichen</translation></message>
+    <message><source>%1: every is longer than size: records between two windows would count for none: exchange them</source><translation>%1: every ist länger als size: Records zwischen zwei Fenstern zählten für keines: beide vertauschen</translation></message>
+    <message><source>%1: a record would be in %2 windows, and 10000 are the most: give a longer every</source><translation>%1: ein Record läge in %2 Fenstern, höchstens 10000 sind möglich: ein längeres every angeben</translation></message>
 </context>
 <context>
     <name>Qt</name>

@@ -1,6 +1,9 @@
 // What the console says of a data directory, against what the real program did on it.
 #include "app/archive_link.h"
+#include "app/console_insight.h"
+#include "app/engine_host.h"
 #include "app/network_link.h"
+#include "app/run_options.h"
 #include "tests/e2e/program.h"
 
 #include <QDateTime>
@@ -29,6 +32,8 @@ private Q_SLOTS:
     void engineThatStarts_whileItIsLookedAt_isNotHindered();
     void withoutAHistory_theAgeIsStillThatOfTheData();
     void directoryThatGoes_isALostLink_untilItIsBack();
+    void history_isReadOfAnyTime_andItsDamageIsSaid();
+    void engineWhoseModelWaits_runsWithoutLibTorch_untilItIsTold();
     void neverUsed_isRefused();
 
 private:
@@ -219,6 +224,53 @@ void DirectoryViewTest::withoutAHistory_theAgeIsStillThatOfTheData()
     QVERIFY(ageMs(*link) < 30'000);
     QTest::qWait(1100);
     QCOMPARE(open()->latest()->wallMs, shown);  // opening it again makes it no younger
+}
+
+void DirectoryViewTest::history_isReadOfAnyTime_andItsDamageIsSaid()
+{
+    QStringList words = runWords(finite(), {QStringLiteral("--until-end"), QStringLiteral("--rate"),
+                                            QStringLiteral("2000")});
+    const Outcome run = runProgram(words.replaceInStrings(u"move:600", u"kill-node:1000"));
+    QVERIFY2(run.exitCode == 0, qPrintable(described(run)));
+    const ui::Insight insight = consoleInsight(data().toStdString());
+    QVERIFY(insight.verify()({}).ok());
+    const auto all = insight.kept({0, QDateTime::currentMSecsSinceEpoch()})({});
+    QVERIFY(all.ok() && all->samples.size() > 1 && !all->recoveries.empty());
+    QCOMPARE(insight.kept({0, all->samples.front().wallMs})({})->samples.size(), std::size_t{1});
+
+    QFile file(data() + QStringLiteral("/history.sqlite"));
+    QVERIFY(file.open(QIODevice::ReadWrite));
+    for (const qint64 from : {4096, 0}) {
+        QVERIFY(file.seek(from) && file.write(QByteArray(8192, 'x')) > 0 && file.flush());
+        const auto shown = open()->latest();
+        QCOMPARE(shown->events.size(), std::size_t{1});
+        QCOMPARE(shown->events.front().severity, EventSeverity::kWarning);
+        QVERIFY(!insight.verify()({}).ok());
+    }
+}
+
+void DirectoryViewTest::engineWhoseModelWaits_runsWithoutLibTorch_untilItIsTold()
+{
+    const auto predicts = [] {
+        const QDir threads(QStringLiteral("/proc/self/task"));
+        for (const QString& thread : threads.entryList()) {
+            QFile name(threads.filePath(thread + QStringLiteral("/comm")));
+            if (name.open(QIODevice::ReadOnly) && name.readAll() == "fs-predictor\n") return true;
+        }
+        return false;
+    };
+    RunWords words;
+    words.source = "synth:mixed?rate=2000";
+    words.data = data().toStdString();
+    EngineHostOptions options = engineOptions(words).value();
+    options.predictorWaits = true;
+    options.modulePaths.clear();
+    const auto engine = EngineHost::start(std::move(options));
+    QVERIFY(engine.ok());
+    QTRY_VERIFY((*engine)->snapshot().recordsApplied > 0);
+    QVERIFY(!predicts());
+    QVERIFY((*engine)->startPredictor().ok());
+    QTRY_VERIFY(predicts());
 }
 
 void DirectoryViewTest::directoryThatGoes_isALostLink_untilItIsBack()

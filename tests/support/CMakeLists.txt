@@ -10,6 +10,7 @@ if(TARGET fs_ui)
         set_target_properties(${program} PROPERTIES
             RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
     endforeach()
+    target_link_libraries(ui_gallery PRIVATE fs_app_links)
 endif()
 
 # Small file systems, for tests of full disks.

@@ -11,7 +11,7 @@ namespace foreshard::ui {
 struct ConsoleBench {
     ScriptedLink link;
     EngineBridge bridge{link};
-    Theme theme;
+    Theme theme{};
 
     // Each step is a tenth of a second and one snapshot that the views have seen.
     void run(int steps)

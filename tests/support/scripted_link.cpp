@@ -41,6 +41,33 @@ std::string shardText(ShardId shard) { return "shard " + std::to_string(shard.va
 
 std::string nodeText(NodeId node) { return "node " + std::to_string(node.value); }
 
+// A minute of event time passes in a second; two records in a hundred are late for the first.
+void addWindows(ClusterSnapshot& snapshot, std::int64_t nowMs)
+{
+    const std::int64_t timeMs = snapshot.source.streamTimeMs = 1'431'857'100'000 + 60 * nowMs;
+    const std::int64_t lagMs = 6000 + nowMs % 7000 / 1000 * 2000;
+    const std::uint64_t records = snapshot.recordsApplied;
+    const auto open = static_cast<std::uint64_t>(400 + nowMs % 10'000 / 4);
+    snapshot.source.recordsFiltered = records / 7;
+    snapshot.operators.insert(snapshot.operators.begin(),
+                              {{"visits",
+                                "window:tumbling?size=10m&lateness=30s",
+                                true,
+                                30'000,
+                                timeMs - lagMs - 30'000,
+                                lagMs,
+                                {open, records / 40, records / 50, 0, 90 * open + records}},
+                               {"once",
+                                "dedup?within=1m",
+                                true,
+                                60'000,
+                                timeMs - lagMs - 60'000,
+                                lagMs,
+                                {open / 3, records / 4, 0, records - records / 4, 9 * records}}});
+    for (ShardSnapshot& shard : snapshot.shards)
+        shard.closing = shard.predicted / 20;
+}
+
 }  // namespace
 
 ScriptedLink::ScriptedLink(Options options) : options_(options), random_(options.seed)
@@ -340,6 +367,10 @@ void ScriptedLink::publish()
     snapshot->latencyOfRun = {1700, 3300, 6900, 12'000, 24'000};
     for (const auto& shard : shards_)
         snapshot->shards.push_back(shard.now);
+    snapshot->operators = {{.name = "aggregate",
+                            .text = "aggregate",
+                            .figures = {.open = records_ / 100, .bytes = records_}}};
+    if (options_.windows) addWindows(*snapshot, nowMs_);
     addNodes(*snapshot);
     addRaft(*snapshot);
     snapshot->checkpointCount = checkpointCount_;

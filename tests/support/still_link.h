@@ -30,6 +30,14 @@ public:
         if (listener_) listener_();
     }
 
+    // The newest picture, changed.
+    void edit(const std::function<void(ClusterSnapshot&)>& change)
+    {
+        ClusterSnapshot snapshot = *latest_;
+        change(snapshot);
+        latest_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
+    }
+
     void setLiveEndpoint(std::string endpoint) { endpoint_ = std::move(endpoint); }
     void setDirectory(std::string path) { directory_ = std::move(path); }
 

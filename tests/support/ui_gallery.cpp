@@ -1,6 +1,8 @@
 // Shows the window on the scripted engine and saves a picture of every view and state:
 // ui_gallery --out DIR [--size 1280x800] [--theme dark|light|contrast] [--language en|de]
 //            [--only NAME]
+#include "app/stream_preview.h"
+#include "tests/support/console_bench.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/scripted_link.h"
 #include "ui/board/board_view.h"
@@ -8,22 +10,31 @@
 #include "ui/theme/translation.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
+#include "ui/views/cluster_window.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/drawer.h"
 #include "ui/views/forecast_view.h"
 #include "ui/views/handbook.h"
 #include "ui/views/main_window.h"
+#include "ui/views/report_dialog.h"
 #include "ui/views/start_page.h"
 #include "ui/views/status_message_bar.h"
+#include "ui/views/stream_dialog.h"
 #include "ui/views/tour.h"
 
 #include <QApplication>
+#include <QComboBox>
 #include <QCommandLineParser>
 #include <QDialog>
 #include <QDir>
+#include <QLineEdit>
 #include <QPainter>
+#include <QPlainTextEdit>
+#include <QTemporaryFile>
 #include <QTest>
+#include <QThreadPool>
 
+#include <array>
 #include <cstdio>
 #include <string>
 
@@ -44,6 +55,24 @@ const char* const kWhy =
     "  last saved: shard 5: checkpoint 1502, delta, frame 812, 8700 bytes (interval) (0 s "
     "before)\n";
 
+// Orders of two days, now and then one out of order.
+StreamPreview madeUpFile()
+{
+    QTemporaryFile file(QDir::temp().filePath(QStringLiteral("orders-XXXXXX.csv")));
+    file.open();
+    file.write("time,customer,region,total\n");
+    std::int64_t ms = 1'767'225'600'000;
+    for (int i = 0; i < 900; ++i) {
+        ms += (90 + std::abs(i % 450 - 250)) * 1000;
+        const std::string row =
+            isoMoment(ms - (i % 40 == 6 ? 5'400'000 : 0)) + ",C-" + std::to_string(100 + i * i % 13)
+            + (i % 3 == 0 ? ",north," : ",south,") + std::to_string(5 + i * 37 % 190) + '\n';
+        file.write(row.c_str());
+    }
+    file.flush();
+    return previewStream(file.fileName().toStdString()).value();
+}
+
 class Gallery {
 public:
     Gallery(QString directory, QSize size, ThemeKind kind, QString only)
@@ -61,6 +90,9 @@ public:
         shootStates();
         shootPages();
         shootActs();
+        shootClusters();
+        shootOperators();
+        shootStreamDialog();
     }
 
 private:
@@ -148,7 +180,58 @@ private:
         bool empty = false;
         std::uint32_t nodes = 4;
         std::uint32_t shards = 16;
+        bool windows = false;
     };
+
+    void shootOperators()
+    {
+        shot(QStringLiteral("operators-windows"),
+             [](MainWindow& window, ScriptedLink&, EngineBridge&) {
+                 window.showView(QStringLiteral("operators"));
+             },
+             {.windows = true});
+        shot(QStringLiteral("results-windows"),
+             [](MainWindow& window, ScriptedLink&, EngineBridge& bridge) {
+                 const JobWords job{.key = "region,customer",
+                                    .time = "time",
+                                    .aggregates = "count,sum(total)",
+                                    .operation = "window:tumbling?size=1h&lateness=2h"};
+                 bridge.insight().results = [job](const ResultQuestion&) -> Work<ResultRows> {
+                     return [job](const WorkWatch&) {
+                         return Result<ResultRows>(madeUpFile().tryOut(job).results);
+                     };
+                 };
+                 window.showView(QStringLiteral("results"));
+             });
+        shot(QStringLiteral("handbook-operator"),
+             [this](MainWindow& window, ScriptedLink&, EngineBridge&) {
+                 auto* book = new Handbook(theme_, &window);
+                 for (const Chapter& chapter : book->chapters())
+                     if (chapter.file == QStringLiteral("tumbling"))
+                         book->openChapter(chapter.title);
+                 book->show();
+             });
+    }
+
+    void shootStreamDialog()
+    {
+        for (const auto& one : {std::pair{"stream", "net > 40"}, {"stream-fault", "totl > 40"}}) {
+            shot(QLatin1String(one.first), [&](MainWindow& window, ScriptedLink&, EngineBridge&) {
+                auto* dialog = new StreamDialog(theme_, madeUpFile(), &window);
+                dialog->show();
+                QTest::qWait(400);
+                dialog->findChildren<QPlainTextEdit*>().constFirst()->setPlainText(
+                    QStringLiteral("net=round(total / 1.19, 2)"));
+                const auto lines = dialog->findChildren<QLineEdit*>();
+                lines.front()->setText(QLatin1String(one.second));
+                lines.back()->setText(QStringLiteral("count,max(net)"));
+                for (QComboBox* choice : dialog->findChildren<QComboBox*>())
+                    if (!choice->isEditable()) choice->setCurrentIndex(1);
+                QTest::qWait(400);
+                QThreadPool::globalInstance()->waitForDone();
+            });
+        }
+    }
 
     void shootStates()
     {
@@ -247,8 +330,35 @@ private:
              });
     }
 
+    void shootClusters()
+    {
+        if (!only_.isEmpty() && only_ != u"clusters") return;
+        std::array<ConsoleBench, 3> benches;
+        ClusterWindow window(theme_);
+        const auto add = [&window](ConsoleBench& bench, const char* name, ClusterColour colour) {
+            bench.run(100);
+            window.add(bench.bridge, {.persist = false,
+                                      .cluster = {.name = QLatin1String(name), .colour = colour}});
+        };
+        add(benches[0], "orders", ClusterColour::kProduction);
+        add(benches[1], "laptop", ClusterColour::kTest);
+        add(benches[2], "orders-next", ClusterColour::kStaging);
+        window.resize(size_);
+        window.show();
+        benches[1].link.setState(LinkState::kLost, "tcp://laptop:7310 does not answer");
+        for (int i = 0; i < 5; ++i) {
+            benches[0].run(1);
+            benches[2].run(1);
+            QTest::qWait(100);
+        }
+        window.grab().save(QDir(directory_).filePath(prefix_ + QStringLiteral("-clusters.png")));
+    }
+
     void shootSheets()
     {
+        shot(QStringLiteral("report"), [](MainWindow& window, ScriptedLink&, EngineBridge& bridge) {
+            (new ReportDialog(bridge.snapshot()->wallMs, &window))->show();
+        });
         shot(QStringLiteral("shortcuts"),
              [](MainWindow& window, ScriptedLink&, EngineBridge&) { window.showShortcuts(); });
         shot(QStringLiteral("handbook"), [this](MainWindow& window, ScriptedLink&, EngineBridge&) {
@@ -291,8 +401,10 @@ private:
             rows.rows.push_back({"C-" + std::to_string(1000 + i), std::to_string(900 - 7 * i),
                                  std::to_string(40'000 - 331 * i), "3", std::to_string(990 - i)});
         }
-        rows.keys = 40;
-        rows.allKeys = 40;
+        rows.kinds.assign(rows.headers.size(), ColumnKind::kNumber);
+        rows.kinds.front() = ColumnKind::kText;
+        rows.fitting = 40;
+        rows.all = 40;
         return rows;
     }
 
@@ -300,7 +412,7 @@ private:
     void shot(const QString& name, Act act, Start start = {})
     {
         if (!only_.isEmpty() && only_ != name) return;
-        ScriptedLink link({.nodes = start.nodes, .shards = start.shards});
+        ScriptedLink link({.nodes = start.nodes, .shards = start.shards, .windows = start.windows});
         if (start.empty) link.setState(LinkState::kConnecting, "tcp://engine:7310");
         EngineBridge bridge(link);
         rehearseWhenTold(bridge)->curtain.release();

@@ -285,11 +285,18 @@ void ShardCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QW
     painter->setFont(style_.label);
     const QRectF line(left, 27, width, 15);
     const double intervalWidth = paintQuantity(*painter, line, intervalText(), t.text, t.textSoft);
+    // A low card gives up its foot first, then its line.
+    if (height < line.bottom() + line.height()) {
+        paintQuantity(*painter, line, valueText(), t.text, t.textSoft, true);
+        return;
+    }
+    const bool foot = height >= space::kCardHeight;
     const double valueWidth =
         paintQuantity(*painter, line.translated(0, 15), valueText(), t.text, t.textSoft);
     const double figures = std::max({60.0, intervalWidth + 8, valueWidth + 8});
-    paintSparkline(*painter, QRectF(left + figures, 30, width - figures, height - 60));
-    paintFoot(*painter, QRectF(left, height - 24, width, 18));
+    paintSparkline(*painter,
+                   QRectF(left + figures, 30, width - figures, height - (foot ? 60 : 36)));
+    if (foot) paintFoot(*painter, QRectF(left, height - 24, width, 18));
 }
 
 QString ShardCardItem::valueText() const

@@ -15,7 +15,8 @@ constexpr double kMargin = space::kAroundPanel;
 constexpr double kPad = space::kInCard;
 
 // Cards take what room there is, in steps: they are to rest while shards come and go.
-constexpr std::array kCardHeights = {168.0, 140.0, 112.0, static_cast<double>(space::kCardHeight)};
+constexpr std::array kCardHeights = {168.0, 140.0, 112.0, static_cast<double>(space::kCardHeight),
+                                     64.0,  46.0};
 
 struct Grid {
     int cardsAcross = 1;
@@ -78,7 +79,7 @@ Grid fittingGrid(const Cards& cards, std::size_t columns, QSizeF available, Boar
         grid.cardHeight = space::kRowHeight;
         grid.pad = 2;
     } else {
-        grid.cardHeight = height.value_or(kCardHeights.back());
+        grid.cardHeight = height.value_or(space::kCardHeight);
     }
     return grid;
 }

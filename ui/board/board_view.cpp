@@ -1,6 +1,7 @@
 #include "ui/board/board_view.h"
 
 #include "ui/board/board_menus.h"
+#include "ui/board/move_plan.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
@@ -26,6 +27,27 @@ QMenu* makeRescaleMenu(PlanDraft& draft, QWidget* parent, std::size_t shards)
         menu->addAction(QString::number(count), &draft, [&draft, count] {
             draft.propose(RescaleCommand{count}, QObject::tr("%1 shards").arg(count));
         });
+    }
+    return menu;
+}
+
+QMenu* makeDraftMenu(const ClusterSnapshot& snapshot, PlanDraft& draft,
+                     const std::vector<ShardId>& shards, QWidget* parent)
+{
+    auto* menu = new QMenu(parent);
+    menu->setAttribute(Qt::WA_DeleteOnClose);
+    if (shards.empty()) {
+        menu->addAction(QObject::tr("Select a shard first: a click on its card, or the arrows."));
+        return menu;
+    }
+    for (const NodeSnapshot& node : snapshot.nodes) {
+        const MovePlan plan = planMove(snapshot, shards, node.id);
+        std::vector<PlanStep> steps;
+        for (const ShardId shard : plan.shards)
+            steps.push_back({PlanStepKind::kMove, shard, node.id});
+        QAction* action =
+            menu->addAction(nodeName(node.id), &draft, [&draft, steps] { draft.gather(steps); });
+        action->setEnabled(plan.possible());
     }
     return menu;
 }
@@ -171,6 +193,12 @@ void BoardView::buildActions()
         setTable(false);
         board_->beginMove();
     });
+    QAction* stage =
+        make(QStringLiteral("boardStage"), tr("Stage a move in a draft plan\u2026"), Qt::Key_D);
+    connect(stage, &QAction::triggered, this, [this] {
+        if (const SnapshotPtr now = bridge_.snapshot())
+            makeDraftMenu(*now, *draft_, chosen(), this)->popup(mapToGlobal(rect().center()));
+    });
     actions_.interval = make(QStringLiteral("boardInterval"), tr("Set interval\u2026"), Qt::Key_I);
     connect(actions_.interval, &QAction::triggered, this,
             [this] { showIntervalMenu(mapToGlobal(rect().center())); });
@@ -187,8 +215,10 @@ void BoardView::buildActions()
             [this] { draft_->propose(RebalanceCommand{}, tr("balance the nodes")); });
     actions_.undo = make(QStringLiteral("boardUndo"), tr("Undo the plan"), QKeySequence::Undo);
     connect(actions_.undo, &QAction::triggered, plans_, &PlanTray::undo);
-    shardActions_ = {actions_.move,       actions_.split,   actions_.merge, actions_.interval,
-                     actions_.checkpoint, actions_.balance, actions_.undo};
+    shardActions_ = {actions_.move,     stage,
+                     actions_.split,    actions_.merge,
+                     actions_.interval, actions_.checkpoint,
+                     actions_.balance,  actions_.undo};
     applyTheme();
 }
 
@@ -335,7 +365,7 @@ void BoardView::showPreview(const QString& text, bool possible)
                                  : tr("Nothing can be changed while the link is lost.");
     } else {
         line =
-            tr("Drag a card to a node, or press M.   Arrows: walk   S: split   J: merge   "
+            tr("Drag a card to a node, or press M.   D: draft   S: split   J: merge   "
                "B: balance   I: interval   C: checkpoint   T: table");
     }
     hint_->setText(line);

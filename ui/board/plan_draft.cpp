@@ -9,6 +9,7 @@
 #include <QKeyEvent>
 #include <QLabel>
 #include <QPushButton>
+#include <QRegularExpression>
 #include <QVBoxLayout>
 
 #include <algorithm>
@@ -67,6 +68,21 @@ QString stateText(const PlanForecast& forecast)
         .arg(forecast.durationMs)
         .arg(forecast.pauseMs)
         .arg(formatBytes(forecast.bytes), formatCount(forecast.records));
+}
+
+// The moves that a dry run names; none unless it names all its steps.
+std::vector<PlanStep> movesOf(const CommandReply& reply)
+{
+    static const QRegularExpression kMove(
+        QStringLiteral("move shard (\\d{1,9}) to node (\\d{1,9})"));
+    std::vector<PlanStep> moves;
+    for (auto found = kMove.globalMatch(QString::fromStdString(reply.message)); found.hasNext();) {
+        const QRegularExpressionMatch move = found.next();
+        moves.push_back({PlanStepKind::kMove, ShardId{move.captured(1).toUInt()},
+                         NodeId{move.captured(2).toUInt()}});
+    }
+    if (moves.size() != reply.forecast.steps) moves.clear();
+    return moves;
 }
 
 }  // namespace
@@ -247,6 +263,16 @@ void PlanDraft::take(const CommandReply& reply)
     version_ = reply.version;
     const bool changes = reply.ok && reply.forecast.steps > 0;
     carryOut_->setEnabled(reply.ok);
+    // Asked again, the engine would balance the loads of then: its first answer is the draft.
+    if (reply.ok && std::holds_alternative<RebalanceCommand>(body_)) {
+        if (std::vector<PlanStep> moves = movesOf(reply); !moves.empty()) {
+            draw(PlanCommand{moves}, what_);
+            steps_ = std::move(moves);
+            return;
+        }
+        carryOut_->setEnabled(changes);
+        if (!changes) timer_.stop();
+    }
     if (!changes) {
         forecast_->setText(engineText(reply.message));
         nodes_->clear();

@@ -15,6 +15,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kRowsShown = 4;
+constexpr int kStateLeast = 200;
 
 QString phaseText(const MoveSnapshot& move)
 {
@@ -125,7 +126,7 @@ QVariant PlanTableModel::data(const QModelIndex& index, int role) const
     if (role != Qt::DisplayRole) return {};
     switch (index.column()) {
         case kWhat:
-            return row.what;
+            return row.plan == 0 ? row.what : tr("%1: %2").arg(QString::number(row.plan), row.what);
         case kState:
             return row.state;
         case kActor:
@@ -152,8 +153,7 @@ PlanTray::PlanTray(EngineBridge& bridge, QWidget* parent) : QWidget(parent), bri
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     table_->horizontalHeader()->setDefaultAlignment(Qt::AlignLeft | Qt::AlignVCenter);
     // What a narrow window has no room for stands in the tool tip.
-    for (const int column : {PlanTableModel::kWhat, PlanTableModel::kState})
-        table_->horizontalHeader()->setSectionResizeMode(column, QHeaderView::Stretch);
+    table_->horizontalHeader()->setSectionResizeMode(PlanTableModel::kWhat, QHeaderView::Stretch);
     table_->setColumnWidth(PlanTableModel::kActor, 90);
     table_->setColumnWidth(PlanTableModel::kTime, 100);
     undo_ = new QPushButton(tr("Undo"), this);
@@ -177,6 +177,12 @@ void PlanTray::refresh()
     const bool first = model_->rows().empty();
     model_->show(*bridge_.snapshot());
     if (first && !model_->rows().empty()) show();
+    int state = table_->horizontalHeader()->sectionSizeHint(PlanTableModel::kState);
+    for (const PlanTableModel::Row& row : model_->rows())
+        state = std::max(state, table_->fontMetrics().horizontalAdvance(row.state));
+    table_->setColumnWidth(
+        PlanTableModel::kState,
+        std::min(state + 4 * space::kInCard, std::max(kStateLeast, table_->width() / 2)));
     showChosen();
 }
 

@@ -164,6 +164,10 @@ void ShardBoard::showSnapshot()
     style_.fitScale(*snapshot);
     forgetSettled(*snapshot);
     syncItems(*snapshot);
+    // Cards skip pictures, and no other one follows that of a past moment.
+    if (bridge_.paused())
+        for (QGraphicsItem* item : items())
+            item->update();
     refreshLooks();
     if (drag_.holdsLayout()) {
         layoutOwed_ = true;

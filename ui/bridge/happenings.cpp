@@ -10,6 +10,8 @@
 namespace foreshard::ui {
 namespace {
 
+constexpr WallMillis kOneFailureMs = 2000;
+
 QString tr(const char* text) { return QCoreApplication::translate("happening", text); }
 
 void addAlerts(const SnapshotHistory& history, std::vector<Happening>& all)
@@ -41,21 +43,24 @@ void addPlans(const ClusterSnapshot& newest, std::vector<Happening>& all)
     }
 }
 
+bool isOfAFailure(const RecoverySnapshot& recovery)
+{
+    return recovery.cause == RestoreCause::kNodeKilled
+           || recovery.cause == RestoreCause::kNodeSilent;
+}
+
 // A node may be back before a sample has seen it dead: its shards tell, too.
 void addRecoveries(const SnapshotHistory& history, std::vector<Happening>& all)
 {
-    constexpr WallMillis kOneFailureMs = 2000;
     WallMillis told = 0;
     for (const RecoverySnapshot& recovery : history.recoveries()) {
-        const bool fell = recovery.cause == RestoreCause::kNodeKilled
-                          || recovery.cause == RestoreCause::kNodeSilent;
         const WallMillis at = recovery.wallMs - recovery.totalMs;
         const bool known = at - told < kOneFailureMs
                            || std::any_of(all.begin(), all.end(), [at](const Happening& one) {
                                   return one.kind == HappeningKind::kFailure
                                          && std::abs(one.wallMs - at) < kOneFailureMs;
                               });
-        if (!fell || known) continue;
+        if (!isOfAFailure(recovery) || known) continue;
         told = at;
         all.push_back({at,
                        HappeningKind::kFailure,
@@ -81,6 +86,36 @@ void addFailures(const SnapshotHistory& history, const ClusterSnapshot& newest,
                                {.node = node.id}});
             dead = now;
         }
+    }
+}
+
+// A failure says what it took, and leads to the moment at which all of that is known.
+void addOutcome(const SnapshotHistory& history, const ClusterSnapshot& newest, Happening& failure)
+{
+    const auto near = [&failure](WallMillis at) {
+        return std::abs(at - failure.wallMs) < kOneFailureMs;
+    };
+    Target& target = failure.target;
+    std::int64_t tookMs = 0;
+    for (const RecoverySnapshot& recovery : history.recoveries()) {
+        if (!isOfAFailure(recovery) || !near(recovery.wallMs - recovery.totalMs)) continue;
+        target.atMs = std::max(target.atMs, recovery.wallMs);
+        tookMs = std::max<std::int64_t>(tookMs, recovery.totalMs);
+    }
+    if (target.node && tookMs > 0)
+        failure.text = tr("%1 fell out; shards were back after %2")
+                           .arg(nodeName(*target.node), formatMillis(static_cast<double>(tookMs)));
+    for (const DrillSnapshot& drill : newest.drills) {
+        const bool same =
+            near(drill.wallMs) && (!target.node || target.node->value == drill.target);
+        if (drill.kind != DrillKind::kKillNode || !drill.over || !same) continue;
+        const std::string outcome = describe(drill);
+        failure.text = engineText(outcome);
+        const auto& events = history.events();
+        const auto told = std::find_if(events.begin(), events.end(), [&](const EventSnapshot& one) {
+            return one.wallMs >= drill.wallMs && one.text == outcome;
+        });
+        if (told != events.end()) target.atMs = std::max(target.atMs, told->wallMs);
     }
 }
 
@@ -110,6 +145,8 @@ std::vector<Happening> happeningsOf(const SnapshotHistory& history, const Cluste
     addPlans(newest, all);
     addFailures(history, newest, all);
     addRecoveries(history, all);
+    for (Happening& one : all)
+        if (one.kind == HappeningKind::kFailure) addOutcome(history, newest, one);
     addElections(history, all);
     std::stable_sort(all.begin(), all.end(),
                      [](const Happening& a, const Happening& b) { return a.wallMs < b.wallMs; });

@@ -11,6 +11,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr std::uint64_t kMegabyte = 1'000'000;
+constexpr Ppm kLittleLoad = kOneNode / 20;
 
 QString tr(const char* text) { return QCoreApplication::translate("health", text); }
 
@@ -121,8 +122,14 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
                                                "be kept: split or move the shard, or keep a "
                                                "standby.")}));
     if (hottest == nullptr) return;
-    parts.push_back({highs == 1 ? tr("1 shard high") : tr("%1 shards high").arg(highs),
-                     HealthTone::kHigh,
+    // A shard is also high when it only has more to do than the others, however little that is.
+    const bool calm = hottest->predicted < kLittleLoad
+                      && std::ranges::all_of(snapshot.nodes, [](const NodeSnapshot& node) {
+                             return node.load < kLittleLoad;
+                         });
+    const QString high = highs == 1 ? tr("1 shard high") : tr("%1 shards high").arg(highs);
+    parts.push_back({calm ? tr("load light, but uneven") : high,
+                     calm ? HealthTone::kPlain : HealthTone::kHigh,
                      false,
                      {.shard = hottest->id, .page = boardPage()}});
 }
@@ -139,6 +146,24 @@ void addLatency(const ClusterSnapshot& snapshot, const HealthLimits& limits,
                      QStringLiteral("latency"),
                      tr("One record in a hundred takes longer than that until it is applied. Look "
                         "for a node near its limit, or a shard that is being restored.")});
+}
+
+// Of the operator that misses the most: a record may be late for several. Most streams have a few
+// stragglers; one row in a hundred is an alert.
+void addLate(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
+{
+    std::uint64_t late = 0;
+    for (const OperatorSnapshot& one : snapshot.operators)
+        late = std::max(late, one.figures.late);
+    if (late == 0) return;
+    const bool many = late > snapshot.source.nextOffset / 100;
+    parts.push_back({late == 1 ? tr("1 record late") : tr("%1 records late").arg(formatCount(late)),
+                     many ? HealthTone::kHigh : HealthTone::kPlain,
+                     many,
+                     {.page = QStringLiteral("operators")},
+                     QStringLiteral("late"),
+                     tr("They are missing from results that were closed when they came. Give the "
+                        "operator a longer lateness, in a new data directory.")});
 }
 
 // Its shards restore beside each other: the slowest one counts.
@@ -168,6 +193,7 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     addFailures(snapshot, limits, parts);
     addNodes(snapshot, limits, parts);
     addShards(snapshot, parts);
+    addLate(snapshot, parts);
     addLatency(snapshot, limits, parts);
     addWorstDeath(snapshot, limits, parts);
     std::stable_sort(parts.begin(), parts.end(), [](const HealthPart& a, const HealthPart& b) {

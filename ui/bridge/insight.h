@@ -4,6 +4,7 @@
 #include "engine/base/result.h"
 #include "engine/base/work_count.h"
 #include "engine/model/snapshot.h"
+#include "ui/bridge/result_rows.h"
 #include "ui/bridge/snapshot_history.h"
 
 #include <cstdint>
@@ -34,19 +35,18 @@ struct Rehearsal {
     RehearsedLoads plan;
 };
 
-// What the operator has made of the stream.
-struct ResultQuestion {
-    std::string words = {};              // all of them stand in the key
-    std::optional<Offset> asOf = {};     // after exactly the records below it; nothing: the newest
-    std::optional<std::size_t> by = {};  // the highest of this column first; nothing: by key
-    std::size_t most = 1000;             // rows
+// Both ends belong to it.
+struct WallRange {
+    WallMillis fromMs = 0;
+    WallMillis toMs = 0;
+    bool has(WallMillis at) const { return at >= fromMs && at <= toMs; }
 };
-struct ResultRows {
-    std::vector<std::string> headers;            // the key's first
-    std::vector<std::vector<std::string>> rows;  // printable
-    std::vector<Bytes> keyOfRow;                 // as it is
-    std::uint64_t keys = 0;                      // that fit the words
-    std::uint64_t allKeys = 0;
+
+// Of a time, from a data directory; oldest first.
+struct KeptHistory {
+    std::vector<EventSnapshot> events;  // warnings and errors
+    std::vector<RecoverySnapshot> recoveries;
+    std::vector<ClusterSample> samples;  // rate and p99
 };
 
 // Each is called on the Qt thread, where it takes what it needs, and returns what is left to do.
@@ -67,6 +67,7 @@ struct Insight {
     // Reads all that is stored and checks it: a sentence on what was found sound, or the first
     // problem as an error.
     std::function<Work<std::string>()> verify;
+    std::function<Work<KeptHistory>(WallRange range)> kept;
 };
 
 }  // namespace foreshard::ui

@@ -53,6 +53,7 @@ ShardSnapshot shardAt(ShardSnapshot shard, const LoadSample& sample)
     shard.predicted = sample.predicted;
     shard.predictedP10 = sample.p10;
     shard.predictedP90 = sample.p90;
+    shard.closing = sample.closing;
     shard.actual = sample.actual;
     shard.intervalMs = sample.intervalMs;
     shard.bufferedBytes = sample.bufferedBytes;
@@ -158,6 +159,19 @@ void addRaft(const ClusterSample& total, ClusterSnapshot& then)
     }
 }
 
+// Where their figures are not remembered there are none.
+void addOperators(const ClusterSample& total, ClusterSnapshot& then)
+{
+    then.operators.resize(std::min(then.operators.size(), total.operators.size()));
+    for (std::size_t i = 0; i < then.operators.size(); ++i) {
+        then.operators[i].watermarkMs = total.operators[i].watermarkMs;
+        then.operators[i].lagMs = total.operators[i].lagMs;
+        then.operators[i].figures = total.operators[i].figures;
+    }
+    then.source.recordsFiltered = total.recordsFiltered;
+    then.source.streamTimeMs = total.streamTimeMs;
+}
+
 }  // namespace
 
 std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
@@ -170,6 +184,7 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     then->wallMs = at;
     then->state = total->state;
     then->source.end = newest.source.end && total->state != EngineState::kRunning;
+    if (total->nextOffset > 0) then->source.nextOffset = total->nextOffset;
     then->recordsPerSecond = total->recordsPerSecond;
     then->bytesPerSecond = total->bytesPerSecond;
     then->latency = total->latency;
@@ -186,6 +201,7 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     then->movesDone -= std::min(then->movesDone, static_cast<std::uint64_t>(moved));
     addPlans(history, *then);
     addRaft(*total, *then);
+    addOperators(*total, *then);
     addShards(history, newest, *then);
     addNodes(history, *then);
     return then;

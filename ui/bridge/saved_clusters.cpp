@@ -5,6 +5,7 @@
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QObject>
+#include <QRegularExpression>
 
 #include <algorithm>
 
@@ -45,6 +46,15 @@ bool isSame(const SavedCluster& a, const SavedCluster& b)
     return a.kind == b.kind && a.where == b.where;
 }
 
+QString shellWord(QString word)
+{
+    static const QRegularExpression kSpecial(QStringLiteral("[^A-Za-z0-9_,./:-]"));
+    static const QRegularExpression kSpecialInDoubleQuotes(QStringLiteral("[\"$`!\\\\]"));
+    if (!word.contains(kSpecial)) return word;
+    if (word.contains(u'\'') && !word.contains(kSpecialInDoubleQuotes)) return u'"' + word + u'"';
+    return u'\'' + word.replace(u'\'', QStringLiteral("'\\''")) + u'\'';
+}
+
 }  // namespace
 
 QString titleOf(const SavedCluster& cluster)
@@ -57,16 +67,52 @@ QString titleOf(const SavedCluster& cluster)
 
 QString textOf(const StreamWords& words)
 {
-    return QString::fromUtf8(
-        QJsonDocument(QJsonArray{words.source, words.pattern, words.key, words.value, words.rate})
-            .toJson(QJsonDocument::Compact));
+    const JobWords& job = words.job;
+    QJsonArray all{words.source, words.pattern, QString::fromStdString(job.key), words.value,
+                   words.rate};
+    for (const std::string& text : {job.where, job.time, job.aggregates, job.operation})
+        all.append(QString::fromStdString(text));
+    for (const std::string& let : job.lets)
+        all.append(QString::fromStdString(let));
+    return QString::fromUtf8(QJsonDocument(all).toJson(QJsonDocument::Compact));
 }
 
 StreamWords streamOf(const QString& text)
 {
-    const QJsonArray words = QJsonDocument::fromJson(text.toUtf8()).array();
-    return {words.at(0).toString(), words.at(1).toString(), words.at(2).toString(),
-            words.at(3).toString(), words.at(4).toString()};
+    const QJsonArray all = QJsonDocument::fromJson(text.toUtf8()).array();
+    const auto word = [&all](qsizetype i) { return all.at(i).toString().toStdString(); };
+    JobWords job{.where = word(5),
+                 .key = word(2),
+                 .time = word(6),
+                 .aggregates = word(7),
+                 .operation = word(8)};
+    for (qsizetype i = 9; i < all.size(); ++i)
+        job.lets.push_back(word(i));
+    return {all.at(0).toString(), all.at(1).toString(), all.at(3).toString(), all.at(4).toString(),
+            job};
+}
+
+QString commandLineOf(const StreamWords& words)
+{
+    QString line = QStringLiteral("foreshard run");
+    const auto add = [&line](const char* flag, const std::string& value) {
+        if (value.empty()) return;
+        line += u' ' + QString::fromLatin1(flag) + (value.front() == '-' ? u'=' : u' ')
+                + shellWord(QString::fromStdString(value));
+    };
+    add("--source", words.source.toStdString());
+    add("--pattern", words.pattern.toStdString());
+    for (const std::string& let : words.job.lets)
+        add("--let", let);
+    add("--where", words.job.where);
+    add("--key", words.job.key);
+    add("--time", words.job.time);
+    add("--value", words.value.toStdString());
+    add("--agg", words.job.aggregates);
+    add("--operator", words.job.operation);
+    add("--rate", words.rate.toStdString());
+    add("--data", "foreshard-data");
+    return line;
 }
 
 std::vector<SavedCluster> savedClusters()

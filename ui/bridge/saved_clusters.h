@@ -1,6 +1,7 @@
 #pragma once
 // Clusters that somebody has given a name, a colour and a way of handling them.
 #include "engine/base/names.h"
+#include "ui/bridge/stream_preview.h"
 
 #include <QString>
 
@@ -41,11 +42,14 @@ QString titleOf(const SavedCluster& cluster);
 
 // As `foreshard run` takes them.
 struct StreamWords {
-    QString source, pattern, key, value, rate;
+    QString source, pattern, value, rate;
+    JobWords job;
     friend bool operator==(const StreamWords&, const StreamWords&) = default;
 };
 QString textOf(const StreamWords& words);
 StreamWords streamOf(const QString& text);
+// The same run for a shell.
+QString commandLineOf(const StreamWords& words);
 
 // The one used last first.
 std::vector<SavedCluster> savedClusters();

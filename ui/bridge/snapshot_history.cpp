@@ -1,5 +1,7 @@
 #include "ui/bridge/snapshot_history.h"
 
+#include "engine/model/job.h"
+
 #include <algorithm>
 #include <limits>
 
@@ -44,6 +46,7 @@ LoadSample sampleOf(WallMillis wallMs, const ShardSnapshot& shard, bool whole)
                       shard.bufferedRecords,
                       shard.recordsIn - std::min(shard.recordsIn, shard.recordsApplied),
                       shard.node};
+    sample.closing = shard.closing;
     if (!whole) return sample;
     sample.loadClass = shard.loadClass;
     sample.state = shard.state;
@@ -69,6 +72,12 @@ ClusterSample totalOf(const ClusterSnapshot& snapshot)
     if (snapshot.state != EngineState::kStarting) total.state = snapshot.state;
     for (const auto& shard : snapshot.shards)
         total.bufferedBytes += shard.bufferedBytes;
+    total.nextOffset = snapshot.source.nextOffset;
+    total.recordsFiltered = snapshot.source.recordsFiltered;
+    total.streamTimeMs = snapshot.source.streamTimeMs;
+    for (const OperatorSnapshot& one : snapshot.operators)
+        if (total.operators.size() < Job::kOperatorsMax)
+            total.operators.push_back({one.watermarkMs, one.lagMs, one.figures});
     return total;
 }
 

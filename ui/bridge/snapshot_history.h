@@ -31,6 +31,7 @@ struct LoadSample {
     float recordsPerSecond = 0;
     float bytesPerSecond = 0;
     std::int32_t recoveryEstimateMs = 0;
+    Ppm closing = 0;
 };
 
 struct NodeSample {
@@ -39,6 +40,13 @@ struct NodeSample {
     Ppm predicted = 0;
     Ppm cpu = 0;
     NodeState state = NodeState::kUp;
+};
+
+// What changes of an OperatorSnapshot.
+struct OperatorSample {
+    std::int64_t watermarkMs = kNoTime;
+    std::int64_t lagMs = 0;
+    OperatorFigures figures;
 };
 
 struct ClusterSample {
@@ -51,6 +59,11 @@ struct ClusterSample {
     LogIndex commit = 0;
     std::uint32_t leader = 0;
     EngineState state = EngineState::kRunning;
+    // A data directory does not keep these of past moments.
+    Offset nextOffset = 0;
+    std::uint64_t recordsFiltered = 0;
+    std::int64_t streamTimeMs = kNoTime;
+    std::vector<OperatorSample> operators = {};
 };
 
 // What was under way, and how far: each time that it changed.
@@ -65,7 +78,7 @@ struct PlansSample {
 class SnapshotHistory {
 public:
     static constexpr std::size_t kSamples = 6000;  // per shard and per node
-    static constexpr std::size_t kCheckpoints = 50'000;
+    static constexpr std::size_t kCheckpoints = 100'000;
     static constexpr std::size_t kEvents = 5000;
     static constexpr std::size_t kDecisions = 5000;
     static constexpr std::size_t kRecoveries = 5000;

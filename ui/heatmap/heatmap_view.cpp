@@ -31,6 +31,7 @@ enum Order {
 };
 
 constexpr std::array<WallMillis, 3> kSpans = {60'000, 120'000, 600'000};
+constexpr WallMillis kSpanMin = 2000;
 // Columns are of a length that people count in.
 constexpr std::array<WallMillis, 10> kSteps = {100,  200,    500,    1000,   2000,
                                                5000, 10'000, 15'000, 30'000, 60'000};
@@ -164,8 +165,10 @@ HeatmapGrid::Shown HeatmapView::wanted(const ClusterSnapshot& snapshot) const
     shown.metric = kShardMetrics[static_cast<std::size_t>(metric_->currentIndex())];
     const WallMillis span = kSpans[static_cast<std::size_t>(span_->currentIndex())];
     shown.toMs = zoom_ ? zoom_->toMs : snapshot.wallMs;
-    shown.fromMs = zoom_ ? zoom_->fromMs : snapshot.wallMs - span;
-    shown.stepMs = stepFor(shown.toMs - shown.fromMs, map_->columnsWanted());
+    // Early in a run, what there is takes the whole width.
+    const WallMillis known = snapshot.wallMs - bridge_.history().cluster().front().wallMs;
+    shown.fromMs = zoom_ ? zoom_->fromMs : snapshot.wallMs - std::clamp(known, kSpanMin, span);
+    shown.stepMs = stepFor(zoom_ ? shown.toMs - shown.fromMs : span, map_->columnsWanted());
     // Sorting by what is drawn would never rest: it is done when somebody asks for something else.
     const HeatmapGrid::Shown& before = grid_.shown();
     const bool same = !zoom_ && before.metric == shown.metric

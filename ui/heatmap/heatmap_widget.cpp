@@ -18,7 +18,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr double kRowLeast = 5;
-constexpr double kRowMost = 40;
+constexpr double kRowMost = 64;
 constexpr double kColumnWanted = 6;
 constexpr double kLabelHeight = 15;
 constexpr double kTickWidth = 84;

@@ -2,6 +2,8 @@
 
 #include "ui/models/event_feed_model.h"
 
+#include <QBrush>
+
 #include <utility>
 
 namespace foreshard::ui {
@@ -37,9 +39,18 @@ int TextRowsModel::columnCount(const QModelIndex& parent) const
     return parent.isValid() ? 0 : static_cast<int>(headers_.size());
 }
 
+QVariant TextRowsModel::alignmentOf(int column) const
+{
+    return static_cast<int>((numbers_.contains(column) ? Qt::AlignRight : Qt::AlignLeft)
+                            | Qt::AlignVCenter);
+}
+
 QVariant TextRowsModel::data(const QModelIndex& index, int role) const
 {
-    if (!index.isValid() || (role != Qt::DisplayRole && role != Qt::ToolTipRole)) return {};
+    if (!index.isValid()) return {};
+    if (role == Qt::TextAlignmentRole) return alignmentOf(index.column());
+    if (role == Qt::ForegroundRole && index.row() < inks_.size()) return QBrush(inks_[index.row()]);
+    if (role != Qt::DisplayRole && role != Qt::ToolTipRole) return {};
     const QString& text = rows_[static_cast<std::size_t>(index.row())][index.column()];
     return role == Qt::ToolTipRole ? tipCell(text) : text;
 }
@@ -47,7 +58,7 @@ QVariant TextRowsModel::data(const QModelIndex& index, int role) const
 QVariant TextRowsModel::headerData(int section, Qt::Orientation orientation, int role) const
 {
     if (orientation != Qt::Horizontal || section < 0 || section >= headers_.size()) return {};
-    if (role == Qt::TextAlignmentRole) return static_cast<int>(Qt::AlignLeft | Qt::AlignVCenter);
+    if (role == Qt::TextAlignmentRole) return alignmentOf(section);
     return role == Qt::DisplayRole ? headers_[section] : QVariant();
 }
 

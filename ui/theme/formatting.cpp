@@ -158,6 +158,29 @@ QString formatP99(const LatencySnapshot& of)
     return of.max == 0 && of.p99 == 0 ? unknownText() : formatMicros(of.p99);
 }
 
+QString formatEventTime(std::int64_t ms)
+{
+    return isEventTime(ms) ? formatDateTime(ms).left(ms % 1000 == 0 ? 19 : 23) : unknownText();
+}
+
+QString formatSpan(std::int64_t ms)
+{
+    if (ms < 0) return unknownText();
+    if (ms > 0 && ms < 1000) return QStringLiteral("%1 ms").arg(ms);
+    if (ms < 60'000 && ms % 1000 == 0) return QStringLiteral("%1 s").arg(ms / 1000);
+    if (ms < 3'600'000 && ms % 60'000 == 0) return QStringLiteral("%1 min").arg(ms / 60'000);
+    if (ms < kDayMs && ms % 3'600'000 == 0) return QStringLiteral("%1 h").arg(ms / 3'600'000);
+    return ms % kDayMs == 0 ? QStringLiteral("%1 d").arg(ms / kDayMs) : formatAge(ms);
+}
+
+QString formatNumber(double value)
+{
+    if (!std::isfinite(value)) return unknownText();
+    const double size = std::fabs(value);
+    if (size >= 1000 && size < 1e15) return grouped(QString::number(std::llround(value)));
+    return QString::number(value, 'g', 5).replace(u'.', tr(".", "decimal mark"));
+}
+
 QString shardName(ShardId shard) { return tr("shard %1").arg(shard.value); }
 
 QString nodeName(NodeId node) { return tr("node %1").arg(node.value); }

@@ -34,6 +34,11 @@ QString formatInterval(std::uint32_t millis);   // 100 ms, 1 s; 0: unknown
 QString formatAge(std::int64_t millis);         // 0.3 s, 4 min 05 s, 12 d 03 h
 QString formatP99(const LatencySnapshot& of);   // unknown when nothing was measured
 
+// Of event time, which may be anything: unknown outside the years 1 to 9999, and below 0.
+QString formatEventTime(std::int64_t ms);  // 2015-05-17 10:05:03 (UTC), with .210 if it has that
+QString formatSpan(std::int64_t ms);       // 0 s, 250 ms, 10 min, 7 d; else as formatAge()
+QString formatNumber(double value);        // 8 120, -4.25, 1.5e+20
+
 QString shardName(ShardId shard);  // shard 17
 QString nodeName(NodeId node);     // node 2
 // What people write in front of a node's number: as the engine has it, and as it is shown.

@@ -53,10 +53,10 @@ QPushButton[role="primary"]:disabled { background: @surface2; color: @textFaint;
     border-color: @line; }
 QPushButton[role="danger"] { color: @failed; border-color: @failed; }
 QPushButton[role="danger"]:disabled { color: @textFaint; border-color: @line; }
-QLineEdit, QSpinBox, QComboBox, QPlainTextEdit { background: @surface1; color: @text;
+QLineEdit, QAbstractSpinBox, QComboBox, QPlainTextEdit { background: @surface1; color: @text;
     border: 1px solid @lineStrong; border-radius: 4px; padding: 3px 8px; min-height: 20px;
     selection-background-color: @accent; selection-color: @onAccent; }
-QLineEdit:focus, QSpinBox:focus, QComboBox:focus, QPlainTextEdit:focus {
+QLineEdit:focus, QAbstractSpinBox:focus, QComboBox:focus, QPlainTextEdit:focus {
     border: 2px solid @accent; padding: 2px 7px; }
 QComboBox { combobox-popup: 0; }
 QComboBox::drop-down { border: 0; width: 18px; }
@@ -82,6 +82,8 @@ QTabBar::tab { background: transparent; color: @textSoft; padding: 6px 12px;
 QTabBar::tab:hover { color: @text; }
 QTabBar::tab:selected { color: @text; border-bottom: 2px solid @accent; }
 QTabBar[role="closed"]::tab:selected { color: @textSoft; border-bottom-color: transparent; }
+QTabBar[role="clusters"]::tab { padding: 3px 8px; margin-left: 8px; }
+QTabBar[role="clusters"] QToolButton { padding: 0; }
 QTabBar::tab:focus { color: @accent; }
 QScrollArea { background: transparent; border: 0; }
 QScrollBar:vertical { background: transparent; width: 10px; margin: 0; }
@@ -103,7 +105,7 @@ QLabel[role="high"] { color: @loadHigh; }
 QLabel[role="accent"] { color: @accent; }
 QLabel[role="mark"], QLabel[role="mark-production"], QLabel[role="mark-staging"],
 QLabel[role="mark-test"] { border: 2px solid @lineStrong; border-radius: 4px; padding: 2px 8px;
-    font-weight: 600; }
+    margin-right: 8px; font-weight: 600; }
 QLabel[role="mark-production"] { border-color: @failed; }
 QLabel[role="mark-staging"] { border-color: @accent; }
 QLabel[role="mark-test"] { border-color: @textFaint; }

@@ -72,9 +72,12 @@ TextTranslator::TextTranslator(const QString& path, QObject* parent) : QTranslat
         else if (xml.name() == QStringLiteral("message"))
             readMessage(xml, ofEngine);
     }
-    // The closest one is tried first.
+    // The closest one is tried first; but that of a whole indented line before those of its parts.
+    const auto rank = [](const Pattern& one) {
+        return std::pair(one.pieces.front().startsWith(u"  "), one.letters);
+    };
     std::stable_sort(patterns_.begin(), patterns_.end(),
-                     [](const Pattern& a, const Pattern& b) { return a.letters > b.letters; });
+                     [&](const Pattern& a, const Pattern& b) { return rank(a) > rank(b); });
 }
 
 void TextTranslator::readMessage(QXmlStreamReader& xml, bool ofEngine)

@@ -66,14 +66,19 @@ void CommandPalette::filter(const QString& words)
     QPixmap blank(16, 16);  // keeps the words of actions without an icon in line
     blank.fill(Qt::transparent);
     const QStringList wanted = words.split(u' ', Qt::SkipEmptyParts);
+    QStringList barred;
     for (qsizetype i = 0; i < actions_.size(); ++i) {
         const QAction& action = *actions_[i];
         const QString title = plainTitle(action);
-        if (!action.isEnabled() || !action.isVisible() || title.isEmpty()) continue;
+        if (!action.isVisible() || title.isEmpty()) continue;
         const bool fits = std::all_of(wanted.begin(), wanted.end(), [&](const QString& word) {
             return title.contains(word, Qt::CaseInsensitive);
         });
         if (!fits) continue;
+        if (!action.isEnabled()) {
+            if (!wanted.isEmpty()) barred.append(title);
+            continue;
+        }
         const QString key = action.shortcut().toString(QKeySequence::NativeText);
         auto* item = new QListWidgetItem(
             action.icon().isNull() ? QIcon(blank) : action.icon(),
@@ -90,13 +95,20 @@ void CommandPalette::filter(const QString& words)
         item->setSizeHint(QSize(0, space::kRowHeight + 4));
         list_->insertItem(first ? static_cast<int>(i) : list_->count(), item);
     }
+    // Who looks for a command learns that it exists, also in a past moment.
+    for (const QString& title : barred) {
+        auto* item =
+            new QListWidgetItem(QIcon(blank), tr("%1   (not possible now)").arg(title), list_);
+        item->setFlags(Qt::NoItemFlags);
+        item->setSizeHint(QSize(0, space::kRowHeight + 4));
+    }
     list_->setCurrentRow(0);
 }
 
 void CommandPalette::runCurrent()
 {
     const QListWidgetItem* item = list_->currentItem();
-    if (item == nullptr) return;
+    if (item == nullptr || !item->flags().testFlag(Qt::ItemIsEnabled)) return;
     const auto number = item->data(Qt::UserRole).value<qsizetype>();
     hide();
     parentWidget()->setFocus();

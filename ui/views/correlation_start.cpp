@@ -4,6 +4,7 @@
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
+#include "ui/widgets/shard_lanes.h"
 
 #include <QBoxLayout>
 #include <QLabel>
@@ -15,6 +16,8 @@
 namespace foreshard::ui {
 
 namespace {
+
+constexpr int kLanesFrom = 1200;  // pixels of the page's width
 
 std::vector<const ShardSnapshot*> busiest(const ClusterSnapshot& snapshot)
 {
@@ -63,10 +66,14 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
                             this);
     text->setWordWrap(true);
     text->setProperty("role", QStringLiteral("soft"));
+    tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
+    tables_->addWidget(buildPanel(tr("Busy keys"), keys_, {130, 100}), 1);
+    tables_->addWidget(buildPanel(tr("What the buffer boxes keep"), boxes_, {56, 90, 96, 80}), 1);
+    lanes_ = new ShardLanes(ShardLanes::Kind::kReplay, bridge_, theme_, this);
     auto* panels = new QHBoxLayout;
     panels->setSpacing(space::kBetweenCards);
-    panels->addWidget(buildPanel(tr("Busy keys"), keys_, {130, 100}), 1);
-    panels->addWidget(buildPanel(tr("What the buffer boxes keep"), boxes_, {56, 90, 96, 80}), 1);
+    panels->addLayout(tables_, 2);
+    panels->addWidget(lanes_, 3);
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(space::kAroundPanel, 0, space::kAroundPanel, space::kAroundPanel);
     column->setSpacing(space::kBetweenCards);
@@ -123,6 +130,15 @@ void CorrelationStart::showEvent(QShowEvent* event)
 {
     QWidget::showEvent(event);
     refresh();
+}
+
+void CorrelationStart::resizeEvent(QResizeEvent* event)
+{
+    QWidget::resizeEvent(event);
+    const bool large = width() >= kLanesFrom && height() >= ShardLanes::kPageHeightMin;
+    lanes_->setVisible(large);
+    tables_->setDirection(large ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
+    tables_->setStretch(1, large ? 2 : 1);
 }
 
 void CorrelationStart::refresh()

@@ -8,6 +8,7 @@
 
 #include <vector>
 
+class QBoxLayout;
 class QLabel;
 class QPushButton;
 
@@ -26,6 +27,7 @@ Q_SIGNALS:
 
 protected:
     void showEvent(QShowEvent* event) override;
+    void resizeEvent(QResizeEvent* event) override;
 
 private:
     QWidget* buildPanel(const QString& title, TextRowsModel* rows, const std::vector<int>& widths);
@@ -38,6 +40,8 @@ private:
     const Theme& theme_;
     TextRowsModel* keys_;
     TextRowsModel* boxes_;
+    QBoxLayout* tables_ = nullptr;
+    QWidget* lanes_ = nullptr;
     QPushButton* check_ = nullptr;
     QLabel* checked_ = nullptr;
 };

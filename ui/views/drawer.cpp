@@ -41,7 +41,6 @@ Drawer::Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWi
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     table_->horizontalHeader()->hide();
     table_->horizontalHeader()->setSectionResizeMode(1, QHeaderView::Stretch);
-    table_->horizontalHeader()->setSectionResizeMode(2, QHeaderView::Stretch);
     table_->setColumnWidth(0, kTimeWidth);
     table_->setFixedHeight(kRowsShown * space::kRowHeight + 4);
     table_->setToolTip(tr("Enter or a click goes to the moment and the object"));
@@ -201,6 +200,11 @@ void Drawer::showRows()
             {row.wallMs == 0 ? tr("now") : formatTime(row.wallMs).left(8), row.text, row.state});
     if (cells.empty()) cells.push_back({QString(), tr("Nothing here."), QString()});
     model_->setRows(std::move(cells));
+    // The text has all the room that the state does not need.
+    int state = 0;
+    for (const DrawerRow& row : rows_)
+        state = std::max(state, table_->fontMetrics().horizontalAdvance(row.state));
+    table_->setColumnWidth(2, std::min(state + 4 * space::kInCard, (width() - kTimeWidth) / 2));
 }
 
 }  // namespace foreshard::ui

@@ -5,6 +5,7 @@
 #include <QLineEdit>
 #include <QListWidget>
 #include <QLocale>
+#include <QTextBlock>
 #include <QTextBrowser>
 
 #include <algorithm>
@@ -12,17 +13,58 @@
 namespace foreshard::ui {
 namespace {
 
-constexpr int kListWidth = 190;
+constexpr int kListWidth = 230;
+constexpr const char* kOperatorPages[] = {"overview", "expressions", "aggregate", "tumbling",
+                                          "sliding",  "session",     "topk",      "distinct",
+                                          "dedup",    "join",        "lua",       "plugin"};
 
 // In the language of the console, if there is one.
-QString readHandbook()
+QString readPage(const QString& name)
 {
-    const QString language = QObject::tr("handbook", "name of the handbook's file");
-    for (const QString& name : {language, QStringLiteral("handbook")}) {
-        QFile file(QStringLiteral(":/handbook/%1.md").arg(name));
+    const QString language =
+        QObject::tr("handbook", "name of the handbook's file").remove(QStringLiteral("handbook"));
+    for (const QString& ending : {language, QString()}) {
+        QFile file(QStringLiteral(":/handbook/%1%2.md").arg(name, ending));
         if (file.open(QIODevice::ReadOnly)) return QString::fromUtf8(file.readAll());
     }
     return {};
+}
+
+std::vector<Chapter> readChapters()
+{
+    std::vector<Chapter> chapters = chaptersOf(readPage(QStringLiteral("handbook")));
+    for (const char* name : kOperatorPages) {
+        const QString file = QString::fromLatin1(name);
+        const QString page = readPage(QStringLiteral("operators/") + file);
+        // Its heading is one of the second level.
+        QString title = page.section(u'\n', 0, 0).mid(3);
+        // The chapter of the Operators page is called so.
+        if (title == QObject::tr("Operators")) title = QObject::tr("Which operator for what");
+        chapters.push_back(
+            {title, QStringLiteral("# %1\n%2").arg(title, page.section(u'\n', 1)), file});
+    }
+    return chapters;
+}
+
+// Commands stand out from the text and from what they print; a long one goes on in the next line.
+void setOffCode(QTextDocument& document, const Theme& theme)
+{
+    for (QTextBlock block = document.begin(); block.isValid(); block = block.next()) {
+        QTextBlockFormat format = block.blockFormat();
+        if (!format.hasProperty(QTextFormat::BlockCodeLanguage)) continue;
+        format.setNonBreakableLines(false);
+        const QVariant language = format.property(QTextFormat::BlockCodeLanguage);
+        if (language != block.previous().blockFormat().property(QTextFormat::BlockCodeLanguage))
+            format.setTopMargin(space::kInCard);
+        if (language.toString() != QStringLiteral("text"))
+            format.setBackground(theme.tokens().surface3);
+        QTextCursor cursor(block);
+        cursor.setBlockFormat(format);
+        QTextCharFormat letters;
+        letters.setFont(theme.mono());
+        cursor.movePosition(QTextCursor::EndOfBlock, QTextCursor::KeepAnchor);
+        cursor.setCharFormat(letters);
+    }
 }
 
 }  // namespace
@@ -38,7 +80,7 @@ std::vector<Chapter> chaptersOf(const QString& markdown)
 }
 
 Handbook::Handbook(const Theme& theme, QWidget* parent)
-    : QDialog(parent), chapters_(chaptersOf(readHandbook()))
+    : QDialog(parent), theme_(theme), chapters_(readChapters())
 {
     setAttribute(Qt::WA_DeleteOnClose);
     setWindowTitle(tr("Handbook"));
@@ -48,6 +90,8 @@ Handbook::Handbook(const Theme& theme, QWidget* parent)
     search->setClearButtonEnabled(true);
     list_ = new QListWidget(this);
     list_->setAccessibleName(tr("Chapters"));
+    list_->setWordWrap(true);
+    list_->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
     auto* left = new QVBoxLayout;
     left->addWidget(search);
     left->addWidget(list_, 1);
@@ -62,7 +106,12 @@ Handbook::Handbook(const Theme& theme, QWidget* parent)
     row->addWidget(text_, 1);
     connect(search, &QLineEdit::textChanged, this, &Handbook::filter);
     connect(list_, &QListWidget::currentRowChanged, this, &Handbook::showChosen);
-    resize(820, 560);
+    text_->setOpenLinks(false);
+    connect(text_, &QTextBrowser::anchorClicked, this, [this, search](const QUrl& link) {
+        search->clear();
+        follow(link);
+    });
+    resize(1040, 680);
     filter({});
 }
 
@@ -84,7 +133,16 @@ void Handbook::showChosen()
     if (item == nullptr) return text_->setPlainText(tr("No chapter has this word."));
     const auto chapter = static_cast<std::size_t>(item->data(Qt::UserRole).toInt());
     text_->setMarkdown(chapters_[chapter].markdown);
+    setOffCode(*text_->document(), theme_);
     if (!words_.isEmpty()) text_->find(words_);
+}
+
+// REQUIRES: all chapters are listed.
+void Handbook::follow(const QUrl& link)
+{
+    const QString file = link.fileName().section(u'.', 0, 0).section(u'_', 0, 0);
+    for (std::size_t i = 0; i < chapters_.size(); ++i)
+        if (!file.isEmpty() && chapters_[i].file == file) list_->setCurrentRow(static_cast<int>(i));
 }
 
 void Handbook::openChapter(const QString& title)

@@ -9,12 +9,14 @@
 
 class QListWidget;
 class QTextBrowser;
+class QUrl;
 
 namespace foreshard::ui {
 
 struct Chapter {
     QString title;
-    QString markdown;  // with its title
+    QString markdown;   // with its title
+    QString file = {};  // of an operator's page, as links name it: "tumbling"
 };
 // Cut at the headings of the first level.
 std::vector<Chapter> chaptersOf(const QString& markdown);
@@ -32,7 +34,9 @@ public:
 private:
     void filter(const QString& words);
     void showChosen();
+    void follow(const QUrl& link);
 
+    const Theme& theme_;
     std::vector<Chapter> chapters_;
     QString words_;
     QListWidget* list_ = nullptr;

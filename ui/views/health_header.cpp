@@ -170,7 +170,10 @@ void HealthHeader::showState()
     const bool runs = !stood && (condition == Condition::kRunning || bridge_.rewound());
     const bool burns = runs && any(HealthTone::kFailed);
     const bool full = runs && !burns && any(HealthTone::kHigh);
+    // Late records come last of what is wrong, and say nothing of load.
+    const bool late = full && parts_.front().id == QStringLiteral("late");
     state_->setText(burns   ? tr("\u25B2 in trouble")
+                    : late  ? tr("\u25B3 records late")
                     : full  ? tr("\u25B3 near its limit")
                     : stood ? conditionText(Condition::kStopped)
                             : conditionText(bridge_.rewound() ? Condition::kRunning : condition));

@@ -18,6 +18,8 @@
 namespace foreshard::ui {
 namespace {
 
+constexpr int kClosingRow = 2;  // of a shard's figures
+
 template <class T, class IdType>
 const T* byId(const std::vector<T>& all, IdType id)
 {
@@ -58,6 +60,21 @@ void fadeWhileLost(QWidget& panel, const EngineBridge& bridge)
     };
     QObject::connect(&bridge, &EngineBridge::linkChanged, fade, follow);
     follow();
+}
+
+// Fills `page` with `area` and, below it, room for what is never scrolled away.
+QBoxLayout* pinBelow(QScrollArea* area, QWidget* page)
+{
+    auto* pinned = new QVBoxLayout;
+    pinned->setContentsMargins(space::kAroundPanel, space::kInCard, space::kAroundPanel,
+                               space::kInCard);
+    pinned->setSpacing(space::kUnit);
+    auto* column = new QVBoxLayout(page);
+    column->setContentsMargins(0, 0, 0, 0);
+    column->setSpacing(0);
+    column->addWidget(area, 1);
+    column->addLayout(pinned);
+    return pinned;
 }
 
 }  // namespace
@@ -118,7 +135,9 @@ InspectorPanel::Page InspectorPanel::makePage(const QStringList& names)
     area->setWidgetResizable(true);
     area->setFrameShape(QFrame::NoFrame);
     area->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
-    page.widget = area;
+    page.widget = new QFrame(pages_);
+    page.widget->setProperty("role", QStringLiteral("plain"));
+    page.acts = pinBelow(area, page.widget);
     auto* body = new QFrame(area);
     body->setProperty("role", QStringLiteral("plain"));
     area->setWidget(body);
@@ -164,25 +183,23 @@ InspectorPanel::Page InspectorPanel::makePage(const QStringList& names)
     }
     column->addSpacing(space::kInCard);
     column->addStretch(1);
-    pages_->addWidget(area);
+    pages_->addWidget(page.widget);
     return page;
 }
 
 QPushButton* InspectorPanel::addButton(Page& page, const QString& text)
 {
-    auto* body = static_cast<QScrollArea*>(page.widget)->widget();
-    auto* button = new QPushButton(text, body);
-    auto* column = static_cast<QVBoxLayout*>(body->layout());
-    column->insertWidget(column->count() - 1, button);  // before the stretch
+    auto* button = new QPushButton(text, page.widget);
+    page.acts->addWidget(button);
     return button;
 }
 
 void InspectorPanel::buildShardPage()
 {
     shardPage_ =
-        makePage({tr("Actual load"), tr("Expected range"), tr("Records"), tr("Bytes"),
-                  tr("A record costs"), tr("Node"), tr("State"), tr("Checkpoint"), tr("At (UTC)"),
-                  tr("Buffered"), tr("Applied"), tr("Slots"), tr("Epoch")});
+        makePage({tr("Actual load"), tr("Expected range"), tr("Closing windows"), tr("Records"),
+                  tr("Bytes"), tr("A record costs"), tr("Node"), tr("State"), tr("Checkpoint"),
+                  tr("At (UTC)"), tr("Buffered"), tr("Applied"), tr("Slots"), tr("Epoch")});
     band_ = addBand(shardPage_);
     auto* why = addButton(shardPage_, tr("Why is it so? (Y)"));
     connect(why, &QPushButton::clicked, this, &InspectorPanel::whyRequested);
@@ -302,6 +319,7 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
                    .arg(formatPercent(shard.predictedP10).section(u' ', 0, 0),
                         formatPercent(shard.predictedP90))
              : unknownText(),
+        live ? formatPercent(shard.closing) : unknownText(),
         live ? formatRate(shard.recordsPerSecond) : unknownText(),
         live ? formatByteRate(shard.bytesPerSecond) : unknownText(),
         live && now && shard.recordsApplied > 0 ? formatCost(shard.nanosPerRecord) : unknownText(),
@@ -317,7 +335,12 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
     };
     for (qsizetype i = 0; i < values.size(); ++i)
         setText(shardPage_.values[i], values[i]);
-    setText(shardPage_.answer, live ? answerOf(shard)
+    const auto& operators = bridge_.snapshot()->operators;
+    const bool timed = std::any_of(operators.begin(), operators.end(),
+                                   [](const OperatorSnapshot& one) { return one.timed; });
+    if (shardPage_.form->isRowVisible(kClosingRow) != timed)
+        shardPage_.form->setRowVisible(kClosingRow, timed);
+    setText(shardPage_.answer, live ? answerOf(shard, *bridge_.snapshot())
                                     : tr("No engine runs on it: at the next start about %1 records "
                                          "are applied again.")
                                           .arg(formatCount(shard.bufferedRecords)));
@@ -371,8 +394,9 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
         ofNow(formatBytes(node.rssBytes)),
         ofNow(formatBytes(node.netBytes)),
         formatCount(node.shards),
-        live ? tr("%1 records, if it died now").arg(formatCount(records))
-             : tr("%1 records at a start").arg(formatCount(records)),
+        live && node.state != NodeState::kDead
+            ? tr("%1 records, if it died now").arg(formatCount(records))
+            : tr("%1 records at a start").arg(formatCount(records)),
         ofNow(formatCount(node.incarnation)),
         ofNow(formatMillis(static_cast<double>(node.lastHeardMs))),
     };

@@ -48,6 +48,7 @@ private:
         QLabel* bigNote = nullptr;
         QLabel* answer = nullptr;  // sentences
         QFormLayout* form = nullptr;
+        QBoxLayout* acts = nullptr;  // below what scrolls
         QList<QLabel*> values;
     };
 

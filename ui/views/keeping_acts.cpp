@@ -7,6 +7,7 @@
 #include "ui/views/desktop_notice.h"
 #include "ui/views/incident_report.h"
 #include "ui/views/limits_dialog.h"
+#include "ui/views/report_dialog.h"
 #include "ui/views/save_page.h"
 #include "ui/views/status_message_bar.h"
 #include "ui/views/time_strip.h"
@@ -24,7 +25,6 @@
 namespace foreshard::ui {
 namespace {
 
-constexpr WallMillis kReportedMs = 10 * 60'000;
 constexpr int kNoteLengthMax = 200;
 constexpr int kFieldWidth = 420;
 
@@ -110,13 +110,23 @@ void KeepingActs::tell(const Status& status, const QString& path)
 
 void KeepingActs::savePageAs(const QString& path) { tell(savePage(*parts_.page(), path), path); }
 
-void KeepingActs::saveReport(const QString& path)
+void KeepingActs::saveReport(const QString& path, WallRange range)
 {
-    const SnapshotPtr& shown = parts_.bridge.snapshot();
-    if (!shown) return;
-    const QByteArray text = incidentReport(parts_.bridge.history(), *parts_.bridge.newest(), notes_,
-                                           shown->wallMs - kReportedMs, shown->wallMs)
-                                .toUtf8();
+    if (!parts_.bridge.newest()) return;
+    if (!parts_.bridge.insight().kept) return writeReport(path, range, {});
+    workAside(this, parts_.bridge.insight().kept(range),
+              [this, path, range](const Result<KeptHistory>& kept) {
+                  // Without it the report says how far back it knows.
+                  writeReport(path, range, kept.ok() ? *kept : KeptHistory{});
+              });
+}
+
+void KeepingActs::writeReport(const QString& path, WallRange range, const KeptHistory& kept)
+{
+    const QString report =
+        incidentReport(parts_.bridge.history(), kept, *parts_.bridge.newest(), notes_, range);
+    const QByteArray text =
+        path.endsWith(u".png", Qt::CaseInsensitive) ? pictureOfReport(report) : report.toUtf8();
     QSaveFile file(path);
     const bool done =
         file.open(QIODevice::WriteOnly) && file.write(text) == text.size() && file.commit();
@@ -155,12 +165,16 @@ void KeepingActs::askWhereToSave()
     if (!path.isEmpty()) savePageAs(path);
 }
 
-void KeepingActs::askWhereToReport()
+void KeepingActs::askForReport()
 {
-    const QString path = QFileDialog::getSaveFileName(
-        &parts_.window, tr("Report of the last ten minutes"),
-        QDir::home().filePath(QStringLiteral("foreshard-incident.md")), tr("Markdown (*.md)"));
-    if (!path.isEmpty()) saveReport(path);
+    if (!parts_.bridge.snapshot()) return;
+    ReportDialog dialog(parts_.bridge.snapshot()->wallMs, &parts_.window);
+    if (dialog.exec() != QDialog::Accepted) return;
+    const QString path =
+        QFileDialog::getSaveFileName(&parts_.window, dialog.windowTitle(),
+                                     QDir::home().filePath(QStringLiteral("foreshard-incident.md")),
+                                     tr("Markdown (*.md);;Picture (*.png)"));
+    if (!path.isEmpty()) saveReport(path, dialog.range());
 }
 
 void KeepingActs::askForLimits()
@@ -175,7 +189,7 @@ void KeepingActs::askForLimits()
 
 void KeepingActs::notify(const Alert& alert)
 {
-    if (parts_.window.isActiveWindow()) return;  // its header says it
+    if (parts_.window.isVisible() && parts_.window.isActiveWindow()) return;  // its header says it
     QApplication::alert(&parts_.window);
     if (persists_) showDesktopNotice(alert.text, alert.why);
 }

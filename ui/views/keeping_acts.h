@@ -39,18 +39,19 @@ public:
     void savePageAs(const QString& path);
     // All that the console remembers, for another one to open.
     void saveRecording(const QString& path);
-    // Of the last ten minutes, or those before the moment that is shown.
-    void saveReport(const QString& path);
+    // What the console does not remember of `range` is read from the data directory, aside.
+    void saveReport(const QString& path, WallRange range);
 
 public Q_SLOTS:
     void askForNote();
     void askWhereToSave();
-    void askWhereToReport();
+    void askForReport();
     void askWhereToRecord();
     void askForLimits();
 
 private:
     void loadNotes();
+    void writeReport(const QString& path, WallRange range, const KeptHistory& kept);
     void tell(const Status& status, const QString& path);
     void notify(const Alert& alert);
 

@@ -17,13 +17,16 @@
 #include "ui/views/inspector_panel.h"
 #include "ui/views/keeping_acts.h"
 #include "ui/views/load_charts.h"
+#include "ui/views/operators_view.h"
 #include "ui/views/places.h"
 #include "ui/views/results_view.h"
+#include "ui/views/standing.h"
 #include "ui/views/status_message_bar.h"
 #include "ui/views/status_panels.h"
 #include "ui/views/time_strip.h"
 #include "ui/views/tour.h"
 #include "ui/views/why_sheet.h"
+#include "ui/widgets/dim_layer.h"
 #include "ui/widgets/named_labels.h"
 
 #include <QAction>
@@ -35,7 +38,6 @@
 #include <QKeyEvent>
 #include <QLabel>
 #include <QMenu>
-#include <QPainter>
 #include <QSettings>
 #include <QStackedWidget>
 #include <QStatusBar>
@@ -59,27 +61,6 @@ constexpr std::uint64_t kCheckedBytesMax = 4ULL << 30U;
 // A pause that is long enough to be seen: a busy machine must not make the board flicker.
 constexpr int kHatchedAfterMs = 10 * kSnapshotPeriodMs;
 
-// Lies over the views while the link is lost: the last state stays readable, plainly not live.
-class DimLayer final : public QWidget {
-public:
-    DimLayer(const Theme& theme, QWidget* parent) : QWidget(parent), theme_(theme)
-    {
-        setAttribute(Qt::WA_TransparentForMouseEvents);
-        hide();
-    }
-
-protected:
-    void paintEvent(QPaintEvent*) override
-    {
-        QColor veil = theme_.tokens().surface0;
-        veil.setAlphaF(0.45F);
-        QPainter(this).fillRect(rect(), veil);
-    }
-
-private:
-    const Theme& theme_;
-};
-
 QString killQuestion(const ClusterSnapshot& snapshot, NodeId node)
 {
     std::uint64_t records = 0;
@@ -97,52 +78,12 @@ QString killQuestion(const ClusterSnapshot& snapshot, NodeId node)
         .arg(formatCount(records));
 }
 
-// What holds while the picture is not live, or is one of files.
-StatusMessageBar::Standing standingOf(const EngineBridge& bridge)
-{
-    if (!bridge.snapshot()) return {};
-    if (bridge.linkState() == LinkState::kLost)
-        return {
-            QObject::tr("\u2715 Link lost since %1: %2. The last state is shown, and no command "
-                        "is taken; the console goes on trying.")
-                .arg(formatDateTime(bridge.newest()->wallMs), bridge.linkDescription()),
-            true};
-    if (bridge.rewound())
-        return {QObject::tr("All views show %1 UTC, as far as it is remembered. Nothing can be "
-                            "changed there.")
-                    .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
-                false, QObject::tr("Back to live")};
-    if (bridge.paused())
-        return {QObject::tr("Paused at %1 UTC. The engine goes on; what happens meanwhile is kept.")
-                    .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
-                false, QObject::tr("Back to live")};
-    const QString shown =
-        formatDateTime(bridge.snapshot()->wallMs).section(u'.', 0, 0) + QStringLiteral(" UTC");
-    switch (bridge.sight()) {
-        case EngineSight::kLive:
-        case EngineSight::kEnded:
-        case EngineSight::kRecorded:
-            return {};
-        case EngineSight::kKilled:
-            return {QObject::tr("The last engine here was killed, crashed or failed: the next "
-                                "`foreshard run` recovers. This is the state at %1.")
-                        .arg(shown)};
-        case EngineSight::kElsewhere:
-            break;
-    }
-    if (bridge.liveEndpoint().isEmpty())
-        return {QObject::tr("An engine runs on this directory, without --listen: it cannot be "
-                            "watched live. These are its files at %1.")
-                    .arg(shown)};
-    return {QObject::tr("An engine runs on this directory. These are its files at %1.").arg(shown),
-            false, QObject::tr("Watch it live")};
-}
-
 }  // namespace
 
 MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWidget* parent)
     : QMainWindow(parent), bridge_(bridge), theme_(theme), options_(std::move(options))
 {
+    if (parent != nullptr) setWindowFlags(Qt::Widget);
     if (options_.readOnly || options_.cluster.mode == ClusterMode::kReadOnly)
         bridge_.setReadOnly(true);
     const QString name = options_.cluster.name.isEmpty()
@@ -235,7 +176,7 @@ QWidget* MainWindow::buildNavigation(QWidget* parent)
     bar->setFixedWidth(kNavigationWidth);
     auto* column = new QVBoxLayout(bar);
     column->setContentsMargins(space::kUnit, space::kBetweenCards, space::kUnit, 0);
-    column->setSpacing(space::kUnit);
+    column->setSpacing(space::kUnit / 2);
     navigation_ = new QButtonGroup(this);
     int number = 0;
     for (const Page& page : pages_) {
@@ -245,7 +186,7 @@ QWidget* MainWindow::buildNavigation(QWidget* parent)
         button->setCheckable(true);
         button->setToolButtonStyle(Qt::ToolButtonTextUnderIcon);
         button->setIconSize(QSize(20, 20));
-        button->setFixedSize(kNavigationWidth - 2 * space::kUnit, 52);
+        button->setFixedSize(kNavigationWidth - 2 * space::kUnit, 48);
         navigation_->addButton(button, number);
         button->setToolTip(tr("%1 (%2)").arg(
             page.title,
@@ -349,6 +290,11 @@ void MainWindow::connectPages()
                 messages_->ask(
                     [question] { return question; }, tr("Set it back"),
                     [this, shard, checkpoint] { restoreShard(bridge_, shard, checkpoint); });
+            });
+    connect(views_->findChild<OperatorsView*>(), &OperatorsView::resultsWanted, this,
+            [this](const std::string& name) {
+                views_->findChild<ResultsView*>()->showOperator(name);
+                showView(QStringLiteral("results"));
             });
     connect(views_->findChild<ResultsView*>(), &ResultsView::keyWanted, this,
             [this](const Bytes& key) { goTo({.title = {}, .key = key}); });
@@ -477,17 +423,15 @@ void MainWindow::handleLink()
 
 void MainWindow::refreshStanding()
 {
-    StatusMessageBar::Standing standing = standingOf(bridge_);
+    StatusMessageBar::Standing standing = standingOf(bridge_, time_->marks());
     standing.act = [this] {
         if (bridge_.paused()) return bridge_.setPaused(false);
+        if (bridge_.sight() == EngineSight::kLive)
+            return jump({.page = QStringLiteral("forecast")});
         Q_EMIT connectRequested(bridge_.liveEndpoint());
     };
     messages_->setStanding(std::move(standing));
-    const auto& events = bridge_.history().events();
-    if (events.empty()) return messages_->setQuiet(tr("Nothing has happened yet."));
-    messages_->setQuiet(
-        tr("%1 UTC  %2")
-            .arg(formatTime(events.back().wallMs).left(8), engineText(events.back().text)));
+    messages_->setQuiet(quietTextOf(bridge_.history()));
 }
 
 // Files that no engine checks as it reads them: damage in them would show up as a gap much later.
@@ -542,18 +486,21 @@ void MainWindow::askWhy(ShardId shard, std::optional<WallMillis> at) { why_->ask
 void MainWindow::loadLayout()
 {
     QSettings kept = consoleSettings();
-    restoreGeometry(kept.value(QStringLiteral("window/geometry")).toByteArray());
+    const bool first = !window()->isVisible();  // a further cluster leaves place and theme alone
+    if (first)
+        window()->restoreGeometry(kept.value(QStringLiteral("window/geometry")).toByteArray());
     restoreState(kept.value(QStringLiteral("window/state")).toByteArray(), kLayoutVersion);
     if (options_.startView.isEmpty())
         showView(kept.value(QStringLiteral("window/view")).toString());
-    if (kept.contains(QStringLiteral("window/theme")))
-        chooseTheme(themeKindFromName(kept.value(QStringLiteral("window/theme")).toString()));
+    const QString theme = kept.value(QStringLiteral("window/theme")).toString();
+    if (first && !theme.isEmpty() && theme != themeKindName(theme_.kind()))
+        chooseTheme(themeKindFromName(theme));
 }
 
 void MainWindow::saveLayout() const
 {
     QSettings kept = consoleSettings();
-    kept.setValue(QStringLiteral("window/geometry"), saveGeometry());
+    kept.setValue(QStringLiteral("window/geometry"), window()->saveGeometry());
     kept.setValue(QStringLiteral("window/state"), saveState(kLayoutVersion));
     kept.setValue(QStringLiteral("window/theme"), themeKindName(theme_.kind()));
     kept.setValue(QStringLiteral("window/view"), currentView());

@@ -48,6 +48,7 @@ public:
         SavedCluster cluster = {};                    // what is shown
     };
 
+    // With a parent it is a part of that one's window.
     MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWidget* parent = nullptr);
     ~MainWindow() override;
 
@@ -56,6 +57,8 @@ public:
     // False for an unknown name.
     bool showView(const QString& name);
     QString currentView() const;
+    // Asks first, then `act` is done; false: there is nothing to ask.
+    bool endsSomebodysStream(const QString& verb, std::function<void()> act);
 
     BoardView& boardView() { return *board_; }
     StatusMessageBar& messages() { return *messages_; }
@@ -82,7 +85,7 @@ public Q_SLOTS:
 Q_SIGNALS:
     // The engine at `endpoint` is to be watched instead.
     void connectRequested(const QString& endpoint);
-    // Something else is to be seen.
+    // Something else is to be seen as well.
     void startRequested();
 
 protected:
@@ -116,8 +119,6 @@ private:
     void showPage(std::size_t page);  // its place in pages_
     void refreshStanding();
     void checkStored();
-    // Asks first, then `act` is done; false: there is nothing to ask.
-    bool endsSomebodysStream(const QString& verb, std::function<void()> act);
     void allowCommands();
     void loadLayout();
     void saveLayout() const;

@@ -59,6 +59,8 @@ QAction* MainWindow::addTo(QMenu* menu, const QString& text, const QKeySequence&
 
 void MainWindow::buildMenus()
 {
+    // A desktop's own bar has room for one of a window's clusters only.
+    if (!isWindow()) menuBar()->setNativeMenuBar(false);
     buildFileMenu();
     buildViewMenu();
     buildEngineMenu();
@@ -73,7 +75,7 @@ void MainWindow::buildFileMenu()
     auto* file = menuBar()->addMenu(tr("&File"));
     auto* quit = addTo(file, tr("&Quit"), QKeySequence(QStringLiteral("Ctrl+Q")));
     quit->setMenuRole(QAction::QuitRole);
-    connect(quit, &QAction::triggered, this, &QWidget::close);
+    connect(quit, &QAction::triggered, window(), &QWidget::close);
     file->insertSeparator(quit);
     const auto add = [this, file, quit](const QString& text, const QKeySequence& key, auto act) {
         auto* action = new QAction(text, this);
@@ -83,16 +85,13 @@ void MainWindow::buildFileMenu()
         connect(action, &QAction::triggered, keeping_, act);
     };
     auto* other = addTo(file, tr("Another cluster\u2026"), QKeySequence::Open);
-    connect(other, &QAction::triggered, this, [this] {
-        const auto ask = [this] { Q_EMIT startRequested(); };
-        if (!endsSomebodysStream(tr("Stop and choose"), ask)) ask();
-    });
+    connect(other, &QAction::triggered, this, &MainWindow::startRequested);
     connect(empty_, &StatusEmptyPage::startRequested, other, &QAction::trigger);
     file->insertAction(quit, other);
     file->insertSeparator(quit);
     add(tr("Save this page\u2026"), QKeySequence::Save, &KeepingActs::askWhereToSave);
-    add(tr("Report of the last ten minutes\u2026"), QKeySequence(QStringLiteral("Ctrl+R")),
-        &KeepingActs::askWhereToReport);
+    add(tr("Report of a time range\u2026"), QKeySequence(QStringLiteral("Ctrl+R")),
+        &KeepingActs::askForReport);
     add(tr("Recording of the last ten minutes\u2026"), {}, &KeepingActs::askWhereToRecord);
     add(tr("Note this moment\u2026"), QKeySequence(QStringLiteral("Ctrl+N")),
         &KeepingActs::askForNote);

@@ -7,6 +7,7 @@
 #include "ui/views/events_view.h"
 #include "ui/views/forecast_view.h"
 #include "ui/views/load_charts.h"
+#include "ui/views/operators_view.h"
 #include "ui/views/raft_view.h"
 #include "ui/views/results_view.h"
 #include "ui/views/streams_view.h"
@@ -35,12 +36,14 @@ std::vector<Page> pages()
         {QStringLiteral("streams"), QObject::tr("Streams"), make<StreamsView>},
         {QStringLiteral("results"), QObject::tr("Results"), make<ResultsView>},
         {QStringLiteral("events"), QObject::tr("Events"), make<EventsView>},
+        {QStringLiteral("operators"), QObject::tr("Operators"), make<OperatorsView>},
     };
 }
 
 QKeySequence keyOfPage(std::size_t place)
 {
-    return QKeySequence(QStringLiteral("Ctrl+%1").arg((place + 1) % 10));
+    return QKeySequence(
+        (place < 10 ? QStringLiteral("Ctrl+%1") : QStringLiteral("Alt+%1")).arg((place + 1) % 10));
 }
 
 }  // namespace foreshard::ui

@@ -1,6 +1,6 @@
 #pragma once
-// The pages of the window, in the order of the navigation and of Ctrl+1 to Ctrl+9 and Ctrl+0: a row
-// here is all that a new page needs beside its widget and its icon.
+// The pages of the window, in the order of the navigation and of Ctrl+1 to Ctrl+0, then Alt+1: a
+// row here is all that a new page needs beside its widget and its icon.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 

@@ -6,6 +6,7 @@
 #include "ui/theme/formatting.h"
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/plain_table.h"
+#include "ui/widgets/shard_lanes.h"
 #include "ui/widgets/term_strip.h"
 
 #include <QBoxLayout>
@@ -13,6 +14,7 @@
 #include <QHeaderView>
 #include <QLabel>
 #include <QStackedWidget>
+#include <QStyledItemDelegate>
 #include <QTableView>
 
 #include <algorithm>
@@ -21,7 +23,8 @@ namespace foreshard::ui {
 
 namespace {
 
-constexpr int kMapFrom = 1000;  // pixels of the page; below, the log needs them all
+constexpr int kMapFrom = 1200;      // pixels of the page; below, the log needs them all
+constexpr int kOneLineFrom = 1080;  // pixels of the log
 
 // The newest change of the log that names `shard`.
 QString changedBy(const std::deque<AssignmentEntry>& entries, ShardId shard, WallMillis until)
@@ -81,7 +84,11 @@ RaftView::RaftView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     column->addWidget(strip_);
     auto* below = new QHBoxLayout;
     below->setSpacing(space::kBetweenCards);
-    below->addWidget(buildLog(), 3);
+    owners_ = new ShardLanes{ShardLanes::Kind::kOwner, bridge_, theme_, this};
+    auto* changes = new QVBoxLayout;
+    changes->addWidget(buildLog(), 2);
+    changes->addWidget(owners_, 3);
+    below->addLayout(changes, 3);
     below->addWidget(buildMap(), 1);
     column->addLayout(below, 1);
     pages_ = new QStackedWidget{this};
@@ -161,16 +168,28 @@ QWidget* RaftView::buildLog()
     logTable_ = makePlainTable(log_, tr("Assignment log, newest first"), panel);
     logTable_->setColumnWidth(RaftLogModel::kIndex, 64);
     logTable_->setColumnWidth(RaftLogModel::kTerm, 64);
-    logTable_->setColumnWidth(RaftLogModel::kKind, 116);
+    logTable_->setColumnWidth(RaftLogModel::kKind, 140);
     logTable_->setColumnWidth(RaftLogModel::kActor, 92);
     logTable_->setColumnWidth(RaftLogModel::kTime, 170);
-    auto* header = logTable_->horizontalHeader();
-    for (const int wide : {RaftLogModel::kPayload, RaftLogModel::kReason})
-        header->setSectionResizeMode(wide, QHeaderView::Stretch);
+    logTable_->horizontalHeader()->setSectionResizeMode(RaftLogModel::kPayload,
+                                                        QHeaderView::Stretch);
+    logTable_->setItemDelegate(new QStyledItemDelegate{logTable_});  // it can break lines
+    logTable_->installEventFilter(this);
     logTable_->viewport()->installEventFilter(this);
     column->addWidget(logTitle_);
     column->addWidget(logTable_, 1);
     return panel;
+}
+
+// In a narrow table sentences get two lines, and the room of the kind, which they tell too.
+void RaftView::fitLog()
+{
+    const bool narrow = logTable_->width() < kOneLineFrom;
+    logTable_->setColumnHidden(RaftLogModel::kKind, narrow);
+    logTable_->setColumnWidth(RaftLogModel::kReason, logTable_->width() / 5);
+    logTable_->setWordWrap(narrow);
+    logTable_->verticalHeader()->setDefaultSectionSize(space::kRowHeight
+                                                       + (narrow ? fontMetrics().height() : 0));
 }
 
 QWidget* RaftView::buildMap()
@@ -244,6 +263,7 @@ void RaftView::resizeEvent(QResizeEvent* event)
 {
     QWidget::resizeEvent(event);
     mapPanel_->setVisible(width() >= kMapFrom);
+    owners_->setVisible(height() >= ShardLanes::kPageHeightMin);
     refresh();
 }
 
@@ -255,6 +275,7 @@ void RaftView::showEvent(QShowEvent* event)
 
 bool RaftView::eventFilter(QObject* watched, QEvent* event)
 {
+    if (watched == logTable_ && event->type() == QEvent::Resize) fitLog();
     if (watched == logTable_->viewport()) {
         if (event->type() == QEvent::Enter) log_->setPaused(true);
         if (event->type() == QEvent::Leave) log_->setPaused(false);

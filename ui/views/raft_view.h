@@ -46,6 +46,7 @@ private:
     QWidget* buildLog();
     QWidget* buildMap();
     void showMap(const ClusterSnapshot& snapshot);
+    void fitLog();
     void applyTheme();
     void refresh();
 
@@ -60,6 +61,7 @@ private:
     QLabel* membersTitle_ = nullptr;
     QLabel* logTitle_ = nullptr;
     QLabel* mapTitle_ = nullptr;
+    QWidget* owners_ = nullptr;
     QWidget* mapPanel_ = nullptr;
     QTableView* memberTable_ = nullptr;
     QTableView* logTable_ = nullptr;

@@ -3,11 +3,14 @@
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/views/result_chart_panel.h"
+#include "ui/views/result_texts.h"
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/plain_table.h"
 #include "ui/widgets/share_delegate.h"
 
 #include <QBoxLayout>
+#include <QComboBox>
 #include <QDateTime>
 #include <QHeaderView>
 #include <QLabel>
@@ -16,6 +19,7 @@
 #include <QStackedWidget>
 
 #include <algorithm>
+#include <cmath>
 
 namespace foreshard::ui {
 
@@ -40,14 +44,21 @@ ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
         const auto at = static_cast<std::size_t>(row.row());
         if (at < keys_.size()) Q_EMIT keyWanted(keys_[at]);
     });
-    table_->horizontalHeader()->setStretchLastSection(true);
     shares_ = new ShareDelegate(theme, this);
     pages_ = new QStackedWidget(this);
     pages_->addWidget(
         makeEmptyLabel(tr("Results are read from the data directory, which is not on this machine. "
                           "There, `foreshard results --data DIR` prints them."),
                        pages_));
-    pages_->addWidget(table_);
+    auto* both = new QWidget(pages_);
+    chart_ = new ResultChartPanel(theme, both);
+    chart_->hide();
+    auto* stack = new QVBoxLayout(both);
+    stack->setContentsMargins(0, 0, 0, 0);
+    stack->setSpacing(space::kBetweenCards);
+    stack->addWidget(chart_, 4);
+    stack->addWidget(table_, 5);
+    pages_->addWidget(both);
     column->addWidget(pages_, 1);
     setFocusProxy(words_);
     connect(&bridge_, &EngineBridge::figuresChanged, this, [this] {
@@ -58,6 +69,12 @@ ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
 QWidget* ResultsView::buildQuestion()
 {
     auto* question = new QWidget(this);
+    operators_ = new QComboBox(question);
+    operators_->setAccessibleName(tr("Operator"));
+    operators_->setSizeAdjustPolicy(QComboBox::AdjustToContents);
+    operators_->hide();
+    connect(operators_, &QComboBox::activated, this,
+            [this] { showOperator(operators_->currentData().toString().toStdString()); });
     words_ = new QLineEdit(question);
     words_->setPlaceholderText(tr("Words in the key"));
     words_->setAccessibleName(tr("Words in the key"));
@@ -70,7 +87,8 @@ QWidget* ResultsView::buildQuestion()
     auto* row = new QHBoxLayout(question);
     row->setContentsMargins(0, 0, 0, 0);
     row->setSpacing(space::kInCard);
-    row->addWidget(words_, 1);
+    row->addWidget(operators_);
+    row->addWidget(words_, 4);
     row->addWidget(read_);
     row->addStretch(1);
     return question;
@@ -98,6 +116,13 @@ void ResultsView::search(const QString& words)
     read();
 }
 
+void ResultsView::showOperator(const std::string& name)
+{
+    operator_ = name;
+    by_ = 0;
+    read();
+}
+
 void ResultsView::sortBy(int column)
 {
     if (column > 0 && column >= columns_) return;  // the one that only compares
@@ -118,7 +143,8 @@ void ResultsView::read()
     ResultQuestion question;
     question.words = words_->text().toStdString();
     question.asOf = shownOffset();
-    if (by_ > 0) question.by = static_cast<std::size_t>(by_ - 1);
+    if (by_ > 0) question.by = static_cast<std::size_t>(by_);
+    question.name = operator_;
     const QString at = formatTime(QDateTime::currentMSecsSinceEpoch()).left(8);
     say(tr("Reading the checkpoints and what lies behind them\u2026"));
     workAside(this, bridge_.insight().results(question),
@@ -130,60 +156,67 @@ void ResultsView::read()
                       asOf
                           ? tr("as of offset %1, the moment that is shown").arg(formatOffset(*asOf))
                           : tr("read at %1 UTC").arg(at);
-                  say(tr("%1 of %2 keys, %3. The first %4 rows are shown. A click on a column's "
+                  say(tr("%1 of %2 rows, %3. The first %4 are shown. A click on a column's "
                          "name puts its highest first; Enter on a row finds the key's records.")
-                          .arg(formatCount(answer->keys), formatCount(answer->allKeys), moment,
+                          .arg(formatCount(answer->fitting), formatCount(answer->all), moment,
                                formatCount(answer->rows.size())));
               });
 }
 
 void ResultsView::showRows(const ResultRows& answer)
 {
-    QStringList headers;
-    for (std::size_t i = 0; i < answer.headers.size(); ++i) {
-        const QString name = plainText(answer.headers[i]);
-        headers << (i > 0 && static_cast<int>(i) == by_ ? tr("%1 \u25BE").arg(name) : name);
-    }
-    std::vector<QStringList> rows;
-    for (const auto& texts : answer.rows) {
-        QStringList row;
-        for (const std::string& text : texts)
-            row << plainText(text);
-        rows.push_back(std::move(row));
-    }
-    const QString compared = addShares(answer, rows);
-    if (!compared.isEmpty()) headers << compared;
-    rows_->setTable(std::move(headers), std::move(rows));
+    ResultTexts texts = textsOf(answer);
+    addShares(answer, texts);
+    if (by_ > 0 && by_ < columns_) texts.headers[by_] = tr("%1 \u25BE").arg(texts.headers[by_]);
+    QHeaderView& header = *table_->horizontalHeader();
+    header.setSectionResizeMode(QHeaderView::Interactive);
+    rows_->setNumberColumns(texts.numbers);
+    rows_->setTable(std::move(texts.headers), std::move(texts.rows));
     keys_ = answer.keyOfRow;
-    table_->resizeColumnsToContents();
-    table_->setColumnWidth(0, std::clamp(table_->columnWidth(0) + 24, 160, 480));
+    fitColumns(*table_);
+    const int last = rows_->columnCount() - 1;
+    if (!texts.numbers.contains(last) && header.length() < table_->viewport()->width())
+        header.setSectionResizeMode(last, QHeaderView::Stretch);
+    chart_->setBars(answer.overTime);
+    chart_->setVisible(!answer.overTime.series.empty());
+    showOperators(answer);
 }
 
-// A last column with the figures of one side by side: of the one that sorts, or else of the first.
-// Gives its name; empty when there is nothing to compare.
-QString ResultsView::addShares(const ResultRows& answer, std::vector<QStringList>& rows)
+void ResultsView::showOperators(const ResultRows& answer)
+{
+    operators_->clear();
+    for (const OperatorSnapshot& one : answer.operators)
+        operators_->addItem(operatorTitle(one), QString::fromStdString(one.name));
+    operators_->setCurrentIndex(static_cast<int>(answer.member));
+    operators_->setVisible(operators_->count() > 1);
+}
+
+// A last column with the figures of one side by side: of the one that sorts, or else of the first
+// with numbers. None when there is nothing to compare.
+void ResultsView::addShares(const ResultRows& answer, ResultTexts& texts)
 {
     table_->setItemDelegateForColumn(columns_, nullptr);
     columns_ = static_cast<int>(answer.headers.size());
-    const int by = by_ > 0 && by_ < columns_ ? by_ : 1;
+    if (texts.numbers.isEmpty()) return;
+    const int usual = answer.rankedBy ? static_cast<int>(*answer.rankedBy) : texts.numbers.front();
+    const int by = texts.numbers.contains(by_) ? by_ : usual;
     std::vector<double> figures;
     double most = 0;
-    for (const QStringList& row : rows) {
+    for (const QStringList& row : texts.rows) {
         bool ok = false;
-        const double figure = by < row.size() ? row[by].toDouble(&ok) : 0;
-        if (!ok || figure < 0) return {};
+        const double figure = row[by].toDouble(&ok);
+        if (!ok || !std::isfinite(figure) || figure < 0) return;
         figures.push_back(figure);
         most = std::max(most, figure);
     }
-    if (most <= 0) return {};
-    for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (most <= 0) return;
+    for (std::size_t i = 0; i < figures.size(); ++i) {
         figures[i] /= most;
-        rows[i] << formatPercent(static_cast<Ppm>(figures[i] * 1e6));
+        texts.rows[i] << formatPercent(static_cast<Ppm>(figures[i] * 1e6));
     }
     shares_->setShares(std::move(figures));
     table_->setItemDelegateForColumn(columns_, shares_);
-    return tr("%1, beside the highest here")
-        .arg(plainText(answer.headers[static_cast<std::size_t>(by)]));
+    texts.headers << tr("%1, compared").arg(texts.headers[by]);
 }
 
 void ResultsView::say(const QString& text) { state_->setText(text); }

@@ -1,7 +1,7 @@
 #pragma once
-// The Results page: what the operator has made of the stream, key by key, searchable, with the
-// highest of any column first, and as it was at the moment that all views show. Read from the data
-// directory on another thread, when somebody asks.
+// The Results page: what an operator has made of the stream, key by key and over event time,
+// searchable, with the highest of any column first, and as it was at the moment that all views
+// show. Read from the data directory on another thread, when somebody asks.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
@@ -9,6 +9,7 @@
 
 #include <optional>
 
+class QComboBox;
 class QLabel;
 class QLineEdit;
 class QPushButton;
@@ -17,6 +18,8 @@ class QTableView;
 
 namespace foreshard::ui {
 
+class ResultChartPanel;
+struct ResultTexts;
 class ShareDelegate;
 class TextRowsModel;
 
@@ -27,6 +30,7 @@ public:
     ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
 
     void search(const QString& words);
+    void showOperator(const std::string& name);
 
 Q_SIGNALS:
     void keyWanted(const foreshard::Bytes& key);  // where are its records?
@@ -40,13 +44,17 @@ private:
     void sortBy(int column);
     void read();
     void showRows(const ResultRows& rows);
-    QString addShares(const ResultRows& answer, std::vector<QStringList>& rows);
+    void showOperators(const ResultRows& answer);
+    void addShares(const ResultRows& answer, ResultTexts& texts);
     void say(const QString& text);
     std::optional<Offset> shownOffset() const;
 
     EngineBridge& bridge_;
     std::vector<Bytes> keys_;  // of the rows
     TextRowsModel* rows_;
+    std::string operator_;  // the name of the one that is asked for
+    QComboBox* operators_ = nullptr;
+    ResultChartPanel* chart_ = nullptr;
     QLineEdit* words_ = nullptr;
     QPushButton* read_ = nullptr;
     QLabel* state_ = nullptr;
@@ -54,7 +62,7 @@ private:
     ShareDelegate* shares_ = nullptr;
     QStackedWidget* pages_ = nullptr;  // why there are none, or the table
     int columns_ = 0;                  // of the answer; the table may have one more, to compare
-    int by_ = 0;                       // the column whose highest come first; 0: by key
+    int by_ = 0;                       // the column whose highest come first; 0: as they are
     std::uint64_t asked_ = 0;          // grows: only the newest answer counts
 };
 

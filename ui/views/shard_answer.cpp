@@ -9,11 +9,20 @@
 
 namespace foreshard::ui {
 
-QString answerOf(const ShardSnapshot& shard)
+QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
 {
     QString text = QObject::tr("A checkpoint every %1: %2.")
                        .arg(formatInterval(shard.intervalMs), engineText(shard.intervalReason));
     const QString node = nodeName(shard.node);
+    const bool dead = std::ranges::any_of(snapshot.nodes, [&shard](const NodeSnapshot& one) {
+        return one.id == shard.node && one.state == NodeState::kDead;
+    });
+    if (dead)
+        return QObject::tr(
+                   "It was on %1, which is dead. Its records wait in the buffer box until it is "
+                   "restored; none is lost.")
+                   .arg(node)
+               + u'\n' + text;
     const QString away = formatMillis(static_cast<double>(shard.recoveryEstimateMs));
     if (shard.hasStandby && shard.standbyReady)
         text += u'\n'

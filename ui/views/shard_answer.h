@@ -8,8 +8,8 @@
 
 namespace foreshard::ui {
 
-// Why its interval is what it is, and what comes if its node dies now.
-QString answerOf(const ShardSnapshot& shard);
+// Why its interval is what it is, and what comes if its node dies now, or since it has.
+QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot);
 
 // What makes a node busy, and what comes if it dies now.
 QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot);

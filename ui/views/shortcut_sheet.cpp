@@ -29,10 +29,11 @@ std::vector<ShortcutGroup> shortcutGroups(const QList<QAction*>& actions)
         const QString key = action->shortcut().toString(QKeySequence::NativeText);
         if (key.isEmpty()) continue;
         const QString portable = action->shortcut().toString();
-        const bool isPage = portable.startsWith(QStringLiteral("Ctrl+")) && portable.size() == 6
-                            && portable.back().isDigit();
+        const bool isPage = portable.section(u'+', 1).size() == 1 && portable.back().isDigit();
         (isPage ? pages : everywhere).keys.emplace_back(key, plainTitle(*action));
     }
+    everywhere.keys.emplace_back(tr("Ctrl+Tab"), tr("The next cluster; with Shift the one before"));
+    everywhere.keys.emplace_back(tr("Ctrl+W"), tr("Close one of several clusters"));
     return {
         std::move(everywhere),
         std::move(pages),

@@ -1,16 +1,21 @@
 #include "ui/views/stream_dialog.h"
 
+#include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/views/job_form.h"
+#include "ui/views/result_texts.h"
 #include "ui/widgets/plain_table.h"
 
+#include <QBoxLayout>
+#include <QClipboard>
 #include <QComboBox>
 #include <QDialogButtonBox>
-#include <QFormLayout>
+#include <QGuiApplication>
 #include <QLabel>
+#include <QPlainTextEdit>
 #include <QPushButton>
-#include <QTableView>
-#include <QVBoxLayout>
+#include <QScrollArea>
 
 #include <algorithm>
 #include <utility>
@@ -18,98 +23,234 @@
 namespace foreshard::ui {
 namespace {
 
-bool isNumber(const std::string& text)
+constexpr int kFormWidth = 360;
+constexpr int kTypingMs = 200;
+
+bool stays(const TriedRow& row)
 {
-    bool ok = false;
-    static_cast<void>(QString::fromStdString(text).toDouble(&ok));
-    return ok;
+    return row.reason == RejectReason::kNone && !row.late && !row.duplicate;
 }
 
-// Of the columns whose texts come again the one with the most of them: keys, and not grades.
-std::size_t likelyKey(const StreamPreview& preview)
+QString fateOf(const TriedRow& row)
 {
-    std::size_t best = 0;
-    std::size_t most = 1;
-    for (std::size_t field = 0; field < preview.fields.size(); ++field) {
-        std::vector<std::string> texts;
-        for (const auto& row : preview.rows)
-            texts.push_back(row[field]);
-        std::sort(texts.begin(), texts.end());
-        const auto different =
-            static_cast<std::size_t>(std::unique(texts.begin(), texts.end()) - texts.begin());
-        if (different <= most || different == preview.rows.size()) continue;
-        most = different;
-        best = field;
-    }
-    return best;
+    if (stays(row)) return QObject::tr("\u2713 stays");
+    if (row.late) return QObject::tr("\u25B3 late");
+    if (row.duplicate) return QObject::tr("duplicate");
+    if (row.reason == RejectReason::kFiltered) return QObject::tr("left out");
+    return engineText(rejectReasonText(row.reason));
+}
+
+QString summaryOf(const StreamTrial& trial)
+{
+    const auto count = [&trial](bool (*which)(const TriedRow&)) {
+        return static_cast<std::uint64_t>(
+            std::count_if(trial.rows.begin(), trial.rows.end(), which));
+    };
+    QStringList parts{QObject::tr("%1 of %2 stay")
+                          .arg(formatCount(count(stays)), formatCount(trial.rows.size()))};
+    const auto add = [&](const QString& words, bool (*which)(const TriedRow&)) {
+        if (const std::uint64_t rows = count(which); rows > 0)
+            parts << words.arg(formatCount(rows));
+    };
+    const auto faulty = [](const TriedRow& row) { return isFault(row.reason); };
+    add(QObject::tr("%1 left out"),
+        [](const TriedRow& row) { return row.reason == RejectReason::kFiltered; });
+    add(QObject::tr("%1 late"), [](const TriedRow& row) { return row.late; });
+    add(QObject::tr("%1 dropped as duplicates"), [](const TriedRow& row) { return row.duplicate; });
+    if (const auto first = std::find_if(trial.rows.begin(), trial.rows.end(), faulty);
+        first != trial.rows.end())
+        parts << QObject::tr("%1 rejected (line %2: %3)")
+                     .arg(formatCount(count(faulty)), formatCount(first->line), fateOf(*first));
+    if (!trial.absentField.empty())
+        parts << QObject::tr("none has a field %1").arg(plainText(trial.absentField, 40));
+    return parts.join(QStringLiteral(", "));
+}
+
+// The next round one above, as --operator takes it: "2m".
+QString spanAbove(std::int64_t ms)
+{
+    for (const auto& [unit, letter] :
+         {std::pair<std::int64_t, QChar>{kDayMs, u'd'}, {3'600'000, u'h'}, {60'000, u'm'}})
+        if (ms >= unit) return QString::number(ms / unit + 1) + letter;
+    return QString::number(ms / 1000 + 1) + u's';
 }
 
 }  // namespace
 
 StreamDialog::StreamDialog(const Theme& theme, StreamPreview preview, QWidget* parent)
-    : QDialog(parent), preview_(std::move(preview))
+    : QDialog(parent), theme_(theme), preview_(std::move(preview))
 {
     setWindowTitle(tr("Read a file as a stream"));
-    QStringList names;
-    for (const std::string& field : preview_.fields)
-        names << plainText(field);
-    std::vector<QStringList> rows;
-    for (const auto& row : preview_.rows) {
-        QStringList& texts = rows.emplace_back();
-        for (const std::string& text : row)
-            texts << plainText(text, 80);
-    }
-    auto* model = new TextRowsModel(names, this);
-    model->setRows(std::move(rows));
-    auto* source = new QLabel(plainText(preview_.source), this);
-    source->setTextFormat(Qt::PlainText);
-    source->setWordWrap(true);
-    source->setProperty("role", QStringLiteral("soft"));
-    key_ = new QComboBox(this);
-    key_->addItems(names);
-    key_->setCurrentIndex(static_cast<int>(likelyKey(preview_)));
-    value_ = new QComboBox(this);
-    value_->addItem(tr("nothing: records are counted"));
-    for (std::size_t i = 0; i < preview_.fields.size(); ++i) {
-        const bool adds = std::any_of(preview_.rows.begin(), preview_.rows.end(),
-                                      [i](const auto& row) { return isNumber(row[i]); });
-        if (adds) value_->addItem(names[static_cast<int>(i)], static_cast<int>(i));
-    }
+    setFont(theme.body());
+    formArea_ = new QScrollArea(this);
+    form_ = new JobForm(theme, preview_, formArea_);
+    formArea_->setWidget(form_);
+    formArea_->setWidgetResizable(true);
+    formArea_->setFrameShape(QFrame::NoFrame);
+    formArea_->setFocusPolicy(Qt::NoFocus);
+    formArea_->setFixedWidth(kFormWidth);
+    wait_ = new QPushButton(this);
+    wait_->setAutoDefault(false);
+    connect(wait_, &QPushButton::clicked, this, [this] { form_->setLateness(lateness_); });
+    auto* sheets = new QVBoxLayout;
+    sheets->addWidget(buildSheet(rows_, tr("The first rows"), wait_), 5);
+    sheets->addWidget(buildSheet(results_, tr("Their results")), 4);
+    wait_->hide();
+    auto* sides = new QHBoxLayout;
+    sides->addWidget(formArea_);
+    sides->addLayout(sheets, 1);
+    command_ = new QPlainTextEdit(this);
+    command_->setAccessibleName(tr("The same as a command"));
+    command_->setReadOnly(true);
+    command_->setFont(theme.mono());
+    command_->setFixedHeight(3 * QFontMetrics(theme.mono()).lineSpacing() + space::kAroundPanel
+                             + space::kUnit);
+    auto* column = new QVBoxLayout(this);
+    column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
+                               space::kBetweenCards);
+    column->setSpacing(space::kBetweenCards);
+    column->addLayout(sides, 1);
+    column->addWidget(command_);
+    column->addLayout(buildEnd());
+    typing_.setSingleShot(true);
+    connect(&typing_, &QTimer::timeout, this, &StreamDialog::tryOut);
+    connect(form_, &JobForm::changed, this, &StreamDialog::followWords);
+    resize(1180, 700);
+    followWords();
+    tryOut();
+}
+
+QWidget* StreamDialog::buildSheet(Sheet& sheet, const QString& title, QWidget* act)
+{
+    auto* panel = new QFrame(this);
+    panel->setProperty("role", QStringLiteral("panel"));
+    auto* name = new QLabel(title, panel);
+    name->setFont(theme_.title());
+    sheet.words = new QLabel(panel);
+    sheet.words->setTextFormat(Qt::PlainText);
+    sheet.words->setWordWrap(true);
+    sheet.words->setProperty("role", QStringLiteral("soft"));
+    sheet.model = new TextRowsModel({}, this);
+    sheet.table = makePlainTable(sheet.model, title, panel);
+    auto* head = new QHBoxLayout;
+    head->setContentsMargins(space::kInCard, 0, 0, 0);
+    head->setSpacing(space::kBetweenCards);
+    head->addWidget(name);
+    head->addWidget(sheet.words, 1);
+    if (act != nullptr) head->addWidget(act);
+    auto* column = new QVBoxLayout(panel);
+    column->addLayout(head);
+    column->addWidget(sheet.table, 1);
+    return panel;
+}
+
+QLayout* StreamDialog::buildEnd()
+{
+    auto* copy = new QPushButton(tr("Copy the command"), this);
+    copy->setAutoDefault(false);
+    connect(copy, &QPushButton::clicked, this,
+            [this] { QGuiApplication::clipboard()->setText(commandLineOf(words())); });
     rate_ = new QComboBox(this);
+    rate_->setAccessibleName(tr("How fast the file is read"));
     for (const int rate : {100, 1000, 10'000})
         rate_->addItem(tr("%1 records a second").arg(formatCount(static_cast<std::uint64_t>(rate))),
                        QString::number(rate));
     rate_->addItem(tr("As fast as it goes"), QStringLiteral("max"));
     rate_->setCurrentIndex(1);
-    auto* form = new QFormLayout;
-    form->addRow(tr("Records belong together by"), key_);
-    form->addRow(tr("Add up"), value_);
-    form->addRow(tr("Read"), rate_);
+    connect(rate_, &QComboBox::currentIndexChanged, this, &StreamDialog::followWords);
     auto* buttons = new QDialogButtonBox(QDialogButtonBox::Cancel, this);
-    buttons->addButton(tr("Start"), QDialogButtonBox::AcceptRole)->setDefault(true);
+    start_ = new QPushButton(tr("Start"), this);
+    start_->setProperty("role", QStringLiteral("primary"));
+    buttons->addButton(start_, QDialogButtonBox::AcceptRole);
+    start_->setDefault(true);
     connect(buttons, &QDialogButtonBox::accepted, this, &QDialog::accept);
     connect(buttons, &QDialogButtonBox::rejected, this, &QDialog::reject);
-    auto* column = new QVBoxLayout(this);
-    column->setSpacing(space::kAroundPanel);
-    column->addWidget(source);
-    auto* table = makePlainTable(model, tr("How the file begins"), this);
-    table->resizeColumnsToContents();
-    column->addWidget(table, 1);
-    column->addLayout(form);
-    column->addWidget(buttons);
-    setFont(theme.body());
-    resize(720, 520);
+    auto* row = new QHBoxLayout;
+    row->addWidget(copy);
+    row->addStretch(1);
+    row->addWidget(rate_);
+    row->addWidget(buttons);
+    return row;
+}
+
+// Only what has been tried can be started.
+void StreamDialog::followWords()
+{
+    command_->setPlainText(commandLineOf(words()));
+    start_->setEnabled(!preview_.tryOut);
+    typing_.start(kTypingMs);
+}
+
+void StreamDialog::tryOut()
+{
+    typing_.stop();
+    if (!preview_.tryOut || std::exchange(trying_, true)) return;
+    const JobWords job = form_->words();
+    const Work<StreamTrial> work = [attempt = preview_.tryOut, job](const WorkWatch&) {
+        return Result<StreamTrial>(attempt(job));
+    };
+    workAside(this, work, [this, job](const Result<StreamTrial>& trial) {
+        trying_ = false;
+        if (job != form_->words()) return tryOut();
+        showTrial(*trial);
+    });
+}
+
+void StreamDialog::showTrial(const StreamTrial& trial)
+{
+    start_->setEnabled(!trial.fault);
+    lateness_ = spanAbove(trial.disorderMs);
+    wait_->setText(tr("Wait %1 for late ones").arg(lateness_));
+    wait_->setVisible(std::any_of(trial.rows.begin(), trial.rows.end(),
+                                  [](const TriedRow& row) { return row.late; }));
+    ResultTexts texts = textsOf(trial.results);
+    results_.model->setNumberColumns(texts.numbers);
+    results_.model->setTable(std::move(texts.headers), std::move(texts.rows));
+    fitColumns(*results_.table);
+    if (QWidget* said = form_->showFault(trial.fault)) {
+        // The rows stay: they show which fields there are.
+        rows_.words->setText(tr("as they were before the fault"));
+        results_.words->setText(tr("none, until what is marked at the left is mended"));
+        QTimer::singleShot(0, said, [this, said] { formArea_->ensureWidgetVisible(said); });
+        return;
+    }
+    results_.words->setText(
+        tr("%1 of %2 rows")
+            .arg(formatCount(trial.results.rows.size()), formatCount(trial.results.all)));
+    showRows(trial);
+}
+
+void StreamDialog::showRows(const StreamTrial& trial)
+{
+    const Tokens& t = theme_.tokens();
+    QStringList headers{tr("Line"), tr("What happens")};
+    const std::size_t made = trial.fields.size() - preview_.fields.size();
+    for (std::size_t i = 0; i < trial.fields.size(); ++i) {
+        const QString name = plainText(trial.fields[i], 80);
+        headers << (i < made ? tr("%1 (new)").arg(name) : name);
+    }
+    std::vector<QStringList> rows;
+    QList<QColor> inks;
+    for (const TriedRow& row : trial.rows) {
+        QStringList& texts = rows.emplace_back(QStringList{formatCount(row.line), fateOf(row)});
+        for (const std::string& text : row.texts)
+            texts << plainText(text, 80);
+        inks << (stays(row) ? t.text : row.late || isFault(row.reason) ? t.failed : t.textFaint);
+    }
+    rows_.words->setText(summaryOf(trial));
+    rows_.model->setNumberColumns({0});
+    rows_.model->setRowInks(inks);
+    rows_.model->setTable(std::move(headers), std::move(rows));
+    fitColumns(*rows_.table);
 }
 
 StreamWords StreamDialog::words() const
 {
-    const auto field = [this](int index) {
-        return QString::fromStdString(preview_.fields[static_cast<std::size_t>(index)]);
-    };
-    const QVariant value = value_->currentData();
-    return {QString::fromStdString(preview_.source), QString::fromStdString(preview_.pattern),
-            field(key_->currentIndex()), value.isValid() ? field(value.toInt()) : QString(),
-            rate_->currentData().toString()};
+    return {QString::fromStdString(preview_.source),
+            QString::fromStdString(preview_.pattern),
+            {},
+            rate_->currentData().toString(),
+            form_->words()};
 }
 
 }  // namespace foreshard::ui

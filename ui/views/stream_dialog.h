@@ -1,15 +1,23 @@
 #pragma once
-// A file that becomes a stream: how it begins, what its records are grouped by and what is added
-// up, and how fast it is read.
+// A file that becomes a stream: what is done with its rows and how fast it is read, beside what
+// that makes of the first ones, and the command that does the same.
 #include "ui/bridge/saved_clusters.h"
 #include "ui/bridge/stream_preview.h"
 #include "ui/theme/theme.h"
 
 #include <QDialog>
+#include <QTimer>
 
 class QComboBox;
+class QLabel;
+class QPlainTextEdit;
+class QScrollArea;
+class QTableView;
 
 namespace foreshard::ui {
+
+class JobForm;
+class TextRowsModel;
 
 class StreamDialog final : public QDialog {
     Q_OBJECT
@@ -21,10 +29,32 @@ public:
     StreamWords words() const;
 
 private:
+    struct Sheet {
+        QLabel* words = nullptr;
+        TextRowsModel* model = nullptr;
+        QTableView* table = nullptr;
+    };
+
+    QWidget* buildSheet(Sheet& sheet, const QString& title, QWidget* act = nullptr);
+    QLayout* buildEnd();
+    void followWords();
+    void tryOut();
+    void showTrial(const StreamTrial& trial);
+    void showRows(const StreamTrial& trial);
+
+    const Theme& theme_;
     StreamPreview preview_;
-    QComboBox* key_ = nullptr;
-    QComboBox* value_ = nullptr;  // the first one: nothing is added up
+    JobForm* form_ = nullptr;
+    QScrollArea* formArea_ = nullptr;
+    Sheet rows_;
+    Sheet results_;
+    QPushButton* wait_ = nullptr;
+    QString lateness_;  // that would take all of the first rows
     QComboBox* rate_ = nullptr;
+    QPlainTextEdit* command_ = nullptr;
+    QPushButton* start_ = nullptr;
+    QTimer typing_;
+    bool trying_ = false;  // one at a time
 };
 
 }  // namespace foreshard::ui

@@ -11,7 +11,9 @@
 #include <QToolTip>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
+#include <utility>
 
 namespace foreshard::ui {
 namespace {
@@ -22,6 +24,9 @@ constexpr double kReach = 5;
 constexpr int kTimesHeight = 14;
 constexpr int kMarksHeight = 13;
 constexpr double kGlyphWidth = 14;
+constexpr std::array kWeightiestFirst = {HappeningKind::kNote, HappeningKind::kFailure,
+                                         HappeningKind::kElection, HappeningKind::kPlan,
+                                         HappeningKind::kAlert};
 
 QColor inkOf(HappeningKind kind, const Tokens& t)
 {
@@ -103,10 +108,14 @@ WallMillis TimeStrip::timeAt(double x) const
 
 const Happening* TimeStrip::markAt(double x) const
 {
+    // The one whose glyph is seen goes before a nearer one.
+    const auto rank = [this, x](const Happening& mark) {
+        return std::pair(std::find(kWeightiestFirst.begin(), kWeightiestFirst.end(), mark.kind),
+                         std::abs(xOf(mark.wallMs) - x));
+    };
     const Happening* best = nullptr;
     for (const Happening& mark : marks_) {
-        const double away = std::abs(xOf(mark.wallMs) - x);
-        if (away <= kReach && (best == nullptr || away < std::abs(xOf(best->wallMs) - x)))
+        if (rank(mark).second <= kReach && (best == nullptr || rank(mark) < rank(*best)))
             best = &mark;
     }
     return best;
@@ -148,12 +157,20 @@ void TimeStrip::toOldest()
 
 void TimeStrip::mousePressEvent(QMouseEvent* event)
 {
-    if (event->button() == Qt::LeftButton) scrubTo(event->position().x());
+    if (event->button() != Qt::LeftButton) return;
+    const double x = event->position().x();
+    const Happening* mark = markAt(x);
+    if (mark == nullptr || x >= xOf(toMs_) - kReach) return scrubTo(x);
+    bridge_.rewind(std::max(mark->wallMs, mark->target.atMs));
 }
 
 void TimeStrip::mouseMoveEvent(QMouseEvent* event)
 {
-    if (event->buttons().testFlag(Qt::LeftButton)) scrubTo(event->position().x());
+    if (!event->buttons().testFlag(Qt::LeftButton)) return;
+    // A hand that trembles on the mark it has pressed stays there.
+    const Happening* mark = markAt(event->position().x());
+    if (mark == nullptr || shownMs() != std::max(mark->wallMs, mark->target.atMs))
+        scrubTo(event->position().x());
 }
 
 void TimeStrip::keyPressEvent(QKeyEvent* event)
@@ -266,9 +283,7 @@ void TimeStrip::paintMarks(QPainter& painter, const QRectF& box) const
     }
     // Where glyphs would lie on each other, the weightiest one is seen.
     std::vector<double> taken;
-    for (const HappeningKind kind :
-         {HappeningKind::kNote, HappeningKind::kFailure, HappeningKind::kElection,
-          HappeningKind::kPlan, HappeningKind::kAlert}) {
+    for (const HappeningKind kind : kWeightiestFirst) {
         painter.setPen(inkOf(kind, t));
         for (const Happening& mark : marks_) {
             const double x = std::round(xOf(mark.wallMs));

@@ -1,8 +1,12 @@
 #include "ui/views/tour.h"
 
+#include "ui/views/why_sheet.h"
+
 #include <QBoxLayout>
 #include <QLabel>
 #include <QPushButton>
+
+#include <algorithm>
 
 namespace foreshard::ui {
 
@@ -12,6 +16,13 @@ LogIndex newestPlan(const EngineBridge& bridge)
 {
     const SnapshotPtr& newest = bridge.newest();
     return newest && !newest->plans.empty() ? newest->plans.back().index : 0;
+}
+
+bool saysWhy(const QWidget& window)
+{
+    const auto sheets = window.findChildren<WhySheet*>();
+    return std::any_of(sheets.begin(), sheets.end(),
+                       [](const WhySheet* one) { return one->isVisible(); });
 }
 
 }  // namespace
@@ -29,8 +40,7 @@ Tour::Tour(EngineBridge& bridge, const Theme& theme, QWidget* parent)
          QStringLiteral("board"), selected},
         {tr("The inspector on the right says why it is busy and what its node's death would cost. "
             "Press Y for the whole story."),
-         QStringLiteral("board"),
-         {}},
+         QStringLiteral("board"), [this] { return saysWhy(*window()); }},
         {tr("Drag the card to another node, or press M, choose one with the arrows, and Enter. "
             "Ctrl+Z takes it back."),
          QStringLiteral("board"), [this] { return newestPlan(bridge_) != plansBefore_; }},

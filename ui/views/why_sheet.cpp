@@ -6,18 +6,36 @@
 
 #include <QPlainTextEdit>
 #include <QPushButton>
+#include <QTextCursor>
 #include <QVBoxLayout>
 
 namespace foreshard::ui {
 namespace {
 
-QString linesOf(const std::string& answer)
+// "  topic: words" begins a paragraph, with its topic in bold; what is indented further belongs to
+// it.
+void write(QPlainTextEdit& sheet, const std::string& answer, ShardId shard)
 {
     constexpr int kLineMax = 1000;
-    QStringList lines = QString::fromStdString(answer).split(u'\n');
-    for (QString& line : lines)
-        line = engineText(line.toStdString(), kLineMax);
-    return lines.join(u'\n');
+    const QTextCharFormat plain;
+    QTextCharFormat bold;
+    bold.setFontWeight(QFont::Bold);
+    sheet.clear();
+    QTextCursor cursor(sheet.document());
+    for (const QString& said : QString::fromStdString(answer).split(u'\n', Qt::SkipEmptyParts)) {
+        QString line = engineText(said.toStdString(), kLineMax).trimmed();
+        const bool detail = said.startsWith(QStringLiteral("    "));
+        const bool topic = !detail && said.startsWith(u' ') && line.contains(u':');
+        if (topic || said.startsWith(QStringLiteral("    instead of")))
+            line.remove(shardName(shard) + QStringLiteral(": "));
+        if (!cursor.atStart()) cursor.insertBlock();
+        if (topic) cursor.insertBlock();
+        if (detail) line.prepend(QStringLiteral("\u2022 "));
+        const qsizetype head = topic ? line.indexOf(u':') + 1 : 0;
+        cursor.insertText(line.left(head), bold);
+        cursor.insertText(line.mid(head), plain);
+    }
+    sheet.moveCursor(QTextCursor::Start);
 }
 
 }  // namespace
@@ -36,7 +54,7 @@ WhySheet::WhySheet(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     auto* column = new QVBoxLayout(this);
     column->addWidget(answer_, 1);
     column->addWidget(close, 0, Qt::AlignRight);
-    resize(760, 300);
+    resize(880, 560);
 }
 
 void WhySheet::ask(ShardId shard, std::optional<WallMillis> at)
@@ -49,10 +67,10 @@ void WhySheet::ask(ShardId shard, std::optional<WallMillis> at)
     answer_->setAccessibleName(windowTitle());
     answer_->setPlainText(tr("Looking it up\u2026"));
     workAside(this, bridge_.insight().why(bridge_.history(), shard, at),
-              [this, asked = ++asked_](const Result<std::string>& answer) {
+              [this, shard, asked = ++asked_](const Result<std::string>& answer) {
                   if (asked != asked_) return;
-                  answer_->setPlainText(answer.ok() ? linesOf(*answer)
-                                                    : engineText(answer.error().message));
+                  if (answer.ok()) return write(*answer_, *answer, shard);
+                  answer_->setPlainText(engineText(answer.error().message));
               });
     show();
     raise();

@@ -25,6 +25,17 @@ ForecastPoint pointOf(const NodeSample& sample)
     return {sample.wallMs, sample.predicted, sample.predicted, sample.predicted, sample.load};
 }
 
+// Three hairlines side by side: Qt makes a polygon of a wider line, and fills that far more slowly.
+void drawCurve(QPainter& painter, const QPolygonF& curve, const QColor& ink, Qt::PenStyle style)
+{
+    QPen pen(ink, 0, style);
+    const double scale = painter.device()->devicePixelRatioF();
+    if (style == Qt::DashLine) pen.setDashPattern({6 * scale, 4 * scale});
+    painter.setPen(pen);
+    for (const QPointF aside : {QPointF(-0.3, -0.2), QPointF(0.3, -0.2), QPointF(0, 0.3)})
+        painter.drawPolyline(curve.translated(aside));
+}
+
 }  // namespace
 
 ForecastBand::ForecastBand(const Theme& theme, QWidget* parent) : QWidget(parent), theme_(theme)
@@ -141,12 +152,11 @@ void ForecastBand::paintEvent(QPaintEvent*)
     }
     painter.setPen(Qt::NoPen);
     painter.setBrush(t.band);
+    painter.setRenderHint(QPainter::Antialiasing, false);  // its edge is too faint to show steps
     painter.drawPolygon(upper + lower);
-    painter.setBrush(Qt::NoBrush);
-    painter.setPen(QPen(t.predicted, 1.5, Qt::DashLine));
-    painter.drawPolyline(said);
-    painter.setPen(QPen(t.actual, 1.5));
-    painter.drawPolyline(came);
+    painter.setRenderHint(QPainter::Antialiasing);
+    drawCurve(painter, said, t.predicted, Qt::DashLine);
+    drawCurve(painter, came, t.actual, Qt::SolidLine);
 }
 
 }  // namespace foreshard::ui

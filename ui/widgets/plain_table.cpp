@@ -3,6 +3,8 @@
 #include "ui/theme/tokens.h"
 #include "ui/widgets/plain_cell_delegate.h"
 
+#include <algorithm>
+
 namespace foreshard::ui {
 
 QTableView* makePlainTable(QAbstractItemModel* model, const QString& accessibleName,
@@ -21,6 +23,26 @@ QTableView* makePlainTable(QAbstractItemModel* model, const QString& accessibleN
     table->horizontalHeader()->setHighlightSections(false);
     table->setAccessibleName(accessibleName);
     return table;
+}
+
+void fitColumns(QTableView& table)
+{
+    constexpr int kRowsMeasured = 1000;
+    constexpr int kWidthMax = 320;
+    // The style's own hint counts the padding twice.
+    constexpr int kPadding = 4 * space::kInCard;
+    const QAbstractItemModel& model = *table.model();
+    for (int column = 0; column < model.columnCount(); ++column) {
+        int width = table.horizontalHeader()->sectionSizeHint(column);
+        qsizetype longest = 0;
+        for (int row = 0; row < std::min(model.rowCount(), kRowsMeasured); ++row) {
+            const QString text = model.index(row, column).data().toString();
+            if (text.size() <= longest) continue;
+            longest = text.size();
+            width = std::max(width, table.fontMetrics().horizontalAdvance(text) + kPadding);
+        }
+        table.setColumnWidth(column, std::min(width, kWidthMax));
+    }
 }
 
 void hideRowsAfter(QTableView& table, WallMillis until,

@@ -14,6 +14,9 @@ namespace foreshard::ui {
 QTableView* makePlainTable(QAbstractItemModel* model, const QString& accessibleName,
                            QWidget* parent);
 
+// Each column as wide as its first rows need, within reason.
+void fitColumns(QTableView& table);
+
 // Of rows with the newest first: hides those after `until`; 0: none.
 void hideRowsAfter(QTableView& table, WallMillis until,
                    const std::function<WallMillis(int row)>& timeOf);

@@ -1,7 +1,9 @@
 // What the console has worked out for it, from what it remembers.
 #include "app/console_insight.h"
+#include "app/shard_moment.h"
 #include "engine/history/history_store.h"
 #include "engine/model/data_directory.h"
+#include "engine/model/interval_change.h"
 
 #include <QTemporaryDir>
 #include <QtTest>
@@ -68,12 +70,30 @@ private Q_SLOTS:
         QVERIFY(answer.ok());
         for (const char* part :
              {"shard 1 at ", "load: 70 %", "checkpoint every 100 ms, was 500: high: predicted 70 %",
-              "decided from: forecast 65 %", "instead of: shard 1: checkpoint every 500 ms"})
+              "decided from: forecast 65 %", "instead of: shard 1: checkpoint every 500 ms ("})
             QVERIFY2(answer->find(part) != std::string::npos, answer->c_str());
         const auto before = why(minute.history, ShardId{1}, minute.now.wallMs - 4000)({});
         QVERIFY(before.ok());
         QVERIFY2(before->find("every 100 ms") == std::string::npos, before->c_str());
         QVERIFY(!why(minute.history, ShardId{7}, {})({}).ok());
+    }
+
+    void why_ofAnIntervalThatStays_namesItsLastChange()
+    {
+        std::vector<HistoryRow> decisions;
+        for (const std::uint32_t wasMs : {118U, 93U, 93U}) {
+            IntervalChange change;
+            change.wasMs = wasMs;
+            change.intervalMs = 93;
+            decisions.emplace_back().event = eventOf(change);
+        }
+        const auto read = [&](const HistoryQuery& query) -> Result<std::vector<HistoryRow>> {
+            return query.kind == "decision" ? decisions : std::vector<HistoryRow>(1);
+        };
+        const std::string text =
+            textOf(*lookAt(read, ShardId{0}, {}), [](const std::string& one) { return one; });
+        QVERIFY2(text.find("changed: from 118 to 93 ms") != std::string::npos, text.c_str());
+        QVERIFY2(text.find("instead of") == std::string::npos, text.c_str());
     }
 
     void why_withADataDirectory_isAnsweredFromItsHistory()

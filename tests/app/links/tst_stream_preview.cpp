@@ -10,6 +10,14 @@
 using namespace foreshard;
 using Row = std::vector<std::string>;
 
+const char* const kOrders =
+    "who,city,n,at\n"
+    "a,Rome,1,2020-01-01 10:00\n"
+    "b,Bonn,5,2020-01-01 11:00\n"
+    "b,Bonn,x,2020-01-01 12:00\n"
+    "c,Rome,7,2020-01-03 10:00\n"
+    "b,Bonn,2,2020-01-01 13:00\n";
+
 class StreamPreviewTest : public QObject {
     Q_OBJECT
 
@@ -51,10 +59,87 @@ private Q_SLOTS:
             look("1.2.3.4 - - [17/May/2015:10:05:03 +0000] \"GET /a?b=1 HTTP/1.1\" 200 12 \"-\"\n");
         QVERIFY(preview.ok());
         QVERIFY(preview->source.starts_with("lines:"));
-        QCOMPARE(preview->rows.front(), (Row{"1.2.3.4", "GET", "/a", "200", "12"}));
+        QCOMPARE(preview->rows.front(),
+                 (Row{"1.2.3.4", "17/May/2015:10:05:03 +0000", "GET", "/a", "200", "12"}));
+        QCOMPARE(preview->timeField, std::string("time"));
+        QCOMPARE(preview->tryOut({.key = "path"}).rows.at(0).texts, preview->rows.front());
         const auto text = look("started well, they say\n stopped\n");
         QCOMPARE(text->fields, (Row{"first_word"}));
         QCOMPARE(text->rows.back(), (Row{"stopped"}));
+    }
+
+    void trial_saysWhatBecomesOfEachRow()
+    {
+        const ui::StreamTrial trial = look(kOrders)->tryOut({{"twice=n * 2"},
+                                                             "twice > 2",
+                                                             "who,city",
+                                                             "at",
+                                                             "sum(twice)",
+                                                             "window:tumbling?size=1d"});
+        QVERIFY(!trial.fault);
+        QCOMPARE(trial.rows.at(0).texts, (Row{"2", "a", "Rome", "1", "2020-01-01 10:00"}));
+        QCOMPARE(trial.rows.at(0).reason, RejectReason::kFiltered);
+        QCOMPARE(trial.rows.at(2).reason, RejectReason::kMixedTypes);
+        QCOMPARE(trial.rows.at(2).texts.at(3), std::string("x"));
+        QVERIFY(trial.rows.at(4).late);
+        QCOMPARE(trial.disorderMs, std::int64_t{45} * 3'600'000);
+        QCOMPARE(trial.results.rows.at(0),
+                 (Row{"b", "Bonn", "2020-01-01T00:00:00.000Z", "2020-01-02T00:00:00.000Z", "10"}));
+    }
+
+    void trial_namesThePartThatIsWrong()
+    {
+        using ui::JobPart;
+        const auto preview = look(kOrders);
+        const auto partOf = [&](const ui::JobWords& job) {
+            return preview->tryOut(job).fault.value().part;
+        };
+        QCOMPARE(partOf({.lets = {"a=nope + 1"}, .key = "who"}), JobPart::kLets);
+        QCOMPARE(partOf({.where = "n >", .key = "who"}), JobPart::kWhere);
+        QCOMPARE(partOf({}), JobPart::kKey);
+        QCOMPARE(partOf({.key = "who,nope"}), JobPart::kKey);
+        QCOMPARE(partOf({.key = "who", .time = "nope"}), JobPart::kTime);
+        QCOMPARE(partOf({.key = "who", .aggregates = "sum(nope)"}), JobPart::kAggregates);
+        QCOMPARE(partOf({.key = "who", .operation = "dedup?within=1s"}), JobPart::kOperation);
+    }
+
+    void trial_ofJsonLines_namesAFieldThatNoneHas()
+    {
+        const auto trial =
+            look("{\"k\":\"a\",\"v\":1}\n{\"k\":\"b\"}\n")->tryOut({.where = "w > 0", .key = "k"});
+        QCOMPARE(trial.absentField, std::string("w"));
+        QCOMPARE(trial.rows.at(1).texts, (Row{"b", ""}));
+    }
+
+    void trial_takesFewerRowsWhereEachIsInManyWindows()
+    {
+        const auto preview = look("k,t\n" + QByteArray("a,1700000000\n").repeated(30'000));
+        QCOMPARE(preview->tryOut({.key = "k"}).rows.size(), std::size_t{1000});
+        const auto trial = preview->tryOut(
+            {.key = "k", .time = "t", .operation = "window:sliding?size=10000s&every=1s"});
+        QCOMPARE(trial.rows.size(), std::size_t{20});
+        QVERIFY(std::ssize(trial.results.overTime.series.at(0).bars) <= ui::ResultBars::kBarsMax);
+    }
+
+    void topList_keepsItsOrder()
+    {
+        const auto results = look(kOrders)->tryOut({.key = "who", .operation = "topk?k=2"}).results;
+        QCOMPARE(results.rows, (std::vector<Row>{{"b", "3"}, {"a", "1"}}));
+    }
+
+    void bars_foldEachColumnAsItsFunctionAsks()
+    {
+        using Bars = std::vector<std::optional<double>>;
+        const ui::ResultBars bars =
+            look(kOrders)
+                ->tryOut(
+                    {{}, {}, "who", "at", "sum(n),min(n),max(n),avg(n)", "window:tumbling?size=1d"})
+                .results.overTime;
+        QCOMPARE(bars.openFromMs, bars.fromMs + 2 * kDayMs);
+        std::size_t series = 0;
+        for (const double first : {6, 1, 5, 3})
+            QCOMPARE(bars.series.at(series++).bars, (Bars{first, std::nullopt, 7}));
+        QCOMPARE(bars.series.at(series).bars, (Bars{2, std::nullopt, 1}));
     }
 
     void whatIsNoText_isRefused()

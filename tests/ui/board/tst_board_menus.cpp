@@ -6,6 +6,7 @@
 #include <QApplication>
 #include <QContextMenuEvent>
 #include <QMenu>
+#include <QPushButton>
 #include <QScrollBar>
 #include <QSignalSpy>
 #include <QTest>
@@ -217,6 +218,53 @@ private Q_SLOTS:
         QVERIFY(stage.view.draft().open());
         QVERIFY(std::holds_alternative<RebalanceCommand>(stage.link.sent().back().body));
         QVERIFY(stage.link.sent().back().dryRun);
+    }
+
+    void balance_namesItsMoves_andCarriesOutJustThose()
+    {
+        Stage stage;
+        stage.link.ignoreNext();
+        stage.press(Qt::Key_B);
+        CommandReply reply;
+        reply.id = stage.link.sent().back().id;
+        reply.message = "2 moves, about 9 ms; move shard 3 to node 0; move shard 7 to node 1";
+        reply.forecast.steps = 2;
+        Q_EMIT stage.bridge.replyArrived(reply);
+        QCoreApplication::processEvents();
+        QVERIFY(stage.view.draft().findChildren<QPushButton*>().back()->text().startsWith(
+            QStringLiteral("shard 7 \u2192 node 1")));
+        stage.press(Qt::Key_Return);
+        const std::vector<PlanStep> moves{{PlanStepKind::kMove, {3}, {0}},
+                                          {PlanStepKind::kMove, {7}, {1}}};
+        QVERIFY(!stage.link.sent().back().dryRun);
+        QCOMPARE(stage.newest<PlanCommand>().steps, moves);
+    }
+
+    void draftKey_stagesAMove_andMovesNothing()
+    {
+        Stage stage;
+        stage.press(Qt::Key_D);
+        Stage::pick({QStringLiteral("node 2")});
+        QVERIFY(stage.view.draft().open());
+        QVERIFY(stage.link.sent().back().dryRun);
+        QCOMPARE(stage.newest<PlanCommand>().steps.at(0).to, NodeId{2});
+    }
+
+    void cards_becomeLower_beforeTheyBecomeRows()
+    {
+        const Stage stage;
+        for (const double height : {460.0, 330.0})
+            QVERIFY(!BoardLayout::of(*stage.bridge.snapshot(), {900, height}).rows);
+    }
+
+    void plan_showsTheNumberByWhichItIsUndone()
+    {
+        ClusterSnapshot snapshot;
+        snapshot.plans.emplace_back().index = 5;
+        snapshot.plans.back().reason = "2 moves";
+        PlanTableModel model;
+        model.show(snapshot);
+        QCOMPARE(model.index(0, 0).data().toString(), QStringLiteral("5: 2 moves"));
     }
 
     void undoKey_takesTheNewestPlanBack()

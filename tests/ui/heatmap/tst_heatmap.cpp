@@ -78,6 +78,12 @@ private Q_SLOTS:
         QCOMPARE(grid.at(0, 1), std::optional(12.0));
     }
 
+    void youngRun_takesTheWholeWidth()
+    {
+        Stage stage;
+        QVERIFY(stage.view.grid().at(0, 0).has_value());
+    }
+
     void press_selectsTheShard_andADoubleClickGoesToItsMoment()
     {
         Stage stage;
@@ -85,8 +91,8 @@ private Q_SLOTS:
         QCOMPARE(stage.bench.bridge.selectedShard(),
                  std::optional(stage.view.grid().shown().rows[3]));
         QVERIFY(stage.view.map().accessibleDescription().contains(QStringLiteral("UTC: ")));
-        const WallMillis at = stage.view.grid().timeOf(30);
-        QTest::mouseDClick(stage.view.map().viewport(), Qt::LeftButton, {}, stage.centre(3, 30));
+        const WallMillis at = stage.view.grid().timeOf(20);
+        QTest::mouseDClick(stage.view.map().viewport(), Qt::LeftButton, {}, stage.centre(3, 20));
         // Only moments that were seen can be gone back to.
         const bool seen = at >= stage.bench.bridge.history().cluster().front().wallMs;
         QCOMPARE(stage.bench.bridge.rewound(), seen);

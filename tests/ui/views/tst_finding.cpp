@@ -2,18 +2,27 @@
 // the way through the tour.
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
+#include "tests/support/still_link.h"
+#include "ui/bridge/health.h"
 #include "ui/models/locate_hits_model.h"
+#include "ui/theme/formatting.h"
 #include "ui/views/correlation_start.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/main_window.h"
+#include "ui/views/operators_view.h"
 #include "ui/views/record_life.h"
+#include "ui/views/result_chart_panel.h"
 #include "ui/views/results_view.h"
+#include "ui/views/save_page.h"
 #include "ui/views/tour.h"
+#include "ui/widgets/event_time_bars.h"
 
+#include <QComboBox>
 #include <QHeaderView>
 #include <QLineEdit>
 #include <QPushButton>
 #include <QTableView>
+#include <QToolButton>
 #include <QtTest>
 
 using namespace foreshard;
@@ -34,13 +43,19 @@ struct FakeResults {
                 rows.headers = {"key", "count"};
                 rows.rows = {{"C-17", "12"}, {"<b>C-18</b>", "9"}};
                 rows.keyOfRow = {"C-17", "<b>C-18</b>"};
-                rows.keys = 2;
-                rows.allKeys = 40;
+                rows.kinds = {ColumnKind::kText, ColumnKind::kNumber};
+                rows.operators = {
+                    {"daily", "window:tumbling?size=1d", true, 0, kDayMs, 0, {3, 4, 5}},
+                    {"top", "topk"}};
+                rows.fitting = 2;
+                rows.all = 40;
                 return rows;
             };
         };
     }
 };
+
+QByteArray exported(const QWidget& page) { return csvOf(*tableOf(page)->model()); }
 
 LocateHit hit(std::uint64_t checkpoint)
 {
@@ -71,11 +86,11 @@ private Q_SLOTS:
         auto* table = view.findChild<QTableView*>();
         QTRY_COMPARE(table->model()->rowCount(), 2);
         QCOMPARE(table->model()->index(1, 0).data().toString(), QStringLiteral("<b>C-18</b>"));
-        QVERIFY(showsText(view, QStringLiteral("2 of 40 keys, read at ")));
+        QVERIFY(showsText(view, QStringLiteral("2 of 40 rows, read at ")));
         view.search(QStringLiteral("c-1"));
         QCOMPARE(results.asked.back().words, std::string("c-1"));
         Q_EMIT table->horizontalHeader()->sectionClicked(1);
-        QCOMPARE(results.asked.back().by, std::optional<std::size_t>(0));
+        QCOMPARE(results.asked.back().by, std::optional<std::size_t>(1));
         Q_EMIT table->horizontalHeader()->sectionClicked(1);
         QVERIFY(!results.asked.back().by);
         Bytes wanted;
@@ -105,6 +120,140 @@ private Q_SLOTS:
         ResultsView view(bench.bridge, bench.theme);
         view.show();
         QVERIFY(showsText(view, QStringLiteral("foreshard results --data")));
+    }
+
+    void results_ofAnotherOperator_areAskedForInItsOwnOrder()
+    {
+        ConsoleBench bench;
+        bench.run(5);
+        FakeResults results;
+        results.answerFor(bench.bridge);
+        ResultsView view(bench.bridge, bench.theme);
+        view.show();
+        auto* choice = view.findChild<QComboBox*>();
+        QTRY_COMPARE(choice->count(), 2);
+        Q_EMIT view.findChild<QTableView*>()->horizontalHeader()->sectionClicked(1);
+        QTest::keyClick(choice, Qt::Key_Down);
+        QCOMPARE(results.asked.back().name, std::string("top"));
+        QVERIFY(!results.asked.back().by);
+    }
+
+    void chartOfWindows_isReadByKeys_andAsATable()
+    {
+        const Theme theme;
+        ResultChartPanel panel(theme, nullptr);
+        panel.setBars({0, kDayMs, 2 * kDayMs, {{"sum(x)", Fold::kSum, {4, std::nullopt, -2.5}}}});
+        panel.show();
+        auto* bars = panel.findChild<EventTimeBars*>();
+        QTest::keyClick(bars, Qt::Key_End);
+        QCOMPARE(bars->accessibleDescription(),
+                 QStringLiteral("1 d from 1970-01-03 00:00:00 UTC: -2.5, still open"));
+        panel.findChild<QToolButton*>()->click();
+        QVERIFY(tableOf(panel)->isVisible());
+        QVERIFY(exported(panel).contains("\"1970-01-01 00:00:00\",\"4\""));
+    }
+
+    void chartOfWindows_drawsAnyTimeAndAnyNumber()
+    {
+        const Theme theme;
+        ResultChartPanel panel(theme, nullptr);
+        for (const std::int64_t stepMs : {std::int64_t{1}, 2'000'000 * kDayMs}) {
+            for (const double size : {0.0, 5e-324, 1.7e308}) {
+                panel.setBars(
+                    {-62'135'596'800'001, stepMs, kNeverMs, {{"x", Fold::kSum, {size, -size}}}});
+                QVERIFY(!panel.grab().isNull());
+            }
+        }
+    }
+
+    void operators_ofAPastMoment_haveItsFigures()
+    {
+        ConsoleBench bench{ScriptedLink({.windows = true})};
+        bench.run(20);
+        OperatorsView view(bench.bridge, bench.theme);
+        view.show();
+        const SnapshotPtr then = bench.bridge.snapshot();
+        const QByteArray table = exported(view);
+        const QString closing = figure(view, QStringLiteral("Closing windows"));
+        QVERIFY2(table.contains("\"visits\",\"2015-05-17 10:06:20\",\"10 s\",\"900\""), table);
+        QVERIFY(closing.contains(QStringLiteral("of a node")));
+        bench.run(30);
+        QVERIFY(exported(view) != table);
+        bench.bridge.rewind(then->wallMs);
+        QCOMPARE(exported(view), table);
+        QCOMPARE(figure(view, QStringLiteral("Closing windows")), closing);
+        QCOMPARE(figure(view, QStringLiteral("Left out by --where")),
+                 formatCount(then->source.recordsFiltered) + QStringLiteral(" since this start"));
+        QCOMPARE(bench.bridge.snapshot()->source.nextOffset, then->source.nextOffset);
+    }
+
+    void operator_leadsToItsResults()
+    {
+        ConsoleBench bench{ScriptedLink({.windows = true})};
+        bench.run(5);
+        FakeResults results;
+        results.answerFor(bench.bridge);
+        MainWindow window(bench.bridge, bench.theme,
+                          {.startView = QStringLiteral("operators"), .persist = false});
+        window.show();
+        auto* table = window.findChild<OperatorsView*>()->findChild<QTableView*>();
+        QTest::keyClick(table, Qt::Key_Down);
+        QTest::keyClick(table, Qt::Key_Return);
+        QCOMPARE(window.currentView(), QStringLiteral("results"));
+        QCOMPARE(results.asked.back().name, std::string("once"));
+    }
+
+    void operators_ofADirectory_areWorkedOutOnce()
+    {
+        StillLink link(EngineSight::kEnded);
+        EngineBridge bridge(link);
+        FakeResults results;
+        results.answerFor(bridge);
+        const Theme theme;
+        OperatorsView view(bridge, theme);
+        view.show();
+        QTRY_VERIFY(showsText(view, QStringLiteral("too late for daily: 5")));
+        QCOMPARE(results.asked.size(), std::size_t{1});
+        bridge.rewind(StillLink::kNewestMs - 3000);
+        QVERIFY(showsText(view, QStringLiteral("not kept of this moment")));
+    }
+
+    void operators_thatCannotBe_areShownWithinBounds()
+    {
+        StillLink link(EngineSight::kLive);
+        link.edit([](ClusterSnapshot& snapshot) {
+            const std::string name = "<b>\x1b" + std::string(9000, 'x');
+            snapshot.operators.assign(500, {name,
+                                            name,
+                                            true,
+                                            INT64_MAX,
+                                            INT64_MAX,
+                                            INT64_MIN,
+                                            {UINT64_MAX, 0, UINT64_MAX, 0, UINT64_MAX}});
+            snapshot.source.streamTimeMs = INT64_MIN;
+        });
+        EngineBridge bridge(link);
+        const Theme theme;
+        OperatorsView view(bridge, theme);
+        view.show();
+        QTRY_COMPARE(tableOf(view)->model()->rowCount(), 16);
+        QCOMPARE(bridge.history().cluster().back().operators.size(), std::size_t{16});
+        QCOMPARE(tableOf(view)->model()->index(0, 1).data().toString(), unknownText());
+        QVERIFY(!exported(view).contains('\x1b'));
+        QVERIFY(!view.grab().isNull());
+        QVERIFY(view.minimumSizeHint().width() < 900);
+    }
+
+    void lateRecords_areAnAlertAboveOneInAHundred()
+    {
+        ClusterSnapshot snapshot;
+        snapshot.source.nextOffset = 1000;
+        snapshot.operators.emplace_back().figures.late = 10;
+        QCOMPARE(healthOf(snapshot).back().text, QStringLiteral("10 records late"));
+        QVERIFY(!healthOf(snapshot).back().wrong);
+        snapshot.operators.emplace_back().figures.late = 11;
+        QVERIFY(healthOf(snapshot).front().wrong);
+        QCOMPARE(healthOf(snapshot).front().target.page, QStringLiteral("operators"));
     }
 
     void recordsLife_isToldUpToTheSink()

@@ -15,6 +15,7 @@
 #include "ui/views/limits_dialog.h"
 #include "ui/views/main_window.h"
 #include "ui/views/places.h"
+#include "ui/views/report_dialog.h"
 #include "ui/views/save_page.h"
 #include "ui/views/shortcut_sheet.h"
 #include "ui/views/start_page.h"
@@ -25,10 +26,14 @@
 #include "ui/widgets/figure_list.h"
 
 #include <QAction>
+#include <QComboBox>
+#include <QDateTimeEdit>
+#include <QDialogButtonBox>
 #include <QDockWidget>
 #include <QFile>
 #include <QLineEdit>
 #include <QListWidget>
+#include <QProcess>
 #include <QPushButton>
 #include <QSpinBox>
 #include <QTemporaryDir>
@@ -154,11 +159,45 @@ private Q_SLOTS:
         }));
         stage.bench.bridge.killNode({1});
         stage.bench.run(60);
-        stage.window.keeping().saveReport(stage.folder.filePath(QStringLiteral("r.md")));
+        stage.window.keeping().saveReport(stage.folder.filePath(QStringLiteral("r.md")),
+                                          {0, stage.bench.bridge.newest()->wallMs});
         const QByteArray report = stage.saved(QStringLiteral("r.md"));
         QVERIFY2(report.contains("deployed \\<b\\>4.2\\</b\\> \\|"), report.constData());
         QVERIFY(report.contains("## Recoveries"));
         QVERIFY(report.contains("node killed"));
+        const QString picture = stage.folder.filePath(QStringLiteral("r.png"));
+        stage.window.keeping().saveReport(
+            picture, ReportDialog(stage.bench.bridge.newest()->wallMs).range());
+        QTRY_VERIFY(QImage(picture).height() > 300);
+    }
+
+    void report_isOfTheChosenTime_alsoBeforeWhatIsRemembered()
+    {
+        Stage stage;
+        stage.window.keeping().addNote(QStringLiteral("of today"));
+        stage.bench.bridge.insight().kept = [](WallRange range) -> Work<KeptHistory> {
+            KeptHistory kept;
+            kept.events.assign(201, {1, range.fromMs, EventSeverity::kError, {}, "of yesterday"});
+            return [kept](const WorkWatch&) { return Result<KeptHistory>(kept); };
+        };
+        const ReportDialog dialog(stage.bench.bridge.newest()->wallMs);
+        for (auto* moment : dialog.findChildren<QDateTimeEdit*>())
+            moment->setDateTime(moment->dateTime().addDays(-1));
+        const QString name = QStringLiteral("r.md");
+        stage.window.keeping().saveReport(stage.folder.filePath(name), dialog.range());
+        QTRY_VERIFY(stage.saved(name).contains("of yesterday"));
+        QVERIFY(stage.saved(name).contains("rows are left out"));
+        QVERIFY(!stage.saved(name).contains("of today"));
+    }
+
+    void report_thatEndsBeforeItBegins_cannotBeSaved()
+    {
+        const ReportDialog dialog(1'767'258'664'000);
+        const auto* save = dialog.findChild<QDialogButtonBox*>()->buttons().constFirst();
+        QVERIFY(save->isEnabled());
+        auto* from = dialog.findChild<QDateTimeEdit*>();
+        from->setDateTime(from->dateTime().addDays(1));
+        QVERIFY(!save->isEnabled());
     }
 
     void alert_isCountedUntilSomebodyTakesNoteOfIt()
@@ -283,12 +322,92 @@ private Q_SLOTS:
                              {"when", "vendor", "rating"},
                              {{"1", "a", "5"}, {"2", "b", "5"}, {"3", "a", "4"}, {"4", "c", "5"}}});
         const StreamWords words = dialog.words();
-        QCOMPARE(words.key, QStringLiteral("vendor"));
+        QCOMPARE(words.job.key, std::string("vendor"));
         QVERIFY(words.value.isEmpty());
         QCOMPARE(words.rate, QStringLiteral("1000"));
         QCOMPARE(streamOf(textOf(words)), words);
         QCOMPARE(titleOf({ClusterKind::kStream, textOf(words)}), QStringLiteral("reviews.csv"));
         QVERIFY(streamOf(QStringLiteral("garbage")).source.isEmpty());
+    }
+
+    void stream_withAFault_saysItInPlace_andCannotStart()
+    {
+        const Theme theme;
+        StreamPreview preview{"csv:a", {}, {"n"}, {{"5"}}};
+        preview.tryOut = [](const JobWords& job) {
+            StreamTrial trial;
+            trial.fields = {"n"};
+            trial.rows = {
+                {2, {"5"}, job.where.empty() ? RejectReason::kNone : RejectReason::kFiltered}};
+            if (job.where.ends_with('(')) trial.fault = JobFault{JobPart::kWhere, "<b>no</b>"};
+            return trial;
+        };
+        StreamDialog dialog(theme, preview);
+        dialog.show();
+        const auto* start = dialog.findChild<QDialogButtonBox*>()->buttons().constFirst();
+        for (QAction* example : dialog.findChildren<QAction*>())
+            if (example->text() == QStringLiteral("n < 5")) example->trigger();
+        QTRY_VERIFY(showsText(dialog, QStringLiteral("0 of 1 stay, 1 left out")));
+        QVERIFY(start->isEnabled());
+        QTest::keyClicks(dialog.findChild<QLineEdit*>(), QStringLiteral("("));
+        QTRY_COMPARE(figure(dialog, QStringLiteral("What is wrong with --where")),
+                     QStringLiteral("<b>no</b>"));
+        QVERIFY(!start->isEnabled());
+    }
+
+    void stream_withLateRows_offersALatenessThatTakesThem()
+    {
+        const Theme theme;
+        StreamPreview preview{"csv:a", {}, {"n"}, {{"5"}}};
+        preview.tryOut = [](const JobWords& job) {
+            StreamTrial trial;
+            trial.fields = {"n"};
+            trial.rows = {{.texts = {"5"}, .late = !job.operation.empty()}};
+            trial.disorderMs = 90'000;
+            return trial;
+        };
+        StreamDialog dialog(theme, preview);
+        dialog.show();
+        for (QComboBox* choice : dialog.findChildren<QComboBox*>())
+            if (choice->accessibleName() == QStringLiteral("Operator")) choice->setCurrentIndex(1);
+        QTRY_VERIFY(showsText(dialog, QStringLiteral("1 late")));
+        for (QPushButton* button : dialog.findChildren<QPushButton*>())
+            if (button->text().startsWith(QStringLiteral("Wait"))) button->click();
+        QCOMPARE(dialog.words().job.operation, std::string("window:tumbling?size=1h&lateness=2m"));
+    }
+
+    void streamsWords_comeThroughSettingsAndAShellUnchanged()
+    {
+        const StreamWords words{
+            QStringLiteral("csv:a b"),
+            {},
+            {},
+            {},
+            {{"a='$(id)'", "b='x'"}, "-n < \"`m`\"", "k,l", "t", "sum(n)", "topk?k=1&size=1h"}};
+        QCOMPARE(streamOf(textOf(words)), words);
+        QProcess shell;
+        shell.start(QStringLiteral("sh"),
+                    {QStringLiteral("-c"), QStringLiteral("printf '%s|' ") + commandLineOf(words)});
+        QVERIFY(shell.waitForFinished());
+        QCOMPARE(shell.readAll(),
+                 QByteArray("foreshard|run|--source|csv:a b|--let|a='$(id)'|--let|b='x'|"
+                            "--where=-n < \"`m`\"|--key|k,l|--time|t|--agg|sum(n)|"
+                            "--operator|topk?k=1&size=1h|--data|foreshard-data|"));
+    }
+
+    void handbook_hasThePagesOfTheOperators_whichLinksLeadTo()
+    {
+        const Theme theme;
+        Handbook book(theme);
+        auto* text = book.findChild<QTextBrowser*>();
+        int pages = 0;
+        for (const Chapter& chapter : book.chapters()) {
+            if (chapter.file.isEmpty()) continue;
+            Q_EMIT text->anchorClicked(QUrl(chapter.file + QStringLiteral(".md")));
+            QVERIFY(!chapter.title.isEmpty() && text->toPlainText().startsWith(chapter.title));
+            ++pages;
+        }
+        QCOMPARE(pages, 12);
     }
 
     void guardedCluster_dropsADraft_notACommand()

@@ -47,6 +47,7 @@ struct Tested {
 };
 
 constexpr const char* kPagesTest = "eachPage_hasAButton_aMenuEntry_andAShortcut_thatLeadToIt";
+constexpr const char* kNodeTest = "node_saysWhatMakesItBusy_andIsDrainedFromItsMenu";
 constexpr const char* kPolicyTest = "eachIntervalPolicy_isSetAsItIsCalled_onceConfirmed";
 constexpr const char* kThemeTest = "eachTheme_isTaken_andTheOnlyOneThatIsChecked";
 constexpr const char* kLanguageTest = "language_isKeptForTheNextStart";
@@ -55,7 +56,7 @@ constexpr const char* kLayoutTest = "eachLayout_arrangesPageAndPanels";
 constexpr Tested kTested[] = {
     {"Another cluster\u2026", "anotherCluster_isAskedFor"},
     {"Save this page\u2026", "page_isSavedWhereTheDialogSays"},
-    {"Report of the last ten minutes\u2026", "report_isWrittenWhereTheDialogSays"},
+    {"Report of a time range\u2026", "report_isWrittenWhereTheDialogSays"},
     {"Recording of the last ten minutes\u2026", "recording_isWrittenWhereTheDialogSays"},
     {"Note this moment\u2026", "note_isTypedInPlace_andKeptWithEnter"},
     {"When to alert\u2026", "limits_areAskedFor_fromTheMenu"},
@@ -68,6 +69,7 @@ constexpr Tested kTested[] = {
     {"Raft", kPagesTest},
     {"Correlation", kPagesTest},
     {"Streams", kPagesTest},
+    {"Operators", kPagesTest},
     {"Results", kPagesTest},
     {"Events", kPagesTest},
     {"Show as table", "tableKey_turnsTheBoardIntoATable_andBack"},
@@ -98,16 +100,15 @@ constexpr Tested kTested[] = {
     {"Intervals fixed at 500 ms", kPolicyTest},
     {"Intervals fixed at 1 s", kPolicyTest},
     {"Move to node\u2026", "keyboardMove_doesTheSameAsTheMouse"},
+    {"Stage a move in a draft plan\u2026", "draftKey_stagesAMove_andMovesNothing"},
     {"Split\u2026", "splitKey_draftsASplit_ontoTheChosenNode"},
     {"Merge the chosen shards", "mergeKey_draftsOneShardOfThem"},
     {"Set interval\u2026", "intervalKey_setsTheChosenOne"},
     {"Checkpoint now", "checkpointKey_sendsOneCommand"},
     {"Balance the nodes\u2026", "balanceKey_draftsABalance"},
     {"Undo the plan", "undoKey_takesTheNewestPlanBack"},
-    {"Move the selected node's shards away\u2026",
-     "node_saysWhatMakesItBusy_andIsDrainedFromItsMenu"},
-    {"Give the selected node no more shards, or some again",
-     "node_saysWhatMakesItBusy_andIsDrainedFromItsMenu"},
+    {"Move the selected node's shards away\u2026", kNodeTest},
+    {"Give the selected node no more shards, or some again", kNodeTest},
     {"Kill the selected node (drill)\u2026", "kill_isOfTheSelectedNode_andAskedFirst"},
     {"Find a command", "palette_runsWhatIsTyped"},
     {"Handbook", "handbook_opensAtThePageThatIsSeen"},
@@ -345,8 +346,8 @@ private Q_SLOTS:
     void report_isWrittenWhereTheDialogSays()
     {
         Stage stage;
-        const QByteArray report = stage.savedBy(
-            QStringLiteral("Report of the last ten minutes\u2026"), QStringLiteral("report.md"));
+        const Answer<QDialog> range([](QDialog&) {});
+        const auto report = stage.savedBy(u"Report of a time range\u2026"_qs, u"report.md"_qs);
         QVERIFY2(report.startsWith("# "), report.constData());
     }
 

@@ -3,20 +3,33 @@
 #include "tests/support/shown_words.h"
 #include "tests/support/still_link.h"
 #include "ui/board/board_view.h"
+#include "ui/models/raft_log_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/views/cluster_window.h"
+#include "ui/views/command_palette.h"
+#include "ui/views/correlation_view.h"
 #include "ui/views/drawer.h"
 #include "ui/views/health_header.h"
 #include "ui/views/inspector_panel.h"
 #include "ui/views/main_window.h"
 #include "ui/views/raft_view.h"
+#include "ui/views/shard_answer.h"
+#include "ui/views/status_message_bar.h"
 #include "ui/views/status_panels.h"
 #include "ui/views/time_strip.h"
+#include "ui/views/tour.h"
+#include "ui/views/why_sheet.h"
 #include "ui/widgets/forecast_band.h"
+#include "ui/widgets/shard_lanes.h"
 
 #include <QAction>
 #include <QChartView>
 #include <QGraphicsEffect>
 #include <QGraphicsTextItem>
+#include <QLineEdit>
+#include <QListWidget>
+#include <QPlainTextEdit>
+#include <QPushButton>
 #include <QTabBar>
 #include <QTableView>
 #include <QToolButton>
@@ -55,6 +68,26 @@ struct Stage {
             if (button->isVisible() && button->accessibleName().contains(words)) return button;
         return nullptr;
     }
+};
+
+// Somebody's stream, and in front of it another cluster.
+struct TwoClusters {
+    ConsoleBench stream;
+    ConsoleBench other;
+    const SavedCluster orders{.kind = ClusterKind::kStream, .name = QStringLiteral("orders")};
+    ClusterWindow window{stream.theme};
+    MainWindow& first = window.add(stream.bridge, {.persist = false, .cluster = orders});
+    MainWindow& second = window.add(other.bridge, {.persist = false});
+    QTabBar& tabs = *window.findChild<QTabBar*>(QString(), Qt::FindDirectChildrenOnly);
+
+    TwoClusters()
+    {
+        window.show();
+        (void)QTest::qWaitForWindowActive(&window);
+        stream.run(5);
+        other.run(5);
+    }
+    void press(Qt::Key key) { QTest::keyClick(&window, key, Qt::ControlModifier); }
 };
 
 }  // namespace
@@ -135,6 +168,107 @@ private Q_SLOTS:
         const QSignalSpy asked(&stage.window, &MainWindow::startRequested);
         stage.window.findChild<StatusEmptyPage*>()->findChild<QAbstractButton*>()->click();
         QCOMPARE(asked.size(), 1);
+    }
+
+    void clusterThatIsNotSeen_goesOn_andItsTabSaysHowItIs()
+    {
+        TwoClusters two;
+        QVERIFY(!two.first.isVisible());
+        two.stream.link.setEngine(EngineState::kFailed, false);
+        two.stream.run(1);
+        QTRY_VERIFY(two.tabs.tabText(0).contains(conditionText(Condition::kFailed)));
+        QVERIFY(two.window.showCluster(two.orders));
+        QVERIFY(two.window.windowTitle().startsWith(two.orders.name));
+    }
+
+    void keys_reachOnlyTheClusterThatIsSeen()
+    {
+        TwoClusters two;
+        two.press(Qt::Key_Tab);
+        two.press(Qt::Key_Space);
+        QVERIFY(two.stream.bridge.paused() && !two.other.bridge.paused());
+    }
+
+    void closingOneCluster_leavesTheOther_withoutTabs()
+    {
+        TwoClusters two;
+        const EngineBridge* gone = nullptr;
+        connect(&two.window, &ClusterWindow::removed, this,
+                [&gone](const EngineBridge* bridge) { gone = bridge; });
+        two.press(Qt::Key_W);
+        QTRY_VERIFY(gone == &two.other.bridge);
+        QVERIFY(two.first.isVisible() && !two.tabs.isVisible());
+    }
+
+    void closingTheWindow_asksAboutAStreamThatIsNotSeen()
+    {
+        TwoClusters two;
+        QVERIFY(!two.window.close());
+        QVERIFY(two.first.isVisible());
+        for (auto* button : two.first.messages().findChildren<QPushButton*>())
+            if (button->text().startsWith(u"Stop and close")) button->click();
+        QTRY_VERIFY(!two.window.isVisible());
+    }
+
+    void window_hasRoomForEightClusters()
+    {
+        TwoClusters two;
+        while (!two.window.full())
+            two.window.add(two.other.bridge, {.persist = false});
+        QCOMPARE(two.tabs.count(), 8);
+    }
+
+    void shardOfADeadNode_isNotToldWhatIfItDied()
+    {
+        ClusterSnapshot snapshot;
+        snapshot.nodes.emplace_back().state = NodeState::kDead;
+        const QString answer = answerOf(ShardSnapshot{}, snapshot);
+        QVERIFY(answer.contains(u"is dead") && !answer.contains(u"died now"));
+    }
+
+    void highShard_ofANearlyIdleCluster_isNotRed()
+    {
+        ClusterSnapshot snapshot;
+        snapshot.nodes.emplace_back().load = kOneNode / 100;
+        snapshot.shards.emplace_back().loadClass = LoadClass::kHigh;
+        QCOMPARE(healthOf(snapshot).back().tone, HealthTone::kPlain);
+        snapshot.nodes.front().load = kOneNode / 2;
+        QCOMPARE(healthOf(snapshot).back().tone, HealthTone::kHigh);
+    }
+
+    void smallWindow_showsTheInspectorsActs_andWhatChanged()
+    {
+        Stage stage;
+        stage.window.showView(QStringLiteral("raft"));
+        stage.bench.bridge.selectShard({5});
+        stage.bench.run(10);
+        for (const auto* act :
+             stage.window.findChild<InspectorPanel*>()->findChildren<QPushButton*>())
+            QVERIFY(!act->isVisible() || act->visibleRegion() == QRegion(act->rect()));
+        for (const auto* log : stage.window.findChildren<QTableView*>()) {
+            if (dynamic_cast<RaftLogModel*>(log->model()) == nullptr) continue;
+            const QModelIndex cell = log->model()->index(0, RaftLogModel::kPayload);
+            const QRect room = log->visualRect(cell).adjusted(0, 0, -3 * space::kInCard, 0);
+            QVERIFY(room.contains(
+                log->fontMetrics().boundingRect(room, Qt::TextWordWrap, cell.data().toString())));
+        }
+    }
+
+    void largeWindow_drawsOwnersAndReplays_ofEachShard()
+    {
+        Stage stage;
+        stage.bench.runEventfully();
+        stage.window.resize(1920, 1080);
+        stage.window.showView(QStringLiteral("raft"));
+        stage.bench.run(5);
+        const auto* owners = stage.window.findChild<RaftView*>()->findChild<ShardLanes*>();
+        QVERIFY(owners->accessibleDescription().contains(u"shard 3: node 3, node 2;"));
+        stage.window.showView(QStringLiteral("correlation"));
+        stage.bench.run(5);
+        auto* replays = stage.window.findChild<CorrelationView*>()->findChild<ShardLanes*>();
+        QVERIFY(replays->isVisible());
+        QTest::mouseClick(replays, Qt::LeftButton, {}, {200, replays->height() - 30});
+        QCOMPARE(stage.bench.bridge.selectedShard(), std::optional(ShardId{15}));
     }
 
     void inspector_fades_whileTheLinkIsLost()
@@ -218,6 +352,75 @@ private Q_SLOTS:
                             [&](const Happening& mark) { return mark.wallMs == shown(); }));
         QTest::keyClick(&stage.strip, Qt::Key_End);
         QVERIFY(!stage.bench.bridge.paused());
+    }
+
+    void markOfAKill_leadsToItsEvents_andSaysWhatItTook()
+    {
+        Stage stage;
+        stage.bench.runEventfully();
+        stage.settle();
+        int x = 0;
+        for (const Happening& mark : stage.strip.marks())
+            if (mark.kind == HappeningKind::kFailure) x = qRound(stage.strip.xOf(mark.wallMs));
+        QTest::mouseClick(&stage.strip, Qt::LeftButton, {}, {x - 4, 8});
+        QTRY_VERIFY_WITH_TIMEOUT(
+            stage.window.messages().text().contains(QStringLiteral("back after")), 10'000);
+        stage.drawer.open(Drawer::kEvents);
+        const auto& rows = stage.drawer.rows();
+        QVERIFY(std::any_of(rows.begin(), rows.end(), [](const DrawerRow& row) {
+            return row.text.contains(QStringLiteral("node 1 killed"));
+        }));
+    }
+
+    void textOfAnEvent_hasTheRoomThatItsStateLeaves()
+    {
+        Stage stage;
+        stage.bench.runEventfully();
+        stage.drawer.open(Drawer::kEvents);
+        const auto* table = stage.drawer.findChild<QTableView*>();
+        QTRY_VERIFY(table->columnWidth(1) > 4 * table->columnWidth(2));
+    }
+
+    void openProposal_leadsToItsPage()
+    {
+        Stage stage;
+        stage.bench.run(5);
+        QTRY_VERIFY(stage.window.messages().text().startsWith(QStringLiteral("Proposal 2")));
+        stage.window.messages().findChild<QPushButton*>()->click();
+        QCOMPARE(stage.window.currentView(), QStringLiteral("forecast"));
+    }
+
+    void palette_findsTheDraft_alsoInAPastMoment()
+    {
+        Stage stage;
+        stage.bench.run(20);
+        stage.bench.bridge.rewind(stage.bench.bridge.newest()->wallMs - 1000);
+        stage.window.openPalette();
+        const auto* palette = stage.window.findChild<CommandPalette*>();
+        palette->findChild<QLineEdit*>()->setText(QStringLiteral("stage plan draft"));
+        const auto found = palette->findChild<QListWidget*>()->findItems(
+            QStringLiteral("Stage a move"), Qt::MatchStartsWith);
+        QCOMPARE(found.size(), 1);
+        QVERIFY(!found.front()->flags().testFlag(Qt::ItemIsEnabled));
+    }
+
+    void why_isToldInParagraphs_andTheTourGoesOn()
+    {
+        Stage stage;
+        stage.bench.bridge.insight().why = [](const auto&...) -> Work<std::string> {
+            return [](const WorkWatch&) {
+                return Result<std::string>("now\n  last moved: shard 5: here\n");
+            };
+        };
+        stage.bench.run(5);
+        stage.window.tour().begin();
+        stage.bench.bridge.selectShard({5});
+        QTRY_COMPARE(stage.window.tour().step(), 1);
+        QTest::keyClick(&stage.window, Qt::Key_Y);
+        QTRY_COMPARE(stage.window.tour().step(), 2);
+        QTRY_COMPARE(
+            stage.window.findChild<WhySheet*>()->findChild<QPlainTextEdit*>()->toPlainText(),
+            QStringLiteral("now\n\nlast moved: here"));
     }
 
     void keys_goToTheOldestMoment_andBackToLive()

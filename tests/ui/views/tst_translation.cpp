@@ -230,6 +230,8 @@ void TranslationTest::wordOfTheEngine_isTranslated()
     addWords<RestoreCause>(words);
     addWords<ShardState>(words);
     addWords<StandbyWish>(words);
+    for (int reason = 1; reason < kRejectReasonCount; ++reason)
+        words.append(QString::fromUtf8(rejectReasonText(static_cast<RejectReason>(reason))));
     const TextTranslator german(fullPath(kFile));
     QStringList missing;
     for (const QString& word : words)
@@ -304,7 +306,9 @@ void TranslationTest::handbook_hasTheChaptersOfTheEnglishOne()
     QFile file(fullPath(QStringLiteral("resources/handbook/handbook.md")));
     QVERIFY(file.open(QIODevice::ReadOnly));
     const std::vector<Chapter> english = chaptersOf(QString::fromUtf8(file.readAll()));
-    QCOMPARE(german.chapters().size(), english.size());
+    const auto own = std::count_if(german.chapters().begin(), german.chapters().end(),
+                                   [](const Chapter& one) { return one.file.isEmpty(); });
+    QCOMPARE(own, std::ssize(english));
     // F1 opens the chapter with the title of the page.
     const TextTranslator words(fullPath(kFile));
     for (std::size_t i = 0; i < english.size(); ++i) {

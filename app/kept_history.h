@@ -1,0 +1,15 @@
+#pragma once
+// What the console asks of a history file beyond its newest minutes. Also beside an engine.
+#include "ui/bridge/insight.h"
+
+#include <string>
+
+namespace foreshard {
+
+// Reads all of it. kCorrupt when it is damaged; that there is none is no error.
+Status checkHistory(const std::string& path);
+
+// Errors as HistoryReader::open().
+Result<ui::KeptHistory> readKeptHistory(const std::string& path, ui::WallRange range);
+
+}  // namespace foreshard

@@ -1,0 +1,61 @@
+#pragma once
+// What is to be done with a file, asked in the order in which it happens to a row. It offers
+// examples and shows a fault at its place, but does not know what is right.
+#include "ui/bridge/stream_preview.h"
+#include "ui/theme/theme.h"
+#include "ui/views/job_examples.h"
+
+#include <QWidget>
+
+#include <functional>
+#include <map>
+#include <optional>
+
+class QComboBox;
+class QFormLayout;
+class QLabel;
+class QLineEdit;
+class QPlainTextEdit;
+class QVBoxLayout;
+
+namespace foreshard::ui {
+
+class JobForm final : public QWidget {
+    Q_OBJECT
+
+public:
+    JobForm(const Theme& theme, const StreamPreview& preview, QWidget* parent);
+
+    JobWords words() const;
+    // Gives the label that says it; null without one.
+    QWidget* showFault(const std::optional<JobFault>& fault);
+    void setLateness(const QString& span);
+
+Q_SIGNALS:
+    void changed();
+
+private:
+    // `flag` is how the command line calls it.
+    void addPart(JobPart part, const QString& title, const char* flag, QWidget* input,
+                 QWidget* examples = nullptr);
+    QWidget* makeExamples(QStringList FieldExamples::*which,
+                          const std::function<void(const QString&)>& take);
+    QComboBox* makeChoice(const QStringList& offers, const QString& first);
+    void buildExpressions(const Theme& theme);
+    void buildOperator(const QStringList& fields);
+    void followKind();
+
+    std::vector<FieldExamples> examples_;
+    QVBoxLayout* column_;
+    QPlainTextEdit* lets_ = nullptr;
+    QLineEdit* where_ = nullptr;
+    QComboBox* key_ = nullptr;
+    QComboBox* time_ = nullptr;
+    QLineEdit* aggregates_ = nullptr;
+    QComboBox* kind_ = nullptr;
+    QFormLayout* parameterRows_ = nullptr;
+    std::map<QString, QComboBox*> parameters_;
+    std::map<JobPart, QLabel*> faults_;
+};
+
+}  // namespace foreshard::ui

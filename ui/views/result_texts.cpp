@@ -1,0 +1,41 @@
+#include "ui/views/result_texts.h"
+
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+
+namespace foreshard::ui {
+namespace {
+
+// "2015-05-17T10:05:00.000Z" as the console writes times.
+QString timeText(QString iso)
+{
+    iso.chop(iso.endsWith(QStringLiteral(".000Z")) ? 5 : 1);
+    return iso.replace(u'T', u' ');
+}
+
+}  // namespace
+
+ResultTexts textsOf(const ResultRows& results)
+{
+    ResultTexts texts;
+    texts.rows.resize(results.rows.size());
+    for (std::size_t column = 0; column < results.headers.size(); ++column) {
+        const bool time = results.kinds[column] == ColumnKind::kTime;
+        const QString name = plainText(results.headers[column], 80);
+        texts.headers << (time ? QStringLiteral("%1 (UTC)").arg(name) : name);
+        if (results.kinds[column] == ColumnKind::kNumber) texts.numbers << static_cast<int>(column);
+        for (std::size_t row = 0; row < results.rows.size(); ++row) {
+            const QString text = plainText(results.rows[row][column]);
+            texts.rows[row] << (time ? timeText(text) : text);
+        }
+    }
+    return texts;
+}
+
+QString operatorTitle(const OperatorSnapshot& one)
+{
+    return plainText(one.text.starts_with(one.name) ? one.text : one.name + ": " + one.text, 64);
+}
+
+}  // namespace foreshard::ui

@@ -1,0 +1,89 @@
+#include "ui/views/standing.h"
+
+#include "ui/theme/formatting.h"
+
+#include <algorithm>
+
+namespace foreshard::ui {
+namespace {
+
+QString pastText(WallMillis at, const std::vector<Happening>& marks)
+{
+    const QString time = formatTime(at).left(8);
+    for (const Happening& mark : marks) {
+        const bool during = at >= mark.wallMs && at <= std::max(mark.wallMs, mark.target.atMs);
+        if (during && mark.kind == HappeningKind::kFailure)
+            return QObject::tr("All views show %1 UTC: %2").arg(time, mark.text);
+    }
+    return QObject::tr(
+               "All views show %1 UTC, as far as it is remembered. Nothing can be changed there.")
+        .arg(time);
+}
+
+StatusMessageBar::Standing proposalOf(const ClusterSnapshot& snapshot)
+{
+    if (snapshot.proposals.empty()) return {};
+    const ProposalSnapshot& newest = snapshot.proposals.back();
+    if (newest.state != ProposalState::kOpen) return {};
+    const QString after = newest.awayMs == 0
+                              ? formatPercent(newest.after)
+                              : formatMillis(static_cast<double>(newest.awayAfterMs));
+    return {QObject::tr("Proposal %1: %2; a plan would bring it to %3.")
+                .arg(QString::number(newest.id), engineText(newest.need), after),
+            false, QObject::tr("Show the proposal")};
+}
+
+}  // namespace
+
+StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
+                                      const std::vector<Happening>& marks)
+{
+    if (!bridge.snapshot()) return {};
+    if (bridge.linkState() == LinkState::kLost)
+        return {
+            QObject::tr("\u2715 Link lost since %1: %2. The last state is shown, and no command "
+                        "is taken; the console goes on trying.")
+                .arg(formatDateTime(bridge.newest()->wallMs), bridge.linkDescription()),
+            true};
+    if (bridge.rewound())
+        return {pastText(bridge.snapshot()->wallMs, marks), false, QObject::tr("Back to live")};
+    if (bridge.paused())
+        return {QObject::tr("Paused at %1 UTC. The engine goes on; what happens meanwhile is kept.")
+                    .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
+                false, QObject::tr("Back to live")};
+    const QString shown =
+        formatDateTime(bridge.snapshot()->wallMs).section(u'.', 0, 0) + QStringLiteral(" UTC");
+    switch (bridge.sight()) {
+        case EngineSight::kLive:
+            return proposalOf(*bridge.snapshot());
+        case EngineSight::kEnded:
+        case EngineSight::kRecorded:
+            return {};
+        case EngineSight::kKilled:
+            return {QObject::tr("The last engine here was killed, crashed or failed: the next "
+                                "`foreshard run` recovers. This is the state at %1.")
+                        .arg(shown)};
+        case EngineSight::kElsewhere:
+            break;
+    }
+    if (bridge.liveEndpoint().isEmpty())
+        return {QObject::tr("An engine runs on this directory, without --listen: it cannot be "
+                            "watched live. These are its files at %1.")
+                    .arg(shown)};
+    return {QObject::tr("An engine runs on this directory. These are its files at %1.").arg(shown),
+            false, QObject::tr("Watch it live")};
+}
+
+QString quietTextOf(const SnapshotHistory& history)
+{
+    // A proposal's event is worded for the command line, and outlasts it.
+    const auto& events = history.events();
+    const auto newest = std::find_if(events.rbegin(), events.rend(), [](const EventSnapshot& one) {
+        return one.text.find("`accept` proposal") == std::string::npos;
+    });
+    if (newest == events.rend()) return QObject::tr("Nothing has happened yet.");
+    return QObject::tr("%1 UTC  %2")
+        .arg(formatTime(newest->wallMs).left(8), engineText(newest->text));
+}
+
+}  // namespace foreshard::ui

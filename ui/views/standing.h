@@ -1,0 +1,18 @@
+#pragma once
+// What the line above the views says while there is no news. Words only: the window acts.
+#include "ui/bridge/engine_bridge.h"
+#include "ui/bridge/happenings.h"
+#include "ui/views/status_message_bar.h"
+
+#include <vector>
+
+namespace foreshard::ui {
+
+// What holds while the picture is not live, is one of files, or a proposal waits.
+StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
+                                      const std::vector<Happening>& marks);
+
+// The newest event.
+QString quietTextOf(const SnapshotHistory& history);
+
+}  // namespace foreshard::ui
