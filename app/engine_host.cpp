@@ -6,6 +6,7 @@
 #include "app/predictor_model.h"
 #include "app/producer.h"
 #include "app/read_ahead.h"
+#include "app/sink_binding.h"
 #include "app/source_guard.h"
 #include "app/stream_words.h"
 #include "app/unused_directory.h"
@@ -18,6 +19,7 @@
 #include "engine/journal/clean_seal.h"
 #include "engine/model/data_directory.h"
 #include "engine/predict/torch_forecaster.h"
+#include "engine/sink/sink_driver.h"
 #include "engine/source/source_uri.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/senders.h"
@@ -119,6 +121,8 @@ Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
     FS_TRY_STATUS(host->startParts());
     return host;
 }
+
+EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options)) {}
 
 EngineHost::~EngineHost() { close(); }
 
@@ -227,7 +231,7 @@ Status EngineHost::bindDirectory()
     }
     FS_TRY(const ControlState known, SingleControlLog::read(*disk_, data));
     const AssignmentState& state = known.assignment;
-    FS_TRY_STATUS(bindSink(state.shards.empty()));
+    FS_TRY(stream_, bindSink(*disk_, options_, state.shards.empty() ? random_.next() | 1U : 0));
     if (state.shards.empty()) {
         options_.control.endedWell = true;  // nothing is left to recover
         return {};
@@ -255,46 +259,6 @@ Status EngineHost::bindDirectory()
     FS_TRY(const std::vector<std::string> boxes, disk_->list(DataDirectory(data).boxes()));
     options_.edge.boxes.boxes = static_cast<std::uint32_t>(boxes.size());
     return {};
-}
-
-Status EngineHost::bindSink(bool fresh)
-{
-    const std::string path = DataDirectory(options_.control.dataDirectory).sinkBinding();
-    const SinkUri& wanted = options_.sink;
-    const std::string words = wanted.kind == SinkUri::Kind::kNull
-                                  ? "no --sink"
-                                  : "--sink " + wanted.uri + "?mode=" + nameOf(wanted.mode);
-    std::string made = "no --sink";
-    const Result<Bytes> bytes = disk_->readWhole(path);
-    if (bytes.ok()) {
-        FS_TRY(const SinkBinding binding, decodeSinkBinding(*bytes).during("read " + path));
-        made = "--sink " + binding.uri + "?mode=" + nameOf(binding.mode);
-        stream_ = binding.stream;
-    } else if (bytes.error().code != Errc::kNotFound) {
-        return bytes.error();
-    } else if (fresh && wanted.kind != SinkUri::Kind::kNull) {
-        stream_ = std::max<std::uint64_t>(1, random_.next());
-        FS_TRY_STATUS(checkSinkFile());
-        return disk_->writeWhole(path, encodeSinkBinding({wanted.uri, wanted.mode, stream_}));
-    }
-    if (made == words) return checkSinkFile();
-    return Error{Errc::kInvalid, options_.control.dataDirectory + " was made with " + made
-                                     + ", not with " + words
-                                     + ": outputs would be missing or doubled: use the same "
-                                       "--sink, or another --data"};
-}
-
-// Checked before any record is taken: the sink itself would refuse only with the first outputs.
-Status EngineHost::checkSinkFile()
-{
-    if (options_.sink.kind != SinkUri::Kind::kFile) return {};
-    FS_TRY_STATUS(refuseTheSource(options_.edge.schema, options_.sink.target, "sink"));
-    FS_TRY(const std::uint64_t owner, sinkStreamOf(*disk_, options_.sink.target));
-    if (owner == 0 || owner == stream_) return {};
-    return Error{Errc::kInvalid, "sink " + options_.sink.target
-                                     + " holds the outputs of another data directory, as its "
-                                       ".progress says: they would mix: give this one a file of "
-                                       "its own, or remove both files to begin anew"};
 }
 
 std::unique_ptr<Env> EngineHost::envOn(StrandThread& strand)

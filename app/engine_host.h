@@ -12,7 +12,6 @@
 #include "engine/env/real/zmq_network.h"
 #include "engine/history/history_driver.h"
 #include "engine/predict/model_signature.h"
-#include "engine/sink/sink_driver.h"
 #include "engine/sink/sink_uri.h"
 
 #include <condition_variable>
@@ -25,6 +24,8 @@
 
 namespace foreshard {
 
+class SinkDriver;
+
 struct EngineHostOptions {
     ControlOptions control;  // `dataDirectory` here serves all parts
     EdgeOptions edge;
@@ -33,6 +34,7 @@ struct EngineHostOptions {
     // When the operator ends the process: why it is not to be started again; empty: it is.
     std::string noRestart = "start it again";
     SinkUri sink;
+    bool adoptSource = false;       // the source of the data directory has another name now
     std::uint32_t members = 0;      // of the control log; 0: 1, or as many as it has
     std::string membersEndpoint;    // where the others join, as processes of their own; empty: here
     bool nodesGiven = false;        // were asked for, not defaulted
@@ -98,13 +100,10 @@ private:
         std::unique_ptr<Env> env;
     };
 
-    explicit EngineHost(EngineHostOptions options) : options_(std::move(options)) {}
+    explicit EngineHost(EngineHostOptions options);
     Status prepareDirectory();
     // Binds it to the stream, sink and shape that were asked for. kInvalid: it has others.
     Status bindDirectory();
-    // The data directory keeps to one sink, as it keeps to one stream.
-    Status bindSink(bool fresh);
-    Status checkSinkFile();
     Status startParts();
     Status listenForProducers();
     Status listenForMembers();

@@ -17,6 +17,10 @@ struct RunWords {
     std::vector<std::string> operators;      // empty: aggregate
     std::vector<std::string> moreSources;    // behind `source`; all are NAME=URI then
     std::vector<std::string> sourceOptions;  // NAME.key=FIELD
+    std::vector<std::string> dialect;        // OPTION=VALUE: source/dialect.h
+    std::string fileOrder = "name";
+    bool follow = false;
+    bool adoptSource = false;
     std::string data;
     std::uint32_t nodes = 0;    // 0: 4, or what the data directory has
     std::uint32_t shards = 0;   // 0: 16, or what the data directory has

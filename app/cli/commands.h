@@ -30,6 +30,8 @@ void addCtlCommand(CLI::App& app, int& exitCode);
 void addSimulateCommand(CLI::App& app, int& exitCode);
 void addBenchCommand(CLI::App& app, int& exitCode);
 void addSinkCommand(CLI::App& app, int& exitCode);
+void addResinkCommand(CLI::App& app, int& exitCode);
+void addRejectCommands(CLI::App& app, int& exitCode);  // rejects, retry
 void addProduceCommand(CLI::App& app, int& exitCode);
 void addMemberCommand(CLI::App& app, int& exitCode);
 void addCrashPointsCommand(CLI::App& app, int& exitCode);

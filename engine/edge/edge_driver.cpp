@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/base/slow_pace.h"
 #include "engine/edge/box_start.h"
+#include "engine/edge/intake.h"
 #include "engine/model/data_directory.h"
 #include "engine/source/source_uri.h"
 #include "engine/wire/codec.h"
@@ -56,7 +57,8 @@ Status EdgeDriver::openIntake()
 {
     const Result<SourceUri> uri = parseSourceUri(options_.schema.source);
     if (!uri.ok() || uri->kind != SourceKind::kPushed) return {};  // the source says what is wrong
-    return intake_.emplace(env_).open();
+    intake_ = std::make_unique<Intake>(env_);
+    return intake_->open();
 }
 
 void EdgeDriver::onDurable(std::uint64_t byte, const std::vector<ShardId>& shards)

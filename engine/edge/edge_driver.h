@@ -7,7 +7,6 @@
 #include "engine/edge/delivery.h"
 #include "engine/edge/edge_options.h"
 #include "engine/edge/ingest.h"
-#include "engine/edge/intake.h"
 #include "engine/env/env.h"
 #include "engine/model/message.h"
 
@@ -18,6 +17,8 @@
 #include <vector>
 
 namespace foreshard {
+
+class Intake;
 
 class EdgeDriver {
 public:
@@ -61,7 +62,7 @@ private:
     Lifetime lifetime_;
     std::unique_ptr<BoxStore> boxes_;
     BacklogCore backlog_;
-    std::optional<Intake> intake_;      // from start() on, when producers push the records
+    std::unique_ptr<Intake> intake_;    // from start() on, when producers push the records
     std::optional<Ingest> ingest_;      // from start() on
     std::optional<Delivery> delivery_;  // from start() on
     LogIndex routeVersion_ = 0;

@@ -25,6 +25,7 @@ struct EdgeOptions {
     std::shared_ptr<PartRunner> parser = {};  // may be empty
     // Puts something between the source and the edge; may be empty.
     std::function<std::unique_ptr<Source>(std::unique_ptr<Source>)> wrapSource = {};
+    std::shared_ptr<SourceDoors> doors = {};  // may be empty
 };
 
 }  // namespace foreshard

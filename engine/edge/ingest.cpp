@@ -40,9 +40,9 @@ Status Ingest::open(PushQueue* pushed)
 {
     position_ = boxes_.sourcePosition();
     FS_TRY_STATUS(memory_.load(boxes_, options_.schema.recordBytesMax));
-    FS_TRY(source_,
-           openSource(options_.schema, env_.disk, position_, options_.ratePerSecond,
-                      &memory_.stored(), options_.finishAtEnd, {pushed, options_.parser.get()}));
+    FS_TRY(source_, openSource(options_.schema, env_.disk, position_, options_.ratePerSecond,
+                               &memory_.stored(), options_.finishAtEnd,
+                               {pushed, options_.parser.get(), {}, options_.doors.get()}));
     if (options_.wrapSource) source_ = options_.wrapSource(std::move(source_));
     notes_.begin(options_.schema.source, position_.nextOffset);
     FS_TRY(const Job job, jobOf(options_.schema));
@@ -127,6 +127,7 @@ Status Ingest::readBatch()
 {
     FS_TRY(Source::Batch batch, source_->read(options_.batchBytes, env_.strand.now()));
     notes_.ended(batch.end);
+    if (batch.sight) notes_.saw(std::move(*batch.sight));
     if (source_->continues())
         notes_.continues(continuationNote(options_.schema.source, position_.byte));
     if (batch.parsed.records.empty()) {
@@ -211,6 +212,7 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
     if (!status.ok()) return heard_.fail(status.error().during("make a batch durable"));
     crashPoint("batch.durable");
     notes_.durable(batch.records, batch.after);
+    source_->durable(batch.after);
     heard_.durable(batch.after.byte, batch.shards);
     crashPoint("batch.delivered");
     if (!readScheduled_) readSoon(Nanos{0});

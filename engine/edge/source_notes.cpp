@@ -1,5 +1,6 @@
 #include "engine/edge/source_notes.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace foreshard {
@@ -36,6 +37,23 @@ void SourceNotes::sayAbsent()
     continues(
         "no record so far has a field '" + absentField_
         + "': what is kept of it stays empty: check how --agg, --where and the others spell it");
+}
+
+void SourceNotes::saw(SourceSight sight)
+{
+    const auto lag = [](const SourcePart& part) {
+        return part.end - std::min(part.end, part.position);
+    };
+    sight.partCount = sight.parts.size();
+    sight.lag = 0;
+    for (const SourcePart& part : sight.parts)
+        sight.lag += lag(part);
+    if (sight.parts.size() > SourceSight::kPartsMax) {
+        std::stable_sort(sight.parts.begin(), sight.parts.end(),
+                         [&](const auto& a, const auto& b) { return lag(a) > lag(b); });
+        sight.parts.resize(SourceSight::kPartsMax);
+    }
+    report_.sight = std::move(sight);
 }
 
 void SourceNotes::taken(const ParsedBatch& parsed)
@@ -89,6 +107,7 @@ void SourceNotes::lowSpace(const std::string& directory, std::uint64_t freeBytes
 
 void SourceNotes::openRow(std::uint64_t line, Instant now)
 {
+    if (report_.problem.empty()) report_.problem = report_.sight.waitingFor;
     if (line != openRowLine_) {
         openRowLine_ = line;
         openRowSince_ = now;

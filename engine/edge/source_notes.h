@@ -19,6 +19,7 @@ public:
     void ended(bool end);
     // The source's beginning is not the stored one; only the first note stays.
     void continues(const std::string& note);
+    void saw(SourceSight sight);
     // Counts the batch's rejected rows.
     void taken(const ParsedBatch& parsed);
     // A batch with so many data records is durable.

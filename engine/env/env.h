@@ -77,6 +77,8 @@ public:
     virtual bool seekable() const = 0;
     // Whether the path it was opened by leads to another file by now, or to none.
     virtual bool moved() { return false; }
+    // Of a file, now; 0: not known.
+    virtual std::uint64_t size() { return 0; }
 };
 
 enum class OpenMode : std::uint8_t {
@@ -98,6 +100,13 @@ public:
     virtual Status createDirectories(const std::string& directory) = 0;
     // Removes a file; absent is not an error. Durable after the next syncDirectory().
     virtual Status remove(const std::string& path) = 0;
+    // Replaces `to`, in the same folder. Durable after the next syncDirectory().
+    virtual Status rename(const std::string& from, const std::string& to)
+    {
+        FS_TRY(const Bytes data, readWhole(from));
+        FS_TRY_STATUS(writeWhole(to, data));
+        return remove(from);
+    }
     // Replaces `path` with `data` wholly or not at all, durably (tmp, sync, rename, sync folder).
     virtual Status writeWhole(const std::string& path, BytesView data) = 0;
     // The same for what nobody waits for and what takes long to make: `make` runs on any thread,

@@ -265,6 +265,7 @@ struct Produced {
     std::uint64_t producer = 0;
     std::uint64_t n = 0;
     std::optional<Error> failure;
+    std::uint64_t credit = 0;  // bytes that the producer may have under way behind n
 };
 struct Stop {};
 

@@ -78,7 +78,9 @@ struct SinkProgress {
     bool cut = false;           // what lies behind was not made durable: cut it off unread
     Bytes tail = {};            // not empty: this belongs behind, whatever lies there
     std::vector<SinkShard> shards;
-    std::string columns = {};  // of the rows, one a line; known with the stream
+    std::string columns = {};     // of the rows, one a line; known with the stream
+    std::uint64_t rotations = 0;  // files that were closed before this one
+    std::int64_t begunMs = 0;     // wall clock at its first row; 0: not known
 };
 
 // Which sink a data directory belongs to.

@@ -1,5 +1,7 @@
 #include "engine/model/record.h"
 
+#include <array>
+
 namespace foreshard {
 
 const char* rejectReasonText(RejectReason reason)
@@ -57,8 +59,52 @@ const char* rejectReasonText(RejectReason reason)
             return "an expression has no value, as after a division by zero";
         case RejectReason::kExpressionFailed:
             return "an expression failed: an overflow, too long a text, or no JSON";
+        case RejectReason::kComment:
+            return "line is a comment";
+        case RejectReason::kTornRow:
+            return "row was not finished when its file was given up";
+        case RejectReason::kTombstone:
+            return "message has no value";
+        case RejectReason::kLostInput:
+            return "input was gone or damaged before it was read";
     }
     return "unknown reason";
+}
+
+const char* rejectReasonName(RejectReason reason)
+{
+    static constexpr std::array kWords = {"none",
+                                          "too-few-fields",
+                                          "value-not-a-number",
+                                          "time-not-a-time",
+                                          "key-missing",
+                                          "key-not-utf8",
+                                          "too-long",
+                                          "unclosed-quote",
+                                          "not-json",
+                                          "pattern-mismatch",
+                                          "too-many-fields",
+                                          "text-behind-quote",
+                                          "quote-holds-rows",
+                                          "nul-byte",
+                                          "blank-line",
+                                          "continuation",
+                                          "key-not-plain",
+                                          "field-twice",
+                                          "value-missing",
+                                          "value-inexact",
+                                          "value-too-large",
+                                          "grown-line",
+                                          "filtered",
+                                          "mixed-types",
+                                          "no-value",
+                                          "expression-failed",
+                                          "comment",
+                                          "torn-row",
+                                          "tombstone",
+                                          "lost-input"};
+    static_assert(kWords.size() == kRejectReasonCount);
+    return kWords.at(static_cast<std::size_t>(reason));
 }
 
 }  // namespace foreshard

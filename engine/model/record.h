@@ -43,18 +43,30 @@ enum class RejectReason : std::uint8_t {
     kMixedTypes,  // an expression reckons with a field that holds text
     kNoValue,     // an expression makes NULL of fields that are all there
     kExpressionFailed,
+    kComment,    // counted with the blank lines
+    kTornRow,    // without an end, in a file that was cut or replaced
+    kTombstone,  // a broker's message without a value; counted with the blank lines
+    kLostInput,  // no row of the source, but a note: what could not be read any more
 };
-inline constexpr int kRejectReasonCount = 26;
+inline constexpr int kRejectReasonCount = 30;
+
+// There is nothing to read in such a row.
+constexpr bool isEmpty(RejectReason reason)
+{
+    return reason == RejectReason::kBlankLine || reason == RejectReason::kComment
+           || reason == RejectReason::kTombstone;
+}
 
 // Something is wrong with such a row: it was not just left out.
 constexpr bool isFault(RejectReason reason)
 {
-    return reason != RejectReason::kNone && reason != RejectReason::kBlankLine
-           && reason != RejectReason::kFiltered;
+    return reason != RejectReason::kNone && !isEmpty(reason) && reason != RejectReason::kFiltered;
 }
 
 // A sentence for people, e.g. "value is not a number".
 const char* rejectReasonText(RejectReason reason);
+// A word for programs, e.g. "value-not-a-number".
+const char* rejectReasonName(RejectReason reason);
 
 // Views into a buffer that the holder keeps alive.
 struct RecordView {
@@ -122,6 +134,7 @@ struct StreamSchema {
     std::vector<std::string> lets = {};        // NAME=EXPRESSION, each may use those before it
     std::vector<OperatorText> operators = {};  // empty: aggregate
     std::vector<NamedSource> sources = {};  // empty, or two and more; `source` is the first one's
+    std::vector<std::string> dialect = {};  // "delimiter=;": see source/dialect.h
 
     friend bool operator==(const StreamSchema&, const StreamSchema&) = default;
 };

@@ -15,6 +15,7 @@
 #include "engine/model/proposal.h"
 #include "engine/model/raft_role.h"
 #include "engine/model/record.h"
+#include "engine/model/source_snapshot.h"
 
 #include <cstdint>
 #include <string>
@@ -188,34 +189,6 @@ struct MoveSnapshot {
 
 struct LatencySnapshot {  // microseconds from when a record was due at the source; all 0: none
     std::int64_t p50 = 0, p90 = 0, p99 = 0, p999 = 0, max = 0;
-};
-
-struct RejectNote {
-    std::uint64_t line = 0;  // 0: none
-    RejectReason reason = RejectReason::kNone;
-};
-
-// All counts are since this start.
-struct SourceSnapshot {
-    std::string uri;
-    std::uint64_t bytesIn = 0;
-    std::uint64_t recordsIn = 0;  // data records made durable
-    std::uint64_t recordsRejected = 0;
-    std::uint64_t bytesInvalidUtf8 = 0;  // records with invalid UTF-8 outside the key
-    Offset nextOffset = 0;
-    Offset startOffset = 0;  // where this start began to read
-    bool end = false;
-    std::string lastReject;                      // "line 17: value is not a number"
-    std::string problem;                         // why reading has stopped, when it has
-    std::string note;                            // what was made of it, when that is not plain
-    std::vector<std::uint64_t> rejectsByReason;  // by RejectReason; shorter: the rest is 0
-    std::uint64_t rejectedLines = 0;             // a row may have several
-    std::uint64_t blankLines = 0;
-    std::uint64_t timesUnreadable = 0;  // records that count, with an unknown time
-    RejectNote firstReject;
-    RejectNote newestReject;
-    std::uint64_t recordsFiltered = 0;    // left out by --where
-    std::int64_t streamTimeMs = kNoTime;  // where an operator goes by event time
 };
 
 struct SinkSnapshot {

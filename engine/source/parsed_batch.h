@@ -105,6 +105,7 @@ struct ParsedBatch {
     std::uint64_t timesUnreadable = 0;  // accepted records
     std::array<std::uint64_t, kRejectReasonCount> byReason{};  // adds up to `rejected`
     std::string absentField;  // asked for, and in no record so far; empty: there is none
+    std::string origin;       // the file or partition that `lines` count in; empty: the only one
     ByteArena arena;
 
     // Adds what `part` has counted and owns, but none of its records.

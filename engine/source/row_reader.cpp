@@ -21,7 +21,7 @@ std::uint64_t lineFeeds(BytesView raw)
 
 void countRejected(const RecordView& record, bool rowStart, ParsedBatch& out)
 {
-    if (record.reason == RejectReason::kBlankLine) ++out.blankLines;
+    if (isEmpty(record.reason)) ++out.blankLines;
     if (record.reason == RejectReason::kFiltered) ++out.filtered;
     if (!isFault(record.reason) || !rowStart) return;
     ++out.rejected;

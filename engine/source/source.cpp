@@ -4,6 +4,7 @@
 #include "engine/source/merged_source.h"
 #include "engine/source/pacer.h"
 #include "engine/source/pipe_resume.h"
+#include "engine/source/push_queue.h"
 #include "engine/source/record_parser.h"
 #include "engine/source/source_uri.h"
 #include "engine/source/synth.h"

@@ -7,9 +7,9 @@
 #include "engine/base/time.h"
 #include "engine/env/env.h"
 #include "engine/model/record.h"
+#include "engine/model/source_snapshot.h"
 #include "engine/source/parsed_batch.h"
 #include "engine/source/part_runner.h"
-#include "engine/source/push_queue.h"
 #include "engine/source/source_fingerprint.h"
 
 #include <cstddef>
@@ -18,6 +18,9 @@
 #include <string>
 
 namespace foreshard {
+
+class PushQueue;
+struct SourceDoors;
 
 // First bytes of the stored stream that openSource() wants as `prefix`.
 inline constexpr std::size_t kResumePrefixBytes = 4096;
@@ -38,6 +41,7 @@ struct SourceHelp {
     PushQueue* pushed = nullptr;   // where zmq: takes what producers push
     PartRunner* runner = nullptr;  // null: the fields of all records are found on one thread
     std::optional<std::size_t> only = {};  // of several sources this one alone
+    const SourceDoors* doors = nullptr;    // null: one file, by its position, and no broker
 };
 
 class Source {
@@ -47,6 +51,7 @@ public:
         SourcePosition after;  // counts whole records only: a source opened there goes on exactly
         bool end = false;      // nothing will ever follow
         SourceTiming due;
+        std::optional<SourceSight> sight = {};  // about ten times a second, and at the end
     };
 
     virtual ~Source() = default;
@@ -54,6 +59,8 @@ public:
     // than one disk read. After an error the source is of no more use. REQUIRES: bytesMax > 0,
     // `now` never goes backwards.
     virtual Result<Batch> read(std::size_t bytesMax, Instant now) = 0;
+    // The boxes have everything in front of `position`, the `after` of one of its batches.
+    virtual void durable(const SourcePosition& /*position*/) {}
     // For people: "csv:orders.csv".
     virtual std::string describe() const = 0;
     // Line of the row whose quoted field has not ended with its line: everything behind waits for
@@ -98,7 +105,8 @@ public:
 // zmq: what producers push comes out of help.pushed; it goes on where the stored stream ends, and
 // nothing is compared.
 //
-// Several sources: see merged_source.h.
+// Several sources: see merged_source.h. Files that are many, or rotate: file_set_source.h. Brokers:
+// source_doors.h.
 //
 // stored: null when nothing is; otherwise it must outlive the source.
 //

@@ -12,7 +12,9 @@ enum class SourceKind : std::uint8_t {
     kFile,
     kStandardInput,
     kSynth,
-    kPushed  // by producers, at an endpoint
+    kPushed,  // by producers, at an endpoint
+    kKafka,
+    kNats
 };
 enum class RecordFormatKind : std::uint8_t {
     kCsv,

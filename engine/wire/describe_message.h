@@ -248,6 +248,7 @@ FS_MESSAGE(Produced)
     FS_FIELD(producer, Producer);
     FS_FIELD(n, N);
     FS_FAILURE(failure, Failure);
+    FS_DETAIL(credit, Credit);
 }
 
 FS_MESSAGE(PredictRequest)

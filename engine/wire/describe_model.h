@@ -271,6 +271,7 @@ FS_MESSAGE(StreamSchema)
     FS_DETAIL(lets, Lets);
     FS_DETAIL(operators, Operators);
     FS_DETAIL(sources, Sources);
+    FS_DETAIL(dialect, Dialect);
 }
 
 }  // namespace foreshard

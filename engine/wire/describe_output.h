@@ -55,6 +55,8 @@ FS_MESSAGE(SinkProgress)
     FS_DETAIL(tail, Tail);
     FS_DETAIL(shards, Shards);
     FS_DETAIL(columns, Columns);
+    FS_DETAIL(rotations, Rotations);
+    FS_DETAIL(begunMs, BegunMs);
 }
 
 FS_MESSAGE(SinkBinding)

@@ -2,6 +2,7 @@
 // The cluster snapshot and its parts, described: describe.h.
 #include "engine/model/snapshot_change.h"
 #include "engine/wire/describe_model.h"
+#include "engine/wire/describe_source.h"
 
 namespace foreshard {
 
@@ -117,31 +118,6 @@ FS_DESCRIBE(LatencySnapshot)
     FS_DETAIL(p99, P99);
     FS_DETAIL(p999, P999);
     FS_DETAIL(max, Max);
-}
-
-FS_DESCRIBE(SourceSnapshot)
-{
-    FS_DETAIL(uri, Uri);
-    FS_DETAIL(bytesIn, BytesIn);
-    FS_DETAIL(recordsIn, RecordsIn);
-    FS_DETAIL(recordsRejected, RecordsRejected);
-    FS_DETAIL(bytesInvalidUtf8, BytesInvalidUtf8);
-    FS_FIELD(nextOffset, NextOffset);
-    FS_DETAIL(startOffset, StartOffset);
-    FS_FIELD(end, End);
-    FS_DETAIL(lastReject, LastReject);
-    FS_FIELD(problem, Problem);
-    FS_DETAIL(rejectsByReason, RejectsByReason);
-    FS_DETAIL(rejectedLines, RejectedLines);
-    FS_DETAIL(blankLines, BlankLines);
-    FS_DETAIL(timesUnreadable, TimesUnreadable);
-    FS_DETAIL(firstReject.line, FirstRejectLine);
-    FS_DETAIL(firstReject.reason, FirstRejectReason);
-    FS_DETAIL(newestReject.line, NewestRejectLine);
-    FS_DETAIL(newestReject.reason, NewestRejectReason);
-    FS_DETAIL(note, Note);
-    FS_DETAIL(recordsFiltered, RecordsFiltered);
-    FS_DETAIL(streamTimeMs, StreamTimeMs);
 }
 
 FS_DESCRIBE(SinkSnapshot)

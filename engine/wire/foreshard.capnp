@@ -583,6 +583,7 @@ struct Produced {
   n @1 :UInt64;
   failure @2 :Text;
   failureCode @3 :UInt8;
+  credit @4 :UInt64;
 }
 
 struct OutputTaken {
@@ -618,6 +619,8 @@ struct SinkProgress {
   shards @5 :List(SinkShard);
   tail @6 :Data;
   columns @7 :Text;
+  rotations @8 :UInt64;
+  begunMs @9 :Int64;
 }
 
 struct SinkBinding {
@@ -831,6 +834,29 @@ struct LatencySnapshot {
   max @4 :Int64;
 }
 
+struct SourcePart {
+  name @0 :Text;
+  position @1 :UInt64;
+  end @2 :UInt64;
+  state @3 :Text;
+}
+
+struct SourceSight {
+  parts @0 :List(SourcePart);
+  unit @1 :Text;
+  waitingFor @2 :Text;
+  partCount @3 :UInt64;
+  lag @4 :UInt64;
+}
+
+struct RejectSample {
+  offset @0 :UInt64;
+  line @1 :UInt64;
+  reason @2 :UInt8;
+  part @3 :Text;
+  text @4 :Text;
+}
+
 struct SourceSnapshot {
   uri @0 :Text;
   bytesIn @1 :UInt64;
@@ -853,6 +879,8 @@ struct SourceSnapshot {
   startOffset @18 :UInt64;
   recordsFiltered @19 :UInt64;
   streamTimeMs @20 :Int64;
+  sight @21 :SourceSight;
+  rejectSamples @22 :List(RejectSample);
 }
 
 struct SinkSnapshot {
@@ -1052,6 +1080,7 @@ struct StreamSchema {
   lets @10 :List(Text);
   operators @11 :List(OperatorText);
   sources @12 :List(NamedSource);
+  dialect @13 :List(Text);
 }
 
 # model/raft.h

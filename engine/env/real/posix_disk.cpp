@@ -204,6 +204,12 @@ Status PosixDisk::createDirectories(const std::string& directory)
     return {};
 }
 
+Status PosixDisk::rename(const std::string& from, const std::string& to)
+{
+    if (::rename(from.c_str(), to.c_str()) != 0) return posixError(errno, "rename", from);
+    return {};
+}
+
 Status PosixDisk::remove(const std::string& path)
 {
     crashPoint("remove.before");

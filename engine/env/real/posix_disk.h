@@ -43,6 +43,7 @@ public:
     // Durable: each new folder is synced into its parent.
     Status createDirectories(const std::string& directory) override;
     Status remove(const std::string& path) override;
+    Status rename(const std::string& from, const std::string& to) override;
     Status writeWhole(const std::string& path, BytesView data) override;
     // On one more thread, in the order asked for; all of it is done before the disk closes.
     void writeWholeLater(const std::string& path, std::function<Bytes()> make, Strand& strand,

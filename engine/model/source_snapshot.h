@@ -1,0 +1,68 @@
+#pragma once
+// What the edge says of its source: a part of the cluster snapshot.
+#include "engine/model/record.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+// One file, partition, stream or producer.
+struct SourcePart {
+    std::string name;
+    std::uint64_t position = 0;  // of what is read next
+    std::uint64_t end = 0;       // behind the newest that is known to be there; at least `position`
+    std::string state = {};      // a word or two: "reading", "at its end", "rotated"
+};
+
+// Where a source stands, as only the source knows.
+struct SourceSight {
+    static constexpr std::size_t kPartsMax = 256;
+
+    std::vector<SourcePart> parts;  // the edge keeps the kPartsMax that lag most
+    std::string unit;               // of positions and lag: "bytes", "messages", "chunks"
+    std::string waitingFor;         // trouble that may pass, as a sentence; empty: there is none
+    std::uint64_t partCount = 0;    // set by the edge, of all parts
+    std::uint64_t lag = 0;          // likewise
+};
+
+struct RejectSample {
+    Offset offset = 0;
+    std::uint64_t line = 0;
+    RejectReason reason = RejectReason::kNone;
+    std::string part;  // whose line it is; empty: the only one's
+    std::string text;  // its beginning, escaped
+};
+
+struct RejectNote {
+    std::uint64_t line = 0;  // 0: none
+    RejectReason reason = RejectReason::kNone;
+};
+
+// All counts are since this start.
+struct SourceSnapshot {
+    std::string uri;
+    std::uint64_t bytesIn = 0;
+    std::uint64_t recordsIn = 0;  // data records made durable
+    std::uint64_t recordsRejected = 0;
+    std::uint64_t bytesInvalidUtf8 = 0;  // records with invalid UTF-8 outside the key
+    Offset nextOffset = 0;
+    Offset startOffset = 0;  // where this start began to read
+    bool end = false;
+    std::string lastReject;                      // "line 17: value is not a number"
+    std::string problem;                         // why reading has stopped, when it has
+    std::string note;                            // what was made of it, when that is not plain
+    std::vector<std::uint64_t> rejectsByReason;  // by RejectReason; shorter: the rest is 0
+    std::uint64_t rejectedLines = 0;             // a row may have several
+    std::uint64_t blankLines = 0;
+    std::uint64_t timesUnreadable = 0;  // records that count, with an unknown time
+    RejectNote firstReject;
+    RejectNote newestReject;
+    std::uint64_t recordsFiltered = 0;    // left out by --where
+    std::int64_t streamTimeMs = kNoTime;  // where an operator goes by event time
+    SourceSight sight;
+    std::vector<RejectSample> rejectSamples;  // the first and the newest of each reason, by offset
+};
+
+}  // namespace foreshard

@@ -1,0 +1,61 @@
+#pragma once
+// What the edge says of its source, described: describe.h.
+#include "engine/model/source_snapshot.h"
+#include "engine/wire/describe.h"
+
+namespace foreshard {
+
+FS_DESCRIBE(SourcePart)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(position, Position);
+    FS_DETAIL(end, End);
+    FS_DETAIL(state, State);
+}
+
+FS_DESCRIBE(SourceSight)
+{
+    FS_DETAIL(parts, Parts);
+    FS_DETAIL(unit, Unit);
+    FS_DETAIL(waitingFor, WaitingFor);
+    FS_DETAIL(partCount, PartCount);
+    FS_DETAIL(lag, Lag);
+}
+
+FS_DESCRIBE(RejectSample)
+{
+    FS_DETAIL(offset, Offset);
+    FS_DETAIL(line, Line);
+    FS_DETAIL(reason, Reason);
+    FS_DETAIL(part, Part);
+    FS_DETAIL(text, Text);
+}
+
+FS_DESCRIBE(SourceSnapshot)
+{
+    FS_DETAIL(uri, Uri);
+    FS_DETAIL(bytesIn, BytesIn);
+    FS_DETAIL(recordsIn, RecordsIn);
+    FS_DETAIL(recordsRejected, RecordsRejected);
+    FS_DETAIL(bytesInvalidUtf8, BytesInvalidUtf8);
+    FS_FIELD(nextOffset, NextOffset);
+    FS_DETAIL(startOffset, StartOffset);
+    FS_FIELD(end, End);
+    FS_DETAIL(lastReject, LastReject);
+    FS_FIELD(problem, Problem);
+    FS_DETAIL(rejectsByReason, RejectsByReason);
+    FS_DETAIL(rejectedLines, RejectedLines);
+    FS_DETAIL(blankLines, BlankLines);
+    FS_DETAIL(timesUnreadable, TimesUnreadable);
+    FS_DETAIL(firstReject.line, FirstRejectLine);
+    FS_DETAIL(firstReject.reason, FirstRejectReason);
+    FS_DETAIL(newestReject.line, NewestRejectLine);
+    FS_DETAIL(newestReject.reason, NewestRejectReason);
+    FS_DETAIL(note, Note);
+    FS_DETAIL(recordsFiltered, RecordsFiltered);
+    FS_DETAIL(streamTimeMs, StreamTimeMs);
+    FS_DETAIL(sight, Sight);
+    FS_DETAIL(rejectSamples, RejectSamples);
+}
+
+}  // namespace foreshard
