@@ -28,7 +28,7 @@ BoxStore::Options boxOptions()
     BoxStore::Options options;
     options.directory = "data/box";
     options.boxes = 2;
-    options.segmentBytesMax = 1080;
+    options.segmentBytesMax = 1200;
     options.cacheBytesMax = 1;  // so that nearly every read goes to the disk
     return options;
 }
