@@ -12,6 +12,7 @@ namespace {
 constexpr const char* kEngine = "engine";
 constexpr const char* kProducer = "producer";
 constexpr Nanos kLookAgain = 50ms;  // for an engine that has fallen silent
+constexpr Nanos kFarewellPatience = 250ms;
 
 }  // namespace
 
@@ -101,6 +102,7 @@ void Producer::onMessage(const Bytes& message)
     {
         const std::lock_guard lock(mutex_);
         if (!core_.heard(*produced, strand_.now())) return;
+        ++answers_;
     }
     changed_.notify_all();
     pump();
@@ -119,6 +121,16 @@ Status Producer::waitUntilDurable(std::chrono::milliseconds patience)
                            "for room on its disk: look at its status"};
     }
     return core_.refusal() ? Status{*core_.refusal()} : Status{};
+}
+
+void Producer::leave()
+{
+    std::unique_lock lock(mutex_);
+    // On the strand, so that no chunk follows it.
+    strand_.post(
+        [this, last = encode(core_.farewell())] { network_.send(kProducer, kEngine, last); });
+    changed_.wait_for(lock, kFarewellPatience,
+                      [this, before = answers_] { return answers_ > before; });
 }
 
 std::uint64_t Producer::recordsDurable() const

@@ -1,7 +1,7 @@
 #pragma once
 // Producer pushes records into an engine that runs with --source zmq:ENDPOINT, and knows which of
-// them are durable there. It goes on when the engine is stopped and started again; what was durable
-// then and not acknowledged is taken twice. Any thread may call.
+// them are durable there. It goes on when the engine is stopped or killed and started again; every
+// record is taken once. Any thread may call.
 #include "engine/delivery/producer_core.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/zmq_network.h"
@@ -35,6 +35,8 @@ public:
     // Waits up to `patience` until every record is durable; kTimeout: not all are.
     Status waitUntilDurable(std::chrono::milliseconds patience);
     std::uint64_t recordsDurable() const;
+    // Nothing is sent from now on. Tells the engine so, and waits a moment for its answer.
+    void leave();
 
 private:
     explicit Producer(ZmqNetwork& network);
@@ -45,11 +47,12 @@ private:
     void onMessage(const Bytes& message);
 
     ZmqNetwork& network_;
-    mutable std::mutex mutex_;  // guards the three below
+    mutable std::mutex mutex_;  // guards the four below
     std::condition_variable changed_;
     ProducerCore core_;
     bool lingers_ = false;  // a pump() is to come for what was added last
-    StrandThread strand_;   // ends first
+    std::uint64_t answers_ = 0;
+    StrandThread strand_;  // ends first
 };
 
 }  // namespace foreshard

@@ -52,6 +52,7 @@ if(TARGET foreshard)
     fs_install_manual(foreshard engine MANUAL manual COMPLETION completion)
     install(FILES foreshard@.service ${CMAKE_SOURCE_DIR}/resources/default.toml
         ${CMAKE_SOURCE_DIR}/resources/examples/rises.c ${CMAKE_SOURCE_DIR}/resources/examples/rises.lua
+        ${CMAKE_SOURCE_DIR}/resources/examples/producer.cpp ${CMAKE_SOURCE_DIR}/resources/examples/producer.py
         DESTINATION share/doc/foreshard/examples COMPONENT engine)
     install(FILES ${CMAKE_SOURCE_DIR}/resources/include/foreshard/plugin.h DESTINATION include/foreshard COMPONENT engine)
     install(DIRECTORY ${CMAKE_SOURCE_DIR}/resources/handbook/operators DESTINATION share/doc/foreshard COMPONENT engine)

@@ -152,6 +152,7 @@ int produce(const ProduceFlags& flags)
     if (!producer.ok()) return reportError(producer.error());
     std::uint64_t pushed = 0;
     const Status status = pushAll(**input, **producer, flags, pushed);
+    (*producer)->leave();
     const std::uint64_t durable = (*producer)->recordsDurable();
     say(std::to_string(durable) + " of " + std::to_string(pushed)
         + " records that were sent are durable; `foreshard ctl status` counts those that were "
@@ -177,9 +178,7 @@ void addProduceCommand(CLI::App& app, int& exitCode)
               "JSON lines, or any where the engine has zmq:ENDPOINT?format=lines; - is "
               "standard input")
         ->required();
-    command->footer(
-        "Each record is taken once while the engine runs. What was durable and not yet "
-        "acknowledged when the engine was killed is taken twice.");
+    command->footer("Each record is taken once, also when the engine is killed and started again.");
     command->callback([flags, &exitCode] { exitCode = produce(*flags); });
 }
 

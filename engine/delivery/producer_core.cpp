@@ -26,13 +26,21 @@ void ProducerCore::flush()
 
 std::optional<Produce> ProducerCore::next(Instant now)
 {
-    window_.goBackIfSilent(now);
+    if (window_.goBackIfSilent(now)) credit_ = 0;
+    if (left_ || (window_.itemsInFlight() > 0 && window_.bytesInFlight() >= credit_))
+        return std::nullopt;
     const std::uint64_t oldest = window_.confirmed() + 1;
     const std::uint64_t n = window_.sentUpTo() + 1;
     if (refusal_ || !window_.open() || n - oldest >= chunks_.size()) return std::nullopt;
     const Bytes& lines = chunks_[static_cast<std::size_t>(n - oldest)].lines;
     window_.sent(n, lines.size(), now);
     return Produce{id_, n, oldest, lines};
+}
+
+Produce ProducerCore::farewell()
+{
+    left_ = true;
+    return {id_, 0, 0, {}};
 }
 
 bool ProducerCore::heard(const Produced& produced, Instant now)
@@ -42,6 +50,7 @@ bool ProducerCore::heard(const Produced& produced, Instant now)
         if (!refusal_) refusal_ = produced.failure;
         return true;
     }
+    credit_ = produced.credit;
     const std::uint64_t before = window_.confirmed();
     if (!window_.confirm(produced.n, now)) return true;
     for (std::uint64_t n = before; n < produced.n; ++n) {

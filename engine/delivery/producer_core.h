@@ -1,7 +1,7 @@
 #pragma once
 // ProducerCore is a producer's half of pushing records into an engine: it gathers them in numbered
-// chunks of whole lines, and sends those again until the engine says that they are durable. Pure:
-// time arrives with each call.
+// chunks of whole lines, and sends those again until the engine says that they are durable. No more
+// is under way than the engine gives credit for, or one chunk. Pure: time arrives with each call.
 #include "engine/base/bytes.h"
 #include "engine/base/time.h"
 #include "engine/delivery/send_window.h"
@@ -16,9 +16,9 @@ namespace foreshard {
 class ProducerCore {
 public:
     static constexpr std::size_t kChunkBytes = 64U << 10U;
-    static constexpr std::uint64_t kWindowBytes = 8U << 20U;  // sent and not acknowledged
+    static constexpr std::uint64_t kWindowBytes = 8U << 20U;  // whatever the credit is
     static constexpr std::uint64_t kWaitingBytesMax = 16U << 20U;
-    static constexpr SendWindow::Patience kPatience{500ms, 5s};
+    static constexpr SendWindow::Patience kPatience{250ms, 1s};
 
     // `id`: drawn at random, so that no two producers of an engine have the same.
     explicit ProducerCore(std::uint64_t id) : id_(id), window_(kWindowBytes, kPatience) {}
@@ -32,6 +32,8 @@ public:
 
     // What is to be sent now; call it again until it has nothing.
     std::optional<Produce> next(Instant now);
+    // The last message: nothing is sent behind it, so the engine need not remember this producer.
+    Produce farewell();
     // False: the answer is to somebody else.
     bool heard(const Produced& produced, Instant now);
 
@@ -56,6 +58,8 @@ private:
     std::uint64_t bytes_ = 0;  // of chunks_ and open_
     std::uint64_t added_ = 0;
     std::uint64_t durable_ = 0;
+    std::uint64_t credit_ = 0;
+    bool left_ = false;
     std::optional<Error> refusal_;
 };
 

@@ -20,33 +20,49 @@ Status Intake::open()
 void Intake::onMessage(const std::string& from, const Bytes& message)
 {
     const Result<EnvelopeHead> head = peekEnvelope(message);
-    if (!head.ok() || !maySay(from, kSourceDoor, static_cast<WireType>(head->type))) return;
+    if (head.ok() && !maySay(from, kSourceDoor, static_cast<WireType>(head->type))) return;
     Result<Message> decoded = decode(message);
-    auto* const chunk = decoded.ok() ? std::get_if<Produce>(&*decoded) : nullptr;
-    if (chunk == nullptr) return;  // damaged on its way: the producer sends it again
-    const std::uint64_t producer = chunk->producer;
-    const std::uint64_t n = chunk->n;
-    switch (queue_.offer(from, std::move(*chunk))) {
+    if (auto* const chunk = decoded.ok() ? std::get_if<Produce>(&*decoded) : nullptr)
+        return onChunk(from, std::move(*chunk));
+    say(from, {0, 0,
+               Error{Errc::kInvalid,
+                     "the message is no chunk: its head, length or checksum does not hold: see the "
+                     "handbook's page on producers"}});
+}
+
+void Intake::onChunk(const std::string& from, Produce chunk)
+{
+    const std::uint64_t producer = chunk.producer;
+    const std::uint64_t n = chunk.n;
+    const auto refuse = [&](const char* why) {
+        say(from, {producer, n, Error{Errc::kInvalid, why}});
+    };
+    if (n == 0) {
+        if (!chunk.lines.empty())
+            return refuse("a chunk has the number 0: that is a farewell: count from 1");
+        queue_.leave(producer);
+        return say(from, {producer, queue_.durableOf(producer), {}});
+    }
+    switch (queue_.offer(from, std::move(chunk))) {
         case PushQueue::Verdict::kTaken:
+            return;
         case PushQueue::Verdict::kLater:
-            return;
+            return say(from, {producer, queue_.durableOf(producer), {}});
         case PushQueue::Verdict::kKnown:
-            // The producer sends again what it has heard nothing of.
-            if (const std::uint64_t durable = queue_.durableOf(producer); durable > 0)
-                say(from, {producer, durable, {}});
-            return;
+            return say(from, queue_.answerToRepeat(producer));
         case PushQueue::Verdict::kRefused:
-            return say(from, {producer, n,
-                              Error{Errc::kInvalid,
-                                    "the chunk does not end with a line end: end every record "
-                                    "with one"}});
+            return refuse("the chunk does not end with a line end: end every record with one");
+        case PushQueue::Verdict::kChanged:
+            return refuse(
+                "the chunk is not what came under its number before: two producers have one id, or "
+                "it was cut anew: repeat chunks unchanged");
     }
 }
 
 void Intake::durable(std::uint64_t byte)
 {
-    for (const PushQueue::Receipt& receipt : queue_.durable(byte))
-        say(receipt.to, {receipt.producer, receipt.n, {}});
+    for (const PushQueue::Receipt& receipt : queue_.durable(byte, env_.strand.now()))
+        say(receipt.to, receipt.produced);
 }
 
 void Intake::say(const std::string& to, const Produced& produced)

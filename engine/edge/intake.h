@@ -24,6 +24,7 @@ public:
 
 private:
     void onMessage(const std::string& from, const Bytes& message);
+    void onChunk(const std::string& from, Produce chunk);
     void say(const std::string& to, const Produced& produced);
 
     Env& env_;

@@ -9,6 +9,7 @@ fs_add_module(engine_source
         nearest_name.cpp
         pipe_resume.cpp
         push_queue.cpp
+        pushed_source.cpp
         readable.cpp
         record_parser.cpp
         row_reader.cpp

@@ -1,46 +1,96 @@
 #include "engine/source/push_queue.h"
 
+#include "engine/wire/little_endian.h"
+
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <set>
+#include <tuple>
 #include <utility>
 
 namespace foreshard {
+namespace {
+
+constexpr Nanos kCreditSpan = 500ms;
+
+std::string nameOfProducer(std::uint64_t id)
+{
+    std::array<char, 16> digits{};
+    char* const end = std::to_chars(digits.data(), digits.data() + digits.size(), id, 16).ptr;
+    return "producer " + std::string(digits.data(), end);
+}
+
+}  // namespace
+
+Status PushQueue::beginAt(const SourcePosition& position)
+{
+    end_ = position.byte;
+    progress_ = {{Instant{}, end_}};
+    NumberReader cursor(position.cursor);
+    while (cursor.ok() && !cursor.rest().empty()) {
+        Producer& producer = producers_[cursor.take<std::uint64_t>()];
+        producer.taken = producer.read = producer.durable = cursor.take<std::uint64_t>();
+        producer.readOfNext = cursor.take<std::uint32_t>();
+        producer.heard = ++offers_;
+    }
+    if (cursor.ok()) return {};
+    return Error{Errc::kCorrupt,
+                 "the producers' numbers in the buffer boxes cannot be read: another kind of "
+                 "source has written them: use that one, or another --data"};
+}
 
 PushQueue::Verdict PushQueue::offer(const std::string& from, Produce chunk)
 {
-    if (chunk.lines.empty() || chunk.lines.back() != '\n') return Verdict::kRefused;
-    auto known = producers_.find(chunk.producer);
-    if (known != producers_.end()) {
-        known->second.at = from;
-        known->second.heard = ++offers_;
-        if (chunk.n <= known->second.taken) return Verdict::kKnown;
-    }
-    // Behind a start of this engine the first is the oldest that the producer still has.
-    const bool next = known != producers_.end() && chunk.n == known->second.taken + 1;
-    const bool room = waiting_ == 0 || waiting_ + chunk.lines.size() <= limits_.bytesMax;
-    if (!room || (!next && chunk.n != chunk.oldest)) return Verdict::kLater;
-    if (known == producers_.end()) {
-        if (!makeRoom()) return Verdict::kLater;
-        known = producers_.emplace(chunk.producer, Producer{from, 0, 0, ++offers_}).first;
-    }
-    known->second.taken = chunk.n;
-    end_ += chunk.lines.size();
-    waiting_ += chunk.lines.size();
-    borders_.push_back({end_, chunk.producer, chunk.n});
-    chunks_.push_back(std::move(chunk.lines));
+    Bytes& lines = chunk.lines;
+    if (!lines.ends_with('\n')) return Verdict::kRefused;
+    if (!producers_.contains(chunk.producer) && (chunk.n != chunk.oldest || !makeRoom()))
+        return Verdict::kLater;
+    Producer& producer = producers_[chunk.producer];
+    producer.at = from;
+    producer.heard = ++offers_;
+    if (chunk.n <= producer.taken) return Verdict::kKnown;
+    // What lies in front of a producer's oldest chunk will never come.
+    const bool next = chunk.n == producer.taken + 1 || chunk.n == chunk.oldest;
+    const bool room =
+        chunks_.empty()
+        || (waiting_ + lines.size() <= limits_.bytesMax && chunks_.size() < limits_.chunksMax);
+    if (!next || !room || producer.heldBytes >= limits_.creditMax) return Verdict::kLater;
+    const std::uint32_t skipped = chunk.n == producer.read + 1 ? producer.readOfNext : 0;
+    if (skipped >= lines.size() || (skipped > 0 && lines[skipped - 1] != '\n'))
+        return Verdict::kChanged;
+    lines.erase(0, skipped);
+    producer.taken = chunk.n;
+    producer.heldBytes += lines.size();
+    producer.left = false;
+    unread_.push_back({end_, end_ + lines.size(), skipped, chunk.producer, chunk.n});
+    end_ += lines.size();
+    waiting_ += lines.size();
+    chunks_.push_back(std::move(lines));
     return Verdict::kTaken;
 }
 
 bool PushQueue::makeRoom()
 {
     if (producers_.size() < limits_.producersMax) return true;
-    auto oldest = producers_.end();
-    for (auto it = producers_.begin(); it != producers_.end(); ++it) {
-        if (it->second.durable != it->second.taken) continue;
-        if (oldest == producers_.end() || it->second.heard < oldest->second.heard) oldest = it;
-    }
-    if (oldest == producers_.end()) return false;
-    producers_.erase(oldest);
+    const auto spare = std::ranges::min_element(producers_, {}, [](const auto& one) {
+        return std::tuple(one.second.heldBytes > 0, !one.second.left, one.second.heard);
+    });
+    if (spare->second.heldBytes > 0) return false;
+    producers_.erase(spare);
     return true;
+}
+
+void PushQueue::leave(std::uint64_t producer)
+{
+    const auto known = producers_.find(producer);
+    if (known != producers_.end()) known->second.left = true;
+}
+
+Produced PushQueue::answerToRepeat(std::uint64_t producer) const
+{
+    const Producer& known = producers_.at(producer);
+    return {producer, known.durable, {}, known.heldBytes > 0 ? 0 : credit_};
 }
 
 std::uint64_t PushQueue::durableOf(std::uint64_t producer) const
@@ -62,18 +112,84 @@ Bytes PushQueue::take(std::size_t bytesMax)
     return out;
 }
 
-std::vector<PushQueue::Receipt> PushQueue::durable(std::uint64_t byte)
+Bytes PushQueue::readUpTo(std::uint64_t byte)
 {
-    std::map<std::uint64_t, std::uint64_t> newest;
-    for (; !borders_.empty() && borders_.front().end <= byte; borders_.pop_front())
-        newest[borders_.front().producer] = borders_.front().n;
+    for (; !unread_.empty() && unread_.front().begin < byte; unread_.pop_front()) {
+        const Border& chunk = unread_.front();
+        Producer& producer = producers_.at(chunk.producer);  // it stays while anything is held
+        if (byte < chunk.end) {
+            producer.read = chunk.n - 1;
+            producer.readOfNext = chunk.skipped + static_cast<std::uint32_t>(byte - chunk.begin);
+            break;
+        }
+        producer.read = chunk.n;
+        producer.readOfNext = 0;
+        read_.push_back(chunk);
+    }
+    return cursor();
+}
+
+Bytes PushQueue::cursor() const
+{
+    std::vector<std::pair<std::uint64_t, const Producer*>> present;
+    for (const auto& [id, producer] : producers_)
+        if (!producer.left) present.emplace_back(id, &producer);
+    std::ranges::sort(present, {}, [](const auto& one) { return one.second->heard; });
+    Bytes out;
+    for (const auto& [id, producer] : present) {
+        appendNumber(out, id);
+        appendNumber(out, producer->read);
+        appendNumber(out, producer->readOfNext);
+    }
+    return out;
+}
+
+// Those who push share twice what has become durable lately: credit grows with every receipt while
+// the engine keeps up, and about a second's worth waits when it does not.
+void PushQueue::renewCredit(std::uint64_t byte, Instant now)
+{
+    while (progress_.size() > 1 && now - progress_[1].first > kCreditSpan)
+        progress_.pop_front();
+    progress_.emplace_back(now, byte);
+    const std::uint64_t all = std::min(2 * (byte - progress_.front().second), limits_.bytesMax / 2);
+    const auto pushing = static_cast<std::uint64_t>(std::ranges::count_if(
+        producers_, [](const auto& one) { return one.second.heldBytes > 0; }));
+    credit_ =
+        std::clamp(all / std::max<std::uint64_t>(1, pushing), limits_.creditMin, limits_.creditMax);
+}
+
+std::vector<PushQueue::Receipt> PushQueue::durable(std::uint64_t byte, Instant now)
+{
+    renewCredit(byte, now);
+    std::set<std::uint64_t> advanced;
+    for (; !read_.empty() && read_.front().end <= byte; read_.pop_front()) {
+        const Border& chunk = read_.front();
+        Producer& producer = producers_.at(chunk.producer);
+        producer.durable = chunk.n;
+        producer.heldBytes -= chunk.end - chunk.begin;
+        advanced.insert(chunk.producer);
+    }
     std::vector<Receipt> receipts;
-    for (const auto& [id, n] : newest) {
-        Producer& producer = producers_.at(id);  // it stays while something of it is not durable
-        producer.durable = n;
-        receipts.push_back({producer.at, id, n});
+    for (const std::uint64_t id : advanced) {
+        const Producer& producer = producers_.at(id);
+        receipts.push_back({producer.at, {id, producer.durable, {}, credit_}});
     }
     return receipts;
+}
+
+SourceSight PushQueue::sight() const
+{
+    std::map<std::uint64_t, std::uint64_t> unread;
+    for (const Border& chunk : unread_)
+        ++unread[chunk.producer];
+    SourceSight sight;
+    sight.unit = "chunks";
+    for (const auto& [id, producer] : producers_) {
+        const char* const rest = producer.left ? "done" : "idle";
+        sight.parts.push_back({nameOfProducer(id), producer.taken - unread[id], producer.taken,
+                               producer.heldBytes > 0 ? "pushing" : rest});
+    }
+    return sight;
 }
 
 }  // namespace foreshard

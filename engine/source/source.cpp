@@ -4,7 +4,7 @@
 #include "engine/source/merged_source.h"
 #include "engine/source/pacer.h"
 #include "engine/source/pipe_resume.h"
-#include "engine/source/push_queue.h"
+#include "engine/source/pushed_source.h"
 #include "engine/source/record_parser.h"
 #include "engine/source/source_uri.h"
 #include "engine/source/synth.h"
@@ -31,21 +31,7 @@ constexpr std::uint64_t kBlocksAtStart = 1024;
 constexpr std::uint64_t kBlocksAtEnd = 2048;
 constexpr std::uint64_t kBlocksBetween = 1024;
 
-// What producers push, as an input that never ends.
-class PushedInput final : public Input {
-public:
-    explicit PushedInput(PushQueue& queue) : queue_(queue) {}
-    Result<Chunk> read(std::uint64_t /*position*/, std::size_t lengthMax) override
-    {
-        return Chunk{queue_.take(lengthMax), false};
-    }
-    bool seekable() const override { return false; }
-
-private:
-    PushQueue& queue_;
-};
-
-// Files, standard input and producers: an Input and the parser for it.
+// Files and standard input: an Input and the parser for it.
 class ParsingSource final : public Source {
 public:
     struct Parts {
@@ -58,7 +44,6 @@ public:
         bool insideLongLine = false;  // the stored stream ends inside a line over the limit
         double ratePerSecond = 0;
         bool finishAtEnd = false;
-        bool pushed = false;
     };
     explicit ParsingSource(Parts parts) : parts_(std::move(parts)), pacer_(parts_.ratePerSecond) {}
 
@@ -66,7 +51,7 @@ public:
     std::string describe() const override { return parts_.uri; }
     std::uint64_t openRowLine() const override { return parts_.parser->openRowLine(); }
     bool replayable() const override { return parts_.input->seekable(); }
-    bool comparable() const override { return !parts_.pushed; }
+    bool comparable() const override { return true; }
     bool continues() const override { return continues_; }
 
 private:
@@ -324,12 +309,7 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
     if (help.runner != nullptr) parts.parser->readInParts(*help.runner);
     if (uri.kind == SourceKind::kPushed) {
         FS_CHECK(help.pushed != nullptr);
-        help.pushed->beginAt(resumeAt.byte);
-        parts.pushed = true;
-        parts.input = std::make_unique<PushedInput>(*help.pushed);
-        FS_TRY_STATUS(parts.parser->resumeAt(resumeAt, {}, Before::kOtherLines));
-        source = std::make_unique<ParsingSource>(std::move(parts));
-        return source;
+        return openPushed(name, std::move(parts.parser), *help.pushed, resumeAt, ratePerSecond);
     }
     FS_TRY(parts.input, disk.openInput(uri.path));
     if (resumeAt.byte > 0) {

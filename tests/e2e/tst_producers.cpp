@@ -115,10 +115,10 @@ void ProducersTest::engineStoppedInBetween_getsTheRest()
     QCOMPARE(producer.outcome().exitCode, 0);
     running->terminate();
     QVERIFY(running->waitForEnd(30'000));
-    QVERIFY(results().first >= kRecords);
+    QCOMPARE(results(), std::pair(qint64{kRecords}, kKeys));
 }
 
-// What was durable and not acknowledged comes again; it is never lost.
+// What was durable and not acknowledged comes again, and is recognised.
 void ProducersTest::engineKilledInBetween_losesNothing()
 {
     auto running = engine();
@@ -134,9 +134,7 @@ void ProducersTest::engineKilledInBetween_losesNothing()
     QCOMPARE(producer.outcome().exitCode, 0);
     running->terminate();
     QVERIFY(running->waitForEnd(30'000));
-    const auto [records, keys] = results();
-    QVERIFY2(records >= kRecords && records < 2 * kRecords, qPrintable(QString::number(records)));
-    QCOMPARE(keys, kKeys);
+    QCOMPARE(results(), std::pair(qint64{kRecords}, kKeys));
 }
 
 void ProducersTest::producerWithoutAnEngine_givesUpAndSaysSo()

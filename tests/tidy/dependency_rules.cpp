@@ -132,7 +132,7 @@ const std::vector<LibraryHome>& libraryHomes()
     static const std::vector<LibraryHome> kHomes = {
         {"Qt", {"Q"}, {"ui/", "app/console/", "tests/"}},
         {"LibTorch", {"torch/", "ATen/", "c10/", "caffe2/"}, {"engine/predict/torch/", "tests/"}},
-        {"ZeroMQ", {"zmq"}, {"engine/env/real/", "app/", "tests/"}},
+        {"ZeroMQ", {"zmq"}, {"engine/env/real/", "app/", "tests/", "resources/examples/"}},
         {"SQLite",
          {"sqlite3"},
          {"engine/history/", "engine/expression/", "tests/engine/history/", "tests/e2e/"}},
@@ -145,7 +145,7 @@ const std::vector<LibraryHome>& libraryHomes()
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp", "app/",
-          "tests/"}},
+          "tests/", "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;
