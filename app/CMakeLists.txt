@@ -20,6 +20,7 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/bench/CMakeLists.txt)
     add_subdirectory(bench)
 endif()
 add_subdirectory(manual)
+add_subdirectory(monitor)
 add_subdirectory(cli)
 if(FORESHARD_WITH_CONSOLE)
     fs_add_module(app_links SOURCES archive_link.cpp console_insight.cpp network_link.cpp recording.cpp remembered_rows.cpp sound_times.cpp

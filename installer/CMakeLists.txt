@@ -54,6 +54,8 @@ if(TARGET foreshard)
         ${CMAKE_SOURCE_DIR}/resources/examples/rises.c ${CMAKE_SOURCE_DIR}/resources/examples/rises.lua
         ${CMAKE_SOURCE_DIR}/resources/examples/producer.cpp ${CMAKE_SOURCE_DIR}/resources/examples/producer.py
         DESTINATION share/doc/foreshard/examples COMPONENT engine)
+    install(DIRECTORY ${CMAKE_SOURCE_DIR}/resources/grafana ${CMAKE_SOURCE_DIR}/resources/prometheus
+        DESTINATION share/foreshard COMPONENT engine)
     install(FILES ${CMAKE_SOURCE_DIR}/resources/include/foreshard/plugin.h DESTINATION include/foreshard COMPONENT engine)
     install(DIRECTORY ${CMAKE_SOURCE_DIR}/resources/handbook/operators DESTINATION share/doc/foreshard COMPONENT engine)
     fs_install_documents(engine foreshard)

@@ -5,6 +5,7 @@
 #include "app/cli/error_lines.h"
 #include "app/cli/predictor_watch.h"
 #include "app/cli/run_progress.h"
+#include "app/monitor/engine_monitor.h"
 #include "app/operator_report.h"
 #include "app/report_json.h"
 #include "app/run_options.h"
@@ -30,6 +31,7 @@ namespace {
 struct RunFlags {
     RunWords words;
     std::string report;
+    std::string metrics;
     std::vector<std::string> drills;
     bool summary = false;
     bool verbose = false;
@@ -120,6 +122,17 @@ private:
     std::mutex mutex_;
     ErrorLines lines_;
 };
+
+LogSink logFor(const RunFlags& flags, const std::shared_ptr<ErrorLog>& errors)
+{
+    if (flags.verbose) return logLine;
+    const bool tells = flags.summary && !flags.words.scenario.empty();
+    return [errors, tells](LogLevel level, std::string_view text) {
+        errors->take(level, text);
+        const bool news = level == LogLevel::kWarning || text.starts_with("drill: ");
+        if (tells && news) logLine(level, text);
+    };
+}
 
 // Due again and again.
 class Every {
@@ -368,15 +381,7 @@ int run(RunFlags& flags)
     const auto progress = std::make_shared<RunProgress>(
         flags.words.source, seen ? errorScreen() : ProgressLine::Screen{});
     const auto errors = std::make_shared<ErrorLog>(progress);
-    options->control.log = logLine;
-    if (!flags.verbose) {
-        const bool tells = flags.summary && !flags.words.scenario.empty();
-        options->control.log = [errors, tells](LogLevel level, std::string_view text) {
-            errors->take(level, text);
-            const bool news = level == LogLevel::kWarning || text.starts_with("drill: ");
-            if (tells && news) logLine(level, text);
-        };
-    }
+    options->control.log = logFor(flags, errors);
     const Status report = flags.report.empty() || flags.report == "-"
                               ? Status{}
                               : refuseTheSource(options->edge.schema, flags.report, "report");
@@ -387,9 +392,12 @@ int run(RunFlags& flags)
     // Whoever stops the program wants it to end; the next run compresses the rest.
     const auto leisure = std::make_shared<bool>(false);
     options->compressOn = [leisure] { return *leisure && waitForSignal(20) == 0; };
+    const auto metrics = MetricsServer::listen(flags.metrics);
+    if (!metrics.ok()) return reportError(metrics.error());
     Result<std::unique_ptr<EngineHost>> engine = EngineHost::start(std::move(*options));
     if (!engine.ok()) return reportError(engine.error());
     EngineHost& host = **engine;
+    auto monitor = EngineMonitor::start(host, metrics->get());
     std::optional<ScenarioPlayer> scenario;
     if (!flags.words.scenario.empty()) scenario.emplace(host, flags.words.source);
     PredictorWatch predictor(flags.words.predictor == "off" ? "" : flags.words.predictor);
@@ -397,6 +405,7 @@ int run(RunFlags& flags)
     *leisure = superviseRun(host, drills, talk, progress->line()) && flags.words.untilEnd;
     scenario.reset();
     CrashHandler::stopRestarting();
+    monitor.reset();
     errors->conclude();
     const int code = conclude(host, flags, predictor);
     // The engine is stuck, and closing it would hang, too. Nothing is lost by leaving.
@@ -554,6 +563,8 @@ void addRunCommand(CLI::App& app, int& exitCode)
               "how soon a record must be on the disk (sync)");
     addOption(*command, "--listen ENDPOINT", words.listen,
               "endpoint for ctl and consoles, e.g. ipc:///run/foreshard.sock");
+    addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
+              "serve /metrics for Prometheus there, e.g. 127.0.0.1:9464");
     addOption(*command, "--predictor off|ENDPOINT", words.predictor,
               "follow measured load alone, or ask the `foreshard predictor` there; "
               "usually the program has its own");

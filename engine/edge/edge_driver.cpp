@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/base/slow_pace.h"
 #include "engine/edge/box_start.h"
+#include "engine/edge/edge_probe.h"
 #include "engine/edge/intake.h"
 #include "engine/model/data_directory.h"
 #include "engine/source/source_uri.h"
@@ -74,6 +75,7 @@ Status EdgeDriver::checkLog() const
 
 void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
 {
+    if (from == kEdgeProbe) return env_.network.send("edge", from, message);
     const Result<EnvelopeHead> head = peekEnvelope(message);
     if (!head.ok() || !maySay(from, "edge", static_cast<WireType>(head->type))) return;
     const Result<Message> decoded = decode(message);

@@ -138,6 +138,7 @@ const std::vector<LibraryHome>& libraryHomes()
          {"engine/history/", "engine/expression/", "tests/engine/history/", "tests/e2e/"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
+        {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},

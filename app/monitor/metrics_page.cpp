@@ -1,0 +1,282 @@
+#include "app/monitor/metrics_page.h"
+
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <map>
+#include <prometheus/text_serializer.h>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kPartsShown = 64;
+constexpr std::size_t kLabelBytesMax = 256;
+
+using Labels = std::vector<prometheus::ClientMetric::Label>;
+
+class Families {
+public:
+    // A name that ends in _total is a counter's.
+    template <class Number>
+    void add(const char* name, const char* help, Number value, const Labels& labels = {})
+    {
+        addSample(name, help, static_cast<double>(value), labels);
+    }
+    std::string text() const { return prometheus::TextSerializer().Serialize(families_); }
+
+private:
+    void addSample(std::string_view name, const char* help, double value, const Labels& labels)
+    {
+        using prometheus::MetricType;
+        const auto [place, fresh] = places_.try_emplace(name, families_.size());
+        const auto type = name.ends_with("_total") ? MetricType::Counter : MetricType::Gauge;
+        if (fresh) families_.push_back({std::string(name), help, type, {}});
+        prometheus::ClientMetric& sample = families_[place->second].metric.emplace_back();
+        sample.label = labels;
+        sample.counter.value = sample.gauge.value = value;
+    }
+
+    std::vector<prometheus::MetricFamily> families_;
+    std::map<std::string_view, std::size_t> places_;
+};
+
+double seconds(std::int64_t ms) { return static_cast<double>(ms) / 1e3; }
+
+double ofOneNode(std::int64_t ppm) { return static_cast<double>(ppm) / kOneNode; }
+
+// Always UTF-8: one bad byte would cost the whole scrape. Paths differ at their ends.
+std::string labelOf(BytesView text)
+{
+    return printable(text.substr(text.size() - std::min(text.size(), kLabelBytesMax)));
+}
+
+void addProcess(Families& out, const ProcessFacts& process)
+{
+    out.add("foreshard_build_info", "The version of the program.", 1,
+            {{"version", process.version}});
+    for (const char* state : kNames<EngineState>)
+        out.add("foreshard_state", "1 for the state that the engine is in.",
+                named<EngineState>(state) == process.state, {{"state", state}});
+    out.add("foreshard_heartbeat_timestamp_seconds", "When control and edge last answered.",
+            seconds(process.heartbeatMs));
+    out.add("process_start_time_seconds", "When the engine was started, also in place.",
+            seconds(process.startedMs));
+    out.add("process_cpu_seconds_total", "Processor time of all threads.",
+            toSeconds(Nanos{process.stats.cpuNanos}));
+    out.add("process_resident_memory_bytes", "Resident memory.", process.stats.rssBytes);
+}
+
+void addSource(Families& out, const SourceSnapshot& source)
+{
+    out.add("foreshard_source_records_total", "Records that were accepted and are durable.",
+            source.recordsIn);
+    out.add("foreshard_source_filtered_records_total", "Rows that --where left out.",
+            source.recordsFiltered);
+    out.add("foreshard_source_unreadable_times_total", "Records that count with an unknown time.",
+            source.timesUnreadable);
+    for (std::size_t i = 0; i < kRejectReasonCount; ++i) {
+        const auto reason = static_cast<RejectReason>(i);
+        if (!isFault(reason)) continue;
+        out.add("foreshard_source_rejected_records_total", "Rows that could not be used.",
+                i < source.rejectsByReason.size() ? source.rejectsByReason[i] : 0,
+                {{"reason", rejectReasonName(reason)}});
+    }
+    out.add("foreshard_source_next_offset", "The offset that the next record gets.",
+            source.nextOffset);
+    out.add("foreshard_source_ended", "1 when nothing more will come.", source.end);
+    out.add("foreshard_source_problem", "1 while the status names a problem of the source.",
+            !source.problem.empty());
+}
+
+void addParts(Families& out, SourceSight sight)
+{
+    if (sight.unit.empty()) return;
+    out.add("foreshard_source_lag", "What the source has and is not read yet.", sight.lag,
+            {{"unit", sight.unit}});
+    out.add("foreshard_source_parts", "Files, partitions or producers.", sight.partCount);
+    const auto lagOf = [](const SourcePart& part) {
+        return part.end - std::min(part.end, part.position);
+    };
+    std::ranges::stable_sort(sight.parts, std::greater{}, lagOf);
+    std::set<std::string> shown;  // a file and the one that it has replaced may have one name
+    for (const SourcePart& part : sight.parts) {
+        const std::string name = labelOf(part.name);
+        if (shown.size() == kPartsShown || !shown.insert(name).second) continue;
+        const Labels labels = {{"part", name}, {"unit", sight.unit}};
+        out.add("foreshard_source_part_lag", "The lag of the parts that lag most.", lagOf(part),
+                labels);
+        out.add("foreshard_source_part_position", "How far these parts are read.", part.position,
+                labels);
+    }
+}
+
+void addLatency(Families& out, const char* until, const LatencySnapshot& latency)
+{
+    if (latency.max == 0) return;
+    const std::pair<const char*, std::int64_t> all[] = {{"50", latency.p50},
+                                                        {"90", latency.p90},
+                                                        {"99", latency.p99},
+                                                        {"99.9", latency.p999},
+                                                        {"100", latency.max}};
+    for (const auto& [percentile, micros] : all)
+        out.add("foreshard_latency_seconds", "Since a record was due, over the last 10 s.",
+                static_cast<double>(micros) / 1e6, {{"until", until}, {"percentile", percentile}});
+}
+
+void addShards(Families& out, const std::vector<ShardSnapshot>& shards)
+{
+    std::array<std::size_t, kNames<ShardState>.size()> inState{};
+    std::uint64_t buffered = 0;
+    std::int64_t waiting = 0;
+    std::size_t overPromise = 0;
+    std::int64_t recoveryMs = 0;
+    Ppm load = 0;
+    for (const ShardSnapshot& shard : shards) {
+        ++inState.at(static_cast<std::size_t>(shard.state));
+        buffered += shard.bufferedBytes;
+        waiting += shard.waiting;
+        if (!shard.promiseKept) ++overPromise;
+        recoveryMs = std::max(recoveryMs, shard.recoveryEstimateMs);
+        load = std::max(load, shard.actual);
+    }
+    for (std::size_t i = 0; i < inState.size(); ++i)
+        out.add("foreshard_shards", "Shards in each state.", inState[i],
+                {{"state", kNames<ShardState>[i]}});
+    out.add("foreshard_shards_over_promise", "Shards that would recover later than promised.",
+            overPromise);
+    out.add("foreshard_shard_load_max_ratio", "Share of a node that the busiest shard takes.",
+            ofOneNode(load));
+    out.add("foreshard_backlog_seconds", "Work that waits in the boxes, as time of one node.",
+            ofOneNode(waiting));
+    out.add("foreshard_replay_bytes", "What lies behind the newest checkpoints.", buffered);
+    out.add("foreshard_recovery_estimate_seconds", "How long the slowest shard would be away.",
+            seconds(recoveryMs));
+}
+
+void addNode(Families& out, const NodeSnapshot& node)
+{
+    const Labels labels = {{"node", std::to_string(node.id.value)}};
+    out.add("foreshard_node_up", "1 while the node runs.", node.state == NodeState::kUp, labels);
+    out.add("foreshard_node_shards", "Shards that the node owns.", node.shards, labels);
+    out.add("foreshard_node_load_ratio", "Work that arrives; 1 is all that a node can do.",
+            ofOneNode(node.load), labels);
+    out.add("foreshard_node_predicted_load_ratio", "The load forecast for the next second.",
+            ofOneNode(node.predicted), labels);
+}
+
+void addOperator(Families& out, const OperatorSnapshot& one)
+{
+    const Labels labels = {{"operator", labelOf(one.name)}};
+    const OperatorFigures& figures = one.figures;
+    out.add("foreshard_operator_open_items", "Keys, windows or records that wait.", figures.open,
+            labels);
+    out.add("foreshard_operator_final_rows", "Final rows of the whole stream.", figures.closed,
+            labels);
+    out.add("foreshard_operator_late_records", "Late records of the whole stream.", figures.late,
+            labels);
+    out.add("foreshard_operator_dropped_records", "Duplicates of the whole stream.",
+            figures.dropped, labels);
+    out.add("foreshard_operator_state_bytes", "The state as it is packed.", figures.bytes, labels);
+    if (!one.timed || one.watermarkMs == kNoTime) return;
+    out.add("foreshard_operator_watermark_timestamp_seconds", "The watermark of all shards.",
+            seconds(one.watermarkMs), labels);
+    out.add("foreshard_operator_lag_seconds", "Event time that the slowest shard is behind.",
+            seconds(one.lagMs), labels);
+}
+
+void addSink(Families& out, const SinkSnapshot& sink)
+{
+    if (sink.uri.empty()) return;
+    out.add("foreshard_sink_rows_total", "Rows that the sink has taken durably.", sink.rows);
+    out.add("foreshard_sink_bytes_total", "Bytes that the sink has taken durably.", sink.bytes);
+    out.add("foreshard_sink_pending_bytes", "Outputs that the sink has not confirmed.",
+            sink.pendingBytes);
+    out.add("foreshard_sink_problem", "1 while the status names a problem of the sink.",
+            !sink.problem.empty());
+}
+
+void addTotals(Families& out, const ClusterSnapshot& snapshot)
+{
+    out.add("foreshard_applied_records", "Applied records of the whole stream.",
+            snapshot.recordsApplied);
+    out.add("foreshard_dead_letters", "Records on which the operator has failed for good.",
+            snapshot.deadLetters);
+    out.add("foreshard_checkpoints_total", "Checkpoints that were listed.",
+            snapshot.checkpointCount);
+    out.add("foreshard_checkpoint_bytes_total", "Bytes of the listed checkpoints.",
+            snapshot.checkpointBytes);
+    out.add("foreshard_checkpoint_overhead_ratio", "Share of node time spent on checkpoints.",
+            snapshot.checkpointOverhead);
+    out.add("foreshard_recoveries_total", "Shards that came back after a failure.",
+            snapshot.recoveriesDone);
+    out.add("foreshard_moves_total", "Shards that went to another node.", snapshot.movesDone);
+    if (!snapshot.recoveries.empty())
+        out.add("foreshard_last_recovery_seconds", "What the newest recovery or move took.",
+                seconds(snapshot.recoveries.back().totalMs));
+    out.add("foreshard_box_bytes", "The buffer boxes on the disk.", snapshot.boxBytes);
+    out.add("foreshard_disk_free_bytes", "Room on the disk of the data directory.",
+            snapshot.diskFreeBytes);
+    out.add("foreshard_refused_messages_total", "Messages that their sender may not send.",
+            snapshot.refusedMessages);
+}
+
+void addRaft(Families& out, const RaftSnapshot& raft)
+{
+    out.add("foreshard_raft_term", "Grows with every election.", raft.term);
+    out.add("foreshard_raft_commit_index", "The version of the shard map.", raft.commit);
+    for (const RaftMemberSnapshot& member : raft.members) {
+        const Labels labels = {{"member", std::to_string(member.id)}};
+        out.add("foreshard_raft_member_leads", "1 for the leader of the control log.",
+                member.role == RaftRole::kLeader, labels);
+        out.add("foreshard_raft_member_silence_seconds", "Since the leader heard the member.",
+                seconds(member.lastHeardMs), labels);
+    }
+}
+
+void addPredictor(Families& out, const PredictorStatus& predictor)
+{
+    out.add("foreshard_predictor_in_use", "1 while the model's forecasts count.",
+            predictor.gate == "model");
+    out.add("foreshard_predictor_answers_total", "Forecasts that came in time.",
+            predictor.answered);
+    out.add("foreshard_predictor_misses_total", "Forecasts that did not come in time.",
+            predictor.missed);
+    out.add("foreshard_predictor_error_ratio",
+            "Error of forecasts over that of measured load; 0: none was scored.",
+            predictor.errorRatio);
+}
+
+}  // namespace
+
+std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot)
+{
+    Families out;
+    addProcess(out, process);
+    out.add("foreshard_raft_has_leader", "1 while the control log has a leader.", snapshot.seq > 0);
+    // Until the edge has reported to a new control its figures are zeros, and no box is that small.
+    if (snapshot.boxBytes == 0) return out.text();
+    addSource(out, snapshot.source);
+    addParts(out, snapshot.source.sight);
+    addLatency(out, "applied", snapshot.latency);
+    addLatency(out, "output", snapshot.outputLatency);
+    addShards(out, snapshot.shards);
+    for (const NodeSnapshot& node : snapshot.nodes)
+        addNode(out, node);
+    // The operators' figures are in the states of the shards.
+    if (std::ranges::count(snapshot.shards, ShardState::kRestoring, &ShardSnapshot::state) == 0) {
+        for (const OperatorSnapshot& one : snapshot.operators)
+            addOperator(out, one);
+    }
+    addSink(out, snapshot.sink);
+    addTotals(out, snapshot);
+    addRaft(out, snapshot.raft);
+    addPredictor(out, snapshot.predictor);
+    return out.text();
+}
+
+}  // namespace foreshard
