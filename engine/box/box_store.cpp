@@ -219,7 +219,7 @@ Status BoxStore::cutBox(BoxId id, JournalPosition at)
 
 Status BoxStore::adoptNewest(const std::vector<const FrameEntry*>& kept)
 {
-    const FrameEntry& newest = *kept.back();
+    const FrameEntry& newest = *kept.back();  // by batch, shard and n: it alone has the cursor
     Box& box = boxes_[newest.place.box];
     FS_TRY(const Bytes sealed, box.journal->read(startOf(newest.place), newest.place.size));
     FS_TRY(const FrameHeader header, decodeFrameHeader(sealed));

@@ -146,15 +146,22 @@ std::vector<EdgeShardReport> BatchCore::closeTick(Nanos span)
 void stampFrames(std::vector<BoxFrame>& frames, const BoxCore& boxes, const BatchStamp& stamp)
 {
     std::map<ShardId, FrameNo> newest;
+    // A cursor may be longer than most frames. Only the one that a start reads has it: the last of
+    // the highest shard.
+    SourcePosition withoutCursor = stamp.sourceAfter;
+    withoutCursor.cursor.clear();
+    FrameHeader* highest = nullptr;
     for (BoxFrame& frame : frames) {
         FrameHeader& header = frame.frame.header;
         const auto last = newest.try_emplace(header.shard, boxes.lastAppended(header.shard)).first;
         header.n = ++last->second;
-        header.sourceAfter = stamp.sourceAfter;
+        header.sourceAfter = withoutCursor;
+        if (highest == nullptr || header.shard >= highest->shard) highest = &header;
         header.wallMs = stamp.wallMs;
         const auto before = static_cast<std::int64_t>(header.firstOffset - stamp.firstOffset);
         header.dueAt = stamp.due.first + stamp.due.every * before;
     }
+    if (highest != nullptr) highest->sourceAfter = stamp.sourceAfter;
 }
 
 }  // namespace foreshard

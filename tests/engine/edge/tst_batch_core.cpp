@@ -240,6 +240,15 @@ private Q_SLOTS:
             QCOMPARE(header.dueAt.nanos, 5'000'000'000 + 20'000'000 * static_cast<std::int64_t>(i));
         }
     }
+
+    void stamp_givesTheCursorToTheLastFrameOfTheHighestShard()
+    {
+        std::vector<BoxFrame> frames(4);
+        frames[1].frame.header.shard = frames[2].frame.header.shard = ShardId{5};
+        stampFrames(frames, BoxCore{}, {{.cursor = "there"}, 0, {}, 0});
+        for (std::size_t i = 0; i < frames.size(); ++i)
+            QCOMPARE(frames[i].frame.header.sourceAfter.cursor, Bytes(i == 2 ? "there" : ""));
+    }
 };
 
 QTEST_GUILESS_MAIN(BatchCoreTest)
