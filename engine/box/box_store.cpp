@@ -12,6 +12,33 @@ namespace foreshard {
 
 namespace {
 
+constexpr std::size_t kShortFrameBytes = 1024;
+constexpr std::uint32_t kFewBoxes = 8;
+
+// The cache counts lengths, and the room that the encoder leaves is longer than a short frame.
+Bytes sealFrame(const Frame& frame)
+{
+    Bytes sealed = encodeFrame(frame);
+    if (sealed.size() < kShortFrameBytes) sealed.shrink_to_fit();
+    return sealed;
+}
+
+// The index of short frames takes half as much memory as they take of the disk. Many boxes keep
+// that for one segment's worth together; beyond it, a segment is read back when it is full.
+bool outgrowsMemory(const BoxStore::Options& options, JournalPosition at, std::size_t frameBytes)
+{
+    return options.boxes > kFewBoxes && frameBytes < kShortFrameBytes
+           && at.position > options.segmentBytesMax / options.boxes;
+}
+
+void addToIndex(Box& box, const BoxFrame& one, const FramePlace& place)
+{
+    if (!box.indexWhole) return;
+    if (one.indexed.offsets.empty())
+        return box.index.add(one.frame.header, place, one.frame.records);
+    box.index.add(one.frame.header, place, one.indexed);
+}
+
 std::uint64_t segmentBytesFor(const BoxStore::Options& options)
 {
     if (options.retainBytes == 0) return options.segmentBytesMax;
@@ -305,7 +332,7 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done)
         header.batch = batch;
         header.part = static_cast<std::uint32_t>(i);
         header.parts = static_cast<std::uint32_t>(frames.size());
-        sealed[i] = encodeFrame(frames[i].frame);
+        sealed[i] = sealFrame(frames[i].frame);
         const BoxId box = frames[i].box;
         places[box].emplace_back(i, sizes[box]);
         sizes[box] += sealed[i].size();
@@ -328,16 +355,13 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done)
             }
             box.beginIndex(at.segment, true);
         }
+        if (box.indexWhole && outgrowsMemory(options_, at, sizes[id] / places[id].size()))
+            box.beginIndex(at.segment, false);
         box.lastBatchOf[at.segment] = batch;
         for (const auto& [i, offset] : places[id]) {
             const Frame& frame = frames[i].frame;
             const FramePlace place{id, at.segment, at.position + offset, sealed[i].size()};
-            const IndexedRecords& indexed = frames[i].indexed;
-            if (indexed.offsets.empty()) {
-                box.index.add(frame.header, place, frame.records);
-            } else {
-                box.index.add(frame.header, place, indexed);
-            }
+            addToIndex(box, frames[i], place);
             entries[i] = entryOf(frame.header, place);
         }
     }

@@ -292,6 +292,21 @@ private Q_SLOTS:
         QCOMPARE(rig.file(sidecar(0, 3)), third);
     }
 
+    void index_thatManyBoxesDoNotKeepInMemory_isTheSame()
+    {
+        std::vector<Bytes> indexes;
+        for (const std::uint32_t boxes : {2U, 9U}) {
+            SimRig rig;
+            Offset next = 0;
+            BoxStore::Options options = boxOptions();
+            options.boxes = boxes;
+            fill(rig, *openStore(rig, options), next, 20);
+            indexes.push_back(rig.file(sidecar(0, 1)));
+        }
+        QVERIFY(!indexes[0].empty());
+        QCOMPARE(indexes[1], indexes[0]);
+    }
+
     void cut_removesTheIndexesOfWhatItCuts()
     {
         SimRig rig;
