@@ -7,8 +7,8 @@
 #include "app/producer.h"
 #include "app/read_ahead.h"
 #include "app/sink_binding.h"
+#include "app/source_binding.h"
 #include "app/source_guard.h"
-#include "app/stream_words.h"
 #include "app/unused_directory.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/env/real/crash_handler.h"
@@ -20,6 +20,7 @@
 #include "engine/model/data_directory.h"
 #include "engine/predict/torch_forecaster.h"
 #include "engine/sink/sink_driver.h"
+#include "engine/source/source_doors.h"
 #include "engine/source/source_uri.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/senders.h"
@@ -210,25 +211,7 @@ Status EngineHost::prepareDirectory()
 Status EngineHost::bindDirectory()
 {
     const std::string& data = options_.control.dataDirectory;
-    const StreamSchema& wanted = options_.edge.schema;
-    const std::string schema = DataDirectory(data).schema();
-    if (const Result<Bytes> bytes = disk_->readWhole(schema); bytes.ok()) {
-        FS_TRY(const StreamSchema stored, decodeSchema(*bytes).during("read " + schema));
-        if (!isSameStream(stored, wanted)) {
-            return Error{Errc::kInvalid, data + " was made with " + describe(stored)
-                                             + ", not with " + describe(wanted)
-                                             + ": results would mix two streams: use the same "
-                                               "arguments, or another --data"};
-        }
-    } else if (bytes.error().code == Errc::kNotFound) {
-        if (!holdsNothing(*disk_, data))
-            return Error{Errc::kCorrupt,
-                         schema + " is gone, and says what the records in " + data
-                             + " are: restore it from a copy, or use another --data"};
-        FS_TRY_STATUS(disk_->writeWhole(schema, encodeSchema(wanted)));
-    } else {
-        return bytes.error();
-    }
+    FS_TRY_STATUS(bindSource(*disk_, data, options_.edge.schema, options_.adoptSource));
     FS_TRY(const ControlState known, SingleControlLog::read(*disk_, data));
     const AssignmentState& state = known.assignment;
     FS_TRY(stream_, bindSink(*disk_, options_, state.shards.empty() ? random_.next() | 1U : 0));
@@ -381,7 +364,8 @@ Status EngineHost::listenForMembers()
 Status EngineHost::listenForProducers()
 {
     FS_TRY(const SourceUri source, parseSourceUri(options_.edge.schema.source));
-    if (source.kind != SourceKind::kPushed) return {};
+    const bool replaced = options_.edge.doors && options_.edge.doors->openInstead;
+    if (source.kind != SourceKind::kPushed || replaced) return {};
     return network_->listen(source.path, kSourceDoor, producerBounds());
 }
 

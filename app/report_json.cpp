@@ -2,6 +2,7 @@
 
 #include "app/operator_report.h"
 #include "app/plan_report.h"
+#include "app/source_report.h"
 #include "app/text_line.h"
 #include "engine/model/plain_text.h"
 #include "engine/model/policy_text.h"
@@ -198,41 +199,6 @@ Json movesJson(const ClusterSnapshot& snapshot)
                          {"committed_at", move.committedAt}});
     }
     return moves;
-}
-
-Json rejectJson(const RejectNote& note)
-{
-    if (note.line == 0) return nullptr;
-    return {{"line", note.line}, {"reason", rejectReasonText(note.reason)}};
-}
-
-Json rejectsJson(const SourceSnapshot& source)
-{
-    Json byReason = Json::object();
-    for (std::size_t i = 0; i < source.rejectsByReason.size(); ++i) {
-        if (source.rejectsByReason[i] == 0) continue;
-        byReason[rejectReasonText(static_cast<RejectReason>(i))] = source.rejectsByReason[i];
-    }
-    return {{"by_reason", byReason},
-            {"lines", source.rejectedLines},
-            {"first", rejectJson(source.firstReject)},
-            {"last", rejectJson(source.newestReject)}};
-}
-
-Json sourceJson(const SourceSnapshot& source)
-{
-    return {{"uri", source.uri},
-            {"records_rejected", source.recordsRejected},
-            {"records_invalid_utf8", source.bytesInvalidUtf8},
-            {"filtered", source.recordsFiltered},
-            {"blank", source.blankLines},
-            {"times_unreadable", source.timesUnreadable},
-            {"next_offset", source.nextOffset},
-            {"end", source.end},
-            {"last_reject", source.lastReject},
-            {"rejects", rejectsJson(source)},
-            {"problem", source.problem},
-            {"note", source.note}};
 }
 
 // Null when nothing was measured.
@@ -524,8 +490,8 @@ std::string statusText(const ClusterSnapshot& s)
            + "\nshard map version " + std::to_string(s.raft.commit)
            + " (for --expect-version)\npredictor: " + s.predictor.gate + scoreText(s.predictor)
            + "\nintervals: " + textOf(s.policy) + promiseText(s) + "\nplanner: " + nameOf(s.balance)
-           + openProposal(s) + sinkLine(s.sink) + "\n" + operatorLines(s) + "\n" + nodeLines(s)
-           + "\n" + shardLines(s);
+           + openProposal(s) + sourceLines(s.source) + sinkLine(s.sink) + "\n" + operatorLines(s)
+           + "\n" + nodeLines(s) + "\n" + shardLines(s);
 }
 
 std::string statusPartText(const ClusterSnapshot& s, const std::string& part)

@@ -4,12 +4,14 @@
 #include "app/program_paths.h"
 #include "app/stream_words.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/env/real/posix_file_tree.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/policy_text.h"
 #include "engine/operator/user_operator.h"
 #include "engine/predict/torch_forecaster.h"
 #include "engine/source/row_shaper.h"
 #include "engine/source/shop_script.h"
+#include "engine/source/source_doors.h"
 #include "engine/source/source_uri.h"
 
 #include <algorithm>
@@ -189,6 +191,25 @@ IntervalPolicySetting fitted(IntervalPolicySetting policy, std::uint64_t retainB
     return policy;
 }
 
+Status openDoors(const RunWords& words, EdgeOptions& edge)
+{
+    FS_TRY(const SourceUri uri, parseSourceUri(edge.schema.source));
+    if (uri.kind == SourceKind::kPushed && words.untilEnd) {
+        return Error{Errc::kInvalid,
+                     "--until-end with " + words.source
+                         + ": producers may push for ever, so there is no end: leave the flag out, "
+                           "and stop the engine with SIGTERM"};
+    }
+    const std::optional<FileOrder> order = named<FileOrder>(words.fileOrder);
+    if (!order) return invalid("--file-order", words.fileOrder, "name, time or found");
+    edge.doors = std::make_shared<SourceDoors>();
+    edge.doors->files = makePosixFileTree();
+    edge.doors->dataDirectory = words.data;
+    edge.doors->order = *order;
+    edge.doors->follow = words.follow;
+    return {};
+}
+
 Result<OperatorSpec> operatorOf(const RunWords& words)
 {
     std::string drills;
@@ -251,6 +272,7 @@ Result<StreamSchema> streamSchema(const RunWords& words)
     }
     StreamSchema schema{words.source, words.pattern,   words.key,        words.time,  words.type,
                         words.value,  words.recordMax, words.aggregates, words.where, words.lets};
+    schema.dialect = words.dialect;
     FS_TRY_STATUS(addSources(words, schema));
     PosixDisk disk;
     std::string drills;
@@ -268,17 +290,18 @@ Result<StreamSchema> streamSchema(const RunWords& words)
 
 Result<EngineHostOptions> engineOptions(const RunWords& words)
 {
+    FS_TRY(const StreamSchema schema, streamSchema(words));
+    return engineOptions(words, schema);
+}
+
+Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchema& schema)
+{
     EngineHostOptions options;
     ControlOptions& control = options.control;
     EdgeOptions& edge = options.edge;
-    FS_TRY(edge.schema, streamSchema(words));
-    FS_TRY(const SourceUri uri, parseSourceUri(edge.schema.source));
-    if (uri.kind == SourceKind::kPushed && words.untilEnd) {
-        return Error{Errc::kInvalid,
-                     "--until-end with " + words.source
-                         + ": producers may push for ever, so there is no end: leave the flag out, "
-                           "and stop the engine with SIGTERM"};
-    }
+    edge.schema = schema;
+    options.adoptSource = words.adoptSource;
+    FS_TRY_STATUS(openDoors(words, edge));
     FS_TRY_STATUS(fitToJob(words, edge));
     FS_TRY(edge.ratePerSecond, parseRate(words.rate));
     edge.finishAtEnd = words.untilEnd;

@@ -61,5 +61,7 @@ Result<StreamSchema> streamSchema(const RunWords& words);
 
 // kInvalid names the flag and the value.
 Result<EngineHostOptions> engineOptions(const RunWords& words);
+// The same for a stream that is known already.
+Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchema& schema);
 
 }  // namespace foreshard

@@ -1,15 +1,38 @@
 #include "app/source_guard.h"
 
+#include "engine/env/real/posix_file_tree.h"
+#include "engine/source/file_names.h"
 #include "engine/source/source_uri.h"
 
 #include <filesystem>
+#include <fnmatch.h>
 #include <system_error>
 
 namespace foreshard {
+namespace {
+
+bool wouldMatch(const std::string& source, const std::string& path)
+{
+    const FilePattern pattern = FilePattern::of(*makePosixFileTree(), source);
+    if (!pattern.many || !pattern.matches(path)) return false;
+    std::error_code unknown;
+    const auto whole = [&unknown](const std::string& one) {
+        return std::filesystem::weakly_canonical(std::filesystem::absolute(one, unknown), unknown);
+    };
+    return ::fnmatch(whole(pattern.folders + "/*").c_str(), whole(path).c_str(), FNM_PATHNAME) == 0;
+}
+
+}  // namespace
 
 Status refuseTheSource(const std::string& source, const std::string& path, const std::string& what)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(source));
+    if (uri.kind == SourceKind::kFile && wouldMatch(uri.path, path))
+        return Error{
+            Errc::kInvalid,
+            what + " " + path
+                + " is among the files of the source: it would be read: put it into another "
+                  "folder"};
     std::error_code unknown;
     if (uri.path != path && !std::filesystem::equivalent(uri.path, path, unknown)) return {};
     return Error{Errc::kInvalid, what + " " + path

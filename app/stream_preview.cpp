@@ -1,18 +1,19 @@
 #include "app/stream_preview.h"
 
 #include "app/stream_trial.h"
-#include "engine/base/bytes.h"
+#include "engine/env/real/posix_input.h"
+#include "engine/source/csv_syntax.h"
+#include "engine/source/field_forms.h"
 #include "engine/source/field_values.h"
+#include "engine/source/record_parser.h"
+#include "engine/source/text_check.h"
+#include "engine/source/text_input.h"
+#include "engine/source/utf8.h"
 
 #include <algorithm>
-#include <array>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
-#include <optional>
-#include <regex>
+#include <set>
 
 namespace foreshard {
 namespace {
@@ -22,120 +23,86 @@ using Row = std::vector<std::string>;
 
 constexpr std::size_t kRead = 256U << 10U;
 constexpr std::size_t kRowsMax = 20;
-constexpr std::size_t kLineMax = 4096;  // std::regex takes a frame of the stack for each character
+constexpr std::size_t kPathsMax = 60;
 
-struct LogForm {
-    const char* pattern;  // RE2's, for the engine
-    const char* find;     // the same without names
-    std::vector<std::string> fields;
-};
-const std::array<LogForm, 2>& logForms()
-{
-    static const std::array<LogForm, 2> kForms = {
-        {// The common log format of web servers, with or without what follows it.
-         {R"(^(?P<client>\S+) \S+ \S+ \[(?P<time>[^\]]+)\] "(?P<method>\S+) )"
-          R"((?P<path>[^ ?"]+)[^"]*" (?P<status>\d+) (?P<bytes>\d+|-))",
-          R"(^(\S+) \S+ \S+ \[([^\]]+)\] "(\S+) ([^ ?"]+)[^"]*" (\d+) (\d+|-))",
-          {"client", "time", "method", "path", "status", "bytes"}},
-         {R"(^\s*(?P<first_word>\S+))", R"(^\s*(\S+))", {"first_word"}}}};
-    return kForms;
-}
+// The common log format of web servers, with or without what follows it.
+constexpr const char* kWebLog = R"(^(?P<client>\S+) \S+ \S+ \[(?P<time>[^\]]+)\] "(?P<method>\S+) )"
+                                R"((?P<path>[^ ?"]+)[^"]*" (?P<status>\d+) (?P<bytes>\d+|-))";
+constexpr const char* kFirstWord = R"(^\s*(?P<first_word>\S+))";
 
-Result<Bytes> firstBytes(const std::string& path)
+Result<Bytes> firstText(const std::string& path, const std::string& encoding)
 {
     std::error_code none;
     if (std::filesystem::exists(path, none) && !std::filesystem::is_regular_file(path, none))
         return Error{Errc::kInvalid, path + " is no file: choose CSV, JSON lines or a log"};
-    std::ifstream file(path, std::ios::binary);
-    std::string text(kRead, '\0');
-    file.read(text.data(), static_cast<std::streamsize>(text.size()));
-    if (!file.is_open() || file.bad())
-        return Error{Errc::kNotFound,
-                     "open " + path + ": " + std::strerror(errno) + ": choose another file"};
-    text.resize(static_cast<std::size_t>(file.gcount()));
-    if (text.find('\0') != std::string::npos)
+    FS_TRY(std::unique_ptr<Input> file, openPosixInput(path));
+    TextInput input(std::move(file), {encoding}, true);
+    FS_TRY(Bytes text, readExactly(input, 0, kRead));
+    FS_TRY_STATUS(checkText(text, RecordFormatKind::kLines));
+    if (text.find('\0') != Bytes::npos)
         return Error{Errc::kInvalid, path + " is no text: choose CSV, JSON lines or a log"};
+    if (text.find_first_not_of("\r\n") == Bytes::npos)
+        return Error{Errc::kInvalid, path + " is empty: choose another file"};
     return text;
 }
 
-Row firstLines(const Bytes& text)
+// From its first line that is neither blank nor a comment.
+BytesView bodyOf(BytesView text, const std::string& comment)
 {
-    constexpr BytesView kByteOrderMark = "\xEF\xBB\xBF";
-    const std::size_t first = text.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
-    Row lines;
-    for (std::size_t at = first; at < text.size() && lines.size() <= kRowsMax;) {
-        const std::size_t end = std::min(text.find('\n', at), text.size());
-        std::string line = text.substr(at, std::min(end - at, kLineMax));
-        if (!line.empty() && line.back() == '\r') line.pop_back();
-        if (!line.empty()) lines.push_back(std::move(line));
-        at = end + 1;
-    }
-    return lines;
+    text = withoutByteOrderMark(text);
+    while (text.find_first_of("\r\n") == 0 || (!comment.empty() && text.starts_with(comment)))
+        text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
+    return text;
 }
 
-Row fieldsOf(const std::string& line)
+Row columnsOf(BytesView body, const Dialect& dialect)
 {
-    Row fields(1);
-    bool quoted = false;
-    for (const char c : line) {
-        if (c == '"')
-            quoted = !quoted;
-        else if (c == ',' && !quoted)
-            fields.emplace_back();
-        else
-            fields.back() += c;
-    }
-    return fields;
+    const CsvSyntax syntax(dialect);
+    std::vector<CsvField> fields;
+    syntax.split(withoutLineEnd(body.substr(0, body.find('\n'))), fields);
+    ByteArena arena;
+    Row names;
+    for (const CsvField& field : fields)
+        names.push_back(dialect.header ? Bytes(trimmed(syntax.text(field, arena)))
+                                       : "column" + std::to_string(names.size() + 1));
+    return names;
 }
 
-std::optional<ui::StreamPreview> asJson(const std::string& path, const Row& lines)
+void addPaths(const Json& value, const std::string& path, int depthLeft, Row& paths)
 {
-    ui::StreamPreview preview{"jsonl:" + path, {}, {}, {}};
-    for (const std::string& line : lines) {
-        const Json object = Json::parse(line, nullptr, false);
-        if (!object.is_object()) break;
-        if (preview.fields.empty())
-            for (const auto& [name, value] : object.items())
-                if (value.is_primitive()) preview.fields.push_back(name);
-        Row& row = preview.rows.emplace_back();
-        for (const std::string& name : preview.fields) {
-            const Json value = object.value(name, Json());
-            row.push_back(value.is_string()
-                              ? value.get<std::string>()
-                              : value.dump(-1, ' ', false, Json::error_handler_t::replace));
-        }
+    if (paths.size() == kPathsMax || depthLeft == 0) return;
+    if (value.is_object()) {
+        for (const auto& [name, member] : value.items())
+            addPaths(member, path.empty() ? name : path + '.' + name, depthLeft - 1, paths);
+    } else if (value.is_array()) {
+        if (!value.empty()) addPaths(value.front(), path + "[0]", depthLeft - 1, paths);
+    } else if (!path.empty()) {
+        paths.push_back(path);
     }
-    if (preview.fields.empty()) return std::nullopt;
-    return preview;
 }
 
-std::optional<ui::StreamPreview> asCsv(const std::string& path, const Row& lines)
+// Of the first object.
+Row pathsOf(BytesView body)
 {
-    ui::StreamPreview preview{"csv:" + path, {}, fieldsOf(lines.front()), {}};
-    if (preview.fields.size() < 2 || lines.size() < 2) return std::nullopt;
-    for (auto line = lines.begin() + 1; line != lines.end(); ++line) {
-        Row row = fieldsOf(*line);
-        if (row.size() == preview.fields.size()) preview.rows.push_back(std::move(row));
-    }
-    // Text with a comma here and there is no table.
-    if (2 * preview.rows.size() < lines.size() - 1) return std::nullopt;
-    return preview;
+    constexpr int kDepthMax = 6;
+    body.remove_prefix(std::min(body.size(), body.find_first_not_of("[ \t\r\n")));
+    ScanState state;
+    body = body.substr(0, (*makeJsonFormat({}, 0))->findEnd(body, state, Beyond::kNothing).length);
+    Row paths;
+    addPaths(Json::parse(body.substr(0, body.rfind('}') + 1), nullptr, false), {}, kDepthMax,
+             paths);
+    return paths;
 }
 
-ui::StreamPreview asLines(const std::string& path, const Row& lines)
+Row groupsOf(BytesView pattern)
 {
-    ui::StreamPreview best;
-    for (const LogForm& form : logForms()) {
-        ui::StreamPreview preview{"lines:" + path, form.pattern, form.fields, {}};
-        const std::regex find(form.find);
-        for (const std::string& line : lines) {
-            std::smatch found;
-            if (std::regex_search(line, found, find))
-                preview.rows.emplace_back(found.begin() + 1, found.end());
-        }
-        if (preview.rows.size() > best.rows.size()) best = std::move(preview);
+    Row names;
+    for (std::size_t at = 0; at < pattern.size(); ++at) {
+        const BytesView before = pattern.substr(0, at);
+        if (before.ends_with("(?P<") || before.ends_with("(?<"))
+            names.emplace_back(pattern.substr(at, pattern.find('>', at) - at));
     }
-    return best;
+    return names;
 }
 
 // Any number could be one: it is taken for a time from 2001 to 2100.
@@ -155,28 +122,115 @@ std::string timeFieldOf(const ui::StreamPreview& preview)
     return {};
 }
 
-ui::StreamPreview recognised(const std::string& path, const Row& lines)
+Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form)
 {
-    if (auto json = asJson(path, lines)) return *std::move(json);
-    if (auto csv = asCsv(path, lines)) return *std::move(csv);
-    return asLines(path, lines);
+    if (form.format == "lines" && form.pattern.empty()) {
+        Result<ui::StreamPreview> log = readAs(path, {form.format, kWebLog, form.dialect});
+        if (log.ok() && !log->rows.empty()) return log;
+        form.pattern = kFirstWord;
+    }
+    StreamSchema schema;
+    schema.dialect = form.dialect;
+    FS_TRY(const Dialect dialect, dialectOf(schema));
+    FS_TRY(const Bytes text, firstText(path, dialect.encoding));
+    const BytesView body = bodyOf(text, dialect.comment);
+    const Row all = form.format == "csv"     ? columnsOf(body, dialect)
+                    : form.format == "lines" ? groupsOf(form.pattern)
+                                             : pathsOf(body);
+    const std::multiset<std::string> names(all.begin(), all.end());
+    FileStart file{form.format + ':' + path, form.pattern, all, text,
+                   text.size() < kRead,      form.dialect};
+    std::erase_if(file.fields, [&names](const std::string& name) {
+        return name.empty() || names.count(name) > 1;
+    });
+    if (file.fields.empty())
+        return Error{Errc::kInvalid,
+                     "no field is found in this way: choose another format, or name a group as in "
+                     "(?<name>...)"};
+    FS_TRY(std::vector<Row> rows, firstRowsOf(file, kRowsMax));
+    ui::StreamPreview preview{file.source, file.pattern, file.fields, std::move(rows)};
+    preview.timeField = timeFieldOf(preview);
+    preview.tryOut = [file](const ui::JobWords& job) { return tryJob(file, job); };
+    preview.dialect = form.dialect;
+    preview.readAs = [path](const ui::FileForm& other) { return readAs(path, other); };
+    return preview;
+}
+
+// --decimal and --thousands, where some values are numbers only with them.
+Row guessNumbers(const std::vector<Row>& rows)
+{
+    Row best;
+    std::size_t most = 0;
+    ByteArena arena;
+    for (const Row& words :
+         {Row{}, Row{"thousands=,"}, Row{"decimal=,"}, Row{"decimal=,", "thousands=."}}) {
+        StreamSchema schema;
+        schema.dialect = words;
+        const FieldForms forms = *FieldForms::of(*dialectOf(schema));
+        std::size_t numbers = 0;
+        for (const Row& row : rows)
+            for (const std::string& text : row)
+                numbers += forms.plainNumber(text, arena) ? 1U : 0U;
+        if (numbers > most) best = words;
+        most = std::max(most, numbers);
+    }
+    return best;
+}
+
+// The dialect under which most rows fit, and then most fields. Nothing: the text is no table.
+std::optional<Row> guessCsv(const std::string& path, BytesView body, const Row& known)
+{
+    std::optional<ui::StreamPreview> best;
+    const auto worth = [](const ui::StreamPreview& one) {
+        return std::pair(one.rows.size(), one.fields.size());
+    };
+    for (const char* delimiter : {"", "delimiter=;", "delimiter=tab", "delimiter=|"}) {
+        for (const char* quoting : {"", "escape=\\", "quote='", "quote=none"}) {
+            StreamSchema schema;
+            Row& words = schema.dialect = known;
+            words.insert(words.begin(), {delimiter, quoting});
+            std::erase(words, "");
+            const Row names = columnsOf(body, *dialectOf(schema));
+            if (names.size() < 2) continue;
+            const auto isValue = [](const std::string& name) {
+                return parseEventTime(name).has_value();
+            };
+            if (std::any_of(names.begin(), names.end(), isValue)) words.push_back("no-header=true");
+            Result<ui::StreamPreview> one = readAs(path, {"csv", {}, words});
+            if (one.ok() && (!best || worth(*one) > worth(*best))) best = *std::move(one);
+        }
+    }
+    // Text with a comma here and there is no table.
+    const std::size_t lines = std::clamp<std::size_t>(lineFeeds(withoutLineEnd(body)), 1, kRowsMax);
+    if (!best || 2 * best->rows.size() < lines) return std::nullopt;
+    for (const std::string& word : guessNumbers(best->rows))
+        best->dialect.push_back(word);
+    return best->dialect;
 }
 
 }  // namespace
 
 Result<ui::StreamPreview> previewStream(const std::string& path)
 {
-    FS_TRY(const Bytes bytes, firstBytes(path));
-    const Row lines = firstLines(bytes);
-    if (lines.empty()) return Error{Errc::kInvalid, path + " is empty: choose another file"};
-    ui::StreamPreview preview = recognised(path, lines);
-    if (preview.rows.empty())
-        return Error{Errc::kInvalid, path + " has no words: choose CSV, JSON lines or a log"};
-    preview.timeField = timeFieldOf(preview);
-    const FileStart file{preview.source, preview.pattern, preview.fields, bytes,
-                         bytes.size() < kRead};
-    preview.tryOut = [file](const ui::JobWords& job) { return tryJob(file, job); };
-    return preview;
+    FS_TRY(const Bytes text, firstText(path, {}));
+    Row known;
+    const bool comments = withoutByteOrderMark(text).starts_with('#');
+    if (comments) known.emplace_back("comment=#");
+    if (!isUtf8(BytesView(text).substr(0, text.size() < kRead ? kRead : text.find_last_of("\n ,"))))
+        known.emplace_back("encoding=windows-1252");
+    const auto hasRows = [](const Result<ui::StreamPreview>& one) {
+        return one.ok() && !one->rows.empty();
+    };
+    for (const ui::FileForm& form :
+         {ui::FileForm{"jsonl", {}, known}, {"json", {}, known}, {"lines", kWebLog, known}})
+        if (Result<ui::StreamPreview> preview = readAs(path, form); hasRows(preview))
+            return preview;
+    if (const auto dialect = guessCsv(path, bodyOf(text, comments ? "#" : ""), known))
+        return readAs(path, {"csv", {}, *dialect});
+    if (Result<ui::StreamPreview> preview = readAs(path, {"lines", kFirstWord, known});
+        hasRows(preview))
+        return preview;
+    return Error{Errc::kInvalid, path + " has no words: choose CSV, JSON lines or a log"};
 }
 
 }  // namespace foreshard

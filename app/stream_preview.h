@@ -1,6 +1,6 @@
 #pragma once
-// What a file looks like as a stream: CSV with a header, a JSON object a line, or lines of text.
-// Reads its first 256 KiB.
+// What a file looks like as a stream: its format and dialect are guessed, and its rows read by the
+// engine's own parser. Reads its first 256 KiB.
 #include "ui/bridge/stream_preview.h"
 
 #include <string>

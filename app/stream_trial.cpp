@@ -22,6 +22,7 @@ Result<StreamSchema> schemaOf(const FileStart& file, const ui::JobWords& job)
     RunWords words = runWordsOf(job);
     words.source = file.source;
     words.pattern = file.pattern;
+    words.dialect = file.dialect;
     if (words.key.empty()) {
         words.key = "_all_rows";
         words.lets.push_back(words.key + "=0");
@@ -29,17 +30,23 @@ Result<StreamSchema> schemaOf(const FileStart& file, const ui::JobWords& job)
     return streamSchema(words);
 }
 
+bool isRow(const RecordView& record)
+{
+    return record.kind != RecordKind::kHeader && !isEmpty(record.reason);
+}
+
 Result<ParsedBatch> parse(const FileStart& file, const StreamSchema& schema, std::size_t rows)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
     FS_TRY(const auto parser, makeParser(schema, uri.format));
     ParsedBatch batch;
-    FS_TRY_STATUS(
-        parser->feed(file.bytes, file.whole, batch, rows + (parser->needsHeader() ? 1 : 0)));
+    FS_TRY_STATUS(parser->feed(file.bytes, file.whole, batch, rows + FileStart::kRowsMax));
+    const auto beyond =
+        std::find_if(batch.records.begin(), batch.records.end(),
+                     [&rows](const RecordView& record) { return isRow(record) && rows-- == 0; });
+    batch.records.erase(beyond, batch.records.end());
     return batch;
 }
-
-bool isRow(const RecordView& record) { return record.kind != RecordKind::kHeader; }
 
 // Adds these fields to every row, as an operator would get them that asks for them behind `lets`;
 // they stay empty in a row that has none.
@@ -142,6 +149,17 @@ ui::StreamTrial failed(ui::JobFault fault)
 }
 
 }  // namespace
+
+Result<std::vector<std::vector<std::string>>> firstRowsOf(const FileStart& file, std::size_t rows)
+{
+    FS_TRY(ui::StreamTrial trial, run(file, {}));
+    trial.rows.resize(std::min(rows, trial.rows.size()));
+    addFields(file, {}, file.fields, trial);
+    std::vector<std::vector<std::string>> texts;
+    for (ui::TriedRow& row : trial.rows)
+        if (row.reason == RejectReason::kNone) texts.push_back(std::move(row.texts));
+    return texts;
+}
 
 RunWords runWordsOf(const ui::JobWords& job)
 {

@@ -17,7 +17,11 @@ struct FileStart {
     std::vector<std::string> fields;
     Bytes bytes;
     bool whole = false;  // the file has no more
+    std::vector<std::string> dialect = {};
 };
+
+// Those of the first `rows` that are records, each with one text a field.
+Result<std::vector<std::vector<std::string>>> firstRowsOf(const FileStart& file, std::size_t rows);
 
 // Without a source.
 RunWords runWordsOf(const ui::JobWords& job);

@@ -26,6 +26,8 @@ std::string describe(const StreamSchema& schema)
     add("--value", schema.valueField);
     add("--agg", schema.aggregates);
     add("--where", schema.where);
+    for (const std::string& word : schema.dialect)
+        text += " --" + word;
     for (const std::string& let : schema.lets)
         add("--let", let);
     for (const NamedSource& source : schema.sources)

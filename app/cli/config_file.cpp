@@ -122,11 +122,13 @@ void ConfigFile::check(const std::string& section, const std::string& key, const
     const bool flag = option->get_items_expected_max() == 0;
     const bool text = option->get_type_name().starts_with("TEXT");  // its check may follow
     const bool many = option->get_expected_max() > 1;
-    const bool fits = flag                               ? value.kind == Value::Kind::kBool
-                      : value.kind == Value::Kind::kList ? many
-                      : value.kind == Value::Kind::kString
-                          ? text
-                          : value.kind == Value::Kind::kNumber && (!text || key == "rate");
+    const bool fits =
+        flag                               ? value.kind == Value::Kind::kBool
+        : value.kind == Value::Kind::kList ? many
+        : value.kind == Value::Kind::kString
+            ? text
+            : value.kind == Value::Kind::kNumber
+                  && (!text || key == "rate" || key == "max-rejects" || key == "time-year");
     if (fits) return;
     refuse(place, std::string("the value is of the wrong type: give ")
                       + (flag   ? "true or false"

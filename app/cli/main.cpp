@@ -153,6 +153,7 @@ int main(int argc, char** argv)
     int exitCode = 0;
     addRunCommand(app, exitCode);
     addDataCommands(app, exitCode);
+    addRejectCommands(app, exitCode);
     addDeadletterCommand(app, exitCode);
     addHistoryCommand(app, exitCode);
     addWhyCommand(app, exitCode);

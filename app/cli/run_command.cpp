@@ -4,7 +4,9 @@
 #include "app/cli/config_file.h"
 #include "app/cli/error_lines.h"
 #include "app/cli/predictor_watch.h"
+#include "app/cli/row_options.h"
 #include "app/cli/run_progress.h"
+#include "app/cli/source_verdict.h"
 #include "app/monitor/engine_monitor.h"
 #include "app/operator_report.h"
 #include "app/report_json.h"
@@ -31,6 +33,8 @@ namespace {
 struct RunFlags {
     RunWords words;
     std::string report;
+    std::string maxRejects;
+    RejectLimit rejectLimit;
     std::string metrics;
     std::vector<std::string> drills;
     bool summary = false;
@@ -151,11 +155,14 @@ private:
     std::chrono::milliseconds left_;
 };
 
-// What is said while the engine runs and nothing goes wrong.
+// What is said and looked after while the engine runs.
 class RunTalk {
 public:
-    RunTalk(const RunFlags& flags, RunProgress& progress, PredictorWatch& predictor)
-        : summary_(flags.summary), progress_(progress), predictor_(predictor)
+    RunTalk(RunFlags& flags, RunProgress& progress, PredictorWatch& predictor)
+        : summary_(flags.summary),
+          rejectLimit_(flags.rejectLimit),
+          progress_(progress),
+          predictor_(predictor)
     {
     }
 
@@ -169,6 +176,9 @@ public:
         }
         if (untilProgress_.due(step) && progress_.line().watched())
             progress_.look(engine.snapshot());
+        if (untilRejects_.due(step) && rejectLimit_.stopsARun()
+            && !rejectLimit_.check(engine.snapshot().source, false).ok())
+            engine.stop();
         if (untilSummary_.due(step) && summary_)
             std::fprintf(stderr, "%s\n", summaryLine(engine.snapshot()).c_str());
     }
@@ -177,10 +187,12 @@ private:
     static constexpr std::chrono::milliseconds kPredictorEach{500};
 
     const bool summary_;
+    RejectLimit& rejectLimit_;
     RunProgress& progress_;
     PredictorWatch& predictor_;
     Every untilPredictor_{kPredictorEach};
     Every untilProgress_{std::chrono::milliseconds(250)};
+    Every untilRejects_{std::chrono::milliseconds(250)};
     Every untilSummary_{std::chrono::milliseconds(1000)};
 };
 
@@ -246,70 +258,8 @@ Status writeReport(const std::string& path, const std::string& json)
                      + ": the folder is missing, full or read-only: choose another --report"};
 }
 
-std::uint64_t rejectsFor(const SourceSnapshot& source, RejectReason reason)
-{
-    const auto i = static_cast<std::size_t>(reason);
-    return i < source.rejectsByReason.size() ? source.rejectsByReason[i] : 0;
-}
-
-// Lines that go on with a log entry do not count, unless nothing else was found. Where an earlier
-// start took rows, a few bad ones that come alone say nothing of the flags.
-bool mostRejected(const SourceSnapshot& source)
-{
-    constexpr std::uint64_t kFew = 10;
-    const std::uint64_t rejected =
-        source.recordsRejected - rejectsFor(source, RejectReason::kGrownLine);
-    if (rejected == 0 || (source.startOffset > 0 && rejected <= kFew)) return false;
-    const std::uint64_t rows = rejected - rejectsFor(source, RejectReason::kContinuation);
-    const std::uint64_t fine = source.recordsIn + source.recordsFiltered;
-    return fine == 0 || rows > fine;
-}
-
-Error mostRejectedError(const SourceSnapshot& source)
-{
-    const std::uint64_t rows = source.recordsRejected + source.recordsIn + source.recordsFiltered;
-    return {Errc::kIo, "most rows were rejected, "
-                           + std::to_string(source.recordsRejected) + " of "
-                           + std::to_string(rows)
-                           + ": the flags that name the fields do not fit the source, or it is "
-                             "not in this format: correct them and start with a new data "
-                             "directory; what was taken stays in this one"};
-}
-
-// What must not pass in silence though the run went well.
-void sayOfSource(const SourceSnapshot& source)
-{
-    if (!source.note.empty()) say(source.note, Tone::kWarning);
-    if (source.recordsRejected > 0) {
-        std::string reasons;
-        for (int i = 0; i < kRejectReasonCount; ++i) {
-            const auto reason = static_cast<RejectReason>(i);
-            const std::uint64_t count = rejectsFor(source, reason);
-            if (count == 0) continue;
-            reasons += (reasons.empty() ? "" : ", ") + std::to_string(count) + " \""
-                       + rejectReasonText(reason) + '"';
-        }
-        say(std::to_string(source.recordsRejected) + " rows ("
-                + std::to_string(source.rejectedLines) + " lines) were rejected since this start ("
-                + reasons + "), the first one at line " + std::to_string(source.firstReject.line)
-                + ": " + rejectReasonText(source.firstReject.reason) + ", the last one at "
-                + source.lastReject
-                + ": they are kept and part of `rebuild`: correct them at the source, or the "
-                  "flags that name the fields",
-            Tone::kWarning);
-    }
-    if (source.recordsFiltered > 0 && source.recordsIn > 0)
-        say("--where left " + std::to_string(source.recordsFiltered) + " rows out", Tone::kNote);
-    if (source.timesUnreadable > 0) {
-        say(std::to_string(source.timesUnreadable)
-                + " records have a time that cannot be read: they count, with an unknown time: "
-                  "check --time",
-            Tone::kWarning);
-    }
-}
-
 // What is said and written when the engine is over; the exit code.
-int conclude(EngineHost& host, const RunFlags& flags, const PredictorWatch& predictor)
+int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
 {
     const ClusterSnapshot last = host.snapshot();
     const Status outcome = host.outcome();
@@ -317,7 +267,7 @@ int conclude(EngineHost& host, const RunFlags& flags, const PredictorWatch& pred
     const std::uint64_t answers = last.predictor.answered;
     const std::string silent = predictor.atTheEnd(answers + last.predictor.missed, answers);
     if (!silent.empty()) say(silent, Tone::kWarning);
-    sayOfSource(last.source);
+    sayOfSource(last.source, flags.words.data);
     for (const std::string& warning : operatorWarnings(last))
         say(warning, Tone::kWarning);
     if (last.deadLetters > 0) {
@@ -339,7 +289,8 @@ int conclude(EngineHost& host, const RunFlags& flags, const PredictorWatch& pred
         say("what the sink has not taken is kept for the next start: " + last.sink.problem,
             Tone::kWarning);
     if (!outcome.ok()) return reportError(outcome.error());
-    return mostRejected(last.source) ? reportError(mostRejectedError(last.source)) : 0;
+    const Status rejects = flags.rejectLimit.check(last.source, true);
+    return rejects.ok() ? 0 : reportError(rejects.error());
 }
 
 // A file can be opened again from its start; a pipe, a terminal or a socket cannot.
@@ -351,9 +302,20 @@ std::string noRestartReason(const std::string& source)
     if (comesAgain) return {};
     std::error_code unknown;
     const bool standardInput = uri->kind == SourceKind::kStandardInput;
-    if (!standardInput && std::filesystem::is_regular_file(uri->path, unknown)) return {};
+    if (!standardInput && !std::filesystem::is_other(uri->path, unknown)) return {};
     return std::string(standardInput ? "standard input" : "a pipe")
            + " cannot be read again: give it the same input anew";
+}
+
+Result<EngineHostOptions> optionsOf(RunFlags& flags)
+{
+    if (std::vector<std::string>& sources = flags.words.moreSources; !sources.empty()) {
+        flags.words.source = sources.front();
+        sources.erase(sources.begin());
+    }
+    FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.maxRejects));
+    FS_TRY_STATUS(useScenario(flags.words));
+    return engineOptions(flags.words);
 }
 
 int run(RunFlags& flags)
@@ -364,13 +326,7 @@ int run(RunFlags& flags)
         if (!drill.ok()) return reportError(drill.error());
         drills.push_back(*drill);
     }
-    if (std::vector<std::string>& sources = flags.words.moreSources; !sources.empty()) {
-        flags.words.source = sources.front();
-        sources.erase(sources.begin());
-    }
-    const Status played = useScenario(flags.words);
-    Result<EngineHostOptions> options =
-        played.ok() ? engineOptions(flags.words) : Result<EngineHostOptions>(played.error());
+    Result<EngineHostOptions> options = optionsOf(flags);
     if (!options.ok()) {
         const Error& error = options.error();
         return reportError({error.code, flags.configPlace(error.message) + error.message});
@@ -420,9 +376,11 @@ int run(RunFlags& flags)
 void addStreamOptions(CLI::App& command, RunWords& words)
 {
     CLI::Option* source =
-        addOption(command, "--source csv:FILE|jsonl:FILE|lines:FILE|-|zmq:ENDPOINT|synth:NAME",
+        addOption(command,
+                  "--source csv:FILE|jsonl:FILE|json:FILE|lines:FILE|-|zmq:ENDPOINT|synth:NAME",
                   words.moreSources,
-                  "where records come from; FILE may be - (standard input); zmq: takes what "
+                  "where records come from; FILE may be compressed, a folder, 'logs/*.csv', or - "
+                  "(standard input); zmq: takes what "
                   "`foreshard produce` pushes; synth:NAME?rate=R&count=N&seed=S makes them up; "
                   "several files: NAME=URI again and again")
             ->allow_extra_args(false)
@@ -448,6 +406,14 @@ void addStreamOptions(CLI::App& command, RunWords& words)
     addOption(command, "--type FIELD", words.type, "field with the record type");
     addOption(command, "--pattern REGEX", words.pattern,
               "lines: expression with groups (?P<name>...); a value - counts as 0");
+    addDialectOptions(command, words.dialect);
+    command.add_flag("--follow", words.follow,
+                     "go on through rotation, by renaming or by copy and truncation, and behind "
+                     "the writers of a FIFO");
+    addOption(command, "--file-order name|time|found", words.fileOrder,
+              "which of several files that wait is read first (name)");
+    command.add_flag("--adopt-source", words.adoptSource,
+                     "the source of this --data was moved or renamed: go on in it");
 }
 
 // What is done with them.
@@ -459,7 +425,8 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
               "a field more, for all other flags: 'net=total / 1.19'; again for more")
         ->allow_extra_args(false);
     addOption(command, "--set NAME.OPTION=VALUE", words.sourceOptions,
-              "key, time, type, pattern, where or let of one of several sources: b.key=order_id")
+              "key, time, type, pattern, where, let, delimiter... of one of several sources: "
+              "b.key=order_id")
         ->allow_extra_args(false);
     addOption(
         command,
@@ -537,6 +504,9 @@ void addRunCommand(CLI::App& app, int& exitCode)
     CLI::App* command =
         app.add_subcommand("run", "run an engine on a stream; resumes an existing --data");
     addStreamOptions(*command, words);
+    addOption(*command, "--max-rejects N|P%", flags->maxRejects,
+              "stop with exit code 1 when more rows are rejected; without it a run goes on, and "
+              "fails at its end above 50%");
     addOption(*command, "--data DIR", words.data, "data directory")->required();
     addOperatorOptions(*command, words);
     addOption(*command, "--on-poison skip|stop", words.onPoison,

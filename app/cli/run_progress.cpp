@@ -43,7 +43,11 @@ void RunProgress::look(const ClusterSnapshot& now)
     const auto begin = static_cast<double>(source.startOffset);
     const auto end = static_cast<double>(source.nextOffset);
     const double records = begin + share * (end - begin);
-    const double done = goal_.bytes ? static_cast<double>(source.bytesIn) * records / end : records;
+    // A compressed file has fewer bytes than its text.
+    const std::vector<SourcePart>& parts = source.sight.parts;
+    const std::uint64_t read =
+        parts.size() == 1 ? std::min(parts[0].position, source.bytesIn) : source.bytesIn;
+    const double done = goal_.bytes ? static_cast<double>(read) * records / end : records;
     line_.at(static_cast<std::uint64_t>(done), goal_.total);
 }
 

@@ -82,6 +82,7 @@ RunWords streamWords(const QString& stream)
     RunWords words = runWordsOf(chosen.job);
     words.source = chosen.source.toStdString();
     words.pattern = chosen.pattern.toStdString();
+    words.dialect = chosen.dialect;
     words.value = chosen.value.toStdString();
     words.rate = chosen.rate.toStdString();
     // One left open all day must not fill the disk.

@@ -1,6 +1,26 @@
 #include "engine/control/edge_table.h"
 
+#include <algorithm>
+#include <bit>
+
 namespace foreshard {
+namespace {
+
+// Whenever a count has doubled, and at the end.
+void sayReasons(const SourceSnapshot& before, const SourceSnapshot& now, bool end, Effects& effects)
+{
+    for (std::size_t i = 0; i < now.rejectsByReason.size(); ++i) {
+        const std::uint64_t count = now.rejectsByReason[i];
+        const std::uint64_t said =
+            end || i >= before.rejectsByReason.size() ? 0 : before.rejectsByReason[i];
+        if (std::bit_width(count) <= std::bit_width(said)) continue;
+        effects.say(EventSeverity::kInfo, EventKind::kSource,
+                    "rejected " + std::to_string(count) + (end ? " in this run: " : " so far: ")
+                        + rejectReasonText(static_cast<RejectReason>(i)));
+    }
+}
+
+}  // namespace
 
 bool EdgeTable::heard(const EdgeReport& report, Effects& effects)
 {
@@ -25,13 +45,24 @@ void EdgeTable::sayNews(const EdgeReport& report, Effects& effects)
                     "rejected " + std::to_string(now.recordsRejected)
                         + " rows so far, the last one at " + now.lastReject);
     }
+    sayReasons(before, now, report.drained && !report_.drained, effects);
+    for (const RejectSample& sample : now.rejectSamples) {
+        const auto same = [&sample](const RejectSample& one) {
+            return one.offset == sample.offset;
+        };
+        if (sample.reason == RejectReason::kLostInput
+            && std::none_of(before.rejectSamples.begin(), before.rejectSamples.end(), same))
+            effects.say(EventSeverity::kError, EventKind::kSource, sample.text);
+    }
     if (now.problem.empty() == before.problem.empty()) return;
     const bool row = (now.problem + before.problem).starts_with("the row");
-    const EventKind kind = row ? EventKind::kSource : EventKind::kDisk;
+    const bool waits = !now.sight.waitingFor.empty() || !before.sight.waitingFor.empty();
+    const EventKind kind = row || waits ? EventKind::kSource : EventKind::kDisk;
     if (!now.problem.empty()) return effects.say(EventSeverity::kError, kind, now.problem);
-    effects.say(
-        EventSeverity::kInfo, kind,
-        row ? "the open row has ended: reading goes on" : "there is room again: reading goes on");
+    effects.say(EventSeverity::kInfo, kind,
+                row     ? "the open row has ended: reading goes on"
+                : waits ? "the wait for the source is over: reading goes on"
+                        : "there is room again: reading goes on");
 }
 
 const EdgeShardReport& EdgeTable::of(ShardId shard) const

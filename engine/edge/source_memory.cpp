@@ -98,6 +98,7 @@ Status SourceMemory::loadLastBatch(BoxStore& boxes, std::uint64_t recordBytesMax
 
 Status SourceMemory::take(Source::Batch& batch, std::uint64_t from, const Source& source)
 {
+    if (batch.after.byte == from) return {};  // rows that are fed again
     batch.after.hash = 0;
     const bool pipe = !source.replayable() && source.comparable();
     if (pipe) FS_TRY_STATUS(growPrefix(batch.parsed, from));

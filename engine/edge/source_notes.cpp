@@ -1,5 +1,8 @@
 #include "engine/edge/source_notes.h"
 
+#include "engine/model/more_values.h"
+#include "engine/source/readable.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -9,6 +12,19 @@ namespace {
 constexpr Nanos kOpenRowNamed = 2s;
 constexpr std::uint64_t kMebi = 1U << 20U;
 constexpr std::uint64_t kRecordsWithoutField = 10'000;  // then it will not come
+
+// The second one of a reason gives way to a newer one.
+void addSample(std::vector<RejectSample>& samples, const ParsedBatch& parsed, std::size_t i)
+{
+    constexpr std::size_t kSampleBytes = 240;
+    const RecordView& record = parsed.records[i];
+    const auto same = [&record](const RejectSample& one) { return one.reason == record.reason; };
+    const auto first = std::find_if(samples.begin(), samples.end(), same);
+    if (first != samples.end())
+        samples.erase(std::remove_if(first + 1, samples.end(), same), samples.end());
+    samples.push_back({record.offset, parsed.lines[i], record.reason, parsed.origin,
+                       readable(lineOf(record), kSampleBytes)});
+}
 
 }  // namespace
 
@@ -71,14 +87,19 @@ void SourceNotes::taken(const ParsedBatch& parsed)
     report_.rejectsByReason.resize(kRejectReasonCount);
     for (std::size_t reason = 0; reason < parsed.byReason.size(); ++reason)
         report_.rejectsByReason[reason] += parsed.byReason[reason];
+    std::array<std::uint64_t, kRejectReasonCount> seen{};
     for (std::size_t i = 0; i < parsed.records.size(); ++i) {
         const RejectReason reason = parsed.records[i].reason;
         if (!isFault(reason)) continue;
+        const auto r = static_cast<std::size_t>(reason);
+        if (++seen[r] == 1 || seen[r] == parsed.byReason[r])
+            addSample(report_.rejectSamples, parsed, i);
         report_.newestReject = {parsed.lines[i], reason};
         if (report_.firstReject.line == 0) report_.firstReject = report_.newestReject;
     }
-    report_.lastReject = "line " + std::to_string(report_.newestReject.line) + ": "
-                         + rejectReasonText(report_.newestReject.reason);
+    report_.lastReject = "line " + std::to_string(report_.newestReject.line)
+                         + (parsed.origin.empty() ? "" : " of " + readable(parsed.origin, 256))
+                         + ": " + rejectReasonText(report_.newestReject.reason);
 }
 
 void SourceNotes::durable(std::uint64_t records, const SourcePosition& after)

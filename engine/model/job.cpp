@@ -385,10 +385,7 @@ Result<StreamSchema> schemaOfSource(const StreamSchema& schema, std::size_t sour
         else if (words.contains(name))
             *words.at(name) = value;
         else
-            return Error{
-                Errc::kInvalid,
-                "--set " + printable(named.name + '.' + option)
-                    + ": a source has no such option: give key, time, type, pattern, where or let"};
+            own.dialect.push_back(option);
     }
     own.lets.insert(own.lets.end(), schema.lets.begin(), schema.lets.end());
     return own;

@@ -27,6 +27,34 @@ void packValue(Bytes& out, std::optional<BytesView> text)
     if (text) out.append(*text);
 }
 
+void packValue(Bytes& out, const RetriedRow& row)
+{
+    out += row.raw;
+    append(out, std::uint64_t{row.raw.size()});
+    append(out, row.offset);
+}
+
+std::optional<RetriedRow> retriedRowOf(const RecordView& record)
+{
+    struct {
+        std::uint64_t length;
+        Offset offset;
+    } end{};
+    BytesView rest = record.moreValues;
+    if (!record.raw.empty() || rest.size() < sizeof end) return std::nullopt;
+    rest.remove_suffix(sizeof end);
+    std::memcpy(&end, rest.data() + rest.size(), sizeof end);
+    if (end.length > rest.size()) return std::nullopt;
+    return RetriedRow{end.offset, rest.substr(rest.size() - end.length)};
+}
+
+BytesView lineOf(const RecordView& record)
+{
+    const std::optional<RetriedRow> retried = retriedRowOf(record);
+    const BytesView raw = retried ? retried->raw : record.raw;
+    return raw.substr(0, raw.find_last_not_of("\r\n") + 1);
+}
+
 double numberIn(BytesView moreValues, std::size_t index)
 {
     double number = std::numeric_limits<double>::quiet_NaN();

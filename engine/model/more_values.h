@@ -17,11 +17,17 @@ void packValue(Bytes& out, std::optional<BytesView> text);
 // Number `index` (from 1 on: 0 is RecordView::value). NaN when the record has none.
 double numberIn(BytesView moreValues, std::size_t index);
 
+// A row that was rejected, and is fed again. Its record has no `raw`, so that the stream rebuilds
+// to the input: this is packed behind its values instead.
+struct RetriedRow {
+    Offset offset = 0;  // of the rejected record
+    BytesView raw;
+};
+void packValue(Bytes& out, const RetriedRow& row);
+std::optional<RetriedRow> retriedRowOf(const RecordView& record);
+
 // The record as it is written, without its line end.
-inline BytesView lineOf(const RecordView& record)
-{
-    return record.raw.substr(0, record.raw.find_last_not_of("\r\n") + 1);
-}
+BytesView lineOf(const RecordView& record);
 
 // As numberIn(), from 0 on.
 inline double numberOf(const RecordView& record, std::size_t index)

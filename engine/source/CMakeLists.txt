@@ -1,7 +1,16 @@
 fs_add_module(engine_source
     SOURCES
         csv_format.cpp
+        csv_syntax.cpp
+        decompressor.cpp
+        dialect.cpp
+        field_forms.cpp
         field_values.cpp
+        file_census.cpp
+        file_ledger.cpp
+        file_names.cpp
+        file_reader.cpp
+        file_set_source.cpp
         json_scan.cpp
         jsonl_format.cpp
         lines_format.cpp
@@ -22,7 +31,10 @@ fs_add_module(engine_source
         source_uri.cpp
         synth.cpp
         text_check.cpp
+        text_decoder.cpp
+        text_input.cpp
+        text_source.cpp
         utf8.cpp
         warped_source.cpp
     DEPENDS fs_engine_model fs_engine_env fs_engine_wire fs_engine_expression
-    PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::XXHASH)
+    PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::XXHASH PkgConfig::ZSTD PkgConfig::ZLIB ${CCTZ_LIBRARY})

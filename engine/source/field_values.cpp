@@ -83,18 +83,22 @@ std::int64_t zoneMillis(Cursor& in)
 struct Civil {
     std::int64_t year = 1970, month = 1, day = 1, hour = 0, minute = 0, second = 0, millis = 0;
 
-    std::optional<std::int64_t> toMillis(std::int64_t zone) const
+    std::int64_t daysMore = 0;  // of a date by week, or by day of the year
+
+    std::optional<WrittenTime> toMillis(std::optional<std::int64_t> zone) const
     {
         if (day > daysInMonth(year, month)) return std::nullopt;
-        const std::int64_t minutes = (daysFromCivil(year, month, day) * 24 + hour) * 60 + minute;
-        return (minutes * 60 + second) * 1000 + millis - zone;
+        if (hour == 24 && minute + second + millis > 0) return std::nullopt;
+        const std::int64_t minutes =
+            ((daysFromCivil(year, month, day) + daysMore) * 24 + hour) * 60 + minute;
+        return WrittenTime{(minutes * 60 + second) * 1000 + millis - zone.value_or(0), !zone};
     }
 };
 
 // "12:30", "12:30:00.123", "123000,123"; `colon`: whether they are parted.
 void readClock(Cursor& in, Civil& civil, bool colon)
 {
-    civil.hour = in.number(2, 0, 23);
+    civil.hour = in.number(2, 0, 24);
     if (colon) in.expect(':');
     civil.minute = in.number(2, 0, 59);
     if (colon && !in.accept(':')) return;
@@ -109,18 +113,56 @@ void readClock(Cursor& in, Civil& civil, bool colon)
 }
 
 // Nothing, "Z", "UTC", "GMT" or a number, with or without a blank in front.
-std::int64_t readZone(Cursor& in)
+std::optional<std::int64_t> readZone(Cursor& in)
 {
     in.accept(' ');
-    if (in.rest.empty() || in.accept('Z') || in.accept('z')) return 0;
-    if (in.rest == "UTC" || in.rest == "GMT") {
-        in.rest = {};
-        return 0;
+    if (in.rest.empty()) return std::nullopt;
+    if (in.rest.ends_with(']')) in.rest = in.rest.substr(0, in.rest.find('['));
+    if (in.accept('Z') || in.accept('z')) return 0;
+    if (in.rest.starts_with("UTC") || in.rest.starts_with("GMT")) {
+        in.rest.remove_prefix(3);
+        if (in.rest.empty()) return 0;
     }
     return zoneMillis(in);
 }
 
-std::optional<std::int64_t> parseIso(BytesView text)
+// "18-3". A week belongs to the year that its Thursday lies in.
+void readWeek(Cursor& in, Civil& civil)
+{
+    const std::int64_t first = (7 - daysFromCivil(civil.year, 1, 1) % 7) % 7;
+    const std::int64_t thursday = first + 7 * (in.number(2, 1, 53) - 1);
+    in.ok = in.ok && thursday < (isLeap(civil.year) ? 366 : 365);
+    in.expect('-');
+    civil.daysMore = thursday + in.number(1, 1, 7) - 4;
+}
+
+std::int64_t readMonthName(Cursor& in)
+{
+    constexpr BytesView kMonths = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    const std::size_t at = kMonths.find(in.rest.substr(0, 3));
+    in.ok = in.ok && in.rest.size() >= 3 && at != BytesView::npos && at % 3 == 0;
+    if (!in.ok) return 1;
+    in.rest.remove_prefix(3);
+    return static_cast<std::int64_t>(at / 3) + 1;
+}
+
+std::optional<WrittenTime> parseMail(BytesView text)
+{
+    Cursor in{text[3] == ',' ? trimmed(text.substr(4)) : text};
+    Civil civil;
+    civil.day = in.number(in.rest.find(' ') == 1 ? 1 : 2, 1, 31);
+    in.expect(' ');
+    civil.month = readMonthName(in);
+    in.expect(' ');
+    civil.year = in.number(4, 1, 9999);
+    in.expect(' ');
+    readClock(in, civil, true);
+    const std::optional<std::int64_t> zone = readZone(in);
+    if (!in.ok || !in.rest.empty()) return std::nullopt;
+    return civil.toMillis(zone);
+}
+
+std::optional<WrittenTime> parseIso(BytesView text)
 {
     Cursor in{text};
     Civil civil;
@@ -128,10 +170,16 @@ std::optional<std::int64_t> parseIso(BytesView text)
     const char between = text[4] == '/' ? '/' : '-';
     civil.year = in.number(4, 1, 9999);
     if (!basic) in.expect(between);
-    civil.month = in.number(2, 1, 12);
-    if (!basic) in.expect(between);
-    civil.day = in.number(2, 1, 31);
-    std::int64_t zone = 0;
+    if (text[4] == '-' && in.accept('W')) {
+        readWeek(in, civil);
+    } else if (text[4] == '-' && text.size() > 7 && isDigit(text[7])) {
+        civil.daysMore = in.number(3, 1, isLeap(civil.year) ? 366 : 365) - 1;
+    } else {
+        civil.month = in.number(2, 1, 12);
+        if (!basic) in.expect(between);
+        civil.day = in.number(2, 1, 31);
+    }
+    std::optional<std::int64_t> zone;
     if (basic || !in.rest.empty()) {
         if (!in.accept('T') && !in.accept('t')) in.expect(' ');
         readClock(in, civil, !basic);
@@ -141,17 +189,13 @@ std::optional<std::int64_t> parseIso(BytesView text)
     return civil.toMillis(zone);
 }
 
-std::optional<std::int64_t> parseApache(BytesView text)
+std::optional<WrittenTime> parseApache(BytesView text)
 {
-    constexpr BytesView kMonths = "JanFebMarAprMayJunJulAugSepOctNovDec";
     Cursor in{text};
     Civil civil;
     civil.day = in.number(2, 1, 31);
     in.expect('/');
-    const std::size_t month = kMonths.find(in.rest.substr(0, 3));
-    if (in.rest.size() < 3 || month == BytesView::npos || month % 3 != 0) return std::nullopt;
-    civil.month = static_cast<std::int64_t>(month / 3) + 1;
-    in.rest.remove_prefix(3);
+    civil.month = readMonthName(in);
     in.expect('/');
     civil.year = in.number(4, 1, 9999);
     in.expect(':');
@@ -310,8 +354,16 @@ RejectReason readValue(BytesView text, double& value)
 
 std::optional<std::int64_t> parseEventTime(BytesView text)
 {
+    const std::optional<WrittenTime> time = readTime(text);
+    return time ? std::optional(time->ms) : std::nullopt;
+}
+
+std::optional<WrittenTime> readTime(BytesView text)
+{
     text = trimmed(text);
     if (text.size() > 4 && text[2] == '/') return parseApache(text);
+    if (text.size() > 4 && (text[3] == ',' || text[2] == ' ' || text[1] == ' '))
+        return parseMail(text);
     const bool parted = text.size() > 4 && (text[4] == '-' || text[4] == '/');
     const bool basic = text.size() > 8 && (text[8] == 'T' || text[8] == 't');
     if ((parted || basic) && isDigit(text[0])) return parseIso(text);
@@ -319,9 +371,9 @@ std::optional<std::int64_t> parseEventTime(BytesView text)
     if (!number) return std::nullopt;
     const double size = std::abs(*number);
     if (size >= kNanosMax) return std::nullopt;
-    if (size >= kNanosFrom) return std::llround(*number / 1e6);
-    if (size >= kMicrosFrom) return std::llround(*number / 1e3);
-    return std::llround(size >= kMillisFrom ? *number : *number * 1e3);
+    if (size >= kNanosFrom) return WrittenTime{std::llround(*number / 1e6)};
+    if (size >= kMicrosFrom) return WrittenTime{std::llround(*number / 1e3)};
+    return WrittenTime{std::llround(size >= kMillisFrom ? *number : *number * 1e3)};
 }
 
 }  // namespace foreshard

@@ -30,7 +30,16 @@ RejectReason readValue(BytesView text, double& value);
 //   YYYY-MM-DD[ HH:MM[:SS[.f...]]] with a blank or T between, slashes for the dashes, a comma for
 //   the point, and nothing (UTC), Z, UTC, GMT or +hh[[:]mm] behind,
 //   YYYYMMDDTHHMMSS[.f...] with the same behind,
-//   dd/Mon/yyyy:HH:MM:SS +zzzz (the Apache log's).
+//   dd/Mon/yyyy:HH:MM:SS +zzzz (the Apache log's),
+//   [Day, ]dd Mon yyyy HH:MM[:SS] and a zone (RFC 2822, HTTP).
+// Of ISO 8601 also YYYY-Www-D, YYYY-DDD and 24:00; [Zone/Name] behind an offset is ignored.
 std::optional<std::int64_t> parseEventTime(BytesView text);
+
+// The same, for who knows the zone of times that name none.
+struct WrittenTime {
+    std::int64_t ms = 0;
+    bool local = false;  // it names no zone, and was read as UTC
+};
+std::optional<WrittenTime> readTime(BytesView text);
 
 }  // namespace foreshard

@@ -150,6 +150,8 @@ void keep(JsonScan::Captured& one, JsonScan::Found found, BytesView text)
 JsonScan::JsonScan(std::vector<std::string> paths)
     : paths_(std::move(paths)), captured_(paths_.size())
 {
+    for (const std::string& path : paths_)
+        indexed_ = indexed_ || path.find('[') != std::string::npos;
 }
 
 void JsonScan::reset()
@@ -242,14 +244,14 @@ bool JsonScan::accept(char c)
 void JsonScan::open(bool array)
 {
     levels_.push_back({array, path_.size()});
-    arrays_ += array ? 1U : 0U;
+    arrays_ += array && !indexed_ ? 1U : 0U;
     expect_ = Expect::kFirst;
 }
 
 void JsonScan::close()
 {
     path_.resize(levels_.back().pathLength);
-    arrays_ -= levels_.back().array ? 1U : 0U;
+    arrays_ -= levels_.back().array && !indexed_ ? 1U : 0U;
     levels_.pop_back();
     expect_ = Expect::kNext;
 }
@@ -265,6 +267,10 @@ bool JsonScan::step()
     if (expect_ == Expect::kNext) {
         expect_ = array ? Expect::kItem : Expect::kMember;
         return accept(',');
+    }
+    if (array && indexed_) {
+        path_.resize(levels_.back().pathLength);
+        path_ += '[' + std::to_string(levels_.back().items++) + ']';
     }
     return array ? readValue() : readMember();
 }

@@ -30,7 +30,7 @@ public:
         bool isPlain() const { return found == Found::kText || found == Found::kNumber; }
     };
 
-    // Dotted; an empty one is not looked for.
+    // Dotted, with [0] for the first item of an array; an empty one is not looked for.
     explicit JsonScan(std::vector<std::string> paths);
 
     // False: the line is no JSON object, or what was asked for is text that cannot be read.
@@ -41,6 +41,7 @@ private:
     struct Level {
         bool array = false;
         std::size_t pathLength = 0;
+        std::size_t items = 0;
     };
     enum class Expect : std::uint8_t {
         kFirst,  // a member or item, or the end
@@ -71,7 +72,8 @@ private:
     Expect expect_ = Expect::kFirst;
     std::string path_;           // of the member being read
     std::vector<Level> levels_;  // open objects and arrays
-    std::size_t arrays_ = 0;     // how many of levels_ are arrays
+    std::size_t arrays_ = 0;     // how many of levels_ are arrays that nobody looks into
+    bool indexed_ = false;       // some path leads into an array
     std::uint32_t misses_ = 0;   // lines in a row that were not plain
 };
 

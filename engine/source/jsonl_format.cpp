@@ -1,9 +1,10 @@
-// One JSON object per line. Fields are named by dotted paths: `a.b` is {"a":{"b":...}} (or a
-// member called "a.b"); nothing inside an array can be named. A key may be a string or a number,
-// which then counts by its literal text; a value a number or a string that holds one. Whatever is
-// wrong with a field that is not asked for costs nothing, as long as the line is an object. As text
-// for an aggregate true and false count, too; null, an object or an array is no value. Where a
-// number is wanted, only null is none: anything else but a number rejects the record.
+// One JSON object per line, or per item of an array. Fields are named by dotted paths: `a.b` is
+// {"a":{"b":...}} (or a member called "a.b"); `a[0].b` is {"a":[{"b":...}]}. A key may be a string
+// or a number, which then counts by its literal text; a value a number or a string that holds one.
+// Whatever is wrong with a field that is not asked for costs nothing, as long as the line is an
+// object. As text for an aggregate true and false count, too; null, an object or an array is no
+// value. Where a number is wanted, only null is none: anything else but a number rejects the
+// record.
 #include "engine/source/field_values.h"
 #include "engine/source/json_scan.h"
 #include "engine/source/record_format.h"
@@ -33,19 +34,56 @@ struct ValuesSeen {
     std::vector<std::atomic<bool>> each;
 };
 
+constexpr BytesView kBetweenItems = "[], \t\r\n";
+
+BytesView itemIn(BytesView raw)
+{
+    raw = withoutByteOrderMark(raw);
+    raw.remove_prefix(std::min(raw.size(), raw.find_first_not_of(kBetweenItems)));
+    return raw.substr(0, raw.find_last_not_of(kBetweenItems) + 1);
+}
+
+// An item, and what stands between items up to the next one or the end of the line. So reading can
+// go on behind any of them, knowing nothing of the array. `opened`: one past the item's last byte.
+RowEnd findItemEnd(BytesView pending, ScanState& state, Beyond beyond)
+{
+    for (std::size_t& at = state.at; at < pending.size(); ++at) {
+        const char c = pending[at];
+        if (state.quoted) {
+            if (c == '\\') ++at;
+            state.quoted = c != '"' && c != '\n';
+        } else if (state.depth > 0) {
+            state.quoted = c == '"';
+            if (c == '{') ++state.depth;
+            if (c == '}') --state.depth;
+        } else if (c == '\n') {
+            return {at + 1};
+        } else if (kBetweenItems.find(c) != BytesView::npos) {
+            continue;
+        } else {
+            if (state.opened > 0 && (state.opened < at || c == '{')) return {at};
+            state.quoted = c == '"';
+            state.depth = c == '{' ? 1 : 0;
+        }
+        state.opened = at + 1;
+    }
+    return beyond == Beyond::kNothing ? RowEnd{pending.size()} : RowEnd{};
+}
+
 class JsonlFormat final : public RecordFormat {
 public:
-    JsonlFormat(const StreamSchema& schema, ValueFields values)
-        : hasTime_(!schema.timeField.empty()),
+    JsonlFormat(const StreamSchema& schema, ValueFields values, bool items)
+        : items_(items),
+          hasTime_(!schema.timeField.empty()),
           values_(std::move(values)),
           scan_(paths(schema, values_)),
           seen_(std::make_shared<ValuesSeen>(values_.count()))
     {
     }
 
-    RowEnd findEnd(BytesView pending, ScanState& state, Beyond) const override
+    RowEnd findEnd(BytesView pending, ScanState& state, Beyond beyond) const override
     {
-        return findLineEnd(pending, state);
+        return items_ ? findItemEnd(pending, state, beyond) : findLineEnd(pending, state);
     }
     bool hasHeader() const override { return false; }
     Status readHeader(BytesView) override
@@ -72,9 +110,10 @@ private:
     }
     RejectReason readPlainValue(double& value) const;
     std::optional<BytesView> valueText(std::size_t i) const;
-    RejectReason shape(RecordView& record, ByteArena& arena);
+    RejectReason shape(RecordView& record, ParsedBatch& out);
     void noteValues();
 
+    bool items_;  // records end with their braces, not with their lines
     bool hasTime_;
     ValueFields values_;
     JsonScan scan_;
@@ -107,12 +146,12 @@ std::optional<BytesView> JsonlFormat::valueText(std::size_t i) const
     return there ? std::optional<BytesView>(field.text) : std::nullopt;
 }
 
-RejectReason JsonlFormat::shape(RecordView& record, ByteArena& arena)
+RejectReason JsonlFormat::shape(RecordView& record, ParsedBatch& out)
 {
     noteValues();
-    return values_.read(record, arena, [&](std::size_t i) {
+    return values_.read(record, out, [&](std::size_t i) {
         const FieldText text = valueText(i);
-        return text && scan_.at(kValue + i).decoded ? arena.store(*text) : text;
+        return text && scan_.at(kValue + i).decoded ? out.arena.store(*text) : text;
     });
 }
 
@@ -136,13 +175,14 @@ std::string JsonlFormat::absentField() const
 
 RejectReason JsonlFormat::parse(BytesView raw, RecordView& record, ParsedBatch& out)
 {
+    if (items_) raw = itemIn(raw);
     if (trimmed(withoutLineEnd(raw)).empty()) return RejectReason::kBlankLine;
     if (!scan_.read(raw)) return RejectReason::kNotJson;
     bool twice = scan_.at(kKey).twice || scan_.at(kType).twice;
     for (std::size_t i = 0; i < values_.count(); ++i)
         twice = twice || scan_.at(kValue + i).twice;
     if (twice) return RejectReason::kFieldTwice;
-    if (values_.shapes()) return shape(record, out.arena);
+    if (values_.shapes()) return shape(record, out);
     const JsonScan::Captured& key = scan_.at(kKey);
     if (const RejectReason reason = readKey(key); reason != RejectReason::kNone) return reason;
     if (hasTime_) {
@@ -156,7 +196,7 @@ RejectReason JsonlFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
         const RejectReason reason =
             values_.plain()
                 ? readPlainValue(record.value)
-                : values_.read(record, out.arena, [this](std::size_t i) { return valueText(i); });
+                : values_.read(record, out, [this](std::size_t i) { return valueText(i); });
         if (reason != RejectReason::kNone) return reason;
     }
     // The line itself lies in the arena already.
@@ -176,7 +216,13 @@ Result<std::unique_ptr<RecordFormat>> makeJsonlFormat(const StreamSchema& schema
 {
     FS_TRY(ValueFields values, ValueFields::of(schema, source, EmptyFields::kMissing));
     return Result<std::unique_ptr<RecordFormat>>(
-        std::make_unique<JsonlFormat>(schema, std::move(values)));
+        std::make_unique<JsonlFormat>(schema, std::move(values), false));
+}
+
+Result<std::unique_ptr<RecordFormat>> makeJsonFormat(const StreamSchema& schema, std::size_t source)
+{
+    FS_TRY(ValueFields values, ValueFields::of(schema, source, EmptyFields::kMissing));
+    return {std::make_unique<JsonlFormat>(schema, std::move(values), true)};
 }
 
 }  // namespace foreshard

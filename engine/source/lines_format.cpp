@@ -18,6 +18,8 @@ namespace {
 
 constexpr std::int64_t kPatternMemory = std::int64_t{64} << 20U;
 
+using Pattern = std::shared_ptr<const re2::RE2>;  // may be used by several threads
+
 // Number of each field's group in the pattern; 0: the schema has no such field.
 struct Groups {
     int key = 0;
@@ -36,19 +38,17 @@ struct Groups {
 
 class LinesFormat final : public RecordFormat {
 public:
-    // `pattern` may be null.
-    LinesFormat(std::shared_ptr<const re2::RE2> pattern, Groups groups, ValueFields values)
+    // `pattern` and `start` may be null.
+    LinesFormat(Pattern pattern, Pattern start, Groups groups, ValueFields values)
         : pattern_(std::move(pattern)),
+          start_(std::move(start)),
           groups_(std::move(groups)),
           values_(std::move(values)),
           found_(static_cast<std::size_t>(groups_.highest()) + 1)
     {
     }
 
-    RowEnd findEnd(BytesView pending, ScanState& state, Beyond) const override
-    {
-        return findLineEnd(pending, state);
-    }
+    RowEnd findEnd(BytesView pending, ScanState& state, Beyond beyond) const override;
     bool hasHeader() const override { return false; }
     Status readHeader(BytesView) override
     {
@@ -77,20 +77,44 @@ private:
         return i < values_.numbers() && trimmed(text) == "-" ? BytesView("0") : text;
     }
 
-    std::shared_ptr<const re2::RE2> pattern_;  // may be used by several threads
+    bool startsRecord(BytesView line) const
+    {
+        line = withoutByteOrderMark(withoutLineEnd(line));
+        return re2::RE2::PartialMatch({line.data(), line.size()}, *start_);
+    }
+
+    Pattern pattern_;
+    Pattern start_;
     Groups groups_;
     ValueFields values_;
     std::vector<re2::StringPiece> found_;
 };
 
+RowEnd LinesFormat::findEnd(BytesView pending, ScanState& state, Beyond beyond) const
+{
+    if (!start_) return findLineEnd(pending, state);
+    while (state.at < pending.size()) {
+        const std::size_t end = std::min(pending.find('\n', state.at), pending.size());
+        if (end == pending.size() && beyond == Beyond::kUnknown) break;
+        if (state.at > 0 && startsRecord(pending.substr(state.at, end - state.at)))
+            return {state.at};
+        state.at = end + 1;
+    }
+    return {};
+}
+
 RejectReason LinesFormat::parse(BytesView raw, RecordView& record, ParsedBatch& out)
 {
-    const BytesView line = withoutLineEnd(raw);
+    const BytesView line = withoutByteOrderMark(withoutLineEnd(raw));
+    if (start_ && !startsRecord(line.substr(0, line.find('\n'))))
+        return line.find_first_not_of(" \t\r\n") == BytesView::npos
+                   ? RejectReason::kBlankLine
+                   : RejectReason::kPatternMismatch;
     if (!pattern_) {
         record.key = line;
         record.value = 1;
         if (values_.shapes())
-            return values_.read(record, out.arena, [line](std::size_t) { return FieldText(line); });
+            return values_.read(record, out, [line](std::size_t) { return FieldText(line); });
         return RejectReason::kNone;
     }
     const re2::StringPiece text(line.data(), line.size());
@@ -110,7 +134,7 @@ RejectReason LinesFormat::parse(BytesView raw, RecordView& record, ParsedBatch& 
     }
     if (values_.count() == 0 && !values_.shapes()) return RejectReason::kNone;
     if (!values_.plain())
-        return values_.read(record, out.arena, [this](std::size_t i) { return valueText(i); });
+        return values_.read(record, out, [this](std::size_t i) { return valueText(i); });
     const BytesView field = trimmed(group(groups_.values.front()));
     return field == "-" ? RejectReason::kNone : readValue(field, record.value);
 }
@@ -151,6 +175,19 @@ std::string withNamedGroups(BytesView pattern)
     return out;
 }
 
+Result<Pattern> compile(const std::string& text)
+{
+    re2::RE2::Options options;
+    options.set_encoding(re2::RE2::Options::EncodingLatin1);
+    options.set_log_errors(false);
+    options.set_max_mem(kPatternMemory);
+    auto pattern = std::make_unique<re2::RE2>(withNamedGroups(text), options);
+    if (!pattern->ok())
+        return Error{Errc::kInvalid, "pattern '" + text + "' cannot be used: " + pattern->error()
+                                         + ": see RE2's syntax"};
+    return Pattern(std::move(pattern));
+}
+
 Result<int> findGroup(const re2::RE2& pattern, const std::string& wanted)
 {
     const auto& groups = pattern.NamedCapturingGroups();
@@ -178,6 +215,11 @@ Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema
     using Made = Result<std::unique_ptr<RecordFormat>>;
     FS_TRY(ValueFields values, ValueFields::of(schema, source, EmptyFields::kDash));
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
+    Pattern start;
+    if (!dialect.recordStart.empty()) {
+        FS_TRY(start, compile(dialect.recordStart).during("--record-start"));
+    }
     Groups groups;
     groups.values.resize(values.count());
     std::vector<std::pair<const std::string*, int*>> fields{
@@ -195,23 +237,17 @@ Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema
                                                  + "' not found: lines have no fields without a "
                                                    "pattern: give --pattern with a group (?P<"
                                                  + *name + ">...)"};
-        return Made(std::make_unique<LinesFormat>(nullptr, groups, std::move(values)));
+        return Made(std::make_unique<LinesFormat>(nullptr, start, groups, std::move(values)));
     }
-    re2::RE2::Options options;
-    options.set_encoding(re2::RE2::Options::EncodingLatin1);
-    options.set_log_errors(false);
-    options.set_max_mem(kPatternMemory);
-    auto pattern = std::make_unique<re2::RE2>(withNamedGroups(own.pattern), options);
-    if (!pattern->ok())
-        return Error{Errc::kInvalid, "pattern '" + own.pattern + "' cannot be used: "
-                                         + pattern->error() + ": see RE2's syntax"};
+    // In a record of several lines, ^ and $ are those of each.
+    FS_TRY(Pattern pattern, compile(start ? "(?m)" + own.pattern : own.pattern));
     for (const auto& [name, number] : fields) {
         const bool isKey = number == &groups.key;
         if (name->empty() && !isKey) continue;
         FS_TRY(*number, findGroup(*pattern, name->empty() ? "key" : *name));
     }
-    return Made(
-        std::make_unique<LinesFormat>(std::move(pattern), std::move(groups), std::move(values)));
+    return Made(std::make_unique<LinesFormat>(std::move(pattern), start, std::move(groups),
+                                              std::move(values)));
 }
 
 }  // namespace foreshard

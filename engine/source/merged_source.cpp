@@ -17,6 +17,7 @@ struct Feed {
     SourcePosition position;  // behind what was taken; `latestMs` is its own
     Source::Batch batch;
     std::size_t next = 0;  // in it
+    SourcePart part;
 
     const RecordView* head() const
     {
@@ -83,6 +84,7 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
         if (feed.silent()) {
             FS_TRY(feed.batch, feed.source->read(bytesMax, now));
             feed.next = 0;
+            if (feed.batch.sight) feed.part = feed.batch.sight->parts.front();
             batch.parsed.invalidUtf8 += feed.batch.parsed.invalidUtf8;
         }
         if (batch.parsed.absentField.empty())
@@ -101,8 +103,10 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
     pacer_.take(batch.parsed.records.size());
     batch.end = true;
     position_.cursor.clear();
+    batch.sight.emplace().unit = "bytes";
     for (const Feed& feed : feeds_) {
         feed.writeCursor(position_.cursor);
+        batch.sight->parts.push_back(feed.part);
         batch.end = batch.end && feed.batch.end && feed.head() == nullptr;
     }
     batch.after = position_;
@@ -120,15 +124,22 @@ void MergedSource::take(Feed& feed, std::int64_t heldBackAtMs, ParsedBatch& out)
     feed.position.latestMs = std::max(feed.position.latestMs, record.streamTimeMs);
     record.streamTimeMs = std::min(record.streamTimeMs, heldBackAtMs);
     countRejected(record, !feed.stored.insideLongLine, out);
-    const bool cut =
-        record.reason == RejectReason::kTooLong || record.reason == RejectReason::kUnclosedQuote;
-    feed.stored.insideLongLine = cut && record.raw.back() != '\n';
+    feed.stored.insideLongLine = endsInsideLongLine(record);
     feed.stored.fingerprint.add(record.raw);
     pass(feed.position, record.raw, {});
     pass(position_, record.raw, {});
 }
 
 }  // namespace
+
+std::uint64_t linesOfSource(BytesView cursor, std::size_t source)
+{
+    NumberReader reader(cursor);
+    Feed feed;
+    for (std::size_t i = 0; i <= source; ++i)
+        feed.readCursor(reader);
+    return feed.position.line;
+}
 
 Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& disk,
                                            const SourcePosition& resumeAt, double ratePerSecond,

@@ -19,6 +19,7 @@ struct ScanState {
     bool broken = false;  // text stood behind a closing quote: the row ends with its line
     bool lines = false;   // some quoted field holds a line feed
     std::size_t opened = 0;
+    std::size_t depth = 0;  // json: open objects
 };
 
 // What follows the bytes at hand?
@@ -40,7 +41,7 @@ public:
     // The end of the first record of `pending`; without one `state` remembers how far the search
     // went, for a longer `pending`.
     virtual RowEnd findEnd(BytesView pending, ScanState& state, Beyond beyond) const = 0;
-    // Is the first record a header line?
+    // Does the first record say what the columns are?
     virtual bool hasHeader() const = 0;
     // kInvalid: a field of the schema is no column. REQUIRES: hasHeader().
     virtual Status readHeader(BytesView raw) = 0;
@@ -62,6 +63,8 @@ RowEnd findLineEnd(BytesView pending, ScanState& state);
 Result<std::unique_ptr<RecordFormat>> makeCsvFormat(const StreamSchema& schema, std::size_t source);
 Result<std::unique_ptr<RecordFormat>> makeJsonlFormat(const StreamSchema& schema,
                                                       std::size_t source);
+Result<std::unique_ptr<RecordFormat>> makeJsonFormat(const StreamSchema& schema,
+                                                     std::size_t source);
 Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema,
                                                       std::size_t source);
 

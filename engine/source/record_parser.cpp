@@ -1,5 +1,6 @@
 #include "engine/source/record_parser.h"
 
+#include "engine/source/field_values.h"
 #include "engine/source/text_check.h"
 
 #include <algorithm>
@@ -18,19 +19,27 @@ Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, Rec
             return makeCsvFormat(schema, source);
         case RecordFormatKind::kJsonl:
             return makeJsonlFormat(schema, source);
+        case RecordFormatKind::kJson:
+            return makeJsonFormat(schema, source);
         case RecordFormatKind::kLines:
             break;
     }
     return makeLinesFormat(schema, source);
 }
 
+Error itemTooLong(std::uint64_t byte)
+{
+    return {Errc::kInvalid, "the JSON item at byte " + std::to_string(byte) + " is longer than --record-max: a brace is missing, or the records lie inside of one object: mend it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
+}
+
 }  // namespace
 
 RecordParser::RecordParser(std::unique_ptr<RecordFormat> format, RecordFormatKind kind,
-                           std::size_t recordBytesMax)
+                           std::size_t recordBytesMax, Dialect dialect)
     : rows_(std::move(format)),
       kind_(kind),
       recordBytesMax_(recordBytesMax),
+      dialect_(std::move(dialect)),
       headerPending_(rows_.format().hasHeader())
 {
     FS_CHECK(recordBytesMax_ > 0);
@@ -52,12 +61,24 @@ Status RecordParser::feedBehind(Bytes buffer, std::size_t known, bool end, Parse
     return takeHead(end, out, recordsMax);
 }
 
+Status RecordParser::flush(ParsedBatch& out)
+{
+    flushing_ = true;
+    Status status = takeHead(true, out, kNoLimit);
+    flushing_ = insideLongLine_ = false;
+    return status;
+}
+
 Status RecordParser::takeHead(bool end, ParsedBatch& out, std::size_t recordsMax)
 {
     FS_TRY_STATUS(checkHead(end));
     if (!headChecked_) return {};
     // The header is taken first and alone: its columns decide where the rows behind it end.
-    if (headerPending_) FS_TRY_STATUS(take(end, out, recordsMax, 1));
+    while (headerPending_) {
+        const std::size_t before = out.records.size();
+        FS_TRY_STATUS(take(end, out, recordsMax, 1));
+        if (out.records.size() == before) return {};
+    }
     return take(end, out, recordsMax, kNoLimit);
 }
 
@@ -79,15 +100,24 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
     std::size_t used = 0;
     while (used < pending.size() && cuts_.size() < cutsMax
            && out.records.size() + cuts_.size() < recordsMax) {
-        const RowCut cut = nextCut(pending.substr(used), end);
+        RowCut cut = nextCut(pending.substr(used), end);
         if (cut.length == 0) break;
+        if (kind_ == RecordFormatKind::kJson) {
+            // There is no line end from which reading could go on safely.
+            if (isFault(cut.reason)) return itemTooLong(position_.byte + used);
+        } else if (flushing_ && cut.reason == RejectReason::kNone
+                   && pending[used + cut.length - 1] != '\n') {
+            cut.reason = RejectReason::kTornRow;
+        }
         cuts_.push_back(cut);
         used += cut.length;
     }
     if (used == 0) return {};
     const BytesView block = handOver(used, out.arena);
     out.pieces.push_back(block);
-    if (headerPending_) return readHeader(block, cuts_.front(), out);
+    const RejectReason first = cuts_.front().reason;
+    if (headerPending_ && first != RejectReason::kComment && first != RejectReason::kTornRow)
+        return readHeader(block, cuts_.front(), out);
     readRows(block, out);
     out.absentField = rows_.format().absentField();
     return {};
@@ -115,8 +145,9 @@ RowCut RecordParser::nextCut(BytesView pending, bool end)
     const bool wasLong = insideLongLine_;
     const bool over = pending.size() > recordBytesMax_;
     const Beyond beyond = over ? Beyond::kMore : end ? Beyond::kNothing : Beyond::kUnknown;
-    const RowEnd found =
-        wasLong ? findLineEnd(window, scan_) : rows_.format().findEnd(window, scan_, beyond);
+    const bool comment = !wasLong && !dialect_.comment.empty() && isComment(window, headerPending_);
+    const RowEnd found = wasLong || comment ? findLineEnd(window, scan_)
+                                            : rows_.format().findEnd(window, scan_, beyond);
     const RejectReason unfinished =
         scan_.quoted ? RejectReason::kUnclosedQuote : RejectReason::kNone;
     RowCut cut{0, wasLong ? RejectReason::kTooLong : found.reason, !wasLong, false};
@@ -131,9 +162,28 @@ RowCut RecordParser::nextCut(BytesView pending, bool end)
         cut.length = window.size();
         if (!wasLong) cut.reason = unfinished;
     }
-    cut.oneLine = found.length != kNone && cut.reason == RejectReason::kNone && !scan_.lines;
+    if (comment && cut.reason == RejectReason::kNone) cut.reason = RejectReason::kComment;
+    const bool lines = scan_.lines || dialect_.escape || !dialect_.recordStart.empty()
+                       || kind_ == RecordFormatKind::kJson;
+    cut.oneLine = found.length != kNone && cut.reason == RejectReason::kNone && !lines;
     if (cut.length > 0) scan_ = {};
     return cut;
+}
+
+bool RecordParser::isComment(BytesView text, bool beforeHeader) const
+{
+    if (dialect_.comment.empty()) return false;
+    text = withoutByteOrderMark(text);
+    return text.starts_with(dialect_.comment)
+           || (beforeHeader && (text.starts_with('\n') || text.starts_with("\r\n")));
+}
+
+std::size_t RecordParser::commentsLength(BytesView start) const
+{
+    std::size_t length = 0;
+    while (isComment(start.substr(length), true))
+        length = std::min(start.find('\n', length), start.size() - 1) + 1;
+    return length;
 }
 
 RowCut RecordParser::grownLine(BytesView window, bool end)
@@ -160,6 +210,10 @@ Status RecordParser::readHeader(BytesView raw, const RowCut& cut, ParsedBatch& o
     // It also explains a header with bad quotes.
     FS_TRY_STATUS(rows_.format().readHeader(raw));
     headerPending_ = false;
+    if (!dialect_.header) {
+        readRows(raw, out);
+        return {};
+    }
     RecordView record;
     record.offset = position_.nextOffset;
     record.kind = RecordKind::kHeader;
@@ -218,20 +272,21 @@ Status RecordParser::resumeAt(const SourcePosition& position, BytesView headerLi
     parts_.clear();  // they may know another header
     position_ = position;
     insideLongLine_ = before == Before::kLongLine;
-    behindFinishedLine_ = before == Before::kFinishedLine;
+    behindFinishedLine_ = before == Before::kFinishedLine && kind_ != RecordFormatKind::kJson;
     headChecked_ = position.byte > 0 || before == Before::kOtherLines;
-    headerPending_ = rows_.format().hasHeader() && position.byte == 0;
-    if (rows_.format().hasHeader() && position.byte > 0)
-        return rows_.format().readHeader(headerLine);
+    headerLine.remove_prefix(commentsLength(headerLine));
+    headerPending_ = needsHeader() && headerLine.empty();
+    if (needsHeader() && !headerPending_) return rows_.format().readHeader(headerLine);
     return {};
 }
 
 std::size_t RecordParser::headerLength(BytesView start) const
 {
+    const std::size_t comments = commentsLength(start);
     ScanState state;
     const RowEnd end =
-        rows_.format().findEnd(start.substr(0, recordBytesMax_), state, Beyond::kUnknown);
-    return end.length == kNone ? 0 : end.length;
+        rows_.format().findEnd(start.substr(comments, recordBytesMax_), state, Beyond::kUnknown);
+    return end.length == kNone ? 0 : comments + end.length;
 }
 
 std::uint64_t RecordParser::openRowLine() const
@@ -246,9 +301,12 @@ Result<std::unique_ptr<RecordParser>> makeParser(const StreamSchema& schema,
 {
     if (schema.recordBytesMax == 0)
         return Error{Errc::kInvalid, "record limit is 0: no record fits: give at least 1 byte"};
+    FS_TRY(Dialect dialect, dialectOf(schema, source));
+    FS_TRY_STATUS(checkDialect(dialect, format));
     FS_TRY(auto made, makeFormat(schema, format, source));
     return std::make_unique<RecordParser>(std::move(made), format,
-                                          static_cast<std::size_t>(schema.recordBytesMax));
+                                          static_cast<std::size_t>(schema.recordBytesMax),
+                                          std::move(dialect));
 }
 
 }  // namespace foreshard

@@ -13,6 +13,7 @@
 #include "engine/base/bytes.h"
 #include "engine/base/result.h"
 #include "engine/model/record.h"
+#include "engine/source/dialect.h"
 #include "engine/source/parsed_batch.h"
 #include "engine/source/part_runner.h"
 #include "engine/source/record_format.h"
@@ -43,7 +44,7 @@ public:
 
     // REQUIRES: recordBytesMax > 0.
     RecordParser(std::unique_ptr<RecordFormat> format, RecordFormatKind kind,
-                 std::size_t recordBytesMax);
+                 std::size_t recordBytesMax, Dialect dialect = {});
 
     // From now on several threads find the fields, where there are enough records at once. What
     // comes out is the same. `runner` outlives the parser.
@@ -60,13 +61,21 @@ public:
     Status feedBehind(Bytes buffer, std::size_t known, bool end, ParsedBatch& out,
                       std::size_t recordsMax);
 
+    // Takes all that is pending, though more may come: a row that lacks its end is kTornRow.
+    Status flush(ParsedBatch& out);
+    // What is pending may be a whole record, which only the beginning of the next one would prove.
+    bool awaitsNextRecord() const
+    {
+        return !dialect_.recordStart.empty() && pending().ends_with('\n');
+    }
+
     // Goes on at `position` of a stream. `headerLine` is that stream's first record when
     // needsHeader() and position.byte > 0 (it is not emitted again), else empty. REQUIRES: nothing
     // fed yet.
     Status resumeAt(const SourcePosition& position, BytesView headerLine, Before before);
     bool needsHeader() const { return rows_.format().hasHeader(); }
-    // Length of the first record of a stream that begins with `start`; 0 when it ends later, or
-    // is over the limit.
+    // Length of the first record of a stream that begins with `start`, with the comments before it;
+    // 0 when it ends later, or is over the limit.
     std::size_t headerLength(BytesView start) const;
 
     // Behind the last record emitted.
@@ -92,6 +101,8 @@ private:
     Status take(bool end, ParsedBatch& out, std::size_t recordsMax, std::size_t cutsMax);
     BytesView handOver(std::size_t used, ByteArena& arena);
     RowCut nextCut(BytesView pending, bool end);
+    bool isComment(BytesView text, bool beforeHeader) const;
+    std::size_t commentsLength(BytesView start) const;
     RowCut grownLine(BytesView window, bool end);
     Status readHeader(BytesView raw, const RowCut& cut, ParsedBatch& out);
     void readRows(BytesView block, ParsedBatch& out);
@@ -101,6 +112,8 @@ private:
     RowReader rows_;
     RecordFormatKind kind_;
     std::size_t recordBytesMax_;
+    Dialect dialect_;
+    bool flushing_ = false;
     bool headerPending_;
     bool headChecked_ = false;
     bool insideLongLine_ = false;

@@ -9,6 +9,8 @@ namespace {
 
 constexpr std::size_t kTypeBytesMax = 255;  // see RecordView
 
+}  // namespace
+
 std::uint64_t lineFeeds(BytesView raw)
 {
     std::uint64_t count = 0;
@@ -17,7 +19,12 @@ std::uint64_t lineFeeds(BytesView raw)
     return count;
 }
 
-}  // namespace
+bool endsInsideLongLine(const RecordView& record)
+{
+    const bool cut =
+        record.reason == RejectReason::kTooLong || record.reason == RejectReason::kUnclosedQuote;
+    return cut && !record.raw.ends_with('\n');
+}
 
 void countRejected(const RecordView& record, bool rowStart, ParsedBatch& out)
 {

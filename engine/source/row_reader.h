@@ -20,6 +20,9 @@ struct RowCut {
     bool oneLine = false;                       // it certainly lies on one line
 };
 
+std::uint64_t lineFeeds(BytesView raw);
+bool endsInsideLongLine(const RecordView& record);
+
 // Moves `position` behind the row `raw`.
 void pass(SourcePosition& position, BytesView raw, const RowCut& cut);
 

@@ -11,8 +11,10 @@ namespace foreshard {
 
 bool RowShaper::isNeeded(const StreamSchema& schema)
 {
-    return !schema.where.empty() || !schema.lets.empty() || !schema.operators.empty()
-           || !schema.sources.empty() || schema.keyField.find(',') != std::string::npos;
+    const Result<Dialect> dialect = dialectOf(schema);
+    return !dialect.ok() || !dialect->hasPlainFields() || !schema.where.empty()
+           || !schema.lets.empty() || !schema.operators.empty() || !schema.sources.empty()
+           || schema.keyField.find(',') != std::string::npos;
 }
 
 Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source, EmptyFields empty)
@@ -21,6 +23,8 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     RowShaper shaper;
     shaper.empty_ = empty;
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
+    FS_TRY(shaper.forms_, FieldForms::of(dialect));
     shaper.timed_ = job.reachMs() > 0;
     FS_TRY_STATUS(shaper.addSteps(own));
     const auto place = [&](const std::string& name) {
@@ -81,16 +85,24 @@ std::size_t RowShaper::placeOf(const std::string& name, std::size_t lets)
     return lets_.size() + placeField(inputs_, name);
 }
 
+void RowShaper::makeNumbersPlain(ByteArena& arena)
+{
+    plainRow_ = row_;
+    for (std::size_t i = lets_.size(); i < row_.size(); ++i)
+        if (row_[i]) plainRow_[i] = forms_.plainNumber(*row_[i], arena).value_or(*row_[i]);
+}
+
 RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
 {
     for (std::size_t i = 0; i < lets_.size(); ++i) {
         Step& let = lets_[i];
         if (let.forWhere != forWhere) continue;
         const RejectReason reason =
-            let.expression.evaluate(row_, let.places, empty_ == EmptyFields::kDash);
+            let.expression.evaluate(operands(), let.places, empty_ == EmptyFields::kDash);
         if (reason != RejectReason::kNone) return reason;
         row_[i] = let.expression.text();
         if (row_[i]) row_[i] = arena.store(*row_[i]);
+        operands()[i] = row_[i];
     }
     return RejectReason::kNone;
 }
@@ -98,15 +110,18 @@ RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
 RejectReason RowShaper::shape(RecordView& record, ByteArena& arena)
 {
     constexpr RejectReason kFine = RejectReason::kNone;
+    if (!forms_.hasPlainNumbers()) makeNumbersPlain(arena);
     RejectReason reason = evaluateLets(true, arena);
     if (reason == kFine && where_) {
-        reason = where_->expression.evaluate(row_, where_->places, empty_ == EmptyFields::kDash);
+        reason =
+            where_->expression.evaluate(operands(), where_->places, empty_ == EmptyFields::kDash);
         if (reason == kFine && !where_->expression.holds()) return RejectReason::kFiltered;
     }
     if (reason == kFine) reason = evaluateLets(false, arena);
     if (reason == kFine) reason = readKey(record, arena);
     if (reason != kFine) return reason;
-    const std::optional<std::int64_t> time = at(time_) ? parseEventTime(*at(time_)) : std::nullopt;
+    const std::optional<std::int64_t> time = at(time_) ? forms_.time(*at(time_)) : std::nullopt;
+    timeUnreadable_ = time_ != kAbsent && !time;
     if (timed_ && (!time || !isEventTime(*time))) return RejectReason::kTimeNotATime;
     record.eventTimeMs = time.value_or(0);
     if (timed_) record.streamTimeMs = *time;
@@ -137,12 +152,14 @@ RejectReason RowShaper::readValues(RecordView& record, ByteArena& arena)
 {
     if (required_ && trimmed(at(numbers_.front()).value_or("")).empty())
         return RejectReason::kValueMissing;
-    return readFields(
-        record, arena, packed_, {numbers_.size(), texts_.size()}, [this](std::size_t i) {
-            if (i >= numbers_.size()) return at(texts_[i - numbers_.size()]);
-            const FieldText text = at(numbers_[i]);
-            return empty_ == EmptyFields::kDash && text == "-" ? FieldText("0") : text;
-        });
+    return readFields(record, arena, packed_, {numbers_.size(), texts_.size()}, [&](std::size_t i) {
+        if (i >= numbers_.size()) return at(texts_[i - numbers_.size()]);
+        const FieldText text = at(numbers_[i]);
+        if (empty_ == EmptyFields::kDash && text == "-") return FieldText("0");
+        const bool written = text && numbers_[i] >= lets_.size();
+        if (forms_.hasPlainNumbers() || !written || trimmed(*text).empty()) return text;
+        return FieldText(forms_.plainNumber(*text, arena).value_or("no number"));
+    });
 }
 
 }  // namespace foreshard

@@ -1,9 +1,10 @@
 #pragma once
 // RowShaper makes a record of the fields of a row where that takes more than finding them: --let,
-// --where, a key of several fields, a time that must be there. The format only finds inputs().
-// Pure; for one thread at a time, a copy is for another one.
+// --where, a key of several fields, a time that must be there, values in a dialect. The format only
+// finds inputs(). Pure; for one thread at a time, a copy is for another one.
 #include "engine/expression/expression.h"
 #include "engine/model/job.h"
+#include "engine/source/field_forms.h"
 #include "engine/source/parsed_batch.h"
 
 #include <optional>
@@ -28,9 +29,14 @@ public:
 
     const std::vector<std::string>& inputs() const { return inputs_; }
     // Each of them, for every row; the text lives as long as the record.
-    void set(std::size_t input, FieldText text) { row_[lets_.size() + input] = text; }
+    void set(std::size_t input, FieldText text)
+    {
+        row_[lets_.size() + input] = text && forms_.isNull(*text) ? std::nullopt : text;
+    }
     // Fills in key, times, type and values.
     RejectReason shape(RecordView& record, ByteArena& arena);
+    // The record shaped last counts, with an unknown time.
+    bool timeUnreadable() const { return timeUnreadable_; }
 
 private:
     struct Step {
@@ -45,6 +51,9 @@ private:
     // In row_, for who comes behind so many lets.
     std::size_t placeOf(const std::string& name, std::size_t lets);
     FieldText at(std::size_t place) const { return place == kAbsent ? std::nullopt : row_[place]; }
+    // What expressions see.
+    std::vector<FieldText>& operands() { return forms_.hasPlainNumbers() ? row_ : plainRow_; }
+    void makeNumbersPlain(ByteArena& arena);
     RejectReason evaluateLets(bool forWhere, ByteArena& arena);
     RejectReason readKey(RecordView& record, ByteArena& arena);
     RejectReason readValues(RecordView& record, ByteArena& arena);
@@ -53,7 +62,10 @@ private:
     std::vector<Step> lets_;
     std::optional<Step> where_;
     std::vector<std::string> inputs_;
-    std::vector<FieldText> row_;  // the lets, then the inputs
+    std::vector<FieldText> row_;       // the lets, then the inputs
+    std::vector<FieldText> plainRow_;  // the same, with a point in its numbers and no groups
+    FieldForms forms_;
+    bool timeUnreadable_ = false;
     std::vector<std::size_t> key_, numbers_, texts_;
     std::size_t time_ = kAbsent;
     std::size_t type_ = kAbsent;

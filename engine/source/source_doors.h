@@ -1,6 +1,8 @@
 #pragma once
 // What sources reach beyond one file of the Disk. The program opens these doors; a simulation has
 // none.
+#include "engine/base/names.h"
+#include "engine/env/file_tree.h"
 #include "engine/source/source.h"
 
 #include <functional>
@@ -17,9 +19,25 @@ struct SourceRequest {
     SourceHelp help;
 };
 
+enum class FileOrder : std::uint8_t {
+    kName,
+    kTime,
+    kFound
+};
+template <>
+inline constexpr std::array kNames<FileOrder> = {"name", "time", "found"};
+
 struct SourceDoors {
     // kafka: and nats:.
     std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openBroker;
+    // In place of the stream's own source, which stays where it is; may be empty.
+    std::function<Result<std::unique_ptr<Source>>(const SourceRequest&)> openInstead = {};
+
+    // See file_set_source.h.
+    std::shared_ptr<FileTree> files = {};
+    std::string dataDirectory = {};
+    FileOrder order = FileOrder::kName;
+    bool follow = false;
 };
 
 }  // namespace foreshard

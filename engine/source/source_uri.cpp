@@ -14,6 +14,7 @@ std::optional<RecordFormatKind> formatOf(std::string_view name)
 {
     if (name == "csv") return RecordFormatKind::kCsv;
     if (name == "jsonl") return RecordFormatKind::kJsonl;
+    if (name == "json") return RecordFormatKind::kJson;
     if (name == "lines") return RecordFormatKind::kLines;
     return std::nullopt;
 }
@@ -70,7 +71,7 @@ Result<SourceUri> parsePushed(const std::string& uri, std::string_view rest)
         if (name != "format") return invalid(uri, "unknown parameter '" + name + "'");
         const auto format = formatOf(value);
         // The lines of several producers are mixed: a header line would be the first one's alone.
-        if (!format || *format == RecordFormatKind::kCsv)
+        if (!format || *format == RecordFormatKind::kCsv || *format == RecordFormatKind::kJson)
             return invalid(uri, "producers cannot push '" + value + "'",
                            "use format=jsonl or format=lines");
         out.format = *format;

@@ -19,7 +19,8 @@ enum class SourceKind : std::uint8_t {
 enum class RecordFormatKind : std::uint8_t {
     kCsv,
     kJsonl,
-    kLines
+    kLines,
+    kJson  // an array of objects, or objects over several lines
 };
 
 struct SourceUri {

@@ -25,7 +25,6 @@ constexpr Magic kMagics[] = {
                6),
      "xz data", "xzcat FILE"},
     {BytesView("\x04\x22\x4D\x18", 4), "lz4 data", "lz4cat FILE"},
-    {"BZh91AY&SY", "bzip2 data", "bzcat FILE"},
     {"PK\x03\x04", "a zip archive", "unzip -p FILE"},
     {"7z\xBC\xAF\x27\x1C", "a 7z archive", "7z x -so FILE"},
     {BytesView("SQLite format 3\0", 16), "an SQLite database", "sqlite3 -csv -header FILE ..."},
@@ -33,10 +32,6 @@ constexpr Magic kMagics[] = {
     {"\x7F"
      "ELF",
      "a program", "the right file"},
-    {BytesView("\xFF\xFE\0\0", 4), "UTF-32 text", "iconv -f UTF-32 -t UTF-8 FILE"},
-    {BytesView("\0\0\xFE\xFF", 4), "UTF-32 text", "iconv -f UTF-32 -t UTF-8 FILE"},
-    {"\xFF\xFE", "UTF-16 text", "iconv -f UTF-16 -t UTF-8 FILE"},
-    {"\xFE\xFF", "UTF-16 text", "iconv -f UTF-16 -t UTF-8 FILE"},
 };
 
 const char* formatName(RecordFormatKind format)
@@ -46,6 +41,8 @@ const char* formatName(RecordFormatKind format)
             return "csv";
         case RecordFormatKind::kJsonl:
             return "jsonl";
+        case RecordFormatKind::kJson:
+            return "json";
         case RecordFormatKind::kLines:
             break;
     }
@@ -92,11 +89,13 @@ Status checkJson(BytesView head)
     if (first == BytesView::npos) return {};
     const BytesView rest = head.substr(first);
     if (rest.front() == '[') {
-        return notText("one JSON array", "jq -c '.[]' FILE", RecordFormatKind::kJsonl);
+        return notText("one JSON array", "give --source json:FILE, or jq -c '.[]' FILE",
+                       RecordFormatKind::kJsonl);
     }
     const BytesView line = trimmed(withoutLineEnd(rest.substr(0, rest.find('\n'))));
     if (line == "{")
-        return notText("JSON over several lines", "jq -c . FILE", RecordFormatKind::kJsonl);
+        return notText("JSON over several lines", "give --source json:FILE, or jq -c . FILE",
+                       RecordFormatKind::kJsonl);
     return {};
 }
 
@@ -114,6 +113,16 @@ bool headIsEnough(BytesView head)
     return head.size() >= kTextHeadBytes || firstLineEnd(head) != BytesView::npos;
 }
 
+std::string wideEncodingOf(BytesView head)
+{
+    if (head.starts_with(BytesView("\xFF\xFE\0\0", 4))) return "UTF-32LE";
+    if (head.starts_with(BytesView("\0\0\xFE\xFF", 4))) return "UTF-32BE";
+    if (head.starts_with("\xFF\xFE")) return "UTF-16LE";
+    if (head.starts_with("\xFE\xFF")) return "UTF-16BE";
+    const int half = zeroHalf(head.substr(0, std::min(firstLineEnd(head), head.size()) + 2));
+    return half < 0 ? "" : half == 0 ? "UTF-16BE" : "UTF-16LE";
+}
+
 Status checkText(BytesView head, RecordFormatKind format)
 {
     // The same bytes are judged however many have come: see headIsEnough().
@@ -122,11 +131,12 @@ Status checkText(BytesView head, RecordFormatKind format)
         head = head.substr(0, end + 1);
     for (const Magic& magic : kMagics)
         if (head.starts_with(magic.bytes)) return notText(magic.what, magic.reader, format);
+    if (head.starts_with("BZh") && head.find("1AY&SY") == 4)
+        return notText("bzip2 data", "bzcat FILE", format);
     if (startsColumnar(head, "PAR1"))
         return notText("a Parquet file", "a converter to text", format);
     if (startsColumnar(head, "ORC")) return notText("an ORC file", "a converter to text", format);
-    if (const int half = zeroHalf(head); half >= 0) {
-        const std::string name = half == 0 ? "UTF-16BE" : "UTF-16LE";
+    if (const std::string name = wideEncodingOf(head); !name.empty()) {
         return notText(name + " text", "iconv -f " + name + " -t UTF-8 FILE", format);
     }
     if (format == RecordFormatKind::kJsonl) return checkJson(head);

@@ -84,6 +84,15 @@ public:
             shaper_->set(i, field(i));
         return shaper_->shape(record, arena);
     }
+    // The same, and counts a time that cannot be read.
+    template <class Field>
+    RejectReason read(RecordView& record, ParsedBatch& out, Field&& field)
+    {
+        const RejectReason reason = read(record, out.arena, field);
+        if (reason == RejectReason::kNone && shaper_ && shaper_->timeUnreadable())
+            ++out.timesUnreadable;
+        return reason;
+    }
 
 private:
     AggregateList list_;

@@ -4,6 +4,7 @@
 <TS version="2.1" language="de">
 <context>
     <name>console</name>
+    <message><source>%1; below, the %2 of %3 parts that lag most</source><translation>%1; unten die %2 von %3 Teilen mit dem größten Rückstand</translation></message>
     <message><source>.</source><comment>decimal mark</comment><translation>,</translation></message>
     <message><source>%1 of %2 shards: select another one to see it</source><translation>%1 von %2 Shards: einen anderen auswählen, um ihn zu sehen</translation></message>
     <message><source>%1&#xa;Check that it is running and reachable; the console goes on trying.</source><translation>%1&#xa;Läuft sie, und ist sie erreichbar? Die Konsole versucht es weiter.</translation></message>
@@ -108,6 +109,26 @@
     <message><source>A checkpoint every %1: %2.</source><translation>Ein Checkpoint alle %1: %2.</translation></message>
     <message><source>A click opens the list, another one closes it</source><translation>Ein Klick öffnet die Liste, ein zweiter schließt sie</translation></message>
     <message><source>A cluster inside this program, on a stream that is made up. It is gone when you leave.</source><translation>Ein Cluster in diesem Programm, mit einem erfundenen Stream. Beim Verlassen ist er weg.</translation></message>
+    <message><source>Comment</source><translation>Kommentar</translation></message>
+    <message><source>Decimal</source><translation>Dezimal</translation></message>
+    <message><source>Delimiter</source><translation>Trenner</translation></message>
+    <message><source>Encoding</source><translation>Kodierung</translation></message>
+    <message><source>Escape</source><translation>Maskierung</translation></message>
+    <message><source>Files, partitions or producers of the source</source><translation>Dateien, Partitionen oder Produzenten der Quelle</translation></message>
+    <message><source>First and newest</source><translation>Erste und neueste</translation></message>
+    <message><source>First line</source><translation>Erste Zeile</translation></message>
+    <message><source>Format</source><translation>Format</translation></message>
+    <message><source>No value</source><translation>Kein Wert</translation></message>
+    <message><source>Part</source><translation>Teil</translation></message>
+    <message><source>Pattern</source><translation>Muster</translation></message>
+    <message><source>Position</source><translation>Position</translation></message>
+    <message><source>Quote</source><translation>Anführung</translation></message>
+    <message><source>Record begins</source><translation>Record beginnt</translation></message>
+    <message><source>Still to read</source><translation>Noch zu lesen</translation></message>
+    <message><source>Text</source><translation>Text</translation></message>
+    <message><source>Thousands</source><translation>Tausender</translation></message>
+    <message><source>Time zone</source><translation>Zeitzone</translation></message>
+    <message><source>Times</source><translation>Zeiten</translation></message>
     <message><source>a full lane is %1 records</source><translation>eine volle Bahn sind %1 Records</translation></message>
     <message><source>a mark is a change of owner</source><translation>ein Strich ist ein Wechsel des Besitzers</translation></message>
     <message><source>a node fell out; %1 was back after %2</source><translation>ein Knoten fiel aus; %1 war nach %2 zurück</translation></message>
@@ -116,6 +137,7 @@
     <message><source>A past moment: nothing can be changed in it.   Arrows: walk</source><translation>Ein früherer Moment: hier lässt sich nichts ändern.   Pfeile: bewegen</translation></message>
     <message><source>A record costs</source><translation>Kosten je Record</translation></message>
     <message><source>A second or ten back and on</source><translation>Eine Sekunde oder zehn zurück und vor</translation></message>
+    <message><source>a row</source><translation>Daten</translation></message>
     <message><source>a start goes on from here</source><translation>ein Start macht hier weiter</translation></message>
     <message><source>a start recovers</source><translation>ein Start stellt wieder her</translation></message>
     <message><source>About Foreshard</source><translation>Über Foreshard</translation></message>
@@ -137,6 +159,9 @@
     <message><source>Last 24 hours</source><translation>Letzte 24 Stunden</translation></message>
     <message><source>Last hour</source><translation>Letzte Stunde</translation></message>
     <message><source>Later rows are left out: choose a shorter time.</source><translation>Spätere Zeilen fehlen: einen kürzeren Zeitraum wählen.</translation></message>
+    <message><source>began at %1, next %2</source><translation>begonnen bei %1, nächster %2</translation></message>
+    <message><source>blank line, or comment</source><translation>Leerzeile oder Kommentar</translation></message>
+    <message><source>line %1</source><translation>Zeile %1</translation></message>
     <message><source>load light, but uneven</source><translation>Last gering, aber ungleich</translation></message>
     <message><source>Nothing out of the ordinary is known.</source><translation>Nichts Ungewöhnliches ist bekannt.</translation></message>
     <message><source>Open clusters</source><translation>Offene Cluster</translation></message>
@@ -147,6 +172,7 @@
     <message><source>The next cluster; with Shift the one before</source><translation>Nächster Cluster; mit Umschalt der vorige</translation></message>
     <message><source>Time range</source><translation>Zeitraum</translation></message>
     <message><source>Which node had each shard</source><translation>Welcher Knoten welchen Shard hatte</translation></message>
+    <message><source>names</source><translation>Namen</translation></message>
     <message><source>— actual %1</source><translation>— Ist %1</translation></message>
     <message><source>Actual load</source><translation>Ist-Last</translation></message>
     <message><source>Against %1</source><translation>Gegenüber %1</translation></message>
@@ -206,11 +232,9 @@
     <message><source>Balance the nodes…</source><translation>Knoten ausgleichen…</translation></message>
     <message><source>Base</source><translation>Basis</translation></message>
     <message><source>Because</source><translation>Weil</translation></message>
-    <message><source>Began at</source><translation>Begonnen bei</translation></message>
     <message><source>being committed</source><translation>wird festgeschrieben</translation></message>
     <message><source>◔ being made</source><translation>◔ in Arbeit</translation></message>
     <message><source>, beside %1 others</source><translation>, neben %1 anderen</translation></message>
-    <message><source>blank line</source><translation>leere Zeile</translation></message>
     <message><source>Board</source><translation>Board</translation></message>
     <message><source>Board of shards</source><translation>Board der Shards</translation></message>
     <message><source>bootstrap</source><translation>Anfang</translation></message>
@@ -560,7 +584,6 @@
     <message><source>Next</source><translation>Weiter</translation></message>
     <message><source>Next and previous checkpoint</source><translation>Nächster und voriger Checkpoint</translation></message>
     <message><source>Next and previous event</source><translation>Nächstes und voriges Ereignis</translation></message>
-    <message><source>Next offset</source><translation>Nächster Offset</translation></message>
     <message><source>No answer came in time. It may still happen: look before trying again.</source><translation>Keine Antwort in der Zeit. Es kann noch geschehen: erst nachsehen, dann wiederholen.</translation></message>
     <message><source>No assignment log yet. Term, leader, members and every change of an owner show here as soon as an engine answers.</source><translation>Noch kein Zuweisungslog. Term, Leader, Mitglieder und jeder Besitzerwechsel stehen hier, sobald eine Engine antwortet.</translation></message>
     <message><source>No chapter has this word.</source><translation>Kein Kapitel enthält dieses Wort.</translation></message>
@@ -1145,6 +1168,7 @@
     <message><source>another member led the control log after %1 ms</source><translation>nach %1 ms führte ein anderes Mitglied das Control-Log</translation></message>
     <message><source>as of its newest checkpoint</source><translation>Stand seines neuesten Checkpoints</translation></message>
     <message><source>assignment</source><translation>Zuweisung</translation></message>
+    <message><source>at its end</source><translation>am Ende</translation></message>
     <message><source>auto</source><translation>automatisch</translation></message>
     <message><source>balance the nodes: %1, about %2 ms</source><translation>Knoten ausgleichen: %1, etwa %2 ms</translation></message>
     <message><source>begin a plan: %1 are under way already: wait, or cancel one</source><translation>es laufen schon %1 Pläne: warten oder einen abbrechen</translation></message>
@@ -1157,6 +1181,7 @@
     <message><source>cancel: there is no such plan under way: look at `plans`</source><translation>dieser Plan läuft nicht: die Pläne ansehen</translation></message>
     <message><source>cancelled by %1 with %2 left</source><translation>abgebrochen von %1, mit noch %2</translation></message>
     <message><source>cancelled by %1 with %2 left, of which %3 cannot be stopped any more</source><translation>abgebrochen von %1, mit noch %2, davon %3 nicht mehr aufzuhalten</translation></message>
+    <message><source>cannot be read</source><translation>nicht lesbar</translation></message>
     <message><source>checkpoint</source><translation>Checkpoint</translation></message>
     <message><source>checkpoint %1 (frame %2, offset %3)</source><translation>Checkpoint %1 (Frame %2, Offset %3)</translation></message>
     <message><source>checkpoint %1 of %2 is not listed any more, or never was: give one of %3; `run --keep-checkpoints N` keeps more</source><translation>Checkpoint %1 von %2 steht nicht mehr in der Liste: einen von diesen nehmen: %3; `run --keep-checkpoints N` behält mehr</translation></message>
@@ -1217,6 +1242,7 @@
     <message><source>indented line does not match the pattern</source><translation>die eingerückte Zeile passt nicht zum Muster</translation></message>
     <message><source>info</source><translation>Info</translation></message>
     <message><source>    instead of: %1 (%2)</source><translation>    statt: %1 (%2)</translation></message>
+    <message><source>input was gone or damaged before it was read</source><translation>Eingabe war fort oder beschädigt, bevor sie gelesen war</translation></message>
     <message><source>integer beyond 2^53 cannot be held exactly</source><translation>ganze Zahl über 2^53 lässt sich nicht genau halten</translation></message>
     <message><source>interval policy %1</source><translation>Intervallstrategie %1</translation></message>
     <message><source>interval policy classes</source><translation>Intervallstrategie nach Klasse</translation></message>
@@ -1232,6 +1258,7 @@
     <message><source>it knows no leader</source><translation>es kennt keinen Leader</translation></message>
     <message><source>it takes rows again</source><translation>sie nimmt wieder Zeilen an</translation></message>
     <message><source>it was refused, or the standby has not caught up</source><translation>abgelehnt, oder der Standby hat nicht aufgeholt</translation></message>
+    <message><source>its last row has no end yet</source><translation>die letzte Zeile hat noch kein Ende</translation></message>
     <message><source>key field is missing</source><translation>das Schlüsselfeld fehlt</translation></message>
     <message><source>key is no text and no number</source><translation>der Schlüssel ist weder Text noch Zahl</translation></message>
     <message><source>key is not valid UTF-8</source><translation>der Schlüssel ist kein gültiges UTF-8</translation></message>
@@ -1254,9 +1281,12 @@
     <message><source>  last saved: shard %L1: checkpoint %2, delta, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, Delta, Frame %3, %4 Bytes (%5) (%6)</translation></message>
     <message><source>  last saved: shard %L1: checkpoint %2, full, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, voll, Frame %3, %4 Bytes (%5) (%6)</translation></message>
     <message><source>leave the records of %1 to %2</source><translation>Records von %1 bei %2 lassen</translation></message>
+    <message><source>left out: a copy of the file beside it</source><translation>ausgelassen: Kopie der Datei daneben</translation></message>
+    <message><source>left out: rotated before</source><translation>ausgelassen: schon vorher rotiert</translation></message>
     <message><source>lift the cordon of %1</source><translation>%1 freigeben</translation></message>
     <message><source>line does not match the pattern</source><translation>die Zeile passt nicht zum Muster</translation></message>
     <message><source>line holds NUL bytes</source><translation>die Zeile enthält NUL-Bytes</translation></message>
+    <message><source>line is a comment</source><translation>die Zeile ist ein Kommentar</translation></message>
     <message><source>line is blank</source><translation>die Zeile ist leer</translation></message>
     <message><source>live</source><translation>aktiv</translation></message>
     <message><source>  load: %1 % of a node, forecast for the next second %2 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %</translation></message>
@@ -1273,6 +1303,7 @@
     <message><source>medium</source><translation>mittel</translation></message>
     <message><source>member %L1</source><translation>Mitglied %L1</translation></message>
     <message><source>merge %1 into %2</source><translation>%1 mit %2 zusammenlegen</translation></message>
+    <message><source>message has no value</source><translation>die Nachricht hat keinen Wert</translation></message>
     <message><source>model</source><translation>Modell</translation></message>
     <message><source>more fields than columns</source><translation>mehr Felder als Spalten</translation></message>
     <message><source>more than half of the members have been silent for %1</source><translation>mehr als die Hälfte der Mitglieder schweigt seit %1</translation></message>
@@ -1282,6 +1313,8 @@
     <message><source>moved</source><translation>umgezogen</translation></message>
     <message><source>moving</source><translation>zieht um</translation></message>
     <message><source>no engine runs on this data directory</source><translation>auf diesem Datenverzeichnis läuft keine Engine</translation></message>
+    <message><source>no field is found in this way: choose another format, or name a group as in (?&lt;name&gt;...)</source><translation>so findet sich kein Feld: wählen Sie ein anderes Format, oder benennen Sie eine Gruppe wie in (?&lt;name&gt;...)</translation></message>
+    <message><source>no file matches %1 yet: reading begins when one does</source><translation>noch passt keine Datei auf %1: das Lesen beginnt mit der ersten</translation></message>
     <message><source>no interval is longer</source><translation>kein Intervall ist länger</translation></message>
     <message><source>no loads are known yet: try again in a few seconds</source><translation>noch ist keine Last bekannt: in ein paar Sekunden wiederholen</translation></message>
     <message><source>no node has had more than %1 to do for five minutes</source><translation>seit fünf Minuten hatte kein Knoten mehr als %1 zu tun</translation></message>
@@ -1338,6 +1371,7 @@
     <message><source>reactive (model loading)</source><translation>reaktiv (Modell lädt)</translation></message>
     <message><source>reactive (model on trial)</source><translation>reaktiv (Modell auf Probe)</translation></message>
     <message><source>reactive (no answer for %1 ms)</source><translation>reaktiv (keine Antwort seit %1 ms)</translation></message>
+    <message><source>reading</source><translation>wird gelesen</translation></message>
     <message><source>reading has stopped: the disk of %1 has %2 MiB left, and %3 MiB are kept for checkpoints: free some space, and it goes on by itself; --retain-bytes bounds what is kept for rebuild</source><translation>es wird nicht gelesen: auf der Platte von %1 sind noch %2 MiB, und %3 MiB bleiben für Checkpoints: Platz schaffen, dann geht es von selbst weiter; --retain-bytes begrenzt, was aufgehoben wird</translation></message>
     <message><source>reading has stopped: the disk of %1 is full: free some space, and it goes on by itself</source><translation>es wird nicht gelesen: die Platte von %1 ist voll: Platz schaffen, dann geht es von selbst weiter</translation></message>
     <message><source>rebalance</source><translation>Knoten ausgleichen</translation></message>
@@ -1347,8 +1381,11 @@
     <message><source>recovery</source><translation>Recovery</translation></message>
     <message><source>refused</source><translation>abgelehnt</translation></message>
     <message><source>reject %1</source><translation>ablehnen: %1</translation></message>
+    <message><source>rejected %1 in this run: %2</source><translation>in diesem Lauf %1 abgewiesen: %2</translation></message>
     <message><source>rejected %1 rows so far, the last one at %2</source><translation>bisher %1 Zeilen abgewiesen, die letzte bei %2</translation></message>
+    <message><source>rejected %1 so far: %2</source><translation>bisher %1 abgewiesen: %2</translation></message>
     <message><source>rejected by %1: the busiest node has %2</source><translation>abgelehnt von %1: der vollste Knoten hat %2</translation></message>
+    <message><source>removed or cut</source><translation>gelöscht oder gekürzt</translation></message>
     <message><source>replaying</source><translation>holt nach</translation></message>
     <message><source>rescale to %1</source><translation>auf %1 bringen</translation></message>
     <message><source>rescale to %1: %2, about %3 ms</source><translation>auf %1 bringen: %2, etwa %3 ms</translation></message>
@@ -1360,6 +1397,7 @@
     <message><source>restore %1: the control log takes nothing for now: repeat in a moment</source><translation>%1 zurücksetzen: das Control-Log nimmt gerade nichts an: gleich wiederholen</translation></message>
     <message><source>restored</source><translation>wiederhergestellt</translation></message>
     <message><source>restoring</source><translation>lädt</translation></message>
+    <message><source>row was not finished when its file was given up</source><translation>die Zeile war unfertig, als ihre Datei aufgegeben wurde</translation></message>
     <message><source>save %1: %2: choose another folder or free some space</source><translation>%1 speichern: %2: anderen Ordner wählen oder Platz schaffen</translation></message>
     <message><source>save %1: the ending says as what: use .png, .svg or .csv</source><translation>%1 speichern: die Endung sagt, als was: .png, .svg oder .csv</translation></message>
     <message><source>save %1: this page has no table: use .png or .svg</source><translation>%1 speichern: diese Seite hat keine Tabelle: .png oder .svg nehmen</translation></message>
@@ -1426,6 +1464,7 @@
     <message><source>the row at line %1 of %2 has been open for %3 s: a quote without an end holds back the lines behind it: end the row in the source; else it is rejected at the source's end, or when it is longer than --record-max</source><translation>Zeile %1 von %2 ist seit %3 s offen: ein Anführungszeichen ohne Ende hält die Zeilen danach auf: die Zeile in der Quelle beenden; sonst wird sie am Ende der Quelle abgewiesen, oder wenn sie länger als --record-max ist</translation></message>
     <message><source>the same member leads the control log</source><translation>dasselbe Mitglied führt das Control-Log</translation></message>
     <message><source>the shard map is at version %1, not %2: it was changed meanwhile: look again and repeat</source><translation>die Shard-Karte ist bei Version %1, nicht %2: sie wurde inzwischen geändert: neu ansehen und wiederholen</translation></message>
+    <message><source>the wait for the source is over: reading goes on</source><translation>das Warten auf die Quelle ist vorbei: das Lesen geht weiter</translation></message>
     <message><source>there are %1 already</source><translation>es sind schon %1</translation></message>
     <message><source>there is no open proposal %1: look at `proposals`</source><translation>Vorschlag %1 ist nicht offen: die Vorschläge ansehen</translation></message>
     <message><source>there is no open proposal: look at `proposals`</source><translation>es gibt keinen offenen Vorschlag</translation></message>
@@ -1446,6 +1485,7 @@
     <message><source>value is beyond the largest number</source><translation>der Wert ist größer als die größte Zahl</translation></message>
     <message><source>value is not a number</source><translation>der Wert ist keine Zahl</translation></message>
     <message><source>version %1: %2</source><translation>Version %1: %2</translation></message>
+    <message><source>waits for its turn</source><translation>wartet, bis sie dran ist</translation></message>
     <message><source>warning</source><translation>Warnung</translation></message>
     <message><source>what waited was worked off %1 behind its end</source><translation>was wartete, war %1 nach seinem Ende abgearbeitet</translation></message>
     <message><source>left out by --where</source><translation>von --where ausgelassen</translation></message>

@@ -195,18 +195,14 @@ void RowsTest::input_thatIsNoText_isRefusedWithAdvice_data()
                            << QByteArray("bzcat FILE");
     QTest::newRow("zip") << kCsv << QByteArray("PK\x03\x04\x14\0\x08", 7) << QByteArray("unzip -p");
     QTest::newRow("Parquet") << kCsv << QByteArray("PAR1\x15\0\x15", 7) << QByteArray("Parquet");
-    QTest::newRow("UTF-16 with a mark")
-        << kCsv << QByteArray("\xFF\xFEk\0,\0v\0\n\0", 10) << QByteArray("iconv -f UTF-16 ");
-    QTest::newRow("UTF-16 without one")
-        << kCsv << QByteArray("k\0,\0v\0\n\0", 8) << QByteArray("iconv -f UTF-16LE");
     QTest::newRow("a JSON array") << kJsonl << QByteArray("[\n {\"k\":\"a\",\"v\":1},\n")
                                   << QByteArray("jq -c '.[]' FILE");
     QTest::newRow("JSON over several lines")
         << kJsonl << QByteArray("\n{\n \"k\":\"a\",\n \"v\":1\n}\n") << QByteArray("jq -c . FILE");
     QTest::newRow("a blank line in front of the header")
         << kCsv << QByteArray("\nk,v\na,1\n") << QByteArray("the first line is blank");
-    QTest::newRow("lines that end with carriage returns")
-        << kCsv << QByteArray("k,v,x\ra,1,2\rb,2,3\r") << QByteArray("carriage returns");
+    QTest::newRow("lines that end in two ways")
+        << kCsv << QByteArray("k,v,x\ra,1,2\rb,2,3\n") << QByteArray("carriage returns");
 }
 
 void RowsTest::input_thatIsNoText_isRefusedWithAdvice()

@@ -41,6 +41,28 @@ std::string shardText(ShardId shard) { return "shard " + std::to_string(shard.va
 
 std::string nodeText(NodeId node) { return "node " + std::to_string(node.value); }
 
+void addFiles(SourceSnapshot& source)
+{
+    constexpr auto kReason = RejectReason::kValueNotANumber;
+    const std::string newest = "/var/log/shop/orders.csv";
+    source.uri = "csv:" + newest;
+    const std::uint64_t half = source.bytesIn / 2;
+    source.sight = {
+        {{newest + ".1", half, half, "at its end"}, {newest, half, half + 2'400'000, "reading"}},
+        "bytes",
+        {},
+        2,
+        2'400'000};
+    source.rejectsByReason.resize(kRejectReasonCount);
+    source.recordsRejected = source.rejectedLines =
+        source.rejectsByReason[static_cast<std::size_t>(kReason)] = 14;
+    source.firstReject = {212, kReason};
+    source.newestReject = {80'417, kReason};
+    source.rejectSamples = {
+        {211, 212, kReason, newest + ".1", "2015-05-17 10:05:03,C-104,north,N/A"},
+        {190'002, 80'417, kReason, newest, "2015-05-17 11:41:52,C-109,south,<b>12</b>"}};
+}
+
 // A minute of event time passes in a second; two records in a hundred are late for the first.
 void addWindows(ClusterSnapshot& snapshot, std::int64_t nowMs)
 {
@@ -49,6 +71,7 @@ void addWindows(ClusterSnapshot& snapshot, std::int64_t nowMs)
     const std::uint64_t records = snapshot.recordsApplied;
     const auto open = static_cast<std::uint64_t>(400 + nowMs % 10'000 / 4);
     snapshot.source.recordsFiltered = records / 7;
+    addFiles(snapshot.source);
     snapshot.operators.insert(snapshot.operators.begin(),
                               {{"visits",
                                 "window:tumbling?size=10m&lateness=30s",

@@ -15,6 +15,7 @@
 #include "ui/views/drawer.h"
 #include "ui/views/forecast_view.h"
 #include "ui/views/handbook.h"
+#include "ui/views/job_form.h"
 #include "ui/views/main_window.h"
 #include "ui/views/report_dialog.h"
 #include "ui/views/start_page.h"
@@ -185,6 +186,11 @@ private:
 
     void shootOperators()
     {
+        shot(QStringLiteral("streams-files"),
+             [](MainWindow& window, ScriptedLink&, EngineBridge&) {
+                 window.showView(QStringLiteral("streams"));
+             },
+             {.windows = true});
         shot(QStringLiteral("operators-windows"),
              [](MainWindow& window, ScriptedLink&, EngineBridge&) {
                  window.showView(QStringLiteral("operators"));
@@ -222,10 +228,10 @@ private:
                 QTest::qWait(400);
                 dialog->findChildren<QPlainTextEdit*>().constFirst()->setPlainText(
                     QStringLiteral("net=round(total / 1.19, 2)"));
-                const auto lines = dialog->findChildren<QLineEdit*>();
+                const auto lines = dialog->findChild<JobForm*>()->findChildren<QLineEdit*>();
                 lines.front()->setText(QLatin1String(one.second));
                 lines.back()->setText(QStringLiteral("count,max(net)"));
-                for (QComboBox* choice : dialog->findChildren<QComboBox*>())
+                for (QComboBox* choice : dialog->findChild<JobForm*>()->findChildren<QComboBox*>())
                     if (!choice->isEditable()) choice->setCurrentIndex(1);
                 QTest::qWait(400);
                 QThreadPool::globalInstance()->waitForDone();

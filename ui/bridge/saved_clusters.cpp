@@ -74,6 +74,10 @@ QString textOf(const StreamWords& words)
         all.append(QString::fromStdString(text));
     for (const std::string& let : job.lets)
         all.append(QString::fromStdString(let));
+    QJsonArray dialect;
+    for (const std::string& word : words.dialect)
+        dialect.append(QString::fromStdString(word));
+    if (!dialect.isEmpty()) all.append(dialect);
     return QString::fromUtf8(QJsonDocument(all).toJson(QJsonDocument::Compact));
 }
 
@@ -86,10 +90,17 @@ StreamWords streamOf(const QString& text)
                  .time = word(6),
                  .aggregates = word(7),
                  .operation = word(8)};
-    for (qsizetype i = 9; i < all.size(); ++i)
+    for (qsizetype i = 9; all.at(i).isString(); ++i)
         job.lets.push_back(word(i));
-    return {all.at(0).toString(), all.at(1).toString(), all.at(3).toString(), all.at(4).toString(),
-            job};
+    std::vector<std::string> dialect;
+    for (const auto& one : all.at(all.size() - 1).toArray())
+        dialect.push_back(one.toString().toStdString());
+    return {all.at(0).toString(),
+            all.at(1).toString(),
+            all.at(3).toString(),
+            all.at(4).toString(),
+            job,
+            dialect};
 }
 
 QString commandLineOf(const StreamWords& words)
@@ -102,6 +113,13 @@ QString commandLineOf(const StreamWords& words)
     };
     add("--source", words.source.toStdString());
     add("--pattern", words.pattern.toStdString());
+    for (const std::string& word : words.dialect) {
+        const std::size_t equals = word.find('=');
+        if (word == "no-header=true")
+            line += QStringLiteral(" --no-header");
+        else
+            add(("--" + word.substr(0, equals)).c_str(), word.substr(equals + 1));
+    }
     for (const std::string& let : words.job.lets)
         add("--let", let);
     add("--where", words.job.where);

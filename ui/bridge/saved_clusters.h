@@ -44,6 +44,7 @@ QString titleOf(const SavedCluster& cluster);
 struct StreamWords {
     QString source, pattern, value, rate;
     JobWords job;
+    std::vector<std::string> dialect = {};
     friend bool operator==(const StreamWords&, const StreamWords&) = default;
 };
 QString textOf(const StreamWords& words);

@@ -55,6 +55,13 @@ struct StreamTrial {
     ResultRows results;
 };
 
+// How a file is written.
+struct FileForm {
+    std::string format;                     // csv, jsonl, json, lines
+    std::string pattern = {};               // of lines; empty: one is guessed
+    std::vector<std::string> dialect = {};  // as StreamSchema has it
+};
+
 struct StreamPreview {
     std::string source;               // as `foreshard run --source` takes it
     std::string pattern = {};         // of lines: as `--pattern`
@@ -64,6 +71,9 @@ struct StreamPreview {
     std::string timeField = {};  // the first one that holds times, if any
     // For any thread; may take a second. Empty: nobody can.
     std::function<StreamTrial(const JobWords&)> tryOut = {};
+    std::vector<std::string> dialect = {};
+    // The same file, taken as written so. Empty: nobody can.
+    std::function<Result<StreamPreview>(const FileForm&)> readAs = {};
 };
 
 // kInvalid: what it holds is no text, or nothing.

@@ -14,9 +14,12 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kListWidth = 230;
-constexpr const char* kOperatorPages[] = {"overview", "expressions", "aggregate", "tumbling",
-                                          "sliding",  "session",     "topk",      "distinct",
-                                          "dedup",    "join",        "lua",       "plugin"};
+constexpr const char* kPages[] = {
+    "operators/overview", "operators/expressions", "operators/aggregate", "operators/tumbling",
+    "operators/sliding",  "operators/session",     "operators/topk",      "operators/distinct",
+    "operators/dedup",    "operators/join",        "operators/lua",       "operators/plugin",
+    "connectors/inputs",  "connectors/files",      "connectors/csv",      "connectors/json",
+    "connectors/logs",    "connectors/rejects"};
 
 // In the language of the console, if there is one.
 QString readPage(const QString& name)
@@ -33,9 +36,9 @@ QString readPage(const QString& name)
 std::vector<Chapter> readChapters()
 {
     std::vector<Chapter> chapters = chaptersOf(readPage(QStringLiteral("handbook")));
-    for (const char* name : kOperatorPages) {
-        const QString file = QString::fromLatin1(name);
-        const QString page = readPage(QStringLiteral("operators/") + file);
+    for (const char* name : kPages) {
+        const QString file = QString::fromLatin1(name).section(u'/', 1);
+        const QString page = readPage(QString::fromLatin1(name));
         // Its heading is one of the second level.
         QString title = page.section(u'\n', 0, 0).mid(3);
         // The chapter of the Operators page is called so.

@@ -3,6 +3,7 @@
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/views/dialect_panel.h"
 #include "ui/views/job_form.h"
 #include "ui/views/result_texts.h"
 #include "ui/widgets/plain_table.h"
@@ -83,8 +84,7 @@ StreamDialog::StreamDialog(const Theme& theme, StreamPreview preview, QWidget* p
     setWindowTitle(tr("Read a file as a stream"));
     setFont(theme.body());
     formArea_ = new QScrollArea(this);
-    form_ = new JobForm(theme, preview_, formArea_);
-    formArea_->setWidget(form_);
+    buildForm();
     formArea_->setWidgetResizable(true);
     formArea_->setFrameShape(QFrame::NoFrame);
     formArea_->setFocusPolicy(Qt::NoFocus);
@@ -109,15 +109,43 @@ StreamDialog::StreamDialog(const Theme& theme, StreamPreview preview, QWidget* p
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kBetweenCards);
     column->setSpacing(space::kBetweenCards);
+    if (preview_.readAs) {
+        dialect_ = new DialectPanel(theme, preview_, this);
+        column->addWidget(dialect_);
+        connect(dialect_, &DialectPanel::changed, this, [this] {
+            dialectChanged_ = true;
+            followWords();
+        });
+    }
     column->addLayout(sides, 1);
     column->addWidget(command_);
     column->addLayout(buildEnd());
     typing_.setSingleShot(true);
     connect(&typing_, &QTimer::timeout, this, &StreamDialog::tryOut);
-    connect(form_, &JobForm::changed, this, &StreamDialog::followWords);
-    resize(1180, 700);
+    resize(1220, 740);
     followWords();
     tryOut();
+}
+
+void StreamDialog::buildForm()
+{
+    form_ = new JobForm(theme, preview_, formArea_);
+    formArea_->setWidget(form_);
+    connect(form_, &JobForm::changed, this, &StreamDialog::followWords);
+}
+
+// The job stays as long as the fields do.
+bool StreamDialog::readAgain()
+{
+    Result<StreamPreview> again = preview_.readAs(dialect_->form());
+    dialect_->showFault(again.ok() ? QString() : engineText(again.error().message));
+    if (!again.ok()) return false;
+    const bool sameFields = again->fields == preview_.fields;
+    preview_ = *std::move(again);
+    dialectChanged_ = false;
+    if (!sameFields) buildForm();
+    command_->setPlainText(commandLineOf(words()));
+    return true;
 }
 
 QWidget* StreamDialog::buildSheet(Sheet& sheet, const QString& title, QWidget* act)
@@ -184,14 +212,15 @@ void StreamDialog::followWords()
 void StreamDialog::tryOut()
 {
     typing_.stop();
-    if (!preview_.tryOut || std::exchange(trying_, true)) return;
+    if (!preview_.tryOut || trying_ || (dialectChanged_ && !readAgain())) return;
+    trying_ = true;
     const JobWords job = form_->words();
     const Work<StreamTrial> work = [attempt = preview_.tryOut, job](const WorkWatch&) {
         return Result<StreamTrial>(attempt(job));
     };
     workAside(this, work, [this, job](const Result<StreamTrial>& trial) {
         trying_ = false;
-        if (job != form_->words()) return tryOut();
+        if (dialectChanged_ || job != form_->words()) return tryOut();
         showTrial(*trial);
     });
 }
@@ -250,7 +279,8 @@ StreamWords StreamDialog::words() const
             QString::fromStdString(preview_.pattern),
             {},
             rate_->currentData().toString(),
-            form_->words()};
+            form_->words(),
+            preview_.dialect};
 }
 
 }  // namespace foreshard::ui

@@ -16,6 +16,7 @@ class QTableView;
 
 namespace foreshard::ui {
 
+class DialectPanel;
 class JobForm;
 class TextRowsModel;
 
@@ -37,6 +38,8 @@ private:
 
     QWidget* buildSheet(Sheet& sheet, const QString& title, QWidget* act = nullptr);
     QLayout* buildEnd();
+    void buildForm();
+    bool readAgain();
     void followWords();
     void tryOut();
     void showTrial(const StreamTrial& trial);
@@ -44,6 +47,8 @@ private:
 
     const Theme& theme_;
     StreamPreview preview_;
+    DialectPanel* dialect_ = nullptr;  // null: the file cannot be read again
+    bool dialectChanged_ = false;      // since `preview_` was made
     JobForm* form_ = nullptr;
     QScrollArea* formArea_ = nullptr;
     Sheet rows_;

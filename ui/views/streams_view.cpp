@@ -25,6 +25,28 @@ QString stateOf(const ClusterSnapshot& snapshot, bool live)
     return live ? QObject::tr("it is read") : QObject::tr("no engine reads it");
 }
 
+QString amountOf(const SourceSight& sight, std::uint64_t amount)
+{
+    return sight.unit == "bytes" ? formatBytes(amount) : formatCount(amount);
+}
+
+QString lagOf(const SourceSight& sight)
+{
+    if (sight.partCount == 0) return unknownText();
+    const QString lag = amountOf(sight, sight.lag)
+                        + (sight.unit == "bytes" ? QString() : u' ' + engineText(sight.unit));
+    if (sight.partCount <= sight.parts.size()) return lag;
+    return QObject::tr("%1; below, the %2 of %3 parts that lag most")
+        .arg(lag, formatCount(sight.parts.size()), formatCount(sight.partCount));
+}
+
+QString placeOf(const RejectSample& sample)
+{
+    const QString line = formatCount(sample.line);
+    return sample.part.empty() ? QObject::tr("line %1").arg(line)
+                               : plainText(sample.part).section(u'/', -1) + u':' + line;
+}
+
 QString lineOf(const RejectNote& note)
 {
     if (note.reason == RejectReason::kNone) return unknownText();
@@ -38,11 +60,11 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     : QWidget(parent), bridge_(bridge)
 {
     auto* page = new QWidget(this);
-    source_ =
-        new FigureList(theme, tr("Source"),
-                       {tr("Comes from"), tr("State"), tr("Records/s"), tr("Read"), tr("Records"),
-                        tr("Next offset"), tr("Began at"), tr("Made of it"), tr("Dead letters")},
-                       page);
+    source_ = new FigureList(
+        theme, tr("Source"),
+        {tr("Comes from"), tr("State"), tr("Still to read"), tr("Records/s"), tr("Read"),
+         tr("Records"), tr("Offsets"), tr("Made of it"), tr("Dead letters")},
+        page);
     sink_ = new FigureList(theme, tr("Sink"),
                            {tr("Goes to"), tr("State"), tr("Rows taken"), tr("Bytes taken"),
                             tr("Not confirmed"), tr("An output leaves"), tr("Until it was there")},
@@ -54,18 +76,29 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     rejectsHead_ = new QLabel(page);
     rejectsHead_->setTextFormat(Qt::PlainText);
     rejectsHead_->setWordWrap(true);
-    rejects_ = new TextRowsModel({tr("Why"), tr("Lines")}, this);
+    rejects_ =
+        new TextRowsModel({tr("Why"), tr("Lines"), tr("First and newest"), tr("Text")}, this);
+    rejects_->setNumberColumns({1});
     table_ = makePlainTable(rejects_, tr("Lines that are no records"), page);
-    table_->setColumnWidth(0, 420);
+    table_->setColumnWidth(0, 300);
+    table_->setColumnWidth(2, 180);
+    parts_ = new TextRowsModel({tr("Part"), tr("Position"), tr("Lag"), tr("State")}, this);
+    parts_->setNumberColumns({1, 2});
+    partsTable_ = makePlainTable(parts_, tr("Files, partitions or producers of the source"), page);
+    partsTable_->setTextElideMode(Qt::ElideMiddle);
     rate_ = new LoadChartsPanel(theme, tr("Read, records/s"), {{}}, false, page);
     auto* column = new QVBoxLayout(page);
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kAroundPanel);
     column->setSpacing(space::kBetweenCards);
     column->addLayout(streams);
-    column->addWidget(rate_, 1);
+    auto* progress = new QHBoxLayout;
+    progress->setSpacing(space::kBetweenCards);
+    progress->addWidget(partsTable_, 3);
+    progress->addWidget(rate_, 2);
+    column->addLayout(progress, 3);
     column->addWidget(rejectsHead_);
-    column->addWidget(table_, 1);
+    column->addWidget(table_, 2);
     pages_ = new QStackedWidget(this);
     pages_->addWidget(makeEmptyLabel(
         tr("No source yet. Where records come from and where results go is shown here as soon as "
@@ -92,6 +125,7 @@ void StreamsView::refresh()
     if (!snapshot || !isVisible()) return;
     showSource(*snapshot);
     showSink(*snapshot);
+    showParts(snapshot->source.sight);
     showRejects(snapshot->source);
     drawRate(*snapshot);
 }
@@ -117,13 +151,14 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
 {
     const SourceSnapshot& source = snapshot.source;
     const bool live = bridge_.live();
-    source_->setFigures({plainText(source.uri), stateOf(snapshot, live),
-                         live ? formatRate(snapshot.recordsPerSecond) : unknownText(),
-                         formatBytes(source.bytesIn),
-                         tr("%1 since this start").arg(formatCount(source.recordsIn)),
-                         formatOffset(source.nextOffset), formatOffset(source.startOffset),
-                         source.note.empty() ? unknownText() : engineText(source.note),
-                         formatCount(snapshot.deadLetters)});
+    source_->setFigures(
+        {plainText(source.uri), stateOf(snapshot, live), lagOf(source.sight),
+         live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
+         tr("%1 since this start").arg(formatCount(source.recordsIn)),
+         tr("began at %1, next %2")
+             .arg(formatOffset(source.startOffset), formatOffset(source.nextOffset)),
+         source.note.empty() ? unknownText() : engineText(source.note),
+         formatCount(snapshot.deadLetters)});
 }
 
 void StreamsView::showSink(const ClusterSnapshot& snapshot)
@@ -144,18 +179,37 @@ void StreamsView::showSink(const ClusterSnapshot& snapshot)
              .arg(formatMicros(snapshot.outputLatency.p50), formatP99(snapshot.outputLatency))});
 }
 
+void StreamsView::showParts(const SourceSight& sight)
+{
+    std::vector<QStringList> rows;
+    for (const SourcePart& part : sight.parts)
+        rows.push_back({plainText(part.name), amountOf(sight, part.position),
+                        amountOf(sight, part.end - std::min(part.end, part.position)),
+                        engineText(part.state)});
+    partsTable_->setVisible(!rows.empty());
+    partsTable_->setColumnWidth(0, width() / 5);
+    parts_->setRows(std::move(rows));
+}
+
 void StreamsView::showRejects(const SourceSnapshot& source)
 {
     std::vector<QStringList> rows;
     for (std::size_t i = 1; i < source.rejectsByReason.size(); ++i) {
         if (source.rejectsByReason[i] == 0) continue;
-        rows.push_back({engineText(rejectReasonText(static_cast<RejectReason>(i))),
-                        formatCount(source.rejectsByReason[i])});
+        const auto reason = static_cast<RejectReason>(i);
+        rows.push_back(
+            {engineText(rejectReasonText(reason)), formatCount(source.rejectsByReason[i]), {}, {}});
+        for (const RejectSample& sample : source.rejectSamples) {
+            if (sample.reason != reason) continue;
+            if (!rows.back()[2].isEmpty()) rows.emplace_back(4);
+            rows.back()[2] = placeOf(sample);
+            rows.back()[3] = plainText(sample.text);
+        }
     }
     const auto add = [&rows](const QString& what, std::uint64_t count) {
-        if (count > 0) rows.push_back({what, formatCount(count)});
+        if (count > 0) rows.push_back({what, formatCount(count), {}, {}});
     };
-    add(tr("blank line"), source.blankLines);
+    add(tr("blank line, or comment"), source.blankLines);
     add(tr("counts, but its time cannot be read"), source.timesUnreadable);
     add(tr("counts, with bytes that are no UTF-8"), source.bytesInvalidUtf8);
     rejectsHead_->setText(source.recordsRejected == 0

@@ -32,6 +32,7 @@ private:
     void refresh();
     void showSource(const ClusterSnapshot& snapshot);
     void showSink(const ClusterSnapshot& snapshot);
+    void showParts(const SourceSight& sight);
     void showRejects(const SourceSnapshot& source);
     void drawRate(const ClusterSnapshot& snapshot);
 
@@ -39,6 +40,8 @@ private:
     QStackedWidget* pages_ = nullptr;
     FigureList* source_ = nullptr;
     FigureList* sink_ = nullptr;
+    TextRowsModel* parts_ = nullptr;
+    QTableView* partsTable_ = nullptr;
     QLabel* rejectsHead_ = nullptr;
     TextRowsModel* rejects_ = nullptr;
     QTableView* table_ = nullptr;  // with a line that is no record

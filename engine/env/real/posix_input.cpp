@@ -22,6 +22,11 @@ public:
         return Chunk{std::move(data), end};
     }
     bool seekable() const override { return true; }
+    std::uint64_t size() override
+    {
+        const Result<std::uint64_t> bytes = sizeOf(fd_.get(), path_);
+        return bytes.ok() ? *bytes : 0;
+    }
     bool moved() override
     {
         struct stat here = {};
@@ -68,6 +73,11 @@ private:
 };
 
 }  // namespace
+
+std::unique_ptr<Input> fileInput(const std::string& path, UniqueFd fd)
+{
+    return std::make_unique<FileInput>(path, std::move(fd));
+}
 
 Result<std::unique_ptr<Input>> openPosixInput(const std::string& path)
 {

@@ -2,6 +2,7 @@
 // Inputs of env/real: files read at a position, and pipes (standard input, FIFOs, devices) that are
 // asked first and so never block. Internal to PosixDisk.
 #include "engine/env/env.h"
+#include "engine/env/real/unique_fd.h"
 
 #include <memory>
 #include <string>
@@ -10,5 +11,8 @@ namespace foreshard {
 
 // "-" is standard input, which stays open when the Input goes.
 Result<std::unique_ptr<Input>> openPosixInput(const std::string& path);
+
+// Of a regular file that is open already.
+std::unique_ptr<Input> fileInput(const std::string& path, UniqueFd fd);
 
 }  // namespace foreshard

@@ -40,7 +40,7 @@ private Q_SLOTS:
         QVERIFY(preview->source.starts_with("csv:"));
         QCOMPARE(preview->fields, (Row{"city", "name, first"}));
         QCOMPARE(preview->rows.size(), std::size_t{2});
-        QCOMPARE(preview->rows.front().back(), std::string("Ann, A"));
+        QCOMPARE(preview->rows.front().back(), std::string("Ann, \"A\""));
     }
 
     void jsonLines_haveTheFieldsOfTheFirstObject()
@@ -49,8 +49,24 @@ private Q_SLOTS:
             look("{\"k\":\"a\",\"v\":1,\"more\":{\"x\":2}}\n{\"k\":\"b\"}\n{\"k\":");
         QVERIFY(preview.ok());
         QVERIFY(preview->source.starts_with("jsonl:"));
-        QCOMPARE(preview->fields, (Row{"k", "v"}));
-        QCOMPARE(preview->rows.back(), (Row{"b", "null"}));
+        QCOMPARE(preview->fields, (Row{"k", "v", "more.x"}));
+        QCOMPARE(preview->rows.back(), (Row{"b", "", ""}));
+    }
+
+    void dialect_isGuessed_andCanBeChanged()
+    {
+        const auto preview = look("# export\nort;betrag\nK\xF6ln;1.234,5\nBonn;7,25\n");
+        QCOMPARE(preview->dialect, (Row{"delimiter=;", "comment=#", "encoding=windows-1252",
+                                        "decimal=,", "thousands=."}));
+        QCOMPARE(preview->tryOut({.key = "ort", .aggregates = "sum(betrag)"}).results.rows.at(1),
+                 (Row{"K\xC3\xB6ln", "1234.5"}));
+        QCOMPARE(preview->readAs({"csv", {}, {"delimiter=;", "comment=#", "no-header=true"}})
+                     ->rows.front(),
+                 (Row{"ort", "betrag"}));
+        QVERIFY(!preview->readAs({"csv", {}, {"delimiter=ab"}}).ok());
+        QVERIFY(!preview->readAs({"json"}).ok());
+        QCOMPARE(look("a\t1\nb\t2\n")->dialect, (Row{"delimiter=tab", "no-header=true"}));
+        QCOMPARE(look("[\n{\"items\":\n[{\"sku\":7}]}]")->fields, (Row{"items[0].sku"}));
     }
 
     void log_hasTheFieldsOfItsForm()

@@ -260,6 +260,23 @@ private Q_SLOTS:
         QVERIFY(streams.source().figure(QStringLiteral("Records/s")).contains(u'/'));
     }
 
+    void streams_showEachFile_andRejectedLinesAsTheyAre()
+    {
+        const Theme theme;
+        ScriptedLink::Options options;
+        options.windows = true;
+        ConsoleBench bench{ScriptedLink(options)};
+        StreamsView streams(bench.bridge, theme);
+        streams.show();
+        bench.run(1);
+        QStringList lastCells;
+        for (const QTableView* table : streams.findChildren<QTableView*>())
+            lastCells << table->model()->index(1, 3).data().toString();
+        QVERIFY(lastCells.contains(QStringLiteral("reading")));
+        QCOMPARE(lastCells.filter(QStringLiteral("south,<b>12</b>")).size(), 1);
+        QVERIFY(streams.source().figure(QStringLiteral("Still to read")).startsWith(u'2'));
+    }
+
     void handbook_opensAtThePage_andIsFoundByAnyWord()
     {
         const Theme theme;
@@ -355,6 +372,34 @@ private Q_SLOTS:
         QVERIFY(!start->isEnabled());
     }
 
+    void stream_inAnotherDialect_isReadAgain_andStartsSo()
+    {
+        const Theme theme;
+        StreamPreview preview{"csv:a", {}, {"k;n"}, {{"a;1"}}};
+        preview.tryOut = [](const JobWords&) { return StreamTrial{{}, {"k", "n"}, {}, {}, 0, {}}; };
+        preview.readAs = [other = preview](const FileForm& form) mutable -> Result<StreamPreview> {
+            if (form.dialect.at(0) != "delimiter=;") return Error{Errc::kInvalid, "not so"};
+            other.fields = other.rows[0] = {"k", "n"};
+            other.dialect = form.dialect;
+            return other;
+        };
+        StreamDialog dialog(theme, preview);
+        dialog.show();
+        const auto* start = dialog.findChild<QDialogButtonBox*>()->buttons().constFirst();
+        const auto choose = [&dialog](const char* delimiter) {
+            for (QComboBox* box : dialog.findChildren<QComboBox*>())
+                if (box->accessibleName() == QStringLiteral("Delimiter"))
+                    box->setCurrentText(QLatin1String(delimiter));
+        };
+        choose("|");
+        QTRY_VERIFY(showsText(dialog, QStringLiteral("not so")));
+        QVERIFY(!start->isEnabled());
+        choose(";");
+        QTRY_VERIFY(start->isEnabled());
+        QVERIFY(commandLineOf(streamOf(textOf(dialog.words())))
+                    .contains(QStringLiteral("--delimiter ';' --key k")));
+    }
+
     void stream_withLateRows_offersALatenessThatTakesThem()
     {
         const Theme theme;
@@ -432,3 +477,5 @@ private Q_SLOTS:
 
 QTEST_MAIN(KeepingTest)
 #include "tst_keeping.moc"
+
+#include <QTableView>

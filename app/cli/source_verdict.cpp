@@ -1,0 +1,122 @@
+#include "app/cli/source_verdict.h"
+
+#include "app/cli/commands.h"
+#include "engine/source/field_values.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+std::uint64_t rejectsFor(const SourceSnapshot& source, RejectReason reason)
+{
+    const auto i = static_cast<std::size_t>(reason);
+    return i < source.rejectsByReason.size() ? source.rejectsByReason[i] : 0;
+}
+
+// Lines that go on with a log entry do not count, unless nothing else was found. Where an earlier
+// start took rows, a few bad ones that come alone say nothing of the flags.
+bool mostRejected(const SourceSnapshot& source)
+{
+    constexpr std::uint64_t kFew = 10;
+    const std::uint64_t rejected = source.recordsRejected
+                                   - rejectsFor(source, RejectReason::kGrownLine)
+                                   - rejectsFor(source, RejectReason::kLostInput);
+    if (rejected == 0 || (source.startOffset > 0 && rejected <= kFew)) return false;
+    const std::uint64_t rows = rejected - rejectsFor(source, RejectReason::kContinuation);
+    const std::uint64_t fine = source.recordsIn + source.recordsFiltered;
+    return fine == 0 || rows > fine;
+}
+
+Error mostRejectedError(const SourceSnapshot& source)
+{
+    const std::uint64_t rows = source.recordsRejected + source.recordsIn + source.recordsFiltered;
+    return {Errc::kIo, "most rows were rejected, "
+                           + std::to_string(source.recordsRejected) + " of "
+                           + std::to_string(rows)
+                           + ": the flags that name the fields do not fit the source, or it is "
+                             "not in this format: correct them and start with a new data "
+                             "directory; what was taken stays in this one"};
+}
+
+}  // namespace
+
+Result<RejectLimit> RejectLimit::parse(const std::string& text)
+{
+    RejectLimit limit;
+    limit.text_ = text;
+    const bool share = text.ends_with('%');
+    limit.most_ = parseNumber(text.substr(0, text.size() - (share ? 1 : 0))).value_or(-1);
+    if (text.empty() || (limit.most_ >= 0 && (!share || limit.most_ <= 100))) return limit;
+    return Error{
+        Errc::kInvalid,
+        "--max-rejects " + text
+            + ": this value is not understood: give a number of rows, or a share such as 1%"};
+}
+
+Status RejectLimit::check(const SourceSnapshot& source, bool end)
+{
+    constexpr std::uint64_t kTellingRows = 1000;
+    if (text_.empty()) return end && mostRejected(source) ? mostRejectedError(source) : Status{};
+    // Rejected rows are counted when they are read, the others once they are durable.
+    const Offset read =
+        std::max(source.nextOffset,
+                 source.rejectSamples.empty() ? 0 : source.rejectSamples.back().offset + 1);
+    const std::uint64_t rows =
+        end ? source.recordsRejected + source.recordsIn + source.recordsFiltered
+            : read - source.startOffset;
+    const bool share = text_.ends_with('%');
+    const double most = share ? most_ * static_cast<double>(rows) / 100 : most_;
+    if (verdict_.ok() && static_cast<double>(source.recordsRejected) > most
+        && (end || !share || rows >= kTellingRows))
+        verdict_ = Error{
+            Errc::kIo, std::to_string(source.recordsRejected) + " of " + std::to_string(rows)
+                           + " rows were rejected, more than --max-rejects " + text_
+                           + ": see why with `foreshard rejects`; a new start goes on behind them"};
+    return verdict_;
+}
+
+void sayOfSource(const SourceSnapshot& source, const std::string& data)
+{
+    const auto leftOut = [](const SourcePart& part) { return part.state.starts_with("left out"); };
+    const std::vector<SourcePart>& parts = source.sight.parts;
+    if (const auto first = std::find_if(parts.begin(), parts.end(), leftOut);
+        first != parts.end()) {
+        const auto more = std::count_if(first + 1, parts.end(), leftOut);
+        say(first->name + " was " + first->state
+            + (more > 0 ? "; so were " + std::to_string(more) + " more files" : ""));
+    }
+    if (!source.note.empty()) say(source.note, Tone::kWarning);
+    if (source.recordsRejected > 0) {
+        std::string reasons;
+        for (int i = 0; i < kRejectReasonCount; ++i) {
+            const auto reason = static_cast<RejectReason>(i);
+            const std::uint64_t count = rejectsFor(source, reason);
+            if (count == 0) continue;
+            reasons += (reasons.empty() ? "" : ", ") + std::to_string(count) + " \""
+                       + rejectReasonText(reason) + '"';
+        }
+        say(std::to_string(source.recordsRejected) + " rows ("
+                + std::to_string(source.rejectedLines) + " lines) were rejected since this start ("
+                + reasons + "), the first one at line " + std::to_string(source.firstReject.line)
+                + ": " + rejectReasonText(source.firstReject.reason) + ", the last one at "
+                + source.lastReject
+                + ": they are kept and part of `rebuild`: `foreshard rejects --data " + data
+                + "` lists them, `foreshard retry --rejects` reads them again with other flags",
+            Tone::kWarning);
+    }
+    if (rejectsFor(source, RejectReason::kKeyNotUtf8) > 0)
+        say("for text that is no UTF-8, give --encoding latin1, or what it is");
+    if (rejectsFor(source, RejectReason::kContinuation) > 0)
+        say("for records of several lines, say with --record-start how each begins");
+    if (source.recordsFiltered > 0 && source.recordsIn > 0)
+        say("--where left " + std::to_string(source.recordsFiltered) + " rows out", Tone::kNote);
+    if (source.timesUnreadable > 0) {
+        say(std::to_string(source.timesUnreadable)
+                + " records have a time that cannot be read: they count, with an unknown time: "
+                  "check --time, or give --time-format",
+            Tone::kWarning);
+    }
+}
+
+}  // namespace foreshard

@@ -1,0 +1,229 @@
+#include "app/retry.h"
+
+#include "app/operator_report.h"
+#include "engine/archive/proof_range.h"
+#include "engine/archive/rejects.h"
+#include "engine/model/job.h"
+#include "engine/model/more_values.h"
+#include "engine/source/record_parser.h"
+#include "engine/source/source_doors.h"
+#include "engine/source/text_decoder.h"
+#include "engine/wire/codec.h"
+
+#include <deque>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kBatchBytes = 1U << 20U;
+constexpr std::size_t kBatchesMax = 1024;
+using Batches = std::deque<ParsedBatch>;
+
+// It never ends: an end would close every window of the stream.
+class RetrySource final : public Source {
+public:
+    RetrySource(Batches& batches, SourcePosition position)
+        : batches_(batches), position_(std::move(position))
+    {
+    }
+
+    Result<Batch> read(std::size_t /*bytesMax*/, Instant now) override
+    {
+        Batch batch;
+        if (!batches_.empty()) {
+            batch.parsed = std::move(batches_.front());
+            batches_.pop_front();
+        }
+        for (RecordView& record : batch.parsed.records)
+            record.offset = position_.nextOffset++;
+        batch.after = position_;
+        batch.due = {now};
+        return batch;
+    }
+    std::string describe() const override { return "rejected rows"; }
+    std::uint64_t openRowLine() const override { return 0; }
+    bool replayable() const override { return true; }
+    bool comparable() const override { return false; }
+    bool continues() const override { return false; }
+
+private:
+    Batches& batches_;
+    SourcePosition position_;
+};
+
+Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
+{
+    StreamSchema schema = stored;
+    for (const auto& [from, to] : {std::pair{&words.pattern, &schema.pattern},
+                                   {&words.key, &schema.keyField},
+                                   {&words.time, &schema.timeField},
+                                   {&words.type, &schema.typeField},
+                                   {&words.value, &schema.valueField},
+                                   {&words.where, &schema.where}})
+        if (!from->empty()) *to = *from;
+    std::ptrdiff_t added = 0;
+    for (const std::string& let : words.lets) {
+        const auto old = std::find_if(schema.lets.begin() + added, schema.lets.end(),
+                                      [&let](const std::string& one) {
+                                          return splitName(one).first == splitName(let).first;
+                                      });
+        if (old != schema.lets.end())
+            *old = let;
+        else
+            schema.lets.insert(schema.lets.begin() + added++, let);
+    }
+    // The boxes have the text as it was decoded.
+    std::erase_if(schema.dialect,
+                  [](const std::string& word) { return word.starts_with("encoding="); });
+    schema.dialect.insert(schema.dialect.end(), words.dialect.begin(), words.dialect.end());
+    FS_TRY(const Job before, jobOf(stored));
+    FS_TRY(const Job after, jobOf(schema));
+    if (before.fields.numbers.size() == after.fields.numbers.size()
+        && keyFieldsOf(stored).size() == keyFieldsOf(schema).size())
+        return schema;
+    return Error{Errc::kInvalid,
+                 "--key or --value: such records would not fit those that are there: give as many "
+                 "fields as the run had, or make the run's fields with --let"};
+}
+
+class RowRereader {
+public:
+    explicit RowRereader(StreamSchema schema) : schema_(std::move(schema)) {}
+
+    // kNone: it is a record of `out` now.
+    Result<RejectReason> read(const RejectedRow& row, ParsedBatch& out);
+
+private:
+    struct Reader {
+        std::unique_ptr<RecordParser> parser;
+        Dialect dialect;
+    };
+    Result<Reader*> readerFor(const RejectedRow& row);
+
+    StreamSchema schema_;
+    std::map<std::pair<std::size_t, Bytes>, Reader> readers_;  // by source and header
+};
+
+Result<Bytes> decoded(BytesView raw, const Dialect& dialect)
+{
+    if (dialect.encoding.empty()) return Bytes(raw);
+    TextDecoder decoder({dialect.encoding});
+    decoder.give(raw);
+    return decoder.take(true);
+}
+
+Result<RowRereader::Reader*> RowRereader::readerFor(const RejectedRow& row)
+{
+    const std::size_t source = row.record.source;
+    Reader& reader = readers_[{source, Bytes(row.header)}];
+    if (reader.parser) return &reader;
+    FS_TRY(const StreamSchema own, schemaOfSource(schema_, source));
+    FS_TRY(const SourceUri uri, parseSourceUri(own.source));
+    FS_TRY(reader.dialect, dialectOf(schema_, source));
+    FS_TRY(reader.parser, makeParser(schema_, uri.format, source));
+    if (reader.parser->needsHeader() && row.header.empty())
+        return Error{Errc::kInvalid, "the columns of the row at offset " + std::to_string(row.record.offset) + " are not known: its file has no header, or retention has removed it: give --no-header and --columns"};
+    FS_TRY(const Bytes header, decoded(row.header, reader.dialect));
+    FS_TRY_STATUS(reader.parser->resumeAt({}, header, Before::kOtherLines));
+    return &reader;
+}
+
+Result<RejectReason> RowRereader::read(const RejectedRow& row, ParsedBatch& out)
+{
+    FS_TRY(Reader* const reader, readerFor(row));
+    FS_TRY(const Bytes text, decoded(row.record.raw, reader->dialect));
+    ParsedBatch parsed;
+    FS_TRY_STATUS(reader->parser->feed(text, true, parsed));
+    if (parsed.records.size() != 1 || parsed.records[0].kind == RecordKind::kHeader)
+        return row.record.reason;
+    RecordView record = parsed.records[0];
+    if (record.kind != RecordKind::kData) return record.reason;
+    Bytes values(record.moreValues);
+    packValue(values, RetriedRow{row.record.offset, std::exchange(record.raw, {})});
+    record.moreValues = values;
+    for (BytesView* bytes : {&record.key, &record.type, &record.moreValues})
+        *bytes = out.arena.store(*bytes);
+    record.source = row.record.source;
+    out.records.push_back(record);
+    out.lines.push_back(row.line);
+    return RejectReason::kNone;
+}
+
+// A part of a row may well read as a whole one, with a wrong value.
+bool isWholeRow(const RejectedRow& row, bool askedFor)
+{
+    const RejectReason reason = row.record.reason;
+    if (reason == RejectReason::kTornRow || reason == RejectReason::kGrownLine) return askedFor;
+    return reason != RejectReason::kTooLong && reason != RejectReason::kLostInput
+           && !endsInsideLongLine(row.record);
+}
+
+Result<RetryOutcome> collect(const Archive& archive, const StreamSchema& stored,
+                             const RetryWords& words, Batches& batches)
+{
+    FS_TRY(StreamSchema schema, changed(stored, words.changes));
+    RowRereader rows(std::move(schema));
+    RetryOutcome outcome;
+    std::size_t bytes = kBatchBytes;  // of the last batch
+    FS_TRY_STATUS(forRejectedRows(archive, stored, [&](const RejectedRow& row) -> Status {
+        RejectReason reason = row.record.reason;
+        if (row.retriedAt || !row.rowStart || words.reason.value_or(reason) != reason) return {};
+        if (bytes >= kBatchBytes) {
+            outcome.more = batches.size() == kBatchesMax;
+            if (outcome.more) return {};
+            batches.emplace_back();
+            bytes = 0;
+        }
+        if (isWholeRow(row, words.reason.has_value())) {
+            FS_TRY(reason, rows.read(row, batches.back()));
+        }
+        ++(reason == RejectReason::kNone ? outcome.fed : outcome.left[reason]);
+        if (reason == RejectReason::kNone) bytes += sizeof(RecordView) + 2 * row.record.raw.size();
+        return {};
+    }));
+    return outcome;
+}
+
+Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, const RunWords& given)
+{
+    RunWords words;
+    words.data = given.data;
+    words.sink = given.sink;
+    words.predictor = words.balance = "off";
+    const Result<Bytes> bound = disk.readWhole(DataDirectory(words.data).sinkBinding());
+    if (bound.ok() && words.sink == RunWords{}.sink) {
+        FS_TRY(const SinkBinding sink, decodeSinkBinding(*bound));
+        words.sink = sink.uri + (sink.uri.find('?') == std::string::npos ? "?" : "&")
+                     + "mode=" + nameOf(sink.mode);
+    }
+    return engineOptions(words, stored);
+}
+
+}  // namespace
+
+Result<RetryOutcome> retryRejects(const RetryWords& words)
+{
+    PosixDisk disk;
+    const std::string& data = words.changes.data;
+    FS_TRY(const StreamSchema stored, schemaOf(disk, data));
+    FS_TRY(const Archive archive, Archive::open(disk, data));
+    Batches batches;
+    FS_TRY(RetryOutcome outcome, collect(archive, stored, words, batches));
+    if (words.dryRun || outcome.fed == 0) return outcome;
+    FS_TRY(EngineHostOptions options, optionsFor(disk, stored, words.changes));
+    options.edge.doors->openInstead =
+        [&](const SourceRequest& request) -> Result<std::unique_ptr<Source>> {
+        if (request.resumeAt.nextOffset != archive.end())
+            return Error{Errc::kStale,
+                         data + " has changed meanwhile: another program has used it: try again"};
+        return {std::make_unique<RetrySource>(batches, request.resumeAt)};
+    };
+    FS_TRY(const auto host, EngineHost::start(std::move(options)));
+    while (!host->waitUntilOver(std::chrono::milliseconds(20)))
+        if (host->snapshot().source.nextOffset == archive.end() + outcome.fed) host->stop();
+    FS_TRY_STATUS(host->outcome());
+    outcome.warnings = operatorWarnings(host->snapshot());
+    return outcome;
+}
+
+}  // namespace foreshard

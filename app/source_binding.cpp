@@ -1,0 +1,86 @@
+#include "app/source_binding.h"
+
+#include "app/stream_words.h"
+#include "app/unused_directory.h"
+#include "engine/source/source_uri.h"
+#include "engine/wire/codec.h"
+
+#include <filesystem>
+
+namespace foreshard {
+namespace {
+
+constexpr const char* kSourcePlaces = "source.places";  // engine/source/FORMAT.md
+
+// "csv:/whole/path"; empty for anything but files.
+std::string placeOf(const std::string& source)
+{
+    const Result<SourceUri> uri = parseSourceUri(source);
+    if (!uri.ok() || uri->kind != SourceKind::kFile || uri->path == "-") return {};
+    std::error_code unknown;
+    const auto path =
+        std::filesystem::weakly_canonical(std::filesystem::absolute(uri->path, unknown), unknown);
+    return source.substr(0, source.find(':') + 1) + (unknown ? uri->path : path.native());
+}
+
+Bytes placesOf(const StreamSchema& schema)
+{
+    Bytes places = placeOf(schema.source);
+    for (const NamedSource& source : schema.sources)
+        places += '\n' + placeOf(source.uri);
+    return places + '\0';
+}
+
+StreamSchema withFilesOf(StreamSchema schema, const StreamSchema& other)
+{
+    const auto take = [](std::string& own, const std::string& theirs) {
+        if (!placeOf(own).empty() && !placeOf(theirs).empty()
+            && theirs.starts_with(own.substr(0, own.find(':') + 1)))
+            own = theirs;
+    };
+    take(schema.source, other.source);
+    for (std::size_t i = 0; i < std::min(schema.sources.size(), other.sources.size()); ++i)
+        take(schema.sources[i].uri, other.sources[i].uri);
+    return schema;
+}
+
+Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stored,
+                   const StreamSchema& wanted, bool adopt)
+{
+    if (isSameStream(stored, wanted)) return {};
+    const bool moved = isSameStream(withFilesOf(stored, wanted), wanted);
+    if (moved) {
+        const std::string path = DataDirectory(data).at(kSourcePlaces);
+        const Result<Bytes> noted = disk.readWhole(path);
+        const Bytes known = noted.ok() ? *noted : placesOf(stored);
+        if (('\0' + known).find('\0' + placesOf(wanted)) != Bytes::npos) return {};
+        if (adopt) return disk.writeWhole(path, known + placesOf(wanted));
+    }
+    return Error{
+        Errc::kInvalid,
+        data + " was made with " + describe(stored) + ", not with " + describe(wanted)
+            + ": results would mix two streams: use the same arguments, or another --data"
+            + (moved ? "; if the source was moved or renamed, say so once with --adopt-source"
+                     : "")};
+}
+
+}  // namespace
+
+Status bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted, bool adopt)
+{
+    const std::string path = DataDirectory(data).schema();
+    const Result<Bytes> bytes = disk.readWhole(path);
+    if (bytes.ok()) {
+        FS_TRY(const StreamSchema stored, decodeSchema(*bytes).during("read " + path));
+        return checkStream(disk, data, stored, wanted, adopt);
+    }
+    if (bytes.error().code != Errc::kNotFound) return bytes.error();
+    if (!holdsNothing(disk, data))
+        return Error{Errc::kCorrupt, path + " is gone, and says what the records in " + data
+                                         + " are: restore it from a copy, or use another --data"};
+    if (!placeOf(wanted.source).empty())
+        FS_TRY_STATUS(disk.writeWhole(DataDirectory(data).at(kSourcePlaces), placesOf(wanted)));
+    return disk.writeWhole(path, encodeSchema(wanted));
+}
+
+}  // namespace foreshard

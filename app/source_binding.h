@@ -1,0 +1,12 @@
+#pragma once
+// A data directory keeps to one stream. Its files may be named in any way that leads to where they
+// were; whether they still hold what was read, the source finds out.
+#include "engine/env/env.h"
+#include "engine/model/record.h"
+
+namespace foreshard {
+
+// `adopt`: they lie somewhere else from now on. kInvalid: it was made with other words; kCorrupt.
+Status bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted, bool adopt);
+
+}  // namespace foreshard

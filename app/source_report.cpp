@@ -1,0 +1,96 @@
+#include "app/source_report.h"
+
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace foreshard {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::uint64_t lagOf(const SourcePart& part) { return part.end - std::min(part.end, part.position); }
+
+Json rejectJson(const RejectNote& note)
+{
+    if (note.line == 0) return nullptr;
+    return {{"line", note.line}, {"reason", rejectReasonText(note.reason)}};
+}
+
+Json rejectsJson(const SourceSnapshot& source)
+{
+    Json byReason = Json::object();
+    for (std::size_t i = 0; i < source.rejectsByReason.size(); ++i) {
+        if (source.rejectsByReason[i] == 0) continue;
+        byReason[rejectReasonText(static_cast<RejectReason>(i))] = source.rejectsByReason[i];
+    }
+    Json samples = Json::array();
+    for (const RejectSample& one : source.rejectSamples)
+        samples.push_back({{"offset", one.offset},
+                           {"origin", one.part},
+                           {"line", one.line},
+                           {"reason", rejectReasonName(one.reason)},
+                           {"text", one.text}});
+    return {{"by_reason", byReason},
+            {"lines", source.rejectedLines},
+            {"first", rejectJson(source.firstReject)},
+            {"last", rejectJson(source.newestReject)},
+            {"samples", samples}};
+}
+
+}  // namespace
+
+Json sourceJson(const SourceSnapshot& source)
+{
+    Json parts = Json::array();
+    for (const SourcePart& part : source.sight.parts)
+        parts.push_back({{"name", part.name},
+                         {"position", part.position},
+                         {"end", part.end},
+                         {"lag", lagOf(part)},
+                         {"state", part.state}});
+    return {{"uri", source.uri},
+            {"records_rejected", source.recordsRejected},
+            {"records_invalid_utf8", source.bytesInvalidUtf8},
+            {"filtered", source.recordsFiltered},
+            {"blank", source.blankLines},
+            {"times_unreadable", source.timesUnreadable},
+            {"next_offset", source.nextOffset},
+            {"end", source.end},
+            {"last_reject", source.lastReject},
+            {"rejects", rejectsJson(source)},
+            {"problem", source.problem},
+            {"note", source.note},
+            {"waiting_for", source.sight.waitingFor},
+            {"unit", source.sight.unit},
+            {"lag", source.sight.lag},
+            {"part_count", source.sight.partCount},
+            {"parts", parts}};
+}
+
+std::string sourceLines(const SourceSnapshot& source)
+{
+    constexpr std::size_t kPartsShown = 12;
+    const SourceSight& sight = source.sight;
+    std::string text = "\nsource: " + printable(source.uri);
+    if (sight.partCount > 0)
+        text += ", " + std::to_string(sight.lag) + ' ' + printable(sight.unit) + " behind";
+    std::vector<SourcePart> parts = sight.parts;
+    std::stable_sort(parts.begin(), parts.end(),
+                     [](const auto& a, const auto& b) { return lagOf(a) > lagOf(b); });
+    parts.resize(std::min(parts.size(), kPartsShown));
+    for (const SourcePart& part : parts)
+        text += "\n  " + printable(part.name) + ": at " + std::to_string(part.position) + " of "
+                + std::to_string(part.end) + (part.state.empty() ? "" : ", ")
+                + printable(part.state);
+    if (sight.partCount > parts.size())
+        text += "\n  and " + std::to_string(sight.partCount - parts.size()) + " more: see --json";
+    for (std::size_t i = 0; i < source.rejectsByReason.size(); ++i)
+        if (source.rejectsByReason[i] > 0)
+            text += "\n  " + std::to_string(source.rejectsByReason[i])
+                    + " rejected: " + rejectReasonText(static_cast<RejectReason>(i));
+    return text;
+}
+
+}  // namespace foreshard

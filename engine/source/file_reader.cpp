@@ -1,0 +1,124 @@
+#include "engine/source/file_reader.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kPeekBytes = 32U << 10U;
+
+FileHead headWith(const RecordParser& parser, BytesView text)
+{
+    return FileHead::of(text, parser.needsHeader() ? parser.headerLength(text) : 0);
+}
+
+}  // namespace
+
+Result<ParsedBatch> FileReader::read(FileMark& mark, std::size_t bytesMax, std::size_t recordsMax,
+                                     Instant now)
+{
+    FS_TRY(Source::Batch batch, source_->take(bytesMax, recordsMax, now));
+    FS_TRY_STATUS(pass(mark, batch.parsed));
+    return std::move(batch.parsed);
+}
+
+Result<ParsedBatch> FileReader::flush(FileMark& mark)
+{
+    ParsedBatch parsed;
+    FS_TRY_STATUS(source_->parser().flush(parsed));
+    FS_TRY_STATUS(pass(mark, parsed));
+    return parsed;
+}
+
+Status FileReader::pass(FileMark& mark, const ParsedBatch& parsed)
+{
+    for (const BytesView piece : parsed.pieces) {
+        // The first read has nothing in front of it by which a change would show.
+        if (const std::uint64_t at = stored_.fingerprint.bytes(); at <= head_.size()) {
+            const BytesView known = BytesView(head_).substr(at, piece.size());
+            if (!piece.starts_with(known)) return changedError(mark.file.path, 0, head_.size());
+            head_.append(piece.substr(known.size(), kPeekBytes - head_.size()));
+        }
+        stored_.fingerprint.add(piece);
+    }
+    const RecordParser& parser = source_->parser();
+    mark.finished = source_->caughtUp() && parser.pendingBytes() == 0;
+    if (parsed.records.empty()) return {};
+    if (!mark.head.isFull()) mark.head = headWith(parser, head_);
+    mark.byte = parser.position().byte;
+    mark.line = parser.position().line;
+    mark.hash = stored_.fingerprint.hash();
+    mark.insideLongLine = endsInsideLongLine(parsed.records.back());
+    return {};
+}
+
+bool FileReader::holds()
+{
+    if (!source_->holdsItsPlace()) return false;
+    const Result<Bytes> head = readExactly(source_->input(), 0, head_.size());
+    return head.ok() && *head == head_;
+}
+
+Result<FileShelf> FileShelf::make(const SourceRequest& request, RecordFormatKind format)
+{
+    FileShelf shelf;
+    shelf.schema_ = request.schema;
+    shelf.format_ = format;
+    shelf.help_ = request.help;
+    shelf.finishAtEnd_ = request.finishAtEnd;
+    FS_TRY(const Dialect dialect, dialectOf(request.schema));
+    shelf.decoding_ = {dialect.encoding, true};
+    FS_TRY(shelf.headers_, makeParser(request.schema, format));
+    return shelf;
+}
+
+Result<std::unique_ptr<TextInput>> FileShelf::textOf(const FileFacts& file) const
+{
+    FS_TRY(std::unique_ptr<Input> input, help_.doors->files->open(file));
+    return std::make_unique<TextInput>(std::move(input), decoding_, finishAtEnd_);
+}
+
+Result<Bytes> FileShelf::peek(const FileFacts& file) const
+{
+    FS_TRY(const auto text, textOf(file));
+    return readExactly(*text, 0, kPeekBytes).during(file.path);
+}
+
+FileHead FileShelf::headOf(BytesView text) const { return headWith(*headers_, text); }
+
+Result<FileReader*> FileShelf::open(FileLedger::Number number, const FileMark& mark)
+{
+    const std::string& path = mark.file.path;
+    auto reader = std::make_unique<FileReader>();
+    FS_TRY(auto text, textOf(mark.file));
+    if (mark.byte > 0) text->wasRead();
+    FS_TRY(reader->head_, readExactly(*text, 0, kPeekBytes).during(path));
+    if (!mark.head.all.begins(reader->head_)) return changedError(path, 0, mark.head.all.bytes);
+    FS_TRY(auto parser, makeParser(schema_, format_));
+    if (help_.runner != nullptr) parser->readInParts(*help_.runner);
+    reader->stored_.insideLongLine = mark.insideLongLine;
+    FS_TRY(reader->source_,
+           TextSource::open({path, 0, finishAtEnd_}, std::move(text), std::move(parser),
+                            {mark.byte, mark.line, 0, mark.hash}, &reader->stored_));
+    const auto older = [](const auto& a, const auto& b) {
+        return a.second->used_ < b.second->used_;
+    };
+    if (open_.size() >= kOpenMax) open_.erase(std::min_element(open_.begin(), open_.end(), older));
+    open_[number] = std::move(reader);
+    return use(number);
+}
+
+FileReader* FileShelf::find(FileLedger::Number number) const
+{
+    const auto found = open_.find(number);
+    return found == open_.end() ? nullptr : found->second.get();
+}
+
+FileReader* FileShelf::use(FileLedger::Number number)
+{
+    FileReader* const reader = find(number);
+    if (reader != nullptr) reader->used_ = ++uses_;
+    return reader;
+}
+
+}  // namespace foreshard

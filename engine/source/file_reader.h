@@ -1,0 +1,69 @@
+#pragma once
+// FileReader is one open file of a set, and moves its mark. FileShelf opens them, and keeps few
+// open.
+#include "engine/source/file_ledger.h"
+#include "engine/source/source_doors.h"
+#include "engine/source/text_source.h"
+
+#include <map>
+
+namespace foreshard {
+
+class FileReader {
+public:
+    // kStale: the file holds something else by now; `mark` is as it was then.
+    Result<ParsedBatch> read(FileMark& mark, std::size_t bytesMax, std::size_t recordsMax,
+                             Instant now);
+    // See RecordParser::flush(). It is of no more use after that.
+    Result<ParsedBatch> flush(FileMark& mark);
+    // The file begins as it did, and has what was read last.
+    bool holds();
+    TextSource& source() { return *source_; }
+
+private:
+    friend class FileShelf;
+    Status pass(FileMark& mark, const ParsedBatch& parsed);
+
+    StoredStream stored_;
+    std::unique_ptr<TextSource> source_;
+    Bytes head_;
+    std::uint64_t used_ = 0;  // a count of all uses
+};
+
+class FileShelf {
+public:
+    static constexpr std::size_t kOpenMax = 128;
+
+    // REQUIRES: help.doors with `files`. kInvalid: as makeParser().
+    static Result<FileShelf> make(const SourceRequest& request, RecordFormatKind format);
+
+    // The beginning of its text. kNotFound: the path leads to another file by now.
+    Result<Bytes> peek(const FileFacts& file) const;
+    FileHead headOf(BytesView text) const;
+    // Compares all in front of the mark; only then it replaces the reader that was there.
+    // kStale, kGap: the file holds something else, or less. kNotFound as above.
+    Result<FileReader*> open(FileLedger::Number number, const FileMark& mark);
+    // Null: it is not open. Valid until the next open().
+    FileReader* find(FileLedger::Number number) const;
+    FileReader* use(FileLedger::Number number);
+    void close(FileLedger::Number number) { open_.erase(number); }
+
+private:
+    Result<std::unique_ptr<TextInput>> textOf(const FileFacts& file) const;
+
+    StreamSchema schema_;
+    RecordFormatKind format_ = RecordFormatKind::kLines;
+    SourceHelp help_;
+    bool finishAtEnd_ = false;
+    TextDecoder::Options decoding_;
+    std::unique_ptr<RecordParser> headers_;  // finds their ends
+    std::map<FileLedger::Number, std::unique_ptr<FileReader>> open_;
+    std::uint64_t uses_ = 0;
+};
+
+inline bool isOtherContent(const Error& error)
+{
+    return error.code == Errc::kStale || error.code == Errc::kGap;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,312 @@
+#include "engine/source/file_set_source.h"
+
+#include "engine/model/plain_text.h"
+#include "engine/source/file_census.h"
+
+#include <algorithm>
+#include <cstring>
+#include <deque>
+
+namespace foreshard {
+namespace {
+
+using Number = FileLedger::Number;
+
+// Between two looks at the files: after a hint, without one, and for each file on top.
+constexpr Nanos kLookSoon = 5ms;
+constexpr Nanos kLookAnyway = 250ms;
+constexpr Nanos kLookPerFile = 100us;
+constexpr Nanos kSightEvery = 100ms;
+constexpr Nanos kMayComeBack = 1s;
+constexpr Nanos kWriterHasLeft = 5s;  // a file that was rotated or removed, and has not grown
+constexpr Nanos kTryAgain = 30s;
+
+class FileSetSource final : public Source {
+public:
+    FileSetSource(const SourceRequest& request, FileCensus::Rules rules, FileShelf shelf,
+                  FileLedger ledger)
+        : uri_(request.schema.source),
+          doors_(*request.help.doors),
+          rules_(std::move(rules)),
+          shelf_(std::move(shelf)),
+          ledger_(std::move(ledger)),
+          position_(request.resumeAt),
+          pacer_(request.ratePerSecond)
+    {
+        position_.hash = 0;
+    }
+
+    Result<Batch> read(std::size_t bytesMax, Instant now) override;
+    std::string describe() const override { return uri_; }
+    std::uint64_t openRowLine() const override { return 0; }  // sight() names the file
+    bool replayable() const override { return true; }
+    bool comparable() const override { return false; }  // each file by itself
+    bool continues() const override { return false; }
+
+private:
+    // What is known of a mark in this run only.
+    struct Watch {
+        Instant changedAt;
+        bool caughtUp = false;
+        std::optional<Error> failure = {};
+    };
+    struct Turn {
+        Number number = 0;
+        std::uint64_t size = 0;  // behind it, a file that grows lets the others go first
+    };
+
+    Nanos lookCost() const { return kLookPerFile * static_cast<std::int64_t>(seen_.listed); }
+    bool mayGoOn() const { return !rules_.finishAtEnd && position_.nextOffset > 0; }
+    Status look(Instant now);
+    Status judge(FileCensus::Outcome outcome, Instant now);
+    bool isDue(Number number, const FileMark& mark, Instant now);
+    void planRound(Instant now);
+    Result<ParsedBatch> takeTurn(std::size_t bytesMax, std::size_t recordsMax, Instant now);
+    Result<ParsedBatch> readFile(Turn turn, std::size_t bytesMax, std::size_t recordsMax,
+                                 Instant now);
+    ParsedBatch giveUp(Number number);
+    SourceSight sight(Instant now);
+
+    std::string uri_;
+    const SourceDoors& doors_;
+    FileCensus::Rules rules_;
+    FileShelf shelf_;
+    FileLedger ledger_;
+    SourcePosition position_;
+    Pacer pacer_;
+    FileCensus::Outcome seen_;
+    std::map<Number, Watch> watches_;
+    std::deque<Turn> round_;
+    std::optional<Instant> lookedAt_;
+    bool hinted_ = false;
+    bool mustLook_ = false;  // before a missing file is given up
+    Instant editedAt_;
+    Instant nextSight_;
+};
+
+Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
+{
+    Batch batch;
+    hinted_ = doors_.files->changed() || hinted_ || mustLook_;
+    const Nanos pause = (hinted_ && round_.empty() ? kLookSoon : kLookAnyway) + lookCost();
+    if (!lookedAt_ || now - *lookedAt_ >= pause || (rules_.finishAtEnd && round_.empty())) {
+        FS_TRY_STATUS(look(now));
+        if (round_.empty()) planRound(now);
+        batch.end = rules_.finishAtEnd && round_.empty() && !mustLook_;
+    }
+    const std::size_t recordsMax = pacer_.allowed(now);
+    batch.due = pacer_.due(now);
+    for (std::size_t turns = 0; turns < FileShelf::kOpenMax && recordsMax > 0 && !round_.empty();
+         ++turns) {
+        const Number number = round_.front().number;
+        FS_TRY(batch.parsed, takeTurn(bytesMax, recordsMax, now));
+        if (batch.parsed.records.empty()) continue;
+        batch.parsed.origin = ledger_.at(number).file.path;
+        FS_TRY(position_.cursor, ledger_.cursor(number));
+        break;
+    }
+    for (RecordView& record : batch.parsed.records) {
+        record.offset = position_.nextOffset++;
+        position_.byte += record.raw.size();
+    }
+    pacer_.take(batch.parsed.records.size());
+    batch.after = position_;
+    if (now >= nextSight_ || batch.end) batch.sight = sight(now);
+    return batch;
+}
+
+Status FileSetSource::look(Instant now)
+{
+    FS_TRY(FileCensus::Outcome outcome, FileCensus::take(rules_, *doors_.files, shelf_, ledger_));
+    lookedAt_ = now;
+    hinted_ = false;
+    mustLook_ = !outcome.settled || outcome.edited;
+    rules_.first = rules_.first && !outcome.settled;
+    for (const Number number : outcome.changed) {
+        Watch& watch = watches_[number];
+        // A stream that is to end does not run after a file that grows.
+        watch = {now, watch.caughtUp && rules_.finishAtEnd};
+    }
+    return judge(std::move(outcome), now);
+}
+
+Status FileSetSource::judge(FileCensus::Outcome outcome, Instant now)
+{
+    if (!outcome.edited || !seen_.edited || outcome.edited->second != seen_.edited->second)
+        editedAt_ = now;
+    seen_ = std::move(outcome);
+    if (seen_.edited && (rules_.finishAtEnd || now - editedAt_ >= kMayComeBack))
+        return seen_.edited->first;
+    if (seen_.unreadable && !mayGoOn()) return *seen_.unreadable;
+    if (rules_.finishAtEnd && seen_.wanted == 0 && ledger_.marks().empty())
+        return Error{Errc::kNotFound, uri_ + ": no file matches: check the path; a pattern needs quotes, and */ for each folder"};
+    return {};
+}
+
+bool FileSetSource::isDue(Number number, const FileMark& mark, Instant now)
+{
+    if (mark.gone || (!mark.missing && (mark.finished || mark.skipped))) return false;
+    const Watch& watch = watches_.try_emplace(number, Watch{now}).first->second;
+    const bool open = shelf_.find(number) != nullptr;
+    const Nanos quiet = now - watch.changedAt;
+    if (mark.missing) return open || rules_.finishAtEnd || quiet >= kMayComeBack;
+    if (watch.failure) return quiet >= kTryAgain;
+    return !watch.caughtUp
+           || (!rules_.finishAtEnd && (open || (mark.rotated() && quiet >= kWriterHasLeft)));
+}
+
+void FileSetSource::planRound(Instant now)
+{
+    for (const auto& [number, mark] : ledger_.marks())
+        if (isDue(number, mark, now)) round_.push_back({number, mark.file.size});
+    if (doors_.order == FileOrder::kFound) return;
+    std::stable_sort(round_.begin(), round_.end(), [this](const Turn& one, const Turn& other) {
+        const FileMark& a = ledger_.at(one.number);
+        const FileMark& b = ledger_.at(other.number);
+        if (doors_.order == FileOrder::kTime) return a.file.modifiedNs < b.file.modifiedNs;
+        return ::strverscmp(a.family.c_str(), b.family.c_str()) < 0;
+    });
+}
+
+Result<ParsedBatch> FileSetSource::takeTurn(std::size_t bytesMax, std::size_t recordsMax,
+                                            Instant now)
+{
+    const Turn turn = round_.front();
+    round_.pop_front();
+    const FileMark& mark = ledger_.at(turn.number);
+    if (!isDue(turn.number, mark, now)) return ParsedBatch{};
+    if (mark.missing && shelf_.find(turn.number) == nullptr)
+        return mustLook_ ? ParsedBatch{} : giveUp(turn.number);
+    Result<ParsedBatch> parsed = readFile(turn, bytesMax, recordsMax, now);
+    if (parsed.ok()) return parsed;
+    shelf_.close(turn.number);
+    watches_[turn.number] = {now};
+    if (isOtherContent(parsed.error())) {
+        FileMark& changed = ledger_.change(turn.number);
+        changed.missing = changed.cut = true;
+    } else if (parsed.error().code != Errc::kNotFound) {
+        if (!mayGoOn()) return parsed;
+        watches_[turn.number].failure = parsed.error();
+        return ParsedBatch{};
+    }
+    // What follows in this round may be younger than the rest of this file.
+    round_.clear();
+    mustLook_ = true;
+    return ParsedBatch{};
+}
+
+Result<ParsedBatch> FileSetSource::readFile(Turn turn, std::size_t bytesMax, std::size_t recordsMax,
+                                            Instant now)
+{
+    FileMark& mark = ledger_.change(turn.number);
+    FileReader* reader = shelf_.use(turn.number);
+    if (reader == nullptr) {
+        FS_TRY(reader, shelf_.open(turn.number, mark));
+    }
+    FS_TRY(ParsedBatch parsed,
+           reader->read(mark, bytesMax, recordsMax, now).during(mark.file.path));
+    Watch& watch = watches_[turn.number];
+    watch = {parsed.records.empty() ? watch.changedAt : now, reader->source().caughtUp()};
+    if (!watch.caughtUp) {
+        if (reader->source().input().placeOf(mark.byte) <= turn.size) round_.push_front(turn);
+        hinted_ = true;
+        return parsed;
+    }
+    const bool left = (mark.rotated() || mark.missing) && now - watch.changedAt >= kWriterHasLeft;
+    if (!left && !rules_.finishAtEnd) return parsed;
+    if (left) {
+        FS_TRY(parsed, reader->flush(mark).during(mark.file.path));
+    }
+    shelf_.close(turn.number);
+    mark.gone = mark.missing;  // read to its end, so nothing is lost
+    if (mark.gone) watches_.erase(turn.number);
+    return parsed;
+}
+
+ParsedBatch FileSetSource::giveUp(Number number)
+{
+    FileMark& mark = ledger_.change(number);
+    mark.gone = true;
+    watches_.erase(number);
+    ParsedBatch parsed;
+    // Only a file that was being written can have grown unseen.
+    const bool overwritten = !mark.rotated() && (mark.cut || mark.superseded);
+    if (mark.skipped || (mark.finished && !overwritten)) return parsed;
+    RecordView& note = parsed.records.emplace_back();
+    note.raw = parsed.arena.store(printable(mark.file.path.empty() ? uri_ : mark.file.path)
+        + (mark.cut ? " was cut or rewritten" : " was removed or replaced") + " when " + std::to_string(mark.line)
+        + " of its lines were read, and no whole copy lies beside it: if it held more, they are lost\n");
+    reject(note, RejectReason::kLostInput);
+    countRejected(note, true, parsed);
+    parsed.lines = {++mark.line};
+    return parsed;
+}
+
+SourceSight FileSetSource::sight(Instant now)
+{
+    nextSight_ = now + kSightEvery + lookCost();
+    SourceSight sight{{}, "bytes", seen_.unreadable ? seen_.unreadable->message : ""};
+    for (const auto& [number, mark] : ledger_.marks()) {
+        if (mark.gone) continue;
+        SourcePart& part =
+            sight.parts.emplace_back(SourcePart{mark.file.path, mark.file.size, mark.file.size});
+        part.state = mark.skipped   ? "left out: rotated before"
+                     : mark.missing ? "removed or cut"
+                                    : "at its end";
+        if (mark.skipped || mark.finished || mark.missing) continue;
+        FileReader* const reader = shelf_.find(number);
+        const Watch& watch = watches_.try_emplace(number, Watch{now}).first->second;
+        part.position = std::min(
+            part.end, reader != nullptr ? reader->source().input().placeOf(mark.byte) : mark.byte);
+        part.state = watch.failure       ? "cannot be read"
+                     : watch.caughtUp    ? "its last row has no end yet"
+                     : reader != nullptr ? "reading"
+                                         : "waits for its turn";
+        if (watch.failure) sight.waitingFor = watch.failure->message;
+        if (reader != nullptr && watch.caughtUp && reader->source().hasStalled(now))
+            sight.waitingFor = "the row at line " + std::to_string(mark.line + 1) + " of " + mark.file.path + " stays open: a quote without an end holds back the lines behind it: end the row in the source";
+    }
+    for (const auto& [file, why] : seen_.leftOut)
+        sight.parts.push_back({file.path, file.size, file.size, why});
+    if (seen_.wanted == 0 && ledger_.marks().empty())
+        sight.waitingFor = "no file matches " + uri_ + " yet: reading begins when one does";
+    return sight;
+}
+
+}  // namespace
+
+bool isFileSet(const SourceRequest& request, const SourceUri& uri)
+{
+    const SourceDoors* const doors = request.help.doors;
+    if (doors == nullptr || !doors->files || uri.kind != SourceKind::kFile || uri.path == "-")
+        return false;
+    if (!request.resumeAt.cursor.empty()) return true;
+    if (doors->files->kindOf(uri.path) == FileTree::Kind::kOther) return false;
+    return doors->follow || FilePattern::of(*doors->files, uri.path).many;
+}
+
+Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& disk,
+                                            const SourceUri& uri)
+{
+    const SourceDoors& doors = *request.help.doors;
+    const SourcePosition& at = request.resumeAt;
+    FS_TRY(FileShelf shelf, FileShelf::make(request, uri.format).during(request.schema.source));
+    FileLedger ledger(disk, doors.dataDirectory);
+    FS_TRY_STATUS(ledger.load(at.cursor));
+    if (at.cursor.empty() && at.byte > 0) {
+        if (at.hash == 0)
+            return Error{Errc::kStale, "cannot go on with " + request.schema.source + ": nothing is kept by which the file could be known again: read some more of it without --follow first"};
+        ledger.add({.file = {},
+                    .family = {},
+                    .byte = at.byte,
+                    .line = at.line,
+                    .hash = at.hash,
+                    .missing = true});
+    }
+    FileCensus::Rules rules{FilePattern::of(*doors.files, uri.path), doors.follow,
+                            request.finishAtEnd, at.cursor.empty()};
+    return {std::make_unique<FileSetSource>(request, std::move(rules), std::move(shelf),
+                                            std::move(ledger))};
+}
+
+}  // namespace foreshard

@@ -1,0 +1,19 @@
+"""The pages on sources and sinks run as printed. Those that need a server are run by its test."""
+import re
+import unittest
+
+from handbook import blocks, run_page
+from program import ROOT, ProgramTest
+
+
+class ConnectorHandbook(ProgramTest):
+    def test_pages(self):
+        for page in sorted((ROOT / "resources/handbook/connectors").glob("*.md")):
+            commands = "".join(text for language, text in blocks(page) if language == "sh")
+            if not page.stem.endswith("_de") and not re.search(r"\$(BROKERS|NATS|PG)\b", commands):
+                with self.subTest(page.name):
+                    run_page(self, page)
+
+
+if __name__ == "__main__":
+    unittest.main()
