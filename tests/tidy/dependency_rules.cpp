@@ -32,6 +32,7 @@ const FolderTable& allowedFolders()
             {"delivery", {"base", "model"}},
             {"expression", {"base", "model"}},
             {"source", {"base", "model", "env", "wire", "expression"}},
+            {"broker", {"base", "model", "env", "wire", "source"}},
             {"history", {"base", "model", "env"}},
             {"correlation", {"base", "model", "wire"}},
             {"journal", {"base", "model", "env", "wire"}},
@@ -136,17 +137,18 @@ const std::vector<LibraryHome>& libraryHomes()
         {"SQLite",
          {"sqlite3"},
          {"engine/history/", "engine/expression/", "tests/engine/history/", "tests/e2e/"}},
+        {"a broker's client", {"librdkafka/", "nats/"}, {"engine/broker/", "app/bench/", "tests/"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
         {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},
-         {"engine/env/real/", "app/", "tests/"}},
+         {"engine/env/real/", "engine/broker/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
-         {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp", "app/",
-          "tests/", "resources/examples/"}},
+         {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",
+          "engine/broker/broker_address.cpp", "app/", "tests/", "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;
@@ -287,7 +289,8 @@ void checkPurity(const Files& files, Found& found)
                 }
             }
         }
-        if (inAny(file.path, {"engine/env/real/", "engine/predict/torch/"})) continue;
+        if (inAny(file.path, {"engine/env/real/", "engine/predict/torch/", "engine/broker/"}))
+            continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {
                 if (hasWord(file.code[i], word)) {

@@ -1,0 +1,42 @@
+#pragma once
+// A connection to NATS with the user's settings, and owners for the objects of libnats. Any thread.
+#include "engine/base/time.h"
+#include "engine/broker/broker_address.h"
+#include "engine/broker/handle.h"
+
+#include <nats/nats.h>
+#include <string>
+
+namespace foreshard {
+
+using NatsOptions = Handle<natsOptions, natsOptions_Destroy>;
+using NatsConnection = Handle<natsConnection, natsConnection_Destroy>;
+using NatsSubscription = Handle<natsSubscription, natsSubscription_Destroy>;
+using NatsMessage = Handle<natsMsg, natsMsg_Destroy>;
+using JetStream = Handle<jsCtx, jsCtx_Destroy>;
+using JetStreamInfo = Handle<jsStreamInfo, jsStreamInfo_Destroy>;
+using JetStreamConsumerInfo = Handle<jsConsumerInfo, jsConsumerInfo_Destroy>;
+using JetStreamAck = Handle<jsPubAck, jsPubAck_Destroy>;
+
+// How long one connect, write or request may take.
+inline constexpr std::chrono::milliseconds kNatsPatience = 2s;
+
+struct NatsClient {
+    NatsConnection connection;
+    JetStream jetStream;
+};
+
+// Of the settings auth.user, auth.password, auth.token, auth.creds (a file), auth.nkey with
+// auth.seed (a file), tls.required, tls.ca, tls.cert with tls.key (files) and tls.name. Waits for
+// nothing. kInvalid: a setting. REQUIRES: `address` is from withSettingsFile().
+Result<NatsOptions> natsOptionsFor(const BrokerAddress& address);
+
+// Blocks up to kNatsPatience for each server. A connection that is lost stays closed, with nothing
+// kept to be sent later: the caller makes a new one, and so knows when to look at the stream again.
+// kUnavailable: worth another try; kInvalid: a setting, the login or the certificate.
+Result<NatsClient> connectNats(const BrokerAddress& address);
+
+// Why the last call of this thread has failed with `status`, escaped.
+std::string natsReason(natsStatus status);
+
+}  // namespace foreshard

@@ -1,0 +1,201 @@
+"""Kafka and NATS for the tests beside this file. Each belongs to a ProgramTest and ends with it."""
+import collections
+import json
+import os
+import pathlib
+import shutil
+import socket
+import subprocess
+import tempfile
+import uuid
+
+from program import PROGRAM
+
+REAL_KAFKA = os.environ.get("FORESHARD_KAFKA")
+NATS_SERVER = shutil.which("nats-server") or "/usr/sbin/nats-server"
+
+KafkaMessage = collections.namedtuple("KafkaMessage", "partition offset key value headers")
+NatsMessage = collections.namedtuple("NatsMessage", "subject reply headers value")
+
+
+def as_bytes(value):
+    return value if isinstance(value, bytes) else str(value).encode()
+
+
+def to_word(value):
+    return "-" if value is None else "x" + as_bytes(value).hex()
+
+
+def from_word(word):
+    return None if word == "-" else bytes.fromhex(word[1:])
+
+
+class Kafka:
+    """The cluster of FORESHARD_KAFKA; without one, or with `mock`, librdkafka's mock cluster. That
+    has three brokers, keeps 5 MB of a partition, and shows aborted messages to every reader."""
+
+    def __init__(self, test, mock=False):
+        self.real = bool(REAL_KAFKA) and not mock
+        command = [PROGRAM.parents[1] / "tests/kafka_peer"] + [REAL_KAFKA] * self.real
+        self.peer = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                     text=True)
+        test.addCleanup(self.peer.communicate)
+        test.addCleanup(self.peer.kill)
+        self.brokers = self.peer.stdout.readline().strip()
+
+    def ask(self, *words):
+        print(*words, file=self.peer.stdin, flush=True)
+        lines = []
+        while (line := self.peer.stdout.readline()) != "ok\n":
+            assert line, f"kafka_peer has ended at {words}"
+            lines.append(line.split())
+        return lines
+
+    def topic(self, partitions=1, name=None):
+        name = name or f"foreshard-test-{uuid.uuid4().hex[:12]}"
+        self.ask("create", name, partitions)
+        return name
+
+    def send(self, topic, value, partition=0, key=None, time=0, headers=()):
+        """It has arrived after flush(). `headers`: pairs."""
+        print("send", topic, partition, time, to_word(key), to_word(value),
+              *(to_word(part) for pair in headers for part in pair), file=self.peer.stdin)
+
+    def flush(self):
+        self.ask("flush")
+
+    def read(self, topic):
+        """All that a read-committed reader gets, partition by partition."""
+        messages = []
+        for partition, offset, *words in self.ask("read", topic):
+            key, value, *rest = map(from_word, words)
+            headers = {name.decode(): text for name, text in zip(rest[::2], rest[1::2])}
+            messages.append(KafkaMessage(int(partition), int(offset), key, value, headers))
+        return messages
+
+    def committed(self, group, topic):
+        """The group's offset in each partition; negative: none."""
+        return [int(offset) for offset, in self.ask("committed", group, topic)]
+
+    def down(self, *brokers):
+        """This and what follows is for the mock cluster only."""
+        for broker in brokers or (1, 2, 3):
+            self.ask("down", broker)
+
+    def up(self, *brokers):
+        for broker in brokers or (1, 2, 3):
+            self.ask("up", broker)
+
+    def lead(self, topic, partition, broker):
+        """Broker -1: nobody."""
+        self.ask("leader", broker, topic, partition)
+
+    def fail(self, api_key, error_code):
+        """The next request of that kind gets that error; both as in Kafka's protocol."""
+        self.ask("fail", api_key, error_code)
+
+
+class NatsServer:
+    """nats-server with JetStream. After kill(), start() brings it back on its port and files."""
+
+    def __init__(self, test, *arguments):
+        self.test, self.arguments, self.port = test, arguments, -1
+        self.folder = pathlib.Path(tempfile.mkdtemp())
+        test.addCleanup(shutil.rmtree, self.folder)
+        test.addCleanup(self.kill)
+        self.start()
+        self.address = f"127.0.0.1:{self.port}"
+
+    def start(self):
+        self.process = None
+        self.port = self.test.wait_for(self._listening_port)
+
+    def _listening_port(self):
+        if not self.process or self.process.poll() is not None:  # its port may be in use just now
+            self.process = subprocess.Popen(
+                [NATS_SERVER, "-js", "-a", "127.0.0.1", "-p", str(self.port), "-sd", self.folder,
+                 "--ports_file_dir", self.folder, *self.arguments], stderr=subprocess.DEVNULL)
+        try:
+            ports = json.loads((self.folder / f"nats-server_{self.process.pid}.ports").read_text())
+        except (OSError, ValueError):
+            return None
+        return int(ports["nats"][0].rsplit(":", 1)[1])
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
+
+    def client(self, **login):
+        """Good until the server is killed. `login`: fields of CONNECT."""
+        client = NatsClient(self.port, login)
+        self.test.addCleanup(client.close)
+        return client
+
+
+class NatsClient:
+    """Enough of the NATS protocol to fill and to read a stream."""
+
+    def __init__(self, port, login):
+        self.socket = socket.create_connection(("127.0.0.1", port), timeout=60)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.input = self.socket.makefile("rb")
+        self.inbox = f"_INBOX.{uuid.uuid4().hex}"
+        hello = json.dumps({"verbose": False, "headers": True, "no_responders": True, **login})
+        self.socket.sendall(f"CONNECT {hello}\r\nSUB {self.inbox} 1\r\n".encode())
+
+    def close(self):
+        self.input.close()
+        self.socket.close()
+
+    def _send(self, subject, values, headers=None):
+        lines = "".join(f"{name}: {text}\r\n" for name, text in (headers or {}).items())
+        head = f"NATS/1.0\r\n{lines}\r\n".encode() if headers else b""
+        verb = f"HPUB {subject} {self.inbox} {len(head)}" if head else f"PUB {subject} {self.inbox}"
+        self.socket.sendall(b"".join(
+            f"{verb} {len(head) + len(value)}\r\n".encode() + head + value + b"\r\n"
+            for value in map(as_bytes, values)))
+
+    def _receive(self):
+        while True:
+            verb, *words = self.input.readline().decode().split() or ["-ERR", "closed"]
+            if verb == "-ERR":
+                raise ConnectionError(" ".join(words))
+            if verb == "PING":
+                self.socket.sendall(b"PONG\r\n")
+            if verb in ("MSG", "HMSG"):
+                body = self.input.read(int(words.pop()) + 2)[:-2]
+                head = int(words.pop()) if verb == "HMSG" else 0
+                lines = body[:head].decode().split("\r\n")[1:-2]
+                return NatsMessage(words[0], "".join(words[2:]),
+                                   dict(line.split(": ", 1) for line in lines), body[head:])
+
+    def _answer(self):
+        answer = json.loads(self._receive().value)
+        assert "error" not in answer, answer
+        return answer
+
+    def api(self, what, **request):
+        """api("STREAM.INFO.ORDERS")"""
+        self._send(f"$JS.API.{what}", [json.dumps(request) if request else ""])
+        return self._answer()
+
+    def stream(self, name, *subjects, **config):
+        self.api(f"STREAM.CREATE.{name}", name=name, subjects=subjects, **config)
+
+    def publish(self, subject, *values, headers=None):
+        """Returns when a stream has acknowledged them all."""
+        for first in range(0, len(values), 1000):
+            some = values[first:first + 1000]
+            self._send(subject, some, headers)
+            for _ in some:
+                self._answer()
+
+    def read(self, stream):
+        """All messages of the stream, in order."""
+        reader = self.api(f"CONSUMER.CREATE.{stream}", stream_name=stream,
+                          config={"ack_policy": "none"})
+        messages = []
+        while count := min(1000, reader["num_pending"] - len(messages)):
+            self._send(f"$JS.API.CONSUMER.MSG.NEXT.{stream}.{reader['name']}", [count])
+            messages += [self._receive() for _ in range(count)]
+        return messages
