@@ -6,7 +6,7 @@ fs_add_module(app_engine
         retry.cpp sink_binding.cpp source_binding.cpp source_report.cpp stream_words.cpp unused_directory.cpp
     DEPENDS fs_engine_assembly fs_engine_source fs_engine_history
         fs_engine_env_real fs_engine_predict_training fs_engine_sink
-    PRIVATE_DEPENDS nlohmann_json::nlohmann_json)
+    PRIVATE_DEPENDS fs_engine_broker_source nlohmann_json::nlohmann_json)
 target_compile_definitions(fs_app_engine PRIVATE FORESHARD_VERSION="${PROJECT_VERSION}")
 
 # Sanitizers bring an allocator of their own.

@@ -3,6 +3,8 @@
 #include "app/model_keys.h"
 #include "app/program_paths.h"
 #include "app/stream_words.h"
+#include "engine/broker/broker_source.h"
+#include "engine/broker/feed_options.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_file_tree.h"
 #include "engine/model/endpoint.h"
@@ -143,7 +145,8 @@ Status addSources(const RunWords& words, StreamSchema& schema)
     all.insert(all.begin(), words.source);
     for (const std::string& source : all) {
         const auto [name, uri] = splitName(source);
-        schema.sources.push_back({name, uri});
+        if (isBrokerUri(uri)) FS_TRY_STATUS(parseFeedOptions(uri));
+        schema.sources.push_back({name, withoutSecrets(uri)});
     }
     schema.source = schema.sources.front().uri;
     for (const std::string& option : words.sourceOptions) {
@@ -207,6 +210,10 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
     edge.doors->dataDirectory = words.data;
     edge.doors->order = *order;
     edge.doors->follow = words.follow;
+    // Only the door has the passwords: the schema is stored and shown.
+    edge.doors->openBroker = [given = splitName(words.source).second](const auto& request) {
+        return openBrokerSource(given, request);
+    };
     return {};
 }
 

@@ -1,6 +1,7 @@
 #include "app/stream_words.h"
 
 #include "engine/base/crc32c.h"
+#include "engine/broker/feed_options.h"
 #include "engine/source/source_uri.h"
 
 namespace foreshard {
@@ -49,7 +50,7 @@ bool isSameStream(StreamSchema stored, const StreamSchema& wanted)
     const Result<SourceUri> now = parseSourceUri(wanted.source);
     const bool pushed = before.ok() && now.ok() && before->kind == SourceKind::kPushed
                         && now->kind == SourceKind::kPushed && before->format == now->format;
-    if (pushed) stored.source = wanted.source;
+    if (pushed || isSameFeed(stored.source, wanted.source)) stored.source = wanted.source;
     return stored == wanted;
 }
 

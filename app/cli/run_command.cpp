@@ -278,7 +278,7 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
             Tone::kWarning);
     }
     if (outcome.ok() && last.source.end && last.source.nextOffset == 0)
-        say(flags.words.source + " is empty: no record was read: check the path", Tone::kWarning);
+        say(last.source.uri + " is empty: no record was read: check the path", Tone::kWarning);
     if (!flags.report.empty()) {
         if (const Status status = writeReport(flags.report, statusJson(last)); !status.ok()) {
             return reportError(status.error());
@@ -298,7 +298,7 @@ std::string noRestartReason(const std::string& source)
 {
     const Result<SourceUri> uri = parseSourceUri(source);
     const bool comesAgain =
-        !uri.ok() || uri->kind == SourceKind::kSynth || uri->kind == SourceKind::kPushed;
+        !uri.ok() || (uri->kind != SourceKind::kFile && uri->kind != SourceKind::kStandardInput);
     if (comesAgain) return {};
     std::error_code unknown;
     const bool standardInput = uri->kind == SourceKind::kStandardInput;
@@ -382,6 +382,8 @@ void addStreamOptions(CLI::App& command, RunWords& words)
                   "where records come from; FILE may be compressed, a folder, 'logs/*.csv', or - "
                   "(standard input); zmq: takes what "
                   "`foreshard produce` pushes; synth:NAME?rate=R&count=N&seed=S makes them up; "
+                  "kafka:BROKERS/TOPIC[,TOPIC] and nats:URL/STREAM read a broker, with "
+                  "?format=json|csv|bytes|lines, start=latest, on-loss=skip, settings=FILE; "
                   "several files: NAME=URI again and again")
             ->allow_extra_args(false)
             ->required();

@@ -45,6 +45,15 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
     return {std::move(source)};
 }
 
+Result<std::unique_ptr<Source>> openBroker(const SourceRequest& request)
+{
+    const SourceDoors* doors = request.help.doors;
+    if (doors != nullptr && doors->openBroker) return doors->openBroker(request);
+    return Error{Errc::kUnsupported,
+                 "a broker cannot be read here: only `foreshard run` reads one: give a file, such "
+                 "as `foreshard rebuild` writes"};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& disk,
@@ -62,6 +71,8 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
         return openMerged(schema, disk, resumeAt, ratePerSecond, finishAtEnd, help);
     const std::string& name = help.only ? schema.sources.at(*help.only).uri : schema.source;
     FS_TRY(const SourceUri uri, parseSourceUri(name));
+    if (uri.kind == SourceKind::kKafka || uri.kind == SourceKind::kNats)
+        return openBroker({schema, resumeAt, ratePerSecond, finishAtEnd, help});
     std::unique_ptr<Source> source;
     if (uri.kind == SourceKind::kSynth) {
         FS_TRY(const SynthOptions options, synthOptions(uri, schema));

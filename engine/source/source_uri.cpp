@@ -8,6 +8,7 @@ namespace {
 
 constexpr const char* kKnown =
     "use csv:FILE, jsonl:FILE, lines:FILE, - (standard input, -?format=csv|jsonl|lines), "
+    "kafka:BROKERS/TOPIC, nats:URL/STREAM, "
     "zmq:ENDPOINT (producers push) or synth:NAME?seed=1&rate=5000";
 
 std::optional<RecordFormatKind> formatOf(std::string_view name)
@@ -79,6 +80,19 @@ Result<SourceUri> parsePushed(const std::string& uri, std::string_view rest)
     return out;
 }
 
+// Only what its rows look like: the rest, and what is wrong with it, is for engine/broker.
+SourceUri parseBroker(SourceKind kind, std::string_view rest)
+{
+    std::map<std::string, std::string> parameters;
+    parseParameters(rest.substr(rest.find('?') + 1), parameters);
+    SourceUri out;
+    out.kind = kind;
+    const std::string& format = parameters["format"];
+    if (format != "lines")
+        out.format = format == "csv" ? RecordFormatKind::kCsv : RecordFormatKind::kJsonl;
+    return out;
+}
+
 Result<SourceUri> parseSynth(const std::string& uri, std::string_view rest)
 {
     SourceUri out;
@@ -111,11 +125,8 @@ Result<SourceUri> parseSourceUri(const std::string& uri)
     const std::string_view rest = std::string_view(uri).substr(colon + 1);
     if (scheme == "synth") return parseSynth(uri, rest);
     if (scheme == "zmq") return parsePushed(uri, rest);
-    if (scheme == "nats" || scheme == "kafka")
-        return Error{Errc::kUnsupported, "source '" + uri + "' cannot be read: this version has no "
-                                             + scheme
-                                             + " reader: pipe it in and give csv:-, jsonl:- "
-                                               "or lines:-, or a file"};
+    if (scheme == "kafka") return parseBroker(SourceKind::kKafka, rest);
+    if (scheme == "nats") return parseBroker(SourceKind::kNats, rest);
     const auto format = formatOf(scheme);
     if (!format) return invalid(uri, "unknown scheme '" + scheme + "'");
     if (rest.empty()) return invalid(uri, "the file name is missing");

@@ -32,7 +32,7 @@ const FolderTable& allowedFolders()
             {"delivery", {"base", "model"}},
             {"expression", {"base", "model"}},
             {"source", {"base", "model", "env", "wire", "expression"}},
-            {"broker", {"base", "model", "env", "wire", "source"}},
+            {"broker", {"base", "model", "env", "env/real", "wire", "source"}},
             {"history", {"base", "model", "env"}},
             {"correlation", {"base", "model", "wire"}},
             {"journal", {"base", "model", "env", "wire"}},

@@ -183,8 +183,7 @@ void FieldValuesTest::uri_thatIsNotKnown_namesWhatIs_data()
     row("zmq:inproc://x", Errc::kInvalid, "endpoint");
     row("zmq:tcp://127.0.0.1:1?format=csv", Errc::kInvalid, "csv");
     row("zmq:tcp://127.0.0.1:1?fromat=jsonl", Errc::kInvalid, "fromat");
-    row("nats:a/b", Errc::kUnsupported, "nats");
-    row("kafka:a/b", Errc::kUnsupported, "kafka");
+    row("mqtt:a/b", Errc::kInvalid, "kafka");
 }
 
 void FieldValuesTest::uri_thatIsNotKnown_namesWhatIs()

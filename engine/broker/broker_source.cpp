@@ -1,0 +1,269 @@
+#include "engine/broker/broker_source.h"
+
+#include "engine/broker/feed.h"
+#include "engine/env/real/helper_thread.h"
+#include "engine/source/dialect.h"
+#include "engine/source/pacer.h"
+#include "engine/source/row_reader.h"
+
+#include <algorithm>
+#include <span>
+#include <system_error>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kSightEvery = 100ms;
+constexpr Nanos kClosePatience = 3s;
+
+Status checkDialectOfMessages(const StreamSchema& schema)
+{
+    FS_TRY(const Dialect dialect, dialectOf(schema));
+    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
+    const bool ofFiles = !dialect.header || !dialect.columns.empty() || !dialect.comment.empty()
+                         || !dialect.recordStart.empty() || !dialect.encoding.empty();
+    if (!ofFiles) return checkDialect(dialect, uri.format);
+    return Error{
+        Errc::kInvalid,
+        "--no-header, --columns, --comment, --record-start and --encoding are for files: a message "
+        "is one record in UTF-8: leave them out, and name its columns as format=csv&columns=a,b"};
+}
+
+Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, ValueFormat format)
+{
+    if (format == ValueFormat::kLines) return makeLinesFormat(schema, 0);
+    if (!schema.pattern.empty())
+        return Error{Errc::kInvalid,
+                     "--pattern cannot be used: the values are not read as lines: add format=lines "
+                     "to the source"};
+    return format == ValueFormat::kCsv ? makeCsvFormat(schema, 0) : makeJsonlFormat(schema, 0);
+}
+
+class BrokerSource final : public Source {
+public:
+    BrokerSource(const SourceRequest& request, std::unique_ptr<RecordFormat> format)
+        : uri_(request.schema.source),
+          reader_(std::move(format)),
+          pacer_(request.ratePerSecond),
+          position_(request.resumeAt)
+    {
+    }
+    ~BrokerSource() override;
+    Status start(FeedOptions options, MessageRows rows);
+
+    Result<Batch> read(std::size_t bytesMax, Instant now) override;
+    void durable(const SourcePosition& position) override { queue_->setDurable(position); }
+    std::string describe() const override { return uri_; }
+    std::uint64_t openRowLine() const override { return 0; }
+    bool replayable() const override { return true; }
+    bool comparable() const override { return false; }
+    bool continues() const override { return false; }
+
+private:
+    using Entries = std::span<const FeedChunk::Entry>;
+
+    bool hasEntries();
+    void takeEntries(std::size_t rowsMax, ParsedBatch& out);
+    void addHeader(ParsedBatch& out);
+    void follow(Entries entries, std::span<RecordView> records, ByteArena& arena);
+    std::int64_t heldBackAt(std::size_t reading) const;
+    SourceSight sight() const;
+
+    std::string uri_;
+    RowReader reader_;
+    Pacer pacer_;
+    SourcePosition position_;
+    Bytes headerLine_;
+    bool rowsAreJson_ = false;
+    FeedState state_;                     // with the places of what was handed to the edge
+    std::vector<std::int64_t> latestMs_;  // of each partition
+    FeedChunk chunk_;
+    Entries entriesLeft_;  // of chunk_
+    BytesView rowsLeft_;   // likewise
+    std::vector<RowCut> cuts_;
+    Instant nextSight_;
+    std::shared_ptr<FeedQueue> queue_ = std::make_shared<FeedQueue>();
+    std::thread thread_;
+};
+
+BrokerSource::~BrokerSource()
+{
+    if (!thread_.joinable()) return;
+    if (queue_->close(kClosePatience))
+        thread_.join();
+    else
+        thread_.detach();  // it owns all that it uses
+}
+
+Status BrokerSource::start(FeedOptions options, MessageRows rows)
+{
+    headerLine_ = rows.headerLine();
+    if (!headerLine_.empty()) FS_TRY_STATUS(reader_.format().readHeader(headerLine_));
+    rowsAreJson_ = options.format == ValueFormat::kJson || options.format == ValueFormat::kBytes;
+    if (position_.nextOffset > 0) {
+        FS_TRY(state_.partitions, decodeCursor(position_.cursor));
+        durable(position_);
+    }
+    const auto makeFeed = options.address.kind == BrokerKind::kKafka ? makeKafkaFeed : makeNatsFeed;
+    auto out = std::make_shared<FeedWriter>(std::move(options), std::move(rows), queue_,
+                                            state_.partitions, position_.nextOffset);
+    FS_TRY(std::shared_ptr<Feed> made, makeFeed(*out));
+    try {
+        thread_ = startHelperThread("fs-feed", [out, feed = std::move(made)]() mutable {
+            runFeed(*feed, *out);
+            feed.reset();
+            out->queue().leave();
+        });
+    } catch (const std::system_error&) {
+        return Error{Errc::kIo,
+                     "the thread that reads the broker cannot start: there are too many: raise the "
+                     "limit (ulimit -u)"};
+    }
+    return {};
+}
+
+Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
+{
+    Batch batch;
+    const std::size_t rowsMax = pacer_.allowed(now);
+    batch.due = pacer_.due(now);
+    const std::vector<RecordView>& records = batch.parsed.records;
+    const std::uint64_t begin = position_.byte;
+    while (hasEntries() && records.size() < rowsMax && position_.byte - begin < bytesMax)
+        takeEntries(rowsMax - records.size(), batch.parsed);
+    pacer_.take(records.size());
+    if (entriesLeft_.empty() && state_.outcome) {
+        batch.end = state_.outcome->ok();
+        if (!batch.end && records.empty()) return state_.outcome->error();
+    }
+    if (!records.empty()) position_.cursor = encodeCursor(state_.partitions);
+    batch.after = position_;
+    batch.parsed.absentField = reader_.format().absentField();
+    if (now >= nextSight_ || batch.end) {
+        nextSight_ = now + kSightEvery;
+        batch.sight = sight();
+    }
+    return batch;
+}
+
+bool BrokerSource::hasEntries()
+{
+    FeedQueue::Taken taken = queue_->take(entriesLeft_.empty());
+    if (taken.state) {
+        std::vector<LogPartition>& theirs = taken.state->partitions;
+        state_.partitions.resize(theirs.size());
+        for (std::size_t i = 0; i < theirs.size(); ++i)
+            theirs[i].place = state_.partitions[i].place;
+        latestMs_.resize(theirs.size(), kNoTime);
+        state_ = std::move(*taken.state);
+    }
+    if (taken.chunk) {
+        chunk_ = std::move(*taken.chunk);
+        entriesLeft_ = chunk_.entries;
+        rowsLeft_ = chunk_.rows;
+    }
+    return !entriesLeft_.empty();
+}
+
+void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
+{
+    cuts_.clear();
+    std::size_t count = 0;
+    std::size_t bytes = 0;
+    for (; count < entriesLeft_.size() && cuts_.size() < rowsMax; ++count) {
+        const FeedChunk::Entry& entry = entriesLeft_[count];
+        if (entry.rowBytes > 0) cuts_.push_back({entry.rowBytes, entry.reason, true, rowsAreJson_});
+        bytes += entry.rowBytes;
+    }
+    if (bytes > 0 && position_.nextOffset == 0 && !headerLine_.empty()) addHeader(out);
+    const bool whole = bytes == chunk_.rows.size() && bytes >= ByteArena::kAdoptedMin;
+    const BytesView block = whole ? out.arena.adopt(std::exchange(chunk_.rows, {}))
+                                  : out.arena.store(rowsLeft_.substr(0, bytes));
+    out.records.resize(out.records.size() + cuts_.size());
+    out.lines.resize(out.records.size());
+    const auto records = std::span(out.records).last(cuts_.size());
+    reader_.read(block, cuts_, position_, records, std::span(out.lines).last(cuts_.size()), out);
+    follow(entriesLeft_.first(count), records, out.arena);
+    entriesLeft_ = entriesLeft_.subspan(count);
+    rowsLeft_.remove_prefix(bytes);
+}
+
+void BrokerSource::addHeader(ParsedBatch& out)
+{
+    RecordView& header = out.records.emplace_back();
+    header.kind = RecordKind::kHeader;
+    header.raw = out.arena.store(headerLine_);
+    out.lines.push_back(1);
+    pass(position_, header.raw, {});
+}
+
+// Moves the partitions on, and gives each record what depends on its partition.
+void BrokerSource::follow(Entries entries, std::span<RecordView> records, ByteArena& arena)
+{
+    auto next = records.begin();
+    std::size_t heldFor = FeedChunk::kNoPartition;
+    std::int64_t heldAtMs = kNoTime;
+    for (const FeedChunk::Entry& entry : entries) {
+        if (entry.partition == FeedChunk::kNoPartition) {
+            ++next;
+            continue;
+        }
+        LogPartition& partition = state_.partitions[entry.partition];
+        partition.place = entry.after;
+        if (entry.rowBytes == 0) continue;
+        RecordView& record = *next++;
+        if (rowsAreJson_ && isFault(record.reason) && record.raw.starts_with('{')) {
+            const Bytes row = withOrigin(
+                record.raw, partition.id.name() + "@" + std::to_string(entry.after.next - 1));
+            position_.byte += row.size() - record.raw.size();
+            record.raw = arena.store(row);
+        }
+        if (record.streamTimeMs == kNoTime) continue;
+        if (std::exchange(heldFor, entry.partition) != entry.partition)
+            heldAtMs = heldBackAt(heldFor);
+        latestMs_[heldFor] = std::max(latestMs_[heldFor], record.streamTimeMs);
+        record.streamTimeMs = std::min(record.streamTimeMs, heldAtMs);
+    }
+}
+
+// A backlog comes in long runs of one partition, which must not make the others' records late.
+std::int64_t BrokerSource::heldBackAt(std::size_t reading) const
+{
+    std::int64_t ms = INT64_MAX;
+    for (std::size_t i = 0; i < state_.partitions.size(); ++i) {
+        const LogPartition& other = state_.partitions[i];
+        if (i != reading && other.place.next < other.end) ms = std::min(ms, latestMs_[i]);
+    }
+    return ms;
+}
+
+SourceSight BrokerSource::sight() const
+{
+    SourceSight sight{{}, "messages", state_.waitingFor};
+    for (const LogPartition& one : state_.partitions) {
+        const std::uint64_t next = one.place.next;
+        const char* state = next < one.end ? "reading" : "at its end";
+        sight.parts.push_back(
+            {one.id.name(), next, std::max(next, one.end), one.waits ? "waiting" : state});
+    }
+    return sight;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
+                                                 const SourceRequest& request)
+{
+    FS_TRY(FeedOptions options, parseFeedOptions(uri));
+    FS_TRY(options.address, withSettingsFile(options.address));
+    options.finishAtEnd = request.finishAtEnd;
+    FS_TRY_STATUS(checkDialectOfMessages(request.schema));
+    FS_TRY(MessageRows rows, MessageRows::make(options, request.schema));
+    FS_TRY(std::unique_ptr<RecordFormat> format, makeFormat(request.schema, options.format));
+    auto source = std::make_unique<BrokerSource>(request, std::move(format));
+    FS_TRY_STATUS(source->start(std::move(options), std::move(rows)));
+    return std::unique_ptr<Source>(std::move(source));
+}
+
+}  // namespace foreshard

@@ -1,0 +1,103 @@
+#include "engine/broker/cursor_core.h"
+
+#include "engine/source/readable.h"
+#include "engine/wire/little_endian.h"
+
+namespace foreshard {
+namespace {
+
+constexpr std::uint8_t kVersion = 1;
+constexpr std::uint8_t kMore = 0x80;
+
+// LEB128.
+void appendVarint(Bytes& out, std::uint64_t number)
+{
+    for (; number >= kMore; number >>= 7U)
+        out.push_back(static_cast<char>(number | kMore));
+    out.push_back(static_cast<char>(number));
+}
+
+std::uint64_t takeVarint(NumberReader& reader)
+{
+    std::uint64_t number = 0;
+    for (unsigned shift = 0; shift < 64; shift += 7) {
+        const std::uint64_t byte = reader.take<std::uint8_t>();
+        number |= (byte % kMore) << shift;
+        if (byte < kMore) break;
+    }
+    return number;
+}
+
+}  // namespace
+
+std::string PartitionId::name() const
+{
+    return readable(topic, 255) + (number == kWhole ? "" : "/" + std::to_string(number));
+}
+
+Bytes encodeCursor(const std::vector<LogPartition>& partitions)
+{
+    Bytes out;
+    appendNumber(out, kVersion);
+    BytesView before;
+    for (const LogPartition& one : partitions) {
+        if (one.place.next == 0) continue;
+        const BytesView topic = one.id.topic == before ? BytesView() : BytesView(one.id.topic);
+        before = one.id.topic;
+        appendVarint(out, topic.size());
+        out.append(topic);
+        appendVarint(out, static_cast<std::uint32_t>(one.id.number) + 1U);
+        appendVarint(out, one.place.next);
+        appendVarint(out, one.place.next - one.place.behindLast);
+        appendNumber(out, one.place.lastChecksum);
+    }
+    return out;
+}
+
+Result<std::vector<LogPartition>> decodeCursor(BytesView cursor)
+{
+    std::vector<LogPartition> partitions;
+    NumberReader reader(cursor);
+    bool good = reader.take<std::uint8_t>() == kVersion;
+    for (LogPartition one; good && !reader.rest().empty(); partitions.push_back(one)) {
+        if (const std::uint64_t length = takeVarint(reader); length > 0)
+            one.id.topic = reader.takeBytes(length);
+        one.id.number = static_cast<std::int32_t>(takeVarint(reader) - 1);
+        one.place.next = takeVarint(reader);
+        one.place.behindLast = one.place.next - takeVarint(reader);
+        one.place.lastChecksum = reader.take<std::uint32_t>();
+        good = reader.ok() && !one.id.topic.empty() && one.place.behindLast <= one.place.next
+               && partitions.size() < kPartitionsMax;
+    }
+    if (good) return partitions;
+    return Error{Errc::kCorrupt,
+                 "the buffer boxes do not say where each partition stands: they are of another "
+                 "kind of source: use another --data"};
+}
+
+std::optional<LogLoss> findLoss(const LogPlace& place, const LogBounds& bounds)
+{
+    if (bounds.end < place.next) return LogLoss{LogLoss::Kind::kReplaced, bounds.first};
+    if (bounds.first > place.next) return LogLoss{LogLoss::Kind::kRemoved, bounds.first};
+    return std::nullopt;
+}
+
+std::string describeLoss(const LogPartition& partition, const LogLoss& loss)
+{
+    const std::string name = partition.id.name();
+    const std::string next = std::to_string(partition.place.next);
+    switch (loss.kind) {
+        case LogLoss::Kind::kRemoved:
+            return "offsets " + next + " to " + std::to_string(loss.goOnAt - 1) + " of " + name
+                   + " were gone before they were read: retention or somebody has removed them";
+        case LogLoss::Kind::kDeleted:
+            return name + " is gone with whatever it had from offset " + next
+                   + " on: it was deleted, or this is another cluster";
+        case LogLoss::Kind::kReplaced:
+            break;
+    }
+    return name + " is not the log that was read up to offset " + next
+           + ": it was made anew or cut back, or this is another cluster";
+}
+
+}  // namespace foreshard

@@ -1,0 +1,166 @@
+#include "engine/broker/feed.h"
+
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kChunkBytes = 120U << 10U;
+constexpr Nanos kStateEvery = 50ms;
+constexpr Nanos kBookmarkEvery = 10s;
+
+}  // namespace
+
+FeedWriter::FeedWriter(FeedOptions options, MessageRows rows, std::shared_ptr<FeedQueue> queue,
+                       std::vector<LogPartition> stored, Offset records)
+    : options_(std::move(options)),
+      rows_(std::move(rows)),
+      queue_(std::move(queue)),
+      begun_(records > 0),
+      records_(begun_ || rows_.headerLine().empty() ? records : 1)
+{
+    state_.partitions = std::move(stored);
+    for (std::size_t i = 0; i < state_.partitions.size(); ++i)
+        indexes_[state_.partitions[i].id] = i;
+}
+
+Status FeedWriter::begin(const std::map<PartitionId, LogBounds>& logs)
+{
+    begun_ = true;
+    for (const auto& [id, bounds] : logs) {
+        FS_TRY(const std::size_t index, indexOf(id));
+        passTo(index, options_.startAtLatest ? bounds.end : bounds.first);
+    }
+    // A later start would find another "latest", and leave out what has come between.
+    movedWithoutRow_ = options_.startAtLatest;
+    return {};
+}
+
+Result<std::size_t> FeedWriter::indexOf(const PartitionId& id)
+{
+    if (const auto found = indexes_.find(id); found != indexes_.end()) return found->second;
+    const std::size_t index = state_.partitions.size();
+    if (index >= kPartitionsMax)
+        return Error{Errc::kUnsupported,
+                     id.name() + " cannot be read: one source has at most "
+                         + std::to_string(kPartitionsMax)
+                         + " partitions: share the topics out among several engines"};
+    state_.partitions.push_back({id});
+    nextState_ = {};  // the source must know it before its first entry
+    return indexes_[id] = index;
+}
+
+void FeedWriter::show(std::size_t index, std::uint64_t end, bool waits)
+{
+    LogPartition& partition = state_.partitions[index];
+    if (partition.end == 0 && end > 0) nextState_ = {};  // what lags holds the stream time back
+    partition.end = end;
+    partition.waits = waits;
+}
+
+void FeedWriter::add(std::size_t index, const BrokerMessage& message)
+{
+    const std::size_t before = chunk_.rows.size();
+    const RejectReason reason = rows_.write(message, chunk_.rows);
+    state_.partitions[index].place = {message.offset + 1, message.offset + 1, message.checksum()};
+    addEntry(index, chunk_.rows.size() - before, reason);
+    if (chunk_.rows.size() < kChunkBytes) return;
+    const std::size_t entries = chunk_.entries.size();
+    pushChunk();
+    chunk_.rows.reserve(kChunkBytes + kChunkBytes / 16);
+    chunk_.entries.reserve(entries + entries / 16);
+}
+
+void FeedWriter::passTo(std::size_t index, std::uint64_t next)
+{
+    LogPlace& place = state_.partitions[index].place;
+    if (next <= place.next) return;
+    place.next = next;
+    addEntry(index, 0, RejectReason::kNone);
+}
+
+Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
+{
+    LogPartition& partition = state_.partitions[index];
+    const std::string what = describeLoss(partition, loss);
+    if (loss.kind == LogLoss::Kind::kReplaced && options_.onLoss != OnLoss::kReread)
+        return Error{Errc::kStale, what + ": use another --data, or add on-loss=reread to the source to count all that it has now as new"};
+    if (options_.onLoss == OnLoss::kStop)
+        return Error{Errc::kGap, what + ": add on-loss=skip to the source to go on without"};
+    if (loss.kind != LogLoss::Kind::kRemoved) partition.place = {};
+    partition.place.next = loss.goOnAt;
+    chunk_.rows.append(what).push_back('\n');
+    addEntry(index, what.size() + 1, RejectReason::kLostInput);
+    if (loss.kind == LogLoss::Kind::kRemoved) return {};
+    recordsAtLoss_ = records_;
+    durableCursor_.clear();
+    return {};
+}
+
+const Bytes& FeedWriter::durableCursor()
+{
+    std::optional<SourcePosition> position = queue_->takeDurable();
+    if (position && position->nextOffset >= recordsAtLoss_)
+        durableCursor_ = std::move(position->cursor);
+    return durableCursor_;
+}
+
+void FeedWriter::addEntry(std::size_t index, std::size_t rowBytes, RejectReason reason)
+{
+    chunk_.entries.push_back({state_.partitions[index].place, static_cast<std::uint32_t>(index),
+                              static_cast<std::uint32_t>(rowBytes), reason});
+    movedWithoutRow_ = rowBytes == 0;
+    if (rowBytes > 0) ++records_;
+}
+
+// A cursor becomes durable only with a record. Without one, offsets that held nothing to take
+// would be missed once retention has passed them.
+void FeedWriter::addBookmark()
+{
+    if (!std::exchange(movedWithoutRow_, false)) return;
+    nextBookmark_ = FeedClock::now() + kBookmarkEvery;
+    chunk_.rows.push_back('\n');
+    chunk_.entries.push_back({{}, FeedChunk::kNoPartition, 1, RejectReason::kBlankLine});
+    ++records_;
+}
+
+void FeedWriter::pushChunk()
+{
+    if (const auto now = FeedClock::now(); now >= nextState_) {
+        nextState_ = now + kStateEvery;
+        queue_->publish(state_);
+    }
+    if (!chunk_.entries.empty()) queue_->push(std::exchange(chunk_, {}));
+}
+
+void FeedWriter::flush()
+{
+    if (FeedClock::now() >= nextBookmark_) addBookmark();
+    pushChunk();
+}
+
+void FeedWriter::finish(const Status& outcome)
+{
+    if (outcome.ok()) addBookmark();
+    pushChunk();
+    state_.waitingFor.clear();
+    state_.outcome = outcome;
+    queue_->publish(state_);
+}
+
+void runFeed(Feed& feed, FeedWriter& out)
+{
+    FeedQueue& queue = out.queue();
+    while (!queue.waitForClose(out.isOver() ? kFeedWait : 0ms)) {
+        feed.confirm(false);
+        if (out.isOver()) continue;
+        const Status status = feed.step(queue.waitForRoom(kFeedWait));
+        if (!status.ok() || (out.options().finishAtEnd && feed.isAtEnd()))
+            out.finish(status);
+        else
+            out.flush();
+    }
+    feed.confirm(true);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,96 @@
+#pragma once
+// A Feed talks to one kind of broker and tells a FeedWriter what it finds there. The writer does
+// what all kinds share: rows, places, what becomes of a loss. Both live on the feed's own thread,
+// where a call may wait for the broker for a few seconds.
+#include "engine/broker/feed_options.h"
+#include "engine/broker/feed_queue.h"
+#include "engine/broker/message_rows.h"
+
+#include <chrono>
+#include <map>
+#include <memory>
+
+namespace foreshard {
+
+using FeedClock = std::chrono::steady_clock;
+// How long a feed waits for messages or room before it sees to other things.
+inline constexpr std::chrono::milliseconds kFeedWait = 20ms;
+// Between two tries at a broker that is in trouble.
+inline constexpr std::chrono::milliseconds kFeedRetry = 100ms;
+
+class FeedWriter {
+public:
+    // `stored` is what the cursor says behind so many `records`.
+    FeedWriter(FeedOptions options, MessageRows rows, std::shared_ptr<FeedQueue> queue,
+               std::vector<LogPartition> stored, Offset records);
+
+    const FeedOptions& options() const { return options_; }
+    const std::vector<std::string>& headerNames() const { return rows_.headerNames(); }
+    FeedQueue& queue() const { return *queue_; }
+    // Others name them by their index in here.
+    const std::vector<LogPartition>& partitions() const { return state_.partitions; }
+    bool hasBegun() const { return begun_; }
+    bool isOver() const { return state_.outcome.has_value(); }
+
+    // Chooses where to start in all that there is. REQUIRES: !hasBegun().
+    Status begin(const std::map<PartitionId, LogBounds>& logs);
+    // One that is new stands at 0. kUnsupported: there are too many.
+    Result<std::size_t> indexOf(const PartitionId& id);
+    void show(std::size_t index, std::uint64_t end, bool waits);
+    void waitFor(std::string trouble) { state_.waitingFor = std::move(trouble); }
+
+    // REQUIRES: it is the next one that the log has.
+    void add(std::size_t index, const BrokerMessage& message);
+    // There is nothing to take in front of `next`. Never goes back.
+    void passTo(std::size_t index, std::uint64_t next);
+    // Writes a note and goes on, where the options allow that; else kGap or kStale.
+    Status lose(std::size_t index, const LogLoss& loss);
+
+    // What the broker may be told; empty: nothing. Never a cursor of a log that is gone.
+    const Bytes& durableCursor();
+
+    // Hands over what was written.
+    void flush();
+    // The same for the last time.
+    void finish(const Status& outcome);
+
+private:
+    void addEntry(std::size_t index, std::size_t rowBytes, RejectReason reason);
+    void addBookmark();
+    void pushChunk();
+
+    FeedOptions options_;
+    MessageRows rows_;
+    std::shared_ptr<FeedQueue> queue_;
+    bool begun_;
+    Offset records_;  // of the stream, with those that are written here
+    Offset recordsAtLoss_ = 0;
+    Bytes durableCursor_;
+    FeedState state_;
+    std::map<PartitionId, std::size_t> indexes_;
+    FeedChunk chunk_;
+    bool movedWithoutRow_ = false;
+    FeedClock::time_point nextBookmark_;
+    FeedClock::time_point nextState_;
+};
+
+class Feed {
+public:
+    virtual ~Feed() = default;
+    // Looks at the broker when that is due; with `room`, takes messages, or waits kFeedWait for
+    // some. Trouble that may pass goes to FeedWriter::waitFor(); an error ends the source.
+    virtual Status step(bool room) = 0;
+    // All is taken that was there at the start. REQUIRES: finishAtEnd.
+    virtual bool isAtEnd() const = 0;
+    // Tells the broker what is durable, when that is due. `last`: now, and waits for it.
+    virtual void confirm(bool last) = 0;
+};
+
+// Neither waits. `out` outlives the feed. kInvalid: a setting, the pattern.
+Result<std::unique_ptr<Feed>> makeKafkaFeed(FeedWriter& out);
+Result<std::unique_ptr<Feed>> makeNatsFeed(FeedWriter& out);
+
+// Returns when the queue is closed.
+void runFeed(Feed& feed, FeedWriter& out);
+
+}  // namespace foreshard

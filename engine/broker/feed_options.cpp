@@ -1,0 +1,132 @@
+#include "engine/broker/feed_options.h"
+
+#include "engine/source/nearest_name.h"
+#include "engine/source/readable.h"
+
+#include <algorithm>
+#include <charconv>
+#include <tuple>
+
+namespace foreshard {
+namespace {
+
+using Names = std::vector<std::string>;
+using Option = std::pair<const std::string, std::string>;
+
+Error invalid(const Option& option, const std::string& wanted)
+{
+    return {Errc::kInvalid, "the source's " + option.first + "=" + readable(option.second)
+                                + ": this value is not understood: give " + wanted};
+}
+
+Names listOf(std::string_view text)
+{
+    const std::vector<std::string_view> parts = splitAt(text, ',');
+    return {parts.begin(), parts.end()};
+}
+
+// `words` are in the order of the values of Choice.
+template <class Choice>
+Status choose(const Option& option, const std::string& words, Choice& out)
+{
+    const std::vector<std::string_view> all = splitAt(words, '|');
+    const auto found = std::find(all.begin(), all.end(), option.second);
+    if (found == all.end()) return invalid(option, words);
+    out = static_cast<Choice>(found - all.begin());
+    return {};
+}
+
+// Names become parts of requests that the libraries do not escape.
+bool isName(const std::string& name, std::string_view without)
+{
+    constexpr std::size_t kNameBytesMax = 255;
+    return !name.empty() && name.size() <= kNameBytesMax && readable(name, kNameBytesMax) == name
+           && name.find_first_of(without) == std::string::npos;
+}
+
+constexpr std::string_view kNotInNatsNames = " \"\\/,.*>";
+
+Status takeRefresh(const Option& option, FeedOptions& out)
+{
+    const char* end = option.second.data() + option.second.size();
+    std::int32_t millis = 0;
+    if (std::from_chars(option.second.data(), end, millis).ptr != end || millis < 10
+        || millis > 600'000)
+        return invalid(option, "10 to 600000 milliseconds");
+    out.refresh = std::chrono::milliseconds(millis);
+    return {};
+}
+
+Status takeOption(const Option& option, FeedOptions& out)
+{
+    const auto& [name, value] = option;
+    Names known = {"format", "columns", "keep", "start", "on-loss", "refresh", "settings"};
+    if (out.address.kind == BrokerKind::kKafka)
+        known.emplace_back("group");
+    else
+        known.insert(known.end(), {"consumer", "subject"});
+    if (std::find(known.begin(), known.end(), name) == known.end())
+        return Error{Errc::kInvalid, "there is no parameter " + readable(name) + ": the source "
+                                         + nameAdvice(name, known)};
+    if (name == "format") return choose(option, "json|csv|bytes|lines", out.format);
+    if (name == "start") return choose(option, "earliest|latest", out.startAtLatest);
+    if (name == "on-loss") return choose(option, "stop|skip|reread", out.onLoss);
+    if (name == "refresh") return takeRefresh(option, out);
+    if (name == "columns" || name == "keep") {
+        (name == "keep" ? out.keep : out.columns) = listOf(value);
+        return {};
+    }
+    if (!isName(value, name == "consumer" ? kNotInNatsNames : " \"\\"))
+        return invalid(option, "a plain name");
+    (name == "subject" ? out.subject : out.group) = value;
+    return {};
+}
+
+Status takeTarget(FeedOptions& out)
+{
+    const std::string& target = out.address.target;
+    if (out.address.kind == BrokerKind::kNats) {
+        out.topics = {target};
+        if (isName(target, kNotInNatsNames)) return {};
+        return invalid({"stream", target}, "the name of a stream, and subjects as ?subject=");
+    }
+    if (target.starts_with('^')) {
+        out.topicPattern = target;
+        return {};
+    }
+    out.topics = listOf(target);
+    std::sort(out.topics.begin(), out.topics.end());
+    out.topics.erase(std::unique(out.topics.begin(), out.topics.end()), out.topics.end());
+    for (const std::string& topic : out.topics)
+        if (!isName(topic, " /*^[(|"))
+            return invalid({"topic", topic}, "names, or one pattern that begins with ^");
+    return {};
+}
+
+}  // namespace
+
+Result<FeedOptions> parseFeedOptions(const std::string& uri)
+{
+    FeedOptions out;
+    FS_TRY(out.address, parseBrokerAddress(uri));
+    FS_TRY_STATUS(takeTarget(out));
+    for (const Option& option : out.address.options)
+        FS_TRY_STATUS(takeOption(option, out));
+    if ((out.format == ValueFormat::kCsv) != out.columns.empty()) return out;
+    return Error{Errc::kInvalid,
+                 "the source has only one of format=csv and columns: messages have no header line: "
+                 "write format=csv&columns=NAME,NAME"};
+}
+
+bool isSameFeed(const std::string& storedUri, const std::string& wantedUri)
+{
+    const auto essence = [](const FeedOptions& of) {
+        return std::tie(of.address.kind, of.topics, of.topicPattern, of.subject, of.format,
+                        of.columns, of.keep);
+    };
+    const Result<FeedOptions> stored = parseFeedOptions(storedUri);
+    const Result<FeedOptions> wanted = parseFeedOptions(wantedUri);
+    return stored.ok() && wanted.ok() && essence(*stored) == essence(*wanted);
+}
+
+}  // namespace foreshard

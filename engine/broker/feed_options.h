@@ -1,0 +1,48 @@
+#pragma once
+// What the URI of a kafka: or nats: source asks for. Pure.
+#include "engine/base/time.h"
+#include "engine/broker/broker_address.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+enum class ValueFormat : std::uint8_t {
+    kJson,
+    kCsv,
+    kBytes,
+    kLines
+};
+
+// Each allows what those before it do.
+enum class OnLoss : std::uint8_t {
+    kStop,
+    kSkip,   // goes on behind what was removed
+    kReread  // and reads a log that was replaced from its beginning
+};
+
+struct FeedOptions {
+    BrokerAddress address;
+    std::vector<std::string> topics;  // sorted; of NATS, the stream
+    std::string topicPattern;         // RE2, in the place of `topics`
+    std::string subject;              // NATS: only these of the stream
+    ValueFormat format = ValueFormat::kJson;
+    std::vector<std::string> columns;  // of a CSV value
+    std::vector<std::string> keep;     // fields of the message that go into the row unasked
+    std::string group;                 // Kafka's group, or the durable consumer of NATS
+    bool startAtLatest = false;
+    OnLoss onLoss = OnLoss::kStop;
+    std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
+    bool finishAtEnd = false;                // not of the URI
+};
+
+// kInvalid.
+Result<FeedOptions> parseFeedOptions(const std::string& uri);
+
+// Whether both are of a broker, and make the same rows of the same topics, on whatever servers:
+// the cursor tells whether those have the same messages.
+bool isSameFeed(const std::string& storedUri, const std::string& wantedUri);
+
+}  // namespace foreshard

@@ -1,0 +1,67 @@
+#pragma once
+// KafkaAdmin does all of a Kafka source but fetching: it finds partitions and their bounds, and
+// commits the group's offsets. It has a client of its own, so that no answer waits behind messages.
+// It is no member of the group: one edge reads all partitions. On the feed's thread.
+#include "engine/broker/feed.h"
+#include "engine/broker/kafka_client.h"
+
+#include <map>
+#include <memory>
+#include <set>
+
+namespace re2 {
+class RE2;
+}
+
+namespace foreshard {
+
+// Of one request.
+inline constexpr int kKafkaPatienceMs = 2000;
+
+struct KafkaSurvey {
+    std::set<PartitionId> listed;
+    bool listIsWhole = true;
+    std::map<PartitionId, LogBounds> bounds;  // of those whose leader has answered
+    // The first. kNotFound: no such topic; kInvalid: not allowed; kUnavailable.
+    std::optional<Error> trouble;
+
+    bool isWhole() const { return listIsWhole && bounds.size() == listed.size(); }
+};
+
+class KafkaAdmin {
+public:
+    // `options` outlives it. kInvalid: a setting, the pattern.
+    static Result<std::unique_ptr<KafkaAdmin>> open(const FeedOptions& options);
+    ~KafkaAdmin();
+
+    // Waits for each topic and each leader.
+    KafkaSurvey survey();
+    // As Feed::confirm().
+    void commit(const Bytes& cursor, bool last);
+    // Why the last commit has failed; empty: it has not.
+    const std::string& commitTrouble() const { return commitTrouble_; }
+
+private:
+    using ByLeader = std::map<std::int32_t, std::vector<PartitionId>>;
+
+    explicit KafkaAdmin(const FeedOptions& options);
+    // Null: all topics. False: no broker answers.
+    bool list(rd_kafka_topic_t* topic, ByLeader& leaders, KafkaSurvey& out);
+    void askBounds(const std::vector<PartitionId>& ids, KafkaSurvey& out);
+    Error silence(const std::string& who, rd_kafka_resp_err_t error);
+    void sendCommit(const Bytes& cursor);
+    void hearCommits(int patienceMs);
+
+    const FeedOptions& options_;
+    std::unique_ptr<const re2::RE2> pattern_;
+    std::unique_ptr<KafkaClient> client_;
+    std::vector<KafkaTopic> topics_;
+    KafkaQueue answers_;
+    std::optional<Error> cause_;  // of the silence; the library says it only once
+    Bytes committed_;             // or on its way
+    int commitsOpen_ = 0;
+    FeedClock::time_point nextCommit_;
+    std::string commitTrouble_;
+};
+
+}  // namespace foreshard
