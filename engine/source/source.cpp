@@ -72,7 +72,7 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
     const std::string& name = help.only ? schema.sources.at(*help.only).uri : schema.source;
     FS_TRY(const SourceUri uri, parseSourceUri(name));
     if (uri.kind == SourceKind::kKafka || uri.kind == SourceKind::kNats)
-        return openBroker({schema, resumeAt, ratePerSecond, finishAtEnd, help});
+        return openBroker(request);
     std::unique_ptr<Source> source;
     if (uri.kind == SourceKind::kSynth) {
         FS_TRY(const SynthOptions options, synthOptions(uri, schema));
