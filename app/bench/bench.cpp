@@ -9,6 +9,7 @@
 #include "app/bench/raft_bench.h"
 #include "app/bench/reshard_bench.h"
 #include "app/bench/shard_benches.h"
+#include "app/bench/source_trial.h"
 
 #include <algorithm>
 #include <cmath>
@@ -156,13 +157,14 @@ constexpr KnownBench kKnown[] = {
     {"scale", runScale},       {"latency", runLatency},     {"start", runStart},
     {"produce", runProduce},   {"move", runMove},           {"recovery", runRecovery},
     {"policy", runPolicy},     {"reshard", runReshard},     {"raft", runRaft},
-    {"limits", runLimits}};
+    {"sources", runSources},   {"limits", runLimits}};
 
 Status checkNumbers(const BenchOptions& options)
 {
     const bool good = std::isfinite(options.seconds) && options.seconds > 0
                       && options.seconds <= 600 && options.rounds > 0 && options.records > 0
-                      && options.records <= 100'000'000;
+                      && options.records <= 100'000'000 && options.rows > 0
+                      && options.rows <= 100'000'000;
     if (good) return {};
     return Error{Errc::kInvalid,
                  "bench cannot be run: seconds, rounds or records are out of range: give more "

@@ -28,6 +28,7 @@ struct BenchOptions {
 
     std::uint32_t rounds = 3;
     std::uint64_t records = 2'000'000;      // of 100 bytes; the engine takes them several times
+    std::uint64_t rows = 10'000'000;        // for "sources": from each of them
     std::uint64_t diskBytes = 1ULL << 30U;  // at least so much per round of the disk limit
     WorkWatch watch;  // told how many parts were measured, and never how many there will be
 };

@@ -169,6 +169,10 @@ Result<EngineRound> pipelineRound(const EngineWork& work)
     {
         const Meter meter;
         FS_TRY(const std::unique_ptr<EngineHost> host, EngineHost::start(std::move(options)));
+        if (work.produce) {
+            FS_TRY_STATUS(work.produce());
+            host->stop();
+        }
         if (!host->waitUntilOver(kOverMax)) return tooLong("pipeline");
         result.round = meter.lap(recordsOf(work), recordsOf(work) * BenchStream::kRecordBytes);
         FS_TRY_STATUS(host->outcome().during("pipeline"));

@@ -27,6 +27,8 @@ struct EngineWork {
     bool checked = true;
     // Takes the place of the file's source; may be empty.
     std::function<std::unique_ptr<Source>(std::unique_ptr<Source>)> wrapSource = {};
+    // For a source without an end: pipelineRound() stops the engine when this has returned.
+    std::function<Status()> produce = {};
 };
 struct EngineRound {
     Round round;              // items: records

@@ -17,6 +17,7 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     addOption(*command, "name " + names, options->name, "what is measured")->required();
     command->add_option("--seconds", options->seconds, "length of one part (3)");
     command->add_option("--rounds", options->rounds, "rounds of all parts in turn (3)");
+    command->add_option("--rows", options->rows, "sources: records from each of them (10000000)");
     addOption(*command, "--directory DIR", options->directory,
               "where the files go; removed afterwards, of a killed bench by a later one");
     addOption(*command, "--against CMD", options->against,
