@@ -4,6 +4,7 @@
 #include "engine/model/plain_text.h"
 #include "engine/operator/aggregate_operator.h"
 #include "engine/operator/item_operator.h"
+#include "engine/operator/operator_layout.h"
 #include "engine/operator/sections.h"
 #include "engine/operator/user_operator.h"
 
@@ -13,14 +14,6 @@
 
 namespace foreshard {
 namespace {
-
-// A sink has columns of these names already.
-std::string nameInSink(const std::string& column)
-{
-    static const std::set<std::string> kTaken = {"shard", "n",   "i",        "of",  "offset",
-                                                 "key",   "crc", "operator", "row", "late_record"};
-    return kTaken.contains(column) ? column + '_' : column;
-}
 
 Result<std::unique_ptr<KeyedOperator>> makeMember(const OperatorPlan& plan, const Job& job)
 {

@@ -1,0 +1,42 @@
+#pragma once
+// The outputs of a data directory once more, up to the newest checkpoint of each shard: an engine
+// that starts there sends what follows. No engine may run on it meanwhile. Of one thread.
+#include "engine/archive/archive.h"
+#include "engine/control/log/control_state.h"
+#include "engine/model/output.h"
+#include "engine/model/output_layout.h"
+#include "engine/operator/keyed_operator.h"
+
+namespace foreshard {
+
+class OutputReplay {
+public:
+    // Gets shard, n, rows and packed; its error ends the replay.
+    using Take = std::function<Status(OutputBatch)>;
+
+    // Borrows all of them.
+    OutputReplay(const KeyedOperator& keyed, const ControlState& known)
+        : keyed_(keyed), known_(known)
+    {
+    }
+
+    // kGap: frames are gone that all() needs.
+    Status checkFrames(const Archive& archive) const;
+    // Every output as it was, byte for byte, through all splits and merges. `work` counts bytes.
+    Status all(const Archive& archive, const Take& take, WorkCount& work) const;
+
+    // kBusy: a split or merge is under way, so that a key may be in two checkpoints or in none.
+    Status checkSettled() const;
+    // The results that the checkpoints hold, as one batch of each shard, which may have no rows.
+    Status results(Disk& disk, const DataDirectory& dataDirectory, const OutputLayout& layout,
+                   const Take& take) const;
+
+private:
+    // The last frame whose outputs are wanted.
+    FrameNo lastOf(ShardId shard) const;
+
+    const KeyedOperator& keyed_;
+    const ControlState& known_;
+};
+
+}  // namespace foreshard
