@@ -2,6 +2,8 @@
 
 #include "engine/wire/codec.h"
 
+#include <utility>
+
 namespace foreshard {
 namespace {
 
@@ -12,17 +14,14 @@ constexpr Nanos kProgressEvery = 1s;
 
 SinkDriver::SinkDriver(Env& env, Options options) : env_(env), options_(std::move(options)) {}
 
-SinkDriver::~SinkDriver()
-{
-    env_.network.close(kName);
-    if (file_) static_cast<void>(file_->noteProgress().ok());
-}
+SinkDriver::~SinkDriver() { env_.network.close(kName); }
 
 Status SinkDriver::start()
 {
-    FS_TRY(file_, SinkFile::open(
-                      env_, options_.file, [this] { confirmDurable(); },
-                      [this](const Error& error) { fail(error); }));
+    const SinkTarget::Events events{[this] { confirmDurable(); },
+                                    [this](const Error& error) { fail(error); }};
+    FS_TRY(target_, options_.open ? options_.open(env_, events)
+                                  : FileTarget::open(env_, options_.file, {}, events));
     FS_TRY_STATUS(env_.network.open(
         kName, env_.strand,
         [this](const std::string& from, const Bytes& message) { onMessage(from, message); }));
@@ -32,17 +31,22 @@ Status SinkDriver::start()
 
 void SinkDriver::onMessage(const std::string& from, const Bytes& message)
 {
+    if (const auto description = unpackDescription(message)) return target_->describe(*description);
     const Result<Message> decoded = decode(message);
     if (!decoded.ok() || failed_) return;  // the sender repeats what it needs an answer to
     if (const auto* batch = std::get_if<OutputBatch>(&*decoded)) onBatch(from, *batch);
+    if (std::holds_alternative<SinkAsk>(*decoded)) onAsk(from);
+}
+
+void SinkDriver::onAsk(const std::string& from)
+{
+    const SinkStatus status = target_->status();
     // The engine relies on the answer and may end on it: it asks again until the rows are all
-    // there. Of a full disk it has to hear all the same.
-    if (std::holds_alternative<SinkAsk>(*decoded) && (file_->whole() || file_->full())) {
-        if (const Status status = file_->stillThere(); !status.ok())
-            return fail(status.error().during("sink " + file_->path()));
-        const SinkStatus status{file_->stream(), file_->rows(), file_->durableBytes(), problem()};
-        env_.network.send(kName, from, encode(status));
-    }
+    // there. Of a problem it has to hear all the same.
+    if (!target_->whole() && status.problem.empty()) return;
+    if (const Status there = target_->stillThere(); !there.ok())
+        return fail(there.error().during("sink " + target_->name()));
+    env_.network.send(kName, from, encode(status));
 }
 
 void SinkDriver::fail(const Error& error)
@@ -53,49 +57,44 @@ void SinkDriver::fail(const Error& error)
 
 Status SinkDriver::check(const OutputBatch& batch)
 {
-    if (file_->stream() != 0 && file_->stream() != batch.stream) {
-        return Error{Errc::kInvalid, "sink " + file_->path()
+    const std::uint64_t stream = target_->status().stream;
+    if (stream != 0 && stream != batch.stream) {
+        return Error{Errc::kInvalid, "sink " + target_->name()
                                          + " holds the outputs of another data directory: they "
-                                           "would mix: give this one a file of its own"};
+                                           "would mix: give this one a sink of its own"};
     }
-    if (file_->stream() != 0 && file_->columns() != batch.columns) {
-        return Error{Errc::kInvalid, "sink " + file_->path()
+    if (stream != 0 && target_->columns() != batch.columns) {
+        return Error{Errc::kInvalid, "sink " + target_->name()
                                          + " holds rows with other columns: they would mix: give "
-                                           "these a file of its own"};
+                                           "these a sink of its own"};
     }
-    if (file_->has(batch.shard) >= batch.floor) return {};
-    return Error{Errc::kGap, "sink " + file_->path() + " has the outputs of shard "
-                                 + std::to_string(batch.shard.value) + " up to frame "
-                                 + std::to_string(file_->has(batch.shard)) + ", but had confirmed "
-                                 + std::to_string(batch.floor)
-                                 + ": it is an older copy, or its end was damaged: restore the "
-                                   "newest copy of it and of its .progress"};
+    return checkHolds(batch.shard, target_->has(batch.shard), batch.floor)
+        .during("sink " + target_->name());
 }
 
 void SinkDriver::onBatch(const std::string& from, const OutputBatch& batch)
 {
+    if (!target_->isOpen()) return;
     Waiting to{from, batch.node, batch.epoch, 0};
     if (const Status status = check(batch); !status.ok()) return answer(batch.shard, to, status);
-    if (file_->stream() == 0) {
-        const Status bound = file_->bind(batch.stream, batch.columns);
+    if (target_->status().stream == 0) {
+        const Status bound = target_->bind(batch.stream, batch.columns);
         const bool noSpace = !bound.ok() && bound.error().code == Errc::kNoSpace;
         if (noSpace) return;  // the batch is sent again
         if (!bound.ok()) return fail(bound.error());
     }
-    if (!file_->admits(batch.shard, batch.epoch)) return;  // of an earlier owner
-    const FrameNo has = file_->has(batch.shard);
-    to.confirmed = file_->durable(batch.shard);
+    if (!target_->admits(batch.shard, batch.epoch)) return;  // of an earlier owner
+    const FrameNo has = target_->has(batch.shard);
+    to.confirmed = target_->durable(batch.shard);
     waiting_[batch.shard] = to;
     // A repeated batch, or one is missing before it: the answer tells the sender where to go on.
     if (batch.n <= has || batch.previous > has) return answer(batch.shard, to);
-    if (file_->bytesUnderWay() > kUnderWayMax) return;
-    Result<Bytes> text = rowsText(file_->format(), batch);
-    if (text.ok()) file_->append(batch, std::move(text).value());
+    if (target_->bytesUnderWay() <= kUnderWayMax) target_->append(batch);
 }
 
 void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)
 {
-    OutputTaken taken{{shard, to.epoch}, to.node, file_->durable(shard), {}};
+    OutputTaken taken{{shard, to.epoch}, to.node, target_->durable(shard), {}};
     if (!status.ok()) taken.failure = status.error();
     env_.network.send(kName, to.from, encode(taken));
 }
@@ -103,32 +102,25 @@ void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)
 void SinkDriver::confirmDurable()
 {
     for (auto& [shard, to] : waiting_) {
-        const FrameNo durable = file_->durable(shard);
+        const FrameNo durable = target_->durable(shard);
         if (durable == to.confirmed) continue;
         to.confirmed = durable;
         answer(shard, to);
     }
 }
 
-std::string SinkDriver::problem() const
-{
-    if (!file_->full()) return {};
-    return "the disk of " + file_->path() + " is full: free some space, and it goes on by itself";
-}
-
 void SinkDriver::sayProblem()
 {
-    if (file_->full() == saidFull_) return;
-    saidFull_ = file_->full();
-    if (!options_.log) return;
-    options_.log(saidFull_ ? LogLevel::kWarning : LogLevel::kInfo,
-                 saidFull_ ? problem() : "there is room again for " + file_->path());
+    const std::string problem = target_->status().problem;
+    if (std::exchange(saidProblem_, problem) == problem || !options_.log) return;
+    options_.log(problem.empty() ? LogLevel::kInfo : LogLevel::kWarning,
+                 problem.empty() ? target_->relief() : problem);
 }
 
 void SinkDriver::tick()
 {
-    if (const Status status = file_->noteProgress(); !status.ok())
-        return fail(status.error().during("sink " + file_->path()));
+    if (const Status status = target_->tick(); !status.ok())
+        return fail(status.error().during("sink " + target_->name()));
     sayProblem();
     env_.strand.postAfter(kProgressEvery, lifetime_.guard([this] { tick(); }));
 }

@@ -1,15 +1,15 @@
 #pragma once
-// SinkDriver takes the outputs of all shards into one file. It listens at "sink", drops what it has
-// already, asks for what is missing by saying how far it has come, and confirms what is durable.
-// It runs in the engine's process or in one of its own; nobody minds when it is killed. Lives on
-// its own strand.
+// SinkDriver takes the outputs of all shards into one target. It listens at "sink", drops what it
+// has already, asks for what is missing by saying how far it has come, and confirms what is
+// durable. It runs in the engine's process or in one of its own; nobody minds when it is killed.
+// Lives on its own strand.
 //
-// Bounded: at most kUnderWayMax bytes wait for the disk, also while it is full; what is above is
+// Bounded: at most kUnderWayMax bytes wait for the target, also while it is away; what is above is
 // dropped, and sent again.
 #include "engine/base/log.h"
 #include "engine/env/env.h"
 #include "engine/model/message.h"
-#include "engine/sink/sink_file.h"
+#include "engine/sink/file_target.h"
 
 #include <functional>
 #include <map>
@@ -24,13 +24,14 @@ public:
 
     struct Options {
         SinkFile::Options file;
-        // The file takes no more rows: end this sink. Its next start goes on from what is durable.
+        // Not empty: the target, in the place of `file`.
+        std::function<Result<std::unique_ptr<SinkTarget>>(Env&, SinkTarget::Events)> open = {};
+        // The target takes no more rows: end this sink. The next one goes on from what is durable.
         std::function<void(const Error&)> onFailure;
-        LogSink log = {};  // told when the disk is full, and when it has room again
+        LogSink log = {};  // told of a problem, and when it is over
     };
 
     SinkDriver(Env& env, Options options);
-    // Saves the file's progress: the next start then has less of the file to read.
     ~SinkDriver();
     SinkDriver(const SinkDriver&) = delete;
     SinkDriver& operator=(const SinkDriver&) = delete;
@@ -46,13 +47,12 @@ private:
     };
 
     void onMessage(const std::string& from, const Bytes& message);
+    void onAsk(const std::string& from);
     void onBatch(const std::string& from, const OutputBatch& batch);
     // Why the batch can never be taken; ok when it can.
     Status check(const OutputBatch& batch);
     void answer(ShardId shard, const Waiting& to, const Status& status = {});
     void confirmDurable();
-    // What keeps the sink from taking rows; empty when nothing does.
-    std::string problem() const;
     void sayProblem();
     void fail(const Error& error);
     void tick();
@@ -60,9 +60,9 @@ private:
     Env& env_;
     Options options_;
     Lifetime lifetime_;
-    std::unique_ptr<SinkFile> file_;
+    std::unique_ptr<SinkTarget> target_;
     std::map<ShardId, Waiting> waiting_;  // the sender to answer when more rows are durable
-    bool saidFull_ = false;
+    std::string saidProblem_;
     bool failed_ = false;
 };
 

@@ -1,7 +1,8 @@
 #include "engine/sink/sink_file.h"
 
 #include "engine/base/crc32c.h"
-#include "engine/sink/sink_uri.h"
+#include "engine/sink/closed_files.h"
+#include "engine/sink/stream_description.h"
 #include "engine/wire/codec.h"
 
 #include <algorithm>
@@ -47,6 +48,21 @@ Result<std::uint32_t> crcOf(Input& file, std::uint64_t from, std::uint64_t to)
         from += chunk.data.size();
     }
     return crc;
+}
+
+// A rotation that the progress does not count has not happened. kNotFound: there was none.
+Result<std::unique_ptr<File>> takeRotationBack(Disk& disk, const std::string& path,
+                                               std::uint64_t rotations)
+{
+    const ClosedFiles closed(path);
+    FS_TRY_STATUS(disk.rename(closed.pathOf({rotations + 1, true}), path));
+    FS_TRY_STATUS(disk.syncDirectory(closed.folder()));
+    return disk.open(path, OpenMode::kAppend);
+}
+
+std::string restoreOrResink()
+{
+    return std::string("restore the file and its .progress from one copy, or ") + kResinkAdvice;
 }
 
 }  // namespace
@@ -97,6 +113,11 @@ Status SinkFile::openFiles()
         Result<SinkProgress> progress = decodeSinkProgress(*noted);
         if (!progress.ok()) return progress.error().during("read " + sinkProgressPath(path()));
         progress_ = std::move(progress).value();
+        if (!file.ok() && progress_.bytes > 0)
+            file = takeRotationBack(env_.disk, path(), rotations());
+        else if (!file.ok() && rotations() > 0)
+            file = env_.disk.open(path(), OpenMode::kCreate);
+        if (!file.ok() && file.error().code != Errc::kNotFound) return file.error();
         FS_TRY_STATUS(checkKnownPart(file.ok() ? (*file)->size() : 0));
     }
     if (file.ok()) file_ = std::move(file).value();
@@ -109,8 +130,7 @@ Status SinkFile::openFiles()
         if (crc != progress_.tailCrc) {
             return Error{Errc::kCorrupt,
                          path() + " was changed before offset " + std::to_string(durableBytes_)
-                             + ": something else wrote to it: restore the file and its .progress "
-                               "from one copy"};
+                             + ": something else wrote to it: " + restoreOrResink()};
         }
     }
     FS_TRY(Bytes tail, readTail());
@@ -144,8 +164,7 @@ Status SinkFile::checkKnownPart(std::uint64_t size) const
     if (size >= progress_.bytes) return {};
     return Error{Errc::kGap, path() + " has " + std::to_string(size) + " bytes where "
                                  + std::to_string(progress_.bytes)
-                                 + " were durable: it was cut or replaced: restore the file and "
-                                   "its .progress from one copy"};
+                                 + " were durable: it was cut or replaced: " + restoreOrResink()};
 }
 
 Result<Bytes> SinkFile::readTail()
@@ -177,8 +196,7 @@ Result<std::size_t> SinkFile::scan(BytesView text)
             return Error{Errc::kCorrupt, path() + " at offset "
                                              + std::to_string(durableBytes_ + position)
                                              + " has a row that does not follow the one before: "
-                                               "something else wrote to it: restore the file and "
-                                               "its .progress from one copy"};
+                                               "something else wrote to it: " + restoreOrResink()};
         }
         position += row->bytes;
         if (!tracker.whole()) continue;
@@ -272,6 +290,37 @@ void SinkFile::append(const OutputBatch& batch, Bytes text)
     });
 }
 
+// In steps, each of which may be tried again on a full disk. The new progress is the commit.
+void SinkFile::rotate(std::function<void()> done)
+{
+    FS_CHECK(whole() && underWayBytes_ == 0);
+    const auto step = [this](DurableAppender::Step work) {
+        writer_.run(std::move(work), [this](const Error& error) { fail(error); });
+    };
+    const ClosedFiles closed(path());
+    step([this] { return stillThere(); });
+    step([this] { return writeProgress(durableBytes_, false); });
+    step([this, closed] {
+        return env_.disk.rename(path(), closed.pathOf({rotations() + 1, true}));
+    });
+    step([this, closed]() -> Status {
+        FS_TRY_STATUS(env_.disk.syncDirectory(closed.folder()));
+        SinkProgress next = progressAt(0);
+        ++next.rotations;
+        next.begunMs = 0;
+        FS_TRY_STATUS(note(next));
+        progress_ = std::move(next);
+        durableBytes_ = 0;
+        return {};
+    });
+    step([this]() -> Status {
+        FS_TRY(file_, env_.disk.open(path(), OpenMode::kCreate));
+        return {};
+    });
+    step([this] { return cutBack(); });
+    write(sinkHeader(options_.format, progress_.columns), std::move(done));
+}
+
 void SinkFile::write(Bytes text, std::function<void()> durable)
 {
     underWayBytes_ += text.size();
@@ -312,6 +361,8 @@ SinkProgress SinkFile::progressAt(std::uint64_t bytes) const
     progress.format = options_.format;
     progress.columns = progress_.columns;
     progress.bytes = bytes;
+    progress.rotations = progress_.rotations;
+    progress.begunMs = progress_.begunMs;
     for (const auto& [id, shard] : shards_)
         progress.shards.push_back({id, shard.epoch, std::max(shard.durable, shard.found)});
     return progress;
@@ -336,15 +387,14 @@ Status SinkFile::note(const SinkProgress& progress)
 Status SinkFile::stillThere()
 {
     if (failed_ || redoing_ || writer_.waiting()) return {};
-    constexpr const char* kNext =
-        ": the file of a sink is not rotated while it is written: restore it and its .progress "
-        "from one copy, or begin with a new file and a new data directory";
+    const std::string next =
+        ": a sink rotates its file itself, with ?rotate=: " + restoreOrResink();
     const Result<std::unique_ptr<Input>> file = env_.disk.openInput(path());
     if (!file.ok()) {
         // Anything else the next append will say.
         failed_ = file.error().code == Errc::kNotFound;
         if (!failed_) return {};
-        return Error{Errc::kCorrupt, std::string("it is gone: it was removed or renamed") + kNext};
+        return Error{Errc::kCorrupt, "it is gone: it was removed or renamed" + next};
     }
     const std::uint64_t noted = progress_.bytes;
     const std::uint64_t begin = noted - std::min<std::uint64_t>(noted, kTailBytes);
@@ -353,8 +403,8 @@ Status SinkFile::stillThere()
     if (!tail.ok() || !fresh.ok()) return {};
     if (*tail == progress_.tailCrc && *fresh == newCrc_) return {};
     failed_ = true;
-    return Error{Errc::kCorrupt, "it was cut or overwritten before offset "
-                                     + std::to_string(durableBytes_) + kNext};
+    return Error{Errc::kCorrupt,
+                 "it was cut or overwritten before offset " + std::to_string(durableBytes_) + next};
 }
 
 Status SinkFile::noteProgress()

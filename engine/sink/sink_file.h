@@ -63,6 +63,14 @@ public:
     // the last ones before? kCorrupt: somebody cut, renamed or replaced the file; it takes no more.
     Status stillThere();
 
+    // Makes the file a hidden closed one (closed_files.h) and begins the next; then calls `done`.
+    // REQUIRES: whole(), nothing is under way, and nothing is appended until then.
+    void rotate(std::function<void()> done);
+    std::uint64_t rotations() const { return progress_.rotations; }
+    // When the file got its first row; 0: nobody has said. Kept with the next progress.
+    WallMillis begunMs() const { return progress_.begunMs; }
+    void setBegun(WallMillis ms) { progress_.begunMs = ms; }
+
     const std::string& path() const { return options_.path; }
     SinkFormat format() const { return options_.format; }
     std::uint64_t durableBytes() const { return durableBytes_; }

@@ -97,6 +97,8 @@ void EngineSinkDoor::send(const std::string& from, const std::string& to, Shared
 {
     if (to != kSink) return network_.send(from, to, std::move(message));
     if (!paired_) network_.send(from, to, Bytes(kGreeting) + options_.key);
+    if (from == "control" && !options_.description.empty())
+        network_.send(from, to, withProof(options_.key, SinkWay::kToSink, options_.description));
     network_.send(from, to, withProof(options_.key, SinkWay::kToSink, std::move(message)));
 }
 

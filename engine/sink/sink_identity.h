@@ -40,6 +40,7 @@ public:
         std::function<Status()> onPaired;  // saves the pairing; on the control strand
         // Does this message show that the sink takes what this engine sends?
         std::function<bool(const Bytes& message)> accepts;
+        Bytes description = {};  // goes ahead of whatever control asks the sink; empty: nothing
     };
     EngineSinkDoor(Network& network, Options options);
 

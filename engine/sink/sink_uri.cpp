@@ -2,38 +2,66 @@
 
 #include "engine/model/endpoint.h"
 
+#include <algorithm>
+#include <array>
 #include <string_view>
 
 namespace foreshard {
 namespace {
 
-Error invalid(const std::string& text, const std::string& what)
+using Kind = SinkUri::Kind;
+
+struct Scheme {
+    std::string_view name;
+    Kind kind;
+    std::array<std::string_view, 2> parameters = {};  // beside the mode
+    bool server = false;  // it may have a password, and has its client's parameters, too
+};
+
+constexpr std::array kSchemes = {
+    Scheme{"null:", Kind::kNull},
+    Scheme{"jsonl:", Kind::kFile, {"rotate", "compress"}},
+    Scheme{"csv:", Kind::kFile, {"rotate", "compress"}},
+    Scheme{"zmq:", Kind::kZmq},
+    Scheme{"sqlite:", Kind::kSqlite, {"table", "form"}},
+    Scheme{"postgres:", Kind::kPostgres, {}, true},
+    Scheme{"postgresql:", Kind::kPostgres, {}, true},
+    Scheme{"kafka:", Kind::kKafka, {}, true},
+    Scheme{"nats:", Kind::kNats, {}, true},
+};
+
+Error invalid(const std::string& shown, const std::string& what)
 {
-    return {Errc::kInvalid, "sink " + text + ": " + what
-                                + ": give null:, jsonl:FILE, csv:FILE or zmq:ENDPOINT, and "
-                                  "?mode=committed or ?mode=immediate behind it"};
+    return {Errc::kInvalid,
+        "sink " + shown + ": " + what
+        + ": give null:, jsonl:FILE, csv:FILE, sqlite:FILE?table=T, postgres:CONNINFO?table=T, "
+          "kafka:BROKERS/TOPIC, nats:URL/SUBJECT or zmq:ENDPOINT"};
 }
 
-Status parseKind(SinkUri& uri, const std::string& text)
+Status parseParameters(SinkUri& uri, const Scheme& scheme, std::string_view query)
 {
-    const std::size_t colon = uri.uri.find(':');
-    const std::string kind = uri.uri.substr(0, colon);
-    uri.target = colon == std::string::npos ? "" : uri.uri.substr(colon + 1);
-    if (colon == std::string::npos) return invalid(text, "it has no kind in front");
-    if (kind == "null") {
-        if (!uri.target.empty()) return invalid(text, "null: takes nothing behind it");
-        return {};
+    std::string known = "mode=committed or mode=immediate";
+    for (const std::string_view name : scheme.parameters)
+        if (!name.empty()) known.append(", ").append(name).append("=");
+    const Error wrong{Errc::kInvalid,
+        "sink " + (scheme.server ? "" : uri.uri + " ")
+        + "has a parameter that is not understood: they are NAME=VALUE, joined by &, each once: "
+          "give " + known};
+    for (std::size_t at = 0; at <= query.size();) {
+        const std::string_view part = query.substr(at, query.find('&', at) - at);
+        at += part.size() + 1;
+        const std::string_view name = part.substr(0, part.find('='));
+        const bool taken =
+            scheme.server || name == "mode"
+            || std::count(scheme.parameters.begin(), scheme.parameters.end(), name) > 0;
+        if (!taken || name.empty() || name == part
+            || !uri.parameters.emplace(name, part.substr(name.size() + 1)).second)
+            return wrong;
     }
-    if (kind == "jsonl" || kind == "csv") {
-        uri.kind = SinkUri::Kind::kFile;
-        uri.format = kind == "csv" ? SinkFormat::kCsv : SinkFormat::kJsonl;
-    } else if (kind == "zmq") {
-        uri.kind = SinkUri::Kind::kZmq;
-        if (!uri.target.empty()) FS_TRY_STATUS(checkEndpoint("sink zmq:", uri.target));
-    } else {
-        return invalid(text, "there is no kind " + kind);
-    }
-    if (uri.target.empty()) return invalid(text, "the file or endpoint is missing");
+    const auto mode = uri.parameters.extract("mode");
+    if (!mode || mode.mapped() == nameOf(SinkMode::kCommitted)) return {};
+    if (mode.mapped() != nameOf(SinkMode::kImmediate)) return wrong;
+    uri.mode = SinkMode::kImmediate;
     return {};
 }
 
@@ -41,19 +69,25 @@ Status parseKind(SinkUri& uri, const std::string& text)
 
 Result<SinkUri> parseSinkUri(const std::string& text)
 {
-    constexpr std::string_view kMode = "?mode=";
+    const auto* const scheme =
+        std::find_if(kSchemes.begin(), kSchemes.end(),
+                     [&text](const Scheme& one) { return text.starts_with(one.name); });
+    // What follows may hold a password.
+    if (scheme == kSchemes.end())
+        return invalid(text.substr(0, text.find_first_of(":=")), "it has no known kind in front");
+    const std::size_t query = text.rfind('?');
     SinkUri uri;
-    uri.uri = text;
-    if (const std::size_t query = text.rfind('?'); query != std::string::npos) {
-        uri.uri = text.substr(0, query);
-        const std::string given = text.substr(query);
-        if (given == std::string(kMode) + "immediate") {
-            uri.mode = SinkMode::kImmediate;
-        } else if (given != std::string(kMode) + "committed") {
-            return invalid(text, "'" + given + "' is not understood");
-        }
-    }
-    FS_TRY_STATUS(parseKind(uri, text));
+    uri.kind = scheme->kind;
+    if (scheme->name == "csv:") uri.format = SinkFormat::kCsv;
+    uri.target = text.substr(0, query).substr(scheme->name.size());
+    uri.uri = std::string(scheme->name) + (scheme->server ? "" : uri.target);
+    if (query != std::string::npos)
+        FS_TRY_STATUS(parseParameters(uri, *scheme, text.substr(query + 1)));
+    if (uri.kind == Kind::kNull && !uri.target.empty())
+        return invalid(text, "null: takes nothing behind it");
+    if (uri.kind == Kind::kNull || scheme->server) return uri;
+    if (uri.target.empty()) return invalid(text, "the file or endpoint is missing");
+    if (uri.kind == Kind::kZmq) FS_TRY_STATUS(checkEndpoint("sink zmq:", uri.target));
     return uri;
 }
 

@@ -1,6 +1,7 @@
 #include "engine/sink/sink_verify.h"
 
 #include "engine/base/crc32c.h"
+#include "engine/sink/closed_files.h"
 #include "engine/sink/row_text.h"
 #include "engine/sink/sink_file.h"
 #include "engine/wire/codec.h"
@@ -51,6 +52,7 @@ private:
         const std::string path = sinkProgressPath(path_);
         const Result<Bytes> bytes = disk.readWhole(path);
         if (!bytes.ok() && bytes.error().code != Errc::kNotFound) return bytes.error();
+        if (!bytes.ok() && isClosedFile(path_)) return {};
         if (!bytes.ok()) {
             problem(Errc::kGap,
                     path + " is lost: it was removed, or the file was copied without it: how much "
@@ -70,6 +72,11 @@ private:
     Status begin()
     {
         FS_TRY_STATUS(fill(kStep));
+        if (window_.starts_with("\x1f\x8b") || window_.starts_with("\x28\xb5\x2f\xfd"))
+            return Error{
+                Errc::kInvalid,
+                path_
+                    + " cannot be checked: it is compressed: unpack a copy of it, and check that"};
         const bool json = window_.starts_with('{') || window_.empty();
         report_.format = progress_ ? progress_->format
                          : json    ? SinkFormat::kJsonl
@@ -225,6 +232,7 @@ private:
             const auto it = durable_.find(shard.shard);
             const FrameNo durableN = it == durable_.end() ? 0 : it->second;
             if (durableN == shard.n) continue;
+            if (durableN == 0 && progress_->rotations > 0) continue;  // it is in a closed file
             problem(Errc::kGap,
                     nameOf(shard.shard) + " ends with frame " + std::to_string(durableN)
                         + " where frame " + std::to_string(shard.n)

@@ -51,6 +51,7 @@ const FolderTable& allowedFolders()
             {"node",
              {"base", "model", "env", "wire", "journal", "delivery", "operator", "checkpoint"}},
             {"sink", {"base", "model", "env", "wire"}},
+            {"sink/real", {"base", "model", "env", "env/real", "wire", "sink", "broker"}},
             {"control", kBelowControl},
             {"archive", kBelowArchive},
         };
@@ -136,19 +137,24 @@ const std::vector<LibraryHome>& libraryHomes()
         {"ZeroMQ", {"zmq"}, {"engine/env/real/", "app/", "tests/", "resources/examples/"}},
         {"SQLite",
          {"sqlite3"},
-         {"engine/history/", "engine/expression/", "tests/engine/history/", "tests/e2e/"}},
-        {"a broker's client", {"librdkafka/", "nats/"}, {"engine/broker/", "app/bench/", "tests/"}},
+         {"engine/history/", "engine/expression/", "engine/sink/real/", "tests/engine/history/",
+          "tests/e2e/"}},
+        {"a broker's client",
+         {"librdkafka/", "nats/"},
+         {"engine/broker/", "engine/sink/real/", "app/bench/", "tests/"}},
+        {"libpq", {"libpq"}, {"engine/sink/real/"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
         {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},
-         {"engine/env/real/", "engine/broker/", "app/", "tests/"}},
+         {"engine/env/real/", "engine/broker/", "engine/sink/real/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",
-          "engine/broker/broker_address.cpp", "app/", "tests/", "resources/examples/"}},
+          "engine/broker/broker_address.cpp", "engine/sink/real/file_publisher.cpp", "app/",
+          "tests/", "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;
@@ -289,7 +295,8 @@ void checkPurity(const Files& files, Found& found)
                 }
             }
         }
-        if (inAny(file.path, {"engine/env/real/", "engine/predict/torch/", "engine/broker/"}))
+        if (inAny(file.path, {"engine/env/real/", "engine/predict/torch/", "engine/broker/",
+                              "engine/sink/real/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {

@@ -1,2 +1,3 @@
 fs_add_test(tst_sink SOURCES tst_sink.cpp DEPENDS fs_engine_sink fs_engine_node fs_engine_env_sim)
 fs_add_test(tst_sink_verify SOURCES tst_sink_verify.cpp DEPENDS fs_engine_sink fs_engine_env_real)
+fs_add_test(tst_store SOURCES tst_store.cpp DEPENDS fs_engine_sink_real)

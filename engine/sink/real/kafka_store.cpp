@@ -1,0 +1,298 @@
+#include "engine/sink/real/kafka_store.h"
+
+#include "engine/broker/kafka_client.h"
+#include "engine/sink/row_text.h"
+#include "engine/wire/output_codec.h"
+
+#include <algorithm>
+#include <array>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+constexpr int kPatienceMs = 5000;
+constexpr int kCommitPatienceMs = 30'000;
+constexpr int kStepMs = 100;
+constexpr rd_kafka_resp_err_t kFine = RD_KAFKA_RESP_ERR_NO_ERROR;
+
+Status outcome(rd_kafka_resp_err_t code)
+{
+    if (code == kFine) return {};
+    const std::string why = rd_kafka_err2str(code);
+    if (code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE
+        || code == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE)
+        return Error{Errc::kInvalid,
+            why
+            + ": a row is longer than a message may be: raise message.max.bytes here and "
+              "max.message.bytes of the topic"};
+    constexpr std::array kRefusals = {RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED,
+                                      RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED,
+                                      RD_KAFKA_RESP_ERR_TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                                      RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT,
+                                      RD_KAFKA_RESP_ERR_INVALID_RECORD,
+                                      RD_KAFKA_RESP_ERR_POLICY_VIOLATION,
+                                      RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION};
+    if (std::count(kRefusals.begin(), kRefusals.end(), code) > 0)
+        return Error{Errc::kInvalid,
+            why
+            + ": Kafka refuses it: check the settings, and the rights to TOPIC, TOPIC.foreshard "
+              "and the transactional id foreshard-TOPIC"};
+    // Also of a producer that was fenced: the progress says whether it has a successor.
+    return Error{Errc::kUnavailable,
+                 why + ": Kafka does not go on: check the address, and that the brokers run"};
+}
+
+Status outcome(rd_kafka_error_t* error)
+{
+    return outcome(rd_kafka_error_code(KafkaError(error).get()));
+}
+
+// Asks about topics; as a consumer it reads them, as far as they are committed.
+class TopicClient {
+public:
+    struct Range {
+        std::int64_t begin = 0;
+        std::int64_t end = 0;
+    };
+
+    explicit TopicClient(std::unique_ptr<KafkaClient> client) : client_(std::move(client)) {}
+
+    rd_kafka_t* get() const { return client_->get(); }
+
+    // 0: there is no such topic.
+    Result<int> partitions(const std::string& name)
+    {
+        KafkaMetadata metadata;
+        const rd_kafka_resp_err_t code =
+            rd_kafka_metadata(client_->get(), 0, topic(name), Into(metadata), kPatienceMs);
+        rd_kafka_poll(client_->get(), 0);
+        if (const auto trouble = client_->takeTrouble();
+            code != kFine && trouble && trouble->code == Errc::kInvalid && !heard_)
+            return Error{Errc::kInvalid,
+                         trouble->message + ": check the settings sasl.* and ssl.*"};
+        FS_TRY_STATUS(outcome(code));
+        heard_ = true;
+        if (metadata->topic_cnt == 0
+            || metadata->topics->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+            return 0;
+        FS_TRY_STATUS(outcome(metadata->topics->err));
+        return metadata->topics->partition_cnt;
+    }
+
+    Result<Range> range(const std::string& name, int partition)
+    {
+        Range range;
+        FS_TRY_STATUS(outcome(rd_kafka_query_watermark_offsets(
+            client_->get(), name.c_str(), partition, &range.begin, &range.end, kPatienceMs)));
+        return range;
+    }
+
+    // Of the first partition; empty: it has none. Markers and aborted messages may lie behind it.
+    Result<std::string> lastValue(const std::string& name)
+    {
+        FS_TRY(const Range all, range(name, 0));
+        for (std::int64_t from = all.end; from > all.begin;) {
+            from = std::max(all.begin, from - 4 * (all.end - from + 1));
+            if (rd_kafka_consume_start(topic(name), 0, from) != 0)
+                FS_TRY_STATUS(outcome(rd_kafka_last_error()));
+            Result<std::string> value = readToEnd(topic(name));
+            rd_kafka_consume_stop(topic(name), 0);
+            if (!value.ok() || !value->empty()) return value;
+        }
+        return std::string();
+    }
+
+    // With the cluster's usual numbers, but for a topic of progress.
+    Status create(const std::string& name, bool ofProgress)
+    {
+        std::array<char, 256> unused{};
+        const Handle<rd_kafka_NewTopic_t, rd_kafka_NewTopic_destroy> wanted(rd_kafka_NewTopic_new(
+            name.c_str(), ofProgress ? 1 : -1, -1, unused.data(), unused.size()));
+        if (!wanted) return outcome(RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION);
+        rd_kafka_NewTopic_t* one = wanted.get();
+        if (ofProgress)
+            FS_TRY_STATUS(outcome(rd_kafka_NewTopic_set_config(one, "cleanup.policy", "compact")));
+        const KafkaQueue answers(rd_kafka_queue_new(client_->get()));
+        rd_kafka_CreateTopics(client_->get(), &one, 1, nullptr, answers.get());
+        // The library answers by itself after socket.timeout.ms.
+        const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
+        FS_TRY_STATUS(
+            outcome(answer ? rd_kafka_event_error(answer.get()) : RD_KAFKA_RESP_ERR__TIMED_OUT));
+        std::size_t count = 0;
+        const auto* const results = rd_kafka_CreateTopics_result_topics(
+            rd_kafka_event_CreateTopics_result(answer.get()), &count);
+        const rd_kafka_resp_err_t code = count == 0 ? kFine : rd_kafka_topic_result_error(*results);
+        return code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS ? Status{} : outcome(code);
+    }
+
+private:
+    rd_kafka_topic_t* topic(const std::string& name)
+    {
+        KafkaTopic& known = topics_[name];
+        if (!known) known.reset(rd_kafka_topic_new(client_->get(), name.c_str(), nullptr));
+        return known.get();
+    }
+
+    static Result<std::string> readToEnd(rd_kafka_topic_t* topic)
+    {
+        for (std::string last;;) {
+            const KafkaMessage message(rd_kafka_consume(topic, 0, kPatienceMs));
+            if (message && message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) return last;
+            FS_TRY_STATUS(outcome(message ? message->err : RD_KAFKA_RESP_ERR__TIMED_OUT));
+            last = BytesView(static_cast<const char*>(message->payload), message->len);
+        }
+    }
+
+    std::unique_ptr<KafkaClient> client_;
+    std::map<std::string, KafkaTopic> topics_;
+    bool heard_ = false;
+};
+
+class KafkaStore final : public Store {
+public:
+    explicit KafkaStore(BrokerAddress address)
+        : address_(std::move(address)), progressTopic_(address_.target + ".foreshard")
+    {
+    }
+
+    Status connect() override
+    {
+        producer_.reset();
+        reader_.reset();
+        const KafkaRole reads{RD_KAFKA_CONSUMER,
+                              {{"fetch.wait.max.ms", "10"}, {"enable.sparse.connections", "false"}},
+                              {{"isolation.level", "read_committed"},
+                               {"enable.partition.eof", "true"},
+                               {"allow.auto.create.topics", "false"},
+                               {"auto.offset.reset", "error"}}};
+        FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address_, reads));
+        reader_.emplace(std::move(client));
+        // The partitioner is that of Java's clients.
+        const KafkaRole writes{RD_KAFKA_PRODUCER,
+                               {{"partitioner", "murmur2"}, {"enable.sparse.connections", "false"}},
+                               {{"transactional.id", "foreshard-" + address_.target},
+                                {"allow.auto.create.topics", "false"}}};
+        FS_TRY(client, KafkaClient::open(address_, writes));
+        producer_.emplace(std::move(client));
+        // Left to itself, the library would ask about them a second later.
+        FS_TRY_STATUS(producer_->partitions(progressTopic_));
+        FS_TRY_STATUS(producer_->partitions(address_.target));
+        return {};
+    }
+
+    Result<std::string> read() override
+    {
+        rd_kafka_poll(producer_->get(), 0);
+        FS_TRY(const int partitions, reader_->partitions(progressTopic_));
+        return partitions == 0 ? std::string() : reader_->lastValue(progressTopic_);
+    }
+
+    // Also ends the open transaction of an earlier writer, one way or the other.
+    Status fence() override
+    {
+        return outcome(rd_kafka_init_transactions(producer_->get(), kCommitPatienceMs));
+    }
+
+    Status begin(Clearing /*clearing*/) override
+    {
+        FS_TRY(const TopicClient::Range all, allOffsets());
+        if (all.end > all.begin)
+            return Error{Errc::kInvalid,
+                         "the topic has messages already: outputs would be doubled, or mix with "
+                         "others: delete or empty it, or give another one"};
+        for (const std::string& name : {address_.target, progressTopic_}) {
+            FS_TRY(const int partitions, reader_->partitions(name));
+            if (partitions == 0)
+                FS_TRY_STATUS(
+                    reader_->create(name, name == progressTopic_).during("create topic " + name));
+        }
+        return {};
+    }
+
+    // Retention leaves the ends where they are. They may lag behind a commit for a moment.
+    Status compare(StoreProgress& progress) override
+    {
+        for (int waitedMs = 0; waitedMs < kPatienceMs; waitedMs += kStepMs) {
+            FS_TRY(const TopicClient::Range all, allOffsets());
+            if (static_cast<std::uint64_t>(all.end) >= progress.marks["messages"]) return {};
+            std::this_thread::sleep_for(std::chrono::milliseconds(kStepMs));
+        }
+        return Error{
+            Errc::kGap,
+            std::string("the topic has had fewer messages than were committed: it was deleted: ")
+                + kResinkAdvice};
+    }
+
+    Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) override
+    {
+        transaction_ = std::to_string(progress.writer) + '.' + std::to_string(progress.commits);
+        FS_TRY_STATUS(outcome(rd_kafka_begin_transaction(producer_->get())));
+        for (const OutputBatch& batch : batches) {
+            FS_TRY(const Bytes text, rowsText(SinkFormat::kJsonl, batch));
+            const std::vector<BytesView> lines = splitAt(text, '\n');
+            OutputUnpacker rows(batch.packed);
+            OutputRow row;
+            for (std::size_t i = 0; rows.next(row); ++i)
+                FS_TRY_STATUS(send(address_.target, row.key, lines[i]));
+            progress.marks["messages"] += batch.rows;
+        }
+        // So even a reader of all that is uncommitted sees no progress ahead of its rows.
+        FS_TRY_STATUS(outcome(rd_kafka_flush(producer_->get(), kCommitPatienceMs)));
+        FS_TRY_STATUS(send(progressTopic_, "progress", progressText(progress)));
+        return outcome(rd_kafka_commit_transaction(producer_->get(), kCommitPatienceMs));
+    }
+
+private:
+    // Summed over the partitions.
+    Result<TopicClient::Range> allOffsets()
+    {
+        TopicClient::Range all;
+        FS_TRY(const int partitions, reader_->partitions(address_.target));
+        for (int i = 0; i < partitions; ++i) {
+            FS_TRY(const TopicClient::Range range, reader_->range(address_.target, i));
+            all = {all.begin + range.begin, all.end + range.end};
+        }
+        return all;
+    }
+
+    Status send(const std::string& topic, BytesView key, BytesView value)
+    {
+        const std::int32_t anyPartition = -1;
+        const std::array<rd_kafka_vu_t, 6> parts = {{
+            {RD_KAFKA_VTYPE_TOPIC, {.cstr = topic.c_str()}},
+            {RD_KAFKA_VTYPE_PARTITION, {.i32 = topic == progressTopic_ ? 0 : anyPartition}},
+            {RD_KAFKA_VTYPE_MSGFLAGS, {.i = RD_KAFKA_MSG_F_COPY}},
+            {RD_KAFKA_VTYPE_KEY, {.mem = {const_cast<char*>(key.data()), key.size()}}},
+            {RD_KAFKA_VTYPE_VALUE, {.mem = {const_cast<char*>(value.data()), value.size()}}},
+            {RD_KAFKA_VTYPE_HEADER,
+             {.header = {"foreshard-transaction", transaction_.data(), std::ssize(transaction_)}}},
+        }};
+        for (int waitedMs = 0;; waitedMs += kStepMs) {
+            const KafkaError error(
+                rd_kafka_produceva(producer_->get(), parts.data(), parts.size()));
+            const rd_kafka_resp_err_t code = rd_kafka_error_code(error.get());
+            // The transaction has failed already, and cannot be committed: the attempt says why.
+            if (code == RD_KAFKA_RESP_ERR__STATE)
+                FS_TRY_STATUS(outcome(rd_kafka_commit_transaction(producer_->get(), kPatienceMs)));
+            if (code != RD_KAFKA_RESP_ERR__QUEUE_FULL || waitedMs >= kCommitPatienceMs)
+                return outcome(code);
+            rd_kafka_poll(producer_->get(), kStepMs);
+        }
+    }
+
+    BrokerAddress address_;
+    std::string progressTopic_;
+    std::optional<TopicClient> reader_;
+    std::optional<TopicClient> producer_;
+    std::string transaction_;
+};
+
+}  // namespace
+
+std::unique_ptr<Store> kafkaStore(BrokerAddress address)
+{
+    return std::make_unique<KafkaStore>(std::move(address));
+}
+
+}  // namespace foreshard

@@ -1,0 +1,14 @@
+#pragma once
+// A topic of Kafka as a Store. Rows and progress are one transaction; the progress goes to a
+// compacted topic beside it, as a group's offsets expire and the topic's own messages may.
+#include "engine/broker/broker_address.h"
+#include "engine/sink/store.h"
+
+#include <memory>
+
+namespace foreshard {
+
+// Opens nothing yet. REQUIRES: `address` is from withSettingsFile().
+std::unique_ptr<Store> kafkaStore(BrokerAddress address);
+
+}  // namespace foreshard

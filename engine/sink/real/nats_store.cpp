@@ -1,0 +1,273 @@
+#include "engine/sink/real/nats_store.h"
+
+#include "engine/broker/nats_client.h"
+#include "engine/model/plain_text.h"
+#include "engine/sink/row_text.h"
+
+#include <algorithm>
+#include <sstream>
+
+namespace foreshard {
+namespace {
+
+constexpr const char* kBucket = "foreshard";
+constexpr const char* kHeader = "Foreshard-Behind";
+constexpr const char* kSequence = "sequence";  // the mark of the last message
+constexpr std::size_t kUnansweredMax = 1000;
+
+// The mark that counts the rows which are there of the shard's next frame.
+std::string partMark(ShardId shard) { return "rows." + std::to_string(shard.value); }
+
+Status outcome(natsStatus status, jsErrCode code = {})
+{
+    if (status == NATS_OK) return {};
+    if (status == NATS_MAX_PAYLOAD || code == JSStreamMessageExceedsMaximumErr)
+        return Error{Errc::kInvalid,
+                     "a row is longer than a message may be: raise max_payload of the server, or "
+                     "max_msg_size of the stream"};
+    return Error{Errc::kUnavailable,
+        natsReason(status)
+        + ": JetStream does not go on: check that it runs and has room, and this user's "
+          "permissions"};
+}
+
+Error lost()
+{
+    return {Errc::kGap,
+            std::string("messages that were acknowledged are gone: the stream was deleted or "
+                        "purged, or the server has lost them: purge it, and ")
+                + kResinkAdvice};
+}
+
+class NatsStore final : public Store {
+public:
+    explicit NatsStore(BrokerAddress address) : address_(std::move(address)) {}
+
+    Status connect() override
+    {
+        bucket_.reset();
+        client_.jetStream.reset();
+        FS_TRY(client_, connectNats(address_));
+        return {};
+    }
+
+    Result<std::string> read() override
+    {
+        revision_ = 0;
+        natsStatus status = js_KeyValue(Into(bucket_), jetStream(), kBucket);
+        Handle<kvEntry, kvEntry_Destroy> entry;
+        if (status == NATS_OK) status = kvStore_Get(Into(entry), bucket_.get(), subject());
+        if (status == NATS_NOT_FOUND) return std::string();
+        FS_TRY_STATUS(outcome(status));
+        revision_ = kvEntry_Revision(entry.get());
+        return std::string(BytesView(static_cast<const char*>(kvEntry_Value(entry.get())),
+                                     static_cast<std::size_t>(kvEntry_ValueLen(entry.get()))));
+    }
+
+    Status fence() override { return {}; }
+
+    Status begin(Clearing /*clearing*/) override
+    {
+        FS_TRY_STATUS(findStream());
+        if (!stream_) FS_TRY_STATUS(createStream());
+        FS_TRY_STATUS(findLast());
+        if (last_ != 0)
+            return Error{Errc::kInvalid,
+                         "the subject has messages already: outputs would be doubled, or mix with "
+                         "others: purge it, or give another one"};
+        if (bucket_) return {};
+        kvConfig config;
+        kvConfig_Init(&config);
+        config.Bucket = kBucket;
+        config.Replicas = static_cast<int>(stream_->Config->Replicas);
+        return outcome(js_CreateKeyValue(Into(bucket_), jetStream(), &config));
+    }
+
+    Status compare(StoreProgress& progress) override
+    {
+        FS_TRY_STATUS(findStream());
+        if (!stream_) return lost();
+        FS_TRY_STATUS(findLast());
+        const std::uint64_t noted = progress.marks[kSequence];
+        if (last_ >= noted) return catchUp(progress);
+        const jsStreamConfig& limits = *stream_->Config;
+        const std::uint64_t end = stream_->State.LastSeq;
+        const bool expired =
+            isAlone()
+                ? limits.MaxAge > 0 && end == noted
+                : (limits.MaxAge > 0 || limits.MaxMsgs > 0 || limits.MaxBytes > 0) && end >= noted;
+        return last_ == 0 && expired ? Status{} : lost();
+    }
+
+    Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) override
+    {
+        lastId_.clear();
+        unanswered_ = 0;
+        for (const OutputBatch& batch : batches)
+            FS_TRY_STATUS(publishFrame(batch, progress, &batch == &batches.back()));
+        const std::string text = progressText(progress);
+        const auto size = static_cast<int>(text.size());
+        if (revision_ == 0)
+            return outcome(kvStore_Create(&revision_, bucket_.get(), subject(), text.data(), size));
+        return outcome(
+            kvStore_Update(&revision_, bucket_.get(), subject(), text.data(), size, revision_));
+    }
+
+private:
+    jsCtx* jetStream() const { return client_.jetStream.get(); }
+    const char* subject() const { return address_.target.c_str(); }
+    // The stream has no other subject.
+    bool isAlone() const
+    {
+        return stream_->Config->SubjectsLen == 1 && address_.target == *stream_->Config->Subjects;
+    }
+
+    Status findStream()
+    {
+        stream_.reset();
+        jsOptions options;
+        jsOptions_Init(&options);
+        options.Stream.Info.SubjectsFilter = subject();
+        Handle<jsStreamNamesList, jsStreamNamesList_Destroy> names;
+        const natsStatus status = js_StreamNames(Into(names), jetStream(), &options, nullptr);
+        if (status == NATS_NOT_FOUND) return {};
+        FS_TRY_STATUS(outcome(status));
+        if (names->Count == 0) return {};
+        FS_TRY_STATUS(
+            outcome(js_GetStreamInfo(Into(stream_), jetStream(), *names->List, nullptr, nullptr)));
+        if (stream_->Config->Retention == js_LimitsPolicy) return {};
+        return Error{Errc::kInvalid,
+            "stream " + printable(*names->List)
+            + " removes what was read: after a kill nobody could tell what it has had: use a "
+              "stream whose retention is limits"};
+    }
+
+    Status createStream()
+    {
+        std::string name = address_.target;
+        std::replace(name.begin(), name.end(), '.', '_');
+        const char* subjects = subject();
+        jsStreamConfig config;
+        jsStreamConfig_Init(&config);
+        config.Name = name.c_str();
+        config.Subjects = &subjects;
+        config.SubjectsLen = 1;
+        // The server keeps each id in memory for so long.
+        config.Duplicates = Nanos{10s}.count();
+        return outcome(js_AddStream(Into(stream_), jetStream(), &config, nullptr, nullptr))
+            .during("create stream " + name);
+    }
+
+    Status findLast()
+    {
+        NatsMessage message;
+        const natsStatus status = js_GetLastMsg(Into(message), jetStream(), stream_->Config->Name,
+                                                subject(), nullptr, nullptr);
+        last_ = status == NATS_OK ? natsMsg_GetSequence(message.get()) : 0;
+        return status == NATS_NOT_FOUND ? Status{} : outcome(status);
+    }
+
+    // Goes back frame by frame, to where the progress ends.
+    Status catchUp(StoreProgress& progress)
+    {
+        std::map<ShardId, SinkRow> newest;
+        for (std::uint64_t at = last_; at > progress.marks[kSequence];) {
+            NatsMessage message;
+            const natsStatus status =
+                js_GetMsg(Into(message), jetStream(), stream_->Config->Name, at, nullptr, nullptr);
+            FS_TRY_STATUS(status == NATS_NOT_FOUND ? lost() : outcome(status));
+            const char* header = nullptr;
+            natsMsgHeader_Get(message.get(), kHeader, &header);
+            std::uint64_t stream = 0;
+            std::uint64_t behind = 0;
+            std::istringstream(header == nullptr ? "" : header) >> stream >> behind;
+            const BytesView line(natsMsg_GetData(message.get()),
+                                 static_cast<std::size_t>(natsMsg_GetDataLength(message.get())));
+            const Result<SinkRow> row = readRow(SinkFormat::kJsonl, Bytes(line) + '\n');
+            if (!row.ok() || stream != progress.stream || behind >= at)
+                return Error{Errc::kCorrupt,
+                    "message " + std::to_string(at)
+                    + " is no output of this data directory: something else publishes to the "
+                      "subject: remove that message, or purge the subject and " + kResinkAdvice};
+            newest.emplace(row->shard, *row);
+            if (row->i == row->of)
+                progress.frames[row->shard] = std::max(progress.frames[row->shard], row->n);
+            at = behind;
+        }
+        for (const auto& [shard, row] : newest) {
+            progress.marks.erase(partMark(shard));
+            if (row.i < row.of) progress.marks[partMark(shard)] = row.i;
+        }
+        progress.marks[kSequence] = last_;
+        return {};
+    }
+
+    Status publishFrame(const OutputBatch& batch, StoreProgress& progress, bool isLast)
+    {
+        FS_TRY(const Bytes text, rowsText(SinkFormat::kJsonl, batch));
+        const std::vector<BytesView> lines = splitAt(text, '\n');
+        const std::string behind = std::to_string(progress.stream) + ' ' + std::to_string(last_);
+        const std::string frame =
+            std::to_string(batch.shard.value) + '.' + std::to_string(batch.n) + '.';
+        // The same id in two attempts would let the messages of one follow those of the other.
+        const std::string attempt =
+            '@' + std::to_string(progress.writer) + '.' + std::to_string(progress.commits);
+        const auto part = progress.marks.extract(partMark(batch.shard));
+        if (part && part.mapped() >= batch.rows) return lost();
+        for (std::uint64_t i = part ? part.mapped() : 0; i < batch.rows; ++i) {
+            NatsMessage message;
+            FS_TRY_STATUS(outcome(natsMsg_Create(Into(message), subject(), nullptr, lines[i].data(),
+                                                 static_cast<int>(lines[i].size()))));
+            FS_TRY_STATUS(outcome(natsMsgHeader_Set(message.get(), kHeader, behind.c_str())));
+            FS_TRY_STATUS(publish(message.get(), (frame + std::to_string(i + 1)).append(attempt),
+                                  isLast && i + 1 == batch.rows));
+        }
+        progress.marks[kSequence] = last_;
+        return {};
+    }
+
+    // In a chain, the acknowledgement of a message is that of all before it. Messages of other
+    // subjects would break a chain: there each one is waited for.
+    Status publish(natsMsg* message, std::string id, bool isLast)
+    {
+        const auto set = [message](const char* name, const std::string& value) {
+            return outcome(natsMsgHeader_Set(message, name, value.c_str()));
+        };
+        const bool chained = !lastId_.empty() && isAlone();
+        FS_TRY_STATUS(set("Nats-Msg-Id", id));
+        FS_TRY_STATUS(
+            set(chained ? "Nats-Expected-Last-Sequence" : "Nats-Expected-Last-Subject-Sequence",
+                std::to_string(last_)));
+        if (chained) FS_TRY_STATUS(set("Nats-Expected-Last-Msg-Id", lastId_));
+        lastId_ = std::move(id);
+        if (chained && !isLast && ++unanswered_ < kUnansweredMax) {
+            ++last_;
+            return outcome(natsConnection_PublishMsg(client_.connection.get(), message));
+        }
+        JetStreamAck ack;
+        jsErrCode code{};
+        const natsStatus status = js_PublishMsg(Into(ack), jetStream(), message, nullptr, &code);
+        FS_TRY_STATUS(outcome(status, code));
+        last_ = ack->Sequence;
+        unanswered_ = 0;
+        return {};
+    }
+
+    BrokerAddress address_;
+    NatsClient client_;
+    Handle<kvStore, kvStore_Destroy> bucket_;
+    JetStreamInfo stream_;
+    std::uint64_t revision_ = 0;  // of the progress; 0: there is none
+    std::uint64_t last_ = 0;      // sequence of the subject's last message; 0: it has none
+    std::string lastId_;          // of that, if this commit has sent it
+    std::size_t unanswered_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Store> natsStore(BrokerAddress address)
+{
+    return std::make_unique<NatsStore>(std::move(address));
+}
+
+}  // namespace foreshard

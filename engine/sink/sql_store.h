@@ -1,0 +1,51 @@
+#pragma once
+// SqlStore is tables as a Store. A transaction replaces the progress only if that is still the one
+// that was read: so neither another writer nor a commit that was in doubt can come between.
+#include "engine/sink/sql_tables.h"
+#include "engine/sink/store.h"
+
+#include <memory>
+
+namespace foreshard {
+
+// One connection. Threads and errors are as of Store; kGap: a table or column is not as it was
+// made.
+class SqlConnection {
+public:
+    static constexpr const char* kTableChanged =
+        ": a table was dropped or changed: undo that, or drop it and ";
+
+    virtual ~SqlConnection() = default;
+    virtual SqlDialect dialect() const = 0;
+    // A transaction of the former connection is rolled back.
+    virtual Status connect() = 0;
+    // The first column of the first row, as text; empty: there is none.
+    virtual Result<std::string> run(const SqlStatement& statement) = 0;
+};
+
+class SqlStore final : public Store {
+public:
+    // `name`: under which the progress is kept.
+    SqlStore(std::unique_ptr<SqlConnection> connection, std::string name, SqlTables tables)
+        : connection_(std::move(connection)), name_(std::move(name)), tables_(std::move(tables))
+    {
+    }
+
+    Status connect() override { return connection_->connect(); }
+    Result<std::string> read() override;
+    Status fence() override { return {}; }
+    Status begin(Clearing clearing) override;
+    Status compare(StoreProgress& progress) override;
+    Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) override;
+
+private:
+    Result<bool> hasRows(const SqlTable& table);
+    Status replaceProgress(const std::string& text);
+
+    std::unique_ptr<SqlConnection> connection_;
+    std::string name_;
+    SqlTables tables_;
+    std::string known_;  // the progress that was read or committed last
+};
+
+}  // namespace foreshard
