@@ -19,6 +19,7 @@
 #include "engine/journal/clean_seal.h"
 #include "engine/model/data_directory.h"
 #include "engine/predict/torch_forecaster.h"
+#include "engine/sink/real/targets.h"
 #include "engine/sink/sink_driver.h"
 #include "engine/source/source_doors.h"
 #include "engine/source/source_uri.h"
@@ -116,8 +117,9 @@ Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
     host->disk_->startThreads();
     host->network_ = std::make_unique<ZmqNetwork>();
     if (host->options_.sink.kind == SinkUri::Kind::kZmq) {
+        FS_TRY(const auto stream, describeForSink(*host->disk_, host->options_, host->stream_));
         FS_TRY(host->sinkDoor_,
-               openSinkDoor(*host->network_, host->options_.control.dataDirectory));
+               openSinkDoor(*host->network_, host->options_.control.dataDirectory, stream));
     }
     FS_TRY_STATUS(host->startParts());
     return host;
@@ -468,11 +470,13 @@ Status EngineHost::startSink()
     const SinkUri& sink = options_.sink;
     if (sink.kind == SinkUri::Kind::kNull) return {};
     if (sink.kind == SinkUri::Kind::kZmq) return network_->dial(sink.target, "sink", "control");
+    FS_TRY(const StreamDescription stream, describeForSink(*disk_, options_, stream_));
     sinkStrand_ = std::make_unique<StrandThread>("fs-sink");
     sinkEnv_ = envOn(*sinkStrand_);
     return runOn(*sinkEnv_, [&] {
         SinkDriver::Options options;
-        options.file = {sink.target, sink.format};
+        options.open =
+            std::bind_front(openTarget, TargetOptions{sink, stream, options_.control.log});
         options.onFailure = [this](const Error& e) { stateChanged(EngineState::kFailed, &e); };
         sink_ = std::make_unique<SinkDriver>(*sinkEnv_, std::move(options));
         return sink_->start();

@@ -1,6 +1,8 @@
 #include "app/engine_sink_door.h"
 
 #include "app/private_file.h"
+#include "engine/base/crc32c.h"
+#include "engine/sink/real/targets.h"
 #include "engine/wire/codec.h"
 
 namespace foreshard {
@@ -28,9 +30,19 @@ bool takesRows(const Bytes& message)
     return taken != nullptr && !taken->failure;
 }
 
+// A database may have the tables of several streams, and a server has no place for a secret.
+std::string identityPathOf(const SinkUri& sink)
+{
+    if (sink.kind == SinkUri::Kind::kFile) return sink.target + ".identity";
+    const std::string stem = isOnDisk(sink) ? sink.target : "foreshard-sink";
+    const std::string which = isOnDisk(sink) ? sink.uri.substr(sink.uri.rfind('?')) : sink.uri;
+    return stem + '.' + std::to_string(crc32c(which)) + ".identity";
+}
+
 }  // namespace
 
-Result<std::unique_ptr<Network>> openSinkDoor(Network& network, const DataDirectory& dataDirectory)
+Result<std::unique_ptr<Network>> openSinkDoor(Network& network, const DataDirectory& dataDirectory,
+                                              const StreamDescription& description)
 {
     const std::string secretPath = dataDirectory.sinkSecret();
     const std::string pairedPath = dataDirectory.pairedSink();
@@ -47,13 +59,15 @@ Result<std::unique_ptr<Network>> openSinkDoor(Network& network, const DataDirect
     options.paired = paired.ok();
     options.onPaired = [pairedPath] { return writePrivate(pairedPath, {}); };
     options.accepts = takesRows;
+    options.description = packDescription(description);
     return std::unique_ptr<Network>(std::make_unique<EngineSinkDoor>(network, std::move(options)));
 }
 
-Result<SinkDoor::Options> sinkIdentity(const std::string& file, const std::string& identity,
+Result<SinkDoor::Options> sinkIdentity(const SinkUri& sink, const std::string& identity,
                                        LogSink log)
 {
-    const std::string path = file + ".identity";
+    const std::string file = isOnDisk(sink) ? sink.target : sink.uri;
+    const std::string path = identityPathOf(sink);
     SinkDoor::Options options;
     options.log = std::move(log);
     options.refusal = [file](const Bytes& message) { return refusalOf(file, message); };
@@ -75,7 +89,7 @@ Result<SinkDoor::Options> sinkIdentity(const std::string& file, const std::strin
         return Error{Errc::kInvalid, file + " belongs to another data directory than " + identity
                                          + ": outputs would mix: give this one a file of its own"};
     }
-    if (!known.ok()) FS_TRY_STATUS(writePrivate(path, key));
+    if (!known.ok() && isOnDisk(sink)) FS_TRY_STATUS(writePrivate(path, key));
     options.key = key;
     return options;
 }

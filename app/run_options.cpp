@@ -11,6 +11,7 @@
 #include "engine/model/policy_text.h"
 #include "engine/operator/user_operator.h"
 #include "engine/predict/torch_forecaster.h"
+#include "engine/sink/real/targets.h"
 #include "engine/source/row_shaper.h"
 #include "engine/source/shop_script.h"
 #include "engine/source/source_doors.h"
@@ -318,7 +319,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     edge.boxes.compress = words.compress;
     FS_TRY(edge.boxes.syncEvery, parseDurability(words.durability));
     edge.lowSpaceBytes = words.diskReserve;
-    FS_TRY(options.sink, parseSinkUri(words.sink));
+    FS_TRY(options.sink, resolveSinkUri(words.sink));
     FS_TRY(options.operatorSpec, operatorOf(words));
     FS_TRY(control.policy, parsePolicy(words.policy));
     if (words.routing != "keyed" && words.routing != "class") {

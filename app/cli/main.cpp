@@ -165,6 +165,7 @@ int main(int argc, char** argv)
     addBenchCommand(app, exitCode);
     addCrashPointsCommand(app, exitCode);
     addSinkCommand(app, exitCode);
+    addResinkCommand(app, exitCode);
     addProduceCommand(app, exitCode);
     addMemberCommand(app, exitCode);
     addManualCommands(app, exitCode);

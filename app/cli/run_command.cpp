@@ -528,7 +528,11 @@ void addRunCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--routing keyed|class", words.routing,
               "records go to shards by the hash of their key, or by load class (keyed)");
     addOption(*command, "--rate N|max", words.rate, "records per second (max)");
-    addOption(*command, "--sink null:|jsonl:FILE|csv:FILE|zmq:ENDPOINT", words.sink,
+    addOption(*command,
+              "--sink "
+              "null:|jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS|"
+              "zmq:ENDPOINT",
+              words.sink,
               "where outputs go (null:), with ?mode=committed (usual) or "
               "?mode=immediate");
     addOption(*command, "--durability sync|interval:MS|none", words.durability,

@@ -1,12 +1,15 @@
 // `foreshard sink`: the end of `run --sink zmq:ENDPOINT`, in a process of its own.
+// `foreshard resink`: a sink written anew.
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/engine_sink_door.h"
+#include "app/resink.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"
 #include "engine/model/endpoint.h"
+#include "engine/sink/real/targets.h"
 #include "engine/sink/sink_driver.h"
 #include "engine/sink/sink_uri.h"
 #include "engine/sink/sink_verify.h"
@@ -28,12 +31,12 @@ struct SinkFlags {
     bool json = false;
 };
 
-Result<SinkUri> fileSink(const std::string& text)
+Result<SinkUri> targetOf(const std::string& text)
 {
-    FS_TRY(SinkUri uri, parseSinkUri(text));
-    if (uri.kind == SinkUri::Kind::kFile) return uri;
+    FS_TRY(SinkUri uri, resolveSinkUri(text));
+    if (uri.kind != SinkUri::Kind::kNull && uri.kind != SinkUri::Kind::kZmq) return uri;
     return Error{Errc::kInvalid,
-                 "--out " + text + ": this is no file: give jsonl:FILE or csv:FILE"};
+                 "--out " + uri.uri + ": this keeps no rows: give a file, a database or a broker"};
 }
 
 nlohmann::ordered_json verifyJson(const SinkVerifyReport& report)
@@ -90,14 +93,14 @@ int serveSink(const SinkFlags& flags)
     blockSignals();
     const Status endpoint = checkEndpoint("--listen: listen at", flags.listen);
     if (!endpoint.ok()) return reportError(endpoint.error());
-    const Result<SinkUri> uri = fileSink(flags.out);
+    const Result<SinkUri> uri = targetOf(flags.out);
     if (!uri.ok()) return reportError(uri.error());
     PosixDisk disk;
     SystemRandom random;
     StrandThread strand("fs-sink");
     ZmqNetwork network;
     const LogSink log = [](LogLevel level, std::string_view text) { say(text, toneOf(level)); };
-    Result<SinkDoor::Options> identity = sinkIdentity(uri->target, flags.identity, log);
+    Result<SinkDoor::Options> identity = sinkIdentity(*uri, flags.identity, log);
     if (!identity.ok()) return reportError(identity.error());
     SinkDoor door(network, std::move(*identity));
     Env env{strand, disk, door, random};
@@ -107,7 +110,7 @@ int serveSink(const SinkFlags& flags)
     std::unique_ptr<SinkDriver> sink;
     strand.post([&] {
         SinkDriver::Options options;
-        options.file = {uri->target, uri->format};
+        options.open = std::bind_front(openTarget, TargetOptions{*uri, {}, log});
         options.onFailure = [&failed](const Error& error) { failed.set_value(error); };
         options.log = log;
         sink = std::make_unique<SinkDriver>(env, std::move(options));
@@ -127,16 +130,31 @@ int serveSink(const SinkFlags& flags)
     return status.ok() ? 0 : reportError(status.error());
 }
 
+int runResink(ResinkOptions options)
+{
+    ProgressLine progress("resink", "bytes", errorScreen());
+    options.watch = progress.watch();
+    options.log = [&progress](LogLevel level, std::string_view text) {
+        progress.aside([&] { say(text, toneOf(level)); });
+    };
+    const Result<ResinkReport> report = resink(options);
+    progress.clear();
+    if (!report.ok()) return reportError(report.error());
+    return printOut(std::to_string(report->rows) + " outputs written to " + shown(report->sink)
+                    + "\n");
+}
+
 }  // namespace
 
 void addSinkCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<SinkFlags>();
-    CLI::App* command =
-        app.add_subcommand("sink", "take the outputs of `run --sink zmq:ENDPOINT` into a file");
+    CLI::App* command = app.add_subcommand(
+        "sink", "take the outputs of `run --sink zmq:ENDPOINT` into a file, database or broker");
     addOption(*command, "--listen ENDPOINT", flags->listen, "endpoint, e.g. ipc:///run/sink.sock");
-    addOption(*command, "--out jsonl:FILE|csv:FILE", flags->out,
-              "the file to write; goes on with an existing one");
+    addOption(*command,
+              "--out jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
+              flags->out, "what to write, as for `run --sink`; goes on with an existing one");
     addOption(*command, "--identity FILE", flags->identity,
               "stream.secret of the data directory whose outputs these are; without it, "
               "the first engine heard");
@@ -154,9 +172,27 @@ void addSinkCommand(CLI::App& app, int& exitCode)
             exitCode = reportError(
                 Error{Errc::kInvalid,
                       "sink: it is not clear what to do: give --listen ENDPOINT and --out "
-                      "jsonl:FILE or csv:FILE, or --verify FILE alone"});
+                      "SINK, or --verify FILE alone"});
         }
     });
+}
+
+void addResinkCommand(CLI::App& app, int& exitCode)
+{
+    const auto options = std::make_shared<ResinkOptions>();
+    CLI::App* command = app.add_subcommand("resink", "write a sink anew from its data directory");
+    addOption(*command, "--data DIR", options->data, "the data directory; no engine may run on it")
+        ->required();
+    addOption(*command,
+              "--sink jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
+              options->sink,
+              "as for `run`, with password or rotation; another one than before is the directory's "
+              "from now on");
+    command->add_flag("--force", options->force,
+                      "also overwrite files or tables that are not known to be this directory's");
+    command->add_flag("--from-checkpoints", options->fromCheckpoints,
+                      "fill tables with the results of the newest checkpoints; needs no records");
+    command->callback([options, &exitCode] { exitCode = runResink(*options); });
 }
 
 }  // namespace foreshard

@@ -1,5 +1,6 @@
 #include "app/cli/usage_advice.h"
 
+#include "engine/model/byte_size.h"
 #include "engine/source/nearest_name.h"
 
 #include <CLI/CLI.hpp>
@@ -113,22 +114,8 @@ Found unknownWord(const CLI::App& app, const std::vector<std::string>& words)
 // "64MB" and "64MiB" are 64000000 and 67108864; anything else stays as it is.
 std::string plainBytes(std::string text)
 {
-    struct Unit {
-        std::string_view name;
-        std::uint64_t bytes;
-    };
-    constexpr std::array kUnits = {Unit{"kB", 1000},         Unit{"MB", 1'000'000},
-                                   Unit{"GB", 1000'000'000}, Unit{"KiB", 1ULL << 10U},
-                                   Unit{"MiB", 1ULL << 20U}, Unit{"GiB", 1ULL << 30U}};
-    for (const Unit& unit : kUnits) {
-        if (!text.ends_with(unit.name)) continue;
-        const char* const last = text.data() + text.size() - unit.name.size();
-        std::uint64_t number = 0;
-        const auto [end, error] = std::from_chars(text.data(), last, number);
-        const bool fits = number <= std::numeric_limits<std::uint64_t>::max() / unit.bytes;
-        if (error == std::errc{} && end == last && fits) return std::to_string(number * unit.bytes);
-    }
-    return text;
+    const std::optional<std::uint64_t> bytes = parseByteSize(text);
+    return bytes ? std::to_string(*bytes) : std::move(text);
 }
 
 }  // namespace

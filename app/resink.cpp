@@ -1,0 +1,234 @@
+#include "app/resink.h"
+
+#include "app/source_guard.h"
+#include "engine/archive/output_replay.h"
+#include "engine/archive/proof_range.h"
+#include "engine/control/log/single_control_log.h"
+#include "engine/env/real/posix_disk.h"
+#include "engine/env/real/strand_thread.h"
+#include "engine/env/real/system_random.h"
+#include "engine/env/real/zmq_network.h"
+#include "engine/operator/operator_layout.h"
+#include "engine/operator/operator_set.h"
+#include "engine/sink/closed_files.h"
+#include "engine/sink/real/targets.h"
+#include "engine/sink/sink_file.h"
+#include "engine/sink/store_session.h"
+#include "engine/wire/codec.h"
+
+#include <future>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kBytesAtOnce = 1U << 20U;
+
+// Returns when the batches are durable.
+using Write = std::function<Status(const std::vector<OutputBatch>&)>;
+
+// The target of a file, for a thread that waits for it.
+class FileWriter {
+public:
+    ~FileWriter()
+    {
+        strand_.stop();
+        target_.reset();
+    }
+
+    Status open(const TargetOptions& options, const StreamDescription& description)
+    {
+        return await([&]() -> Status {
+            const auto failed = [this](const Error& error) { settle(error); };
+            FS_TRY(target_, openTarget(options, env_, {[this] { settle({}); }, failed}));
+            return target_->bind(description.stream, description.layout.cellLines());
+        });
+    }
+
+    Status write(const std::vector<OutputBatch>& batches)
+    {
+        return await([&]() -> Status {
+            for (const OutputBatch& batch : batches) {
+                target_->append(batch);
+                FS_TRY_STATUS(checkHolds(batch.shard, target_->has(batch.shard), batch.n));
+            }
+            return {};
+        });
+    }
+
+private:
+    Status await(const std::function<Status()>& work)
+    {
+        const auto promise = std::make_shared<std::promise<Status>>();
+        std::future<Status> outcome = promise->get_future();
+        strand_.post([this, promise, &work] {
+            const Status begun = work();
+            waiter_ = promise;
+            settle(begun);
+        });
+        while (outcome.wait_for(1s) != std::future_status::ready)
+            strand_.post([this] { settle({}); });
+        return outcome.get();
+    }
+
+    void settle(const Status& status)
+    {
+        if (status_.ok()) status_ = status;
+        if (!waiter_) return;
+        if (status_.ok() && !target_->status().problem.empty())
+            status_ = Error{Errc::kNoSpace, "its disk is full: free some space, and start again"};
+        if (!status_.ok() || (target_->bytesUnderWay() == 0 && target_->whole()))
+            std::exchange(waiter_, nullptr)->set_value(status_);
+    }
+
+    StrandThread strand_{"fs-sink"};
+    PosixDisk disk_;
+    ZmqNetwork network_;
+    SystemRandom random_;
+    Env env_{strand_, disk_, network_, random_};
+    std::unique_ptr<SinkTarget> target_;  // on the strand, as all below
+    std::shared_ptr<std::promise<Status>> waiter_;
+    Status status_;
+};
+
+// With its closed files. The progress goes last: it says whose they are.
+Status removeSinkFile(Disk& disk, const std::string& path, std::uint64_t stream, bool force)
+{
+    const Result<std::unique_ptr<File>> file = disk.open(path, OpenMode::kAppend);
+    if (!file.ok() && file.error().code != Errc::kNotFound) return file.error();
+    FS_TRY(const std::shared_ptr<void> lock, disk.lock(path + ".lock"));
+    std::vector<std::string> paths;
+    if (file.ok() && (*file)->size() > 0) paths.push_back(path);
+    const ClosedFiles closed(path);
+    FS_TRY(const std::vector<std::string> names, disk.list(closed.folder()));
+    for (const std::string& name : names)
+        if (const auto one = closed.parse(name)) paths.push_back(closed.pathOf(*one));
+    const Result<std::uint64_t> owner = sinkStreamOf(disk, path);
+    if (!force && !paths.empty() && (!owner.ok() || *owner != stream))
+        return Error{Errc::kInvalid,
+            paths.front()
+            + " is not known to hold this data directory's outputs: it is somebody else's, or "
+              "the .progress is lost: give another --sink, or overwrite it with --force"};
+    paths.push_back(sinkProgressPath(path));
+    for (const std::string& one : paths)
+        FS_TRY_STATUS(disk.remove(one));
+    return disk.syncDirectory(closed.folder());
+}
+
+Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& description,
+                       const ResinkOptions& options)
+{
+    if (uri.kind == SinkUri::Kind::kFile) {
+        FS_TRY_STATUS(removeSinkFile(disk, uri.target, description.stream, options.force));
+        const auto file = std::make_shared<FileWriter>();
+        FS_TRY_STATUS(file->open({uri, {}, options.log, std::chrono::days(1)}, description));
+        return Write([file](const auto& batches) { return file->write(batches); });
+    }
+    FS_TRY(std::unique_ptr<Store> store, makeStore(uri, description.layout));
+    const auto session =
+        std::make_shared<StoreSession>(std::move(store), description, SystemRandom().next() | 1U);
+    FS_TRY_STATUS(session->openAnew(options.force));
+    return Write([session](const auto& batches) { return session->commit(batches); });
+}
+
+Result<SinkBinding> bindingOf(Disk& disk, const DataDirectory& data)
+{
+    const Result<Bytes> bytes = disk.readWhole(data.sinkBinding());
+    if (bytes.ok()) return decodeSinkBinding(*bytes).during("read " + data.sinkBinding());
+    if (bytes.error().code != Errc::kNotFound) return bytes.error();
+    return Error{Errc::kInvalid,
+        data.path()
+        + " has no outputs: it was made without --sink: `foreshard results` gives what it holds"};
+}
+
+Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& binding)
+{
+    // The path of a file may have a ? of its own.
+    const bool file = binding.uri.starts_with("jsonl:") || binding.uri.starts_with("csv:");
+    const std::string own = binding.uri + (file ? "?mode=committed" : "");
+    FS_TRY(SinkUri uri, resolveSinkUri(options.sink.empty() ? own : options.sink));
+    if (uri.kind == SinkUri::Kind::kNull || uri.kind == SinkUri::Kind::kZmq)
+        return Error{Errc::kInvalid,
+            uri.uri
+            + " cannot be written anew: it keeps no rows itself: give --sink what `foreshard "
+              "sink` has as --out"};
+    if (options.fromCheckpoints && !holdsResults(uri))
+        return Error{Errc::kInvalid,
+            "--from-checkpoints cannot fill " + uri.uri
+            + ": checkpoints hold results, not every output: give --sink sqlite: or postgres:, "
+              "without form=log"};
+    return uri;
+}
+
+// Gives the number of rows.
+Result<std::uint64_t> pour(const std::function<Status(const OutputReplay::Take&)>& from,
+                           const OutputLayout& layout, const Write& write)
+{
+    std::vector<OutputBatch> batches;
+    std::size_t bytes = 0;
+    std::uint64_t rows = 0;
+    FS_TRY_STATUS(from([&](OutputBatch batch) -> Status {
+        batch.columns = layout.cellLines();
+        rows += batch.rows;
+        bytes += batch.packed.size();
+        batches.push_back(std::move(batch));
+        if (bytes < kBytesAtOnce) return {};
+        bytes = 0;
+        return write(std::exchange(batches, {}));
+    }));
+    FS_TRY_STATUS(write(batches));
+    return rows;
+}
+
+// `inUse`: the next engine would write to it, whether this ends or not.
+Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
+                                std::uint64_t stream, bool inUse)
+{
+    const DataDirectory data = options.data;
+    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
+    if (isOnDisk(uri)) FS_TRY_STATUS(refuseTheSource(schema, uri.target, "sink"));
+    FS_TRY(const Job job, jobOf(schema));
+    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(schema));
+    FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
+    OutputLayout layout = layoutOf(job, *keyed);
+    layout.byShard = known.assignment.routing == RoutingMode::kClass;
+    const OutputReplay replay(*keyed, known);
+    std::optional<Archive> archive;
+    // A start that its sink has refused has left neither shards nor boxes.
+    if (!options.fromCheckpoints && !known.assignment.shards.empty()) {
+        FS_TRY(archive, Archive::open(disk, data));
+    }
+    FS_TRY_STATUS(archive ? replay.checkFrames(*archive) : replay.checkSettled());
+    FS_TRY(const Write write, openAnew(disk, uri, {stream, layout, {}}, options));
+    if (inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
+    WorkCount work(options.watch);
+    const auto outputs = [&](const OutputReplay::Take& take) {
+        return archive ? replay.all(*archive, take, work)
+                       : replay.results(disk, data, layout, take);
+    };
+    return pour(outputs, layout, write);
+}
+
+}  // namespace
+
+Result<ResinkReport> resink(const ResinkOptions& options)
+{
+    const DataDirectory data = options.data;
+    PosixDisk disk;
+    disk.keepPrivate(options.data);
+    FS_TRY_STATUS(schemaOf(disk, data));
+    FS_TRY(const std::shared_ptr<void> lock,
+           disk.lock(data.lock()).during("use data directory " + options.data));
+    FS_TRY(SinkBinding binding, bindingOf(disk, data));
+    FS_TRY(const SinkUri uri, targetOf(options, binding));
+    const bool inUse = binding.uri == uri.uri || binding.uri.starts_with("zmq:");
+    FS_TRY(const std::uint64_t rows,
+           writeAnew(disk, options, uri, binding.stream, inUse).during("resink " + uri.uri));
+    binding.uri = uri.uri;
+    if (!inUse) FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(), encodeSinkBinding(binding)));
+    FS_TRY_STATUS(disk.remove(data.at(kResinkMarker)));
+    FS_TRY_STATUS(disk.syncDirectory(options.data));
+    return ResinkReport{uri.uri, rows};
+}
+
+}  // namespace foreshard
