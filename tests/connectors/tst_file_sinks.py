@@ -1,0 +1,85 @@
+"""jsonl: and csv: with rotation and compression, and `resink` of them."""
+import csv
+import gzip
+import itertools
+import json
+import subprocess
+import unittest
+
+from sinks import OfEverySink, SinkTest
+
+
+def text_of(path):
+    if path.suffix == ".zst":
+        return subprocess.check_output(["zstd", "-dc", path], text=True)
+    return gzip.decompress(path.read_bytes()).decode() if path.suffix == ".gz" else path.read_text()
+
+
+class RotatedFiles(OfEverySink, SinkTest):
+    sink = "jsonl:out.txt?rotate=10kB&compress=gzip"
+
+    def closed(self):
+        return sorted(self.folder.glob("out.0*"))
+
+    def outputs(self):
+        self.assertEqual(list(self.folder.glob(".out*")), [])
+        self.assertTrue(self.closed())
+        self.call("sink", "--verify", "out.txt")
+        rows = []
+        for path in [*self.closed(), self.folder / "out.txt"]:
+            lines = text_of(path).splitlines()
+            rows += csv.DictReader(lines) if self.sink.startswith("csv") else map(json.loads, lines)
+            self.assertEqual(rows[-1]["i"], rows[-1]["of"])
+        return rows
+
+    def test_a_kill_at_any_step_of_a_rotation_costs_nothing(self):
+        self.sink = "csv:out.txt?rotate=1kB&compress=zstd"
+        sink = ("sink", "--listen", f"ipc://{self.folder}/sink", "--out", self.sink)
+        engine = self.engine(f"zmq:ipc://{self.folder}/sink?mode=immediate")
+        points = ("rename.before", "folder.sync.after")
+        for point, passing in itertools.product(points, range(1, 7)):
+            process = self.spawn(*sink, FORESHARD_CRASH_AT=f"{point}:{passing}")
+            self.wait_for(lambda: self.feed(20) or process.poll() is not None)
+            self.assertEqual(process.returncode, -9, self.read("said"))
+        self.spawn(*sink)
+        self.delivered()
+        self.stop(engine)
+        self.stop(self.process)
+        self.assert_each_once()
+        self.assertEqual({path.suffix for path in self.closed()}, {".zst"})
+
+    def test_time_closes_a_file_that_has_rows_and_it_may_be_taken_away(self):
+        self.sink = "csv:out.txt?rotate=1GB,100ms"
+        for number in (1, 2):
+            self.engine()
+            self.delivered()
+            closed, = self.wait_for(self.closed)
+            self.stop(self.process)
+            self.assertEqual(self.closed(), [self.folder / f"out.00000{number}.txt"])
+            self.assertIn("1 rows", self.call("sink", "--verify", closed).stdout)
+            closed.unlink()
+
+    def test_a_closed_file_of_another_sink_is_never_overwritten(self):
+        self.append("out.000002.txt.gz", "mine")
+        self.assertIn("would be overwritten", self.complete(code=2).stderr)
+        self.assertIn("--force", self.resink(code=2).stderr)
+
+    def test_a_removed_file_is_refused_until_resink_has_come_to_its_end(self):
+        for _ in range(2):
+            self.feed(1000)
+            self.complete()
+        for path in self.folder.glob("out.*"):
+            path.unlink()
+        self.assertIn("foreshard resink", self.complete(code=3).stderr)
+        killed = self.spawn("resink", "--data", "data", "--sink", self.sink,
+                            FORESHARD_CRASH_AT="rename.after:6")
+        self.assertEqual(killed.wait(), -9)
+        self.assertIn("did not come to its end", self.complete(code=3).stderr)
+        self.assertIn("2000 outputs", self.resink("--sink", self.sink).stdout)
+        self.feed(1000)
+        self.complete()
+        self.assert_each_once()
+
+
+if __name__ == "__main__":
+    unittest.main()

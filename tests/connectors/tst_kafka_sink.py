@@ -1,0 +1,71 @@
+"""kafka: as a sink."""
+import json
+import unittest
+
+from brokers import Kafka
+from handbook import run_page
+from sinks import PAGES, OfEveryStore, SinkTest
+
+PRODUCE, END_TRANSACTION = 0, 26
+TOO_LARGE, INVALID_EPOCH = 10, 47
+
+
+class KafkaSink(OfEveryStore, SinkTest):
+    def setUp(self):
+        super().setUp()
+        self.use(Kafka(self))
+
+    def use(self, kafka):
+        self.kafka, self.topic = kafka, kafka.topic(16)
+        self.sink = f"kafka:{kafka.brokers}/{self.topic}"
+
+    def outputs(self):
+        messages = self.kafka.read(self.topic)
+        if not self.kafka.real:
+            # The mock cluster hides nothing. There a transaction counts as committed once its last
+            # message, the progress, has arrived: for the sink as for this reader.
+            name = "foreshard-transaction"
+            ended = {note.headers[name] for note in self.kafka.read(self.topic + ".foreshard")}
+            messages = [message for message in messages if message.headers[name] in ended]
+        rows = [json.loads(message.value) for message in messages]
+        self.assertTrue([row["key"].encode() for row in rows] == [m.key for m in messages])
+        return rows
+
+    def test_brokers_that_are_away_are_waited_for(self):
+        self.use(Kafka(self, mock=True))
+        self.outlast(self.kafka.down, self.kafka.up)
+
+    def test_each_output_is_there_once_after_lost_connections(self):
+        self.use(Kafka(self, mock=True))
+        self.survive(lambda: (self.kafka.down(), self.kafka.up()))
+
+    def test_a_commit_in_doubt_is_looked_up_and_a_refusal_is_final(self):
+        self.use(Kafka(self, mock=True))
+        self.engine()
+        self.delivered(300)
+        self.kafka.fail(END_TRANSACTION, INVALID_EPOCH)
+        self.delivered(300)
+        self.kafka.fail(PRODUCE, TOO_LARGE)
+        self.feed(300)
+        self.assert_refused(self.process, "max.message.bytes")
+        self.complete()
+        self.assert_each_once()
+
+    def test_resink_fills_an_empty_topic_only(self):
+        self.feed(300)
+        self.complete()
+        self.assertIn("has messages already", self.resink("--force", code=2).stderr)
+        self.use(self.kafka)
+        self.sink += "?sasl.password=sesame"
+        self.resink("--sink", self.sink)
+        self.feed(300)
+        done = self.complete()
+        self.assert_secret("sesame", done.stdout, done.stderr)
+        self.assert_each_once()
+
+    def test_its_page_runs_as_printed(self):
+        run_page(self, PAGES / "kafka_sink.md", BROKERS=Kafka(self, mock=True).brokers)
+
+
+if __name__ == "__main__":
+    unittest.main()
