@@ -20,14 +20,14 @@ struct SinkUri {
     };
     Kind kind = Kind::kNull;
     SinkFormat format = SinkFormat::kJsonl;  // of kFile
-    std::string target;                      // file or endpoint
+    std::string target;                      // file, endpoint or address; may hold a password
     SinkMode mode = SinkMode::kCommitted;
-    std::string uri = "null:";                           // without the mode
+    std::string uri = "null:";                           // without mode and secrets
     std::map<std::string, std::string> parameters = {};  // beside the mode
 };
 
-// "null:", "jsonl:FILE", "csv:FILE", "zmq:ENDPOINT", each with "?mode=committed" or
-// "?mode=immediate". kInvalid names what is wrong.
+// Any kind of `--sink`. Of a server `uri` is only the scheme: resolveSinkUri() in real/targets.h
+// knows the rest. kInvalid names what is wrong.
 Result<SinkUri> parseSinkUri(const std::string& text);
 
 }  // namespace foreshard

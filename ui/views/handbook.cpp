@@ -15,11 +15,16 @@ namespace {
 
 constexpr int kListWidth = 230;
 constexpr const char* kPages[] = {
-    "operators/overview", "operators/expressions", "operators/aggregate", "operators/tumbling",
-    "operators/sliding",  "operators/session",     "operators/topk",      "operators/distinct",
-    "operators/dedup",    "operators/join",        "operators/lua",       "operators/plugin",
-    "connectors/inputs",  "connectors/files",      "connectors/csv",      "connectors/json",
-    "connectors/logs",    "connectors/rejects"};
+    "operators/overview",      "operators/expressions",  "operators/aggregate",
+    "operators/tumbling",      "operators/sliding",      "operators/session",
+    "operators/topk",          "operators/distinct",     "operators/dedup",
+    "operators/join",          "operators/lua",          "operators/plugin",
+    "connectors/inputs",       "connectors/files",       "connectors/csv",
+    "connectors/json",         "connectors/logs",        "connectors/rejects",
+    "connectors/kafka_source", "connectors/nats_source", "connectors/zmq",
+    "connectors/sqlite",       "connectors/postgres",    "connectors/file_sink",
+    "connectors/kafka_sink",   "connectors/nats_sink",   "connectors/resink",
+    "connectors/monitoring"};
 
 // In the language of the console, if there is one.
 QString readPage(const QString& name)

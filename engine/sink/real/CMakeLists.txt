@@ -1,6 +1,5 @@
 # What sinks need of threads and of other people's libraries.
 pkg_check_modules(LIBPQ REQUIRED IMPORTED_TARGET libpq)
-pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 fs_add_module(engine_sink_real
     SOURCES file_publisher.cpp kafka_store.cpp nats_store.cpp postgres_connection.cpp sqlite_connection.cpp store_target.cpp targets.cpp
     DEPENDS fs_engine_sink
