@@ -148,7 +148,7 @@ void Handbook::showChosen()
 // REQUIRES: all chapters are listed.
 void Handbook::follow(const QUrl& link)
 {
-    const QString file = link.fileName().section(u'.', 0, 0).section(u'_', 0, 0);
+    const QString file = link.fileName().remove(QStringLiteral("_de.md")).section(u'.', 0, 0);
     for (std::size_t i = 0; i < chapters_.size(); ++i)
         if (!file.isEmpty() && chapters_[i].file == file) list_->setCurrentRow(static_cast<int>(i));
 }
