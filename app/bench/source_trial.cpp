@@ -5,18 +5,55 @@
 #include <algorithm>
 #include <charconv>
 #include <simdjson.h>
+#include <thread>
 #include <tsl/robin_map.h>
 
 namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kRowsOfAPass = 1'000'000;
+constexpr double kSecondsMax = 600;
 
 BytesView takeUpTo(char end, BytesView& text)
 {
     const BytesView taken = text.substr(0, text.find(end));
     text.remove_prefix(std::min(text.size(), taken.size() + 1));
     return taken;
+}
+
+Status readAlone(const std::string& uri, Tally& tally)
+{
+    RunWords words;
+    words.source = uri;
+    words.value = "value";
+    words.predictor = "off";
+    FS_TRY(const EngineHostOptions options, engineOptions(words));
+    PosixDisk disk;
+    SourceHelp help;
+    help.doors = options.edge.doors.get();
+    FS_TRY(const auto source, openSource(options.edge.schema, disk, {}, 0, nullptr, true, help));
+    const Meter meter;
+    for (bool end = false; !end && meter.elapsedSeconds() < kSecondsMax;) {
+        FS_TRY(const Source::Batch batch, source->read(options.edge.batchBytes, Instant{}));
+        for (const RecordView& record : batch.parsed.records)
+            if (record.kind == RecordKind::kData) tally.add(record.key, record.value);
+        if (batch.parsed.records.empty()) std::this_thread::sleep_for(1ms);
+        end = batch.end;
+    }
+    return {};
+}
+
+Status measure(const SourceTrial& trial, const std::string& name, const SourceTrial::Loop& loop)
+{
+    Tally tally;
+    const Meter meter;
+    FS_TRY_STATUS(loop(tally).during(name));
+    trial.bench.add(name, "records",
+                    meter.lap(tally.rows(), tally.rows() * BenchStream::kRecordBytes));
+    if (tally.rows() == trial.rows()) return {};
+    return Error{Errc::kCorrupt, name + " has counted " + std::to_string(tally.rows()) + " rows of "
+                                     + std::to_string(trial.rows())
+                                     + ": its source has failed: bench again"};
 }
 
 }  // namespace
@@ -76,23 +113,20 @@ BytesView SourceTrial::jsonRow(std::uint64_t index) const
 Status SourceTrial::compare(const std::string& name, const Loop& loop, const std::string& source,
                             const EngineBody& body) const
 {
+    const bool hasEnd = !source.starts_with("zmq:");
+    const Loop alone = [&source](Tally& tally) { return readAlone(source, tally); };
     EngineWork ours = work;
-    ours.adjust = [&source](RunWords& words) {
+    ours.adjust = [&](RunWords& words) {
         words.source = source;
-        words.untilEnd = !source.starts_with("zmq:");
+        words.untilEnd = hasEnd;
     };
     for (std::uint32_t i = 0; i < bench.options.rounds; ++i) {
-        Tally tally;
-        const Meter meter;
-        FS_TRY_STATUS(loop(tally).during(name + "_loop"));
-        bench.add(name + "_loop", "records", meter.lap(rows(), rows() * BenchStream::kRecordBytes));
-        if (tally.rows() != rows())
-            return Error{Errc::kCorrupt, name + "_loop has counted " + std::to_string(tally.rows())
-                                             + " rows of " + std::to_string(rows())
-                                             + ": its source has failed: bench again"};
+        FS_TRY_STATUS(measure(*this, name + "_loop", loop));
+        if (hasEnd) FS_TRY_STATUS(measure(*this, name + "_source", alone));
         FS_TRY(const EngineRound engine, engineRound(bench, ours, body).during(name));
         bench.add(name, "records", engine.round);
     }
+    if (hasEnd) bench.report.addRatio(name + "_source", name + "_loop", false);
     bench.report.addRatio(name, name + "_loop", false);
     return {};
 }
@@ -114,6 +148,8 @@ Status runSources(Bench& bench)
         "NAME_loop: one thread takes the same rows from the library, finds key and value (CSV: "
         "memchr and from_chars; JSON: simdjson) and adds them up in a hash table; it writes "
         "nothing");
+    bench.report.note(
+        "NAME_source: the same table, filled by the engine's source without the engine");
     for (const auto part : {benchFiles, benchKafka, benchJetStream, benchProducers})
         FS_TRY_STATUS(part(trial));
     return {};

@@ -15,6 +15,7 @@ class Tally {
 public:
     Tally();
     ~Tally();
+    void add(BytesView key, double value);
     // Whole lines, cut with memchr().
     void addCsv(BytesView rows);
     // Whole lines, or one without its end; by simdjson.
@@ -23,7 +24,6 @@ public:
 
 private:
     struct Parts;
-    void add(BytesView key, double value);
 
     std::unique_ptr<Parts> parts_;
     std::uint64_t rows_ = 0;
@@ -39,7 +39,8 @@ struct SourceTrial {
     std::uint64_t rows() const { return work.passes * work.stream->records(); }
     // Without its line end. REQUIRES: index < rows().
     BytesView jsonRow(std::uint64_t index) const;
-    // All rounds of `loop` and of the engine on `source`, in turns. kCorrupt: either is not exact.
+    // All rounds of `loop`, of `source` alone where it has an end, and of the engine on it, in
+    // turns. kCorrupt: one is not exact.
     Status compare(const std::string& name, const Loop& loop, const std::string& source,
                    const EngineBody& body = pipelineRound) const;
 };

@@ -84,7 +84,9 @@ Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
     LogPartition& partition = state_.partitions[index];
     const std::string what = describeLoss(partition, loss);
     if (loss.kind == LogLoss::Kind::kReplaced && options_.onLoss != OnLoss::kReread)
-        return Error{Errc::kStale, what + ": use another --data, or add on-loss=reread to the source to count all that it has now as new"};
+        return Error{Errc::kStale, what
+ + ": use another --data, or add on-loss=reread to the "
+ "source to count all that it has now as new"};
     if (options_.onLoss == OnLoss::kStop)
         return Error{Errc::kGap, what + ": add on-loss=skip to the source to go on without"};
     if (loss.kind != LogLoss::Kind::kRemoved) partition.place = {};

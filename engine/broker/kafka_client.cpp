@@ -82,8 +82,10 @@ void KafkaClient::onError(rd_kafka_t* /*client*/, int code, const char* reason, 
 {
     auto& client = *static_cast<KafkaClient*>(self);
     const std::lock_guard lock(client.mutex_);
-    // This one follows the one that says why.
-    if (code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN && client.trouble_) return;
+    // What follows from a cause must not take its place.
+    if (client.trouble_
+        && (code == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN || client.trouble_->code == Errc::kInvalid))
+        return;
     const bool refused =
         code == RD_KAFKA_RESP_ERR__AUTHENTICATION || code == RD_KAFKA_RESP_ERR__SSL;
     client.trouble_ =

@@ -53,7 +53,10 @@ public:
 
     Status step(bool room) override;
     bool isAtEnd() const override;
-    void confirm(bool last) override { admin_->commit(out_.durableCursor(), last); }
+    void confirm(bool last) override
+    {
+        if (surveyed_) admin_->commit(out_.durableCursor(), last);
+    }
 
 private:
     enum class Phase : std::uint8_t {

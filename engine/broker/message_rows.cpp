@@ -87,7 +87,10 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     rows.rowBytesMax_ = schema.recordBytesMax;
     for (const std::string& name : options.keep) {
         if (rows.addField(name)) continue;
-        return Error{Errc::kInvalid, "keep=" + readable(name) + ": a message has no such field, and with format=lines none: name _topic, _partition, _offset, _timestamp, _key, _key_hex, _subject or _header.NAME"};
+        return Error{Errc::kInvalid,
+                     "a message has no such field, and with format=lines none: name _topic, "
+                     "_partition, _offset, _timestamp, _key, _key_hex, _subject or _header.NAME"}
+            .during("keep=" + readable(name));
     }
     FS_TRY(const RowShaper shaper, RowShaper::make(schema, 0, EmptyFields::kMissing));
     for (const std::string& name : shaper.inputs())

@@ -114,7 +114,10 @@ Status NatsConsumer::adopt(const jsConsumerInfo& info)
                       && textOf(config->FilterSubject) == wanted_.subject && !config->HeadersOnly
                       && config->DeliverPolicy != js_DeliverLastPerSubject;
     if (!wanted_.durable.empty() && !fits)
-        return Error{Errc::kInvalid, "consumer " + wanted_.durable + " cannot be used: it is no pull consumer of all messages of this subject with the ack policy `all`: name one that does not exist yet"};
+        return Error{Errc::kInvalid,
+                     "it is no pull consumer of all messages of this subject with the ack "
+                     "policy `all`: name one that does not exist yet"}
+            .during("consumer " + wanted_.durable + " cannot be used");
     name_ = textOf(info.Name);
     firstNew_ = info.Delivered.Stream + 1;
     received_ = info.Delivered.Consumer;

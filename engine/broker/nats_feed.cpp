@@ -123,11 +123,18 @@ Status NatsFeed::askBounds()
 Status NatsFeed::checkKind(const jsStreamConfig& config)
 {
     hasHoles_ = !options_.subject.empty() || config.MaxMsgsPerSubject > 0 || config.AllowRollup;
+    const auto refuse = [this](const char* why) {
+        return Error{Errc::kUnsupported, "stream " + stream_ + " cannot be read: " + why};
+    };
     if (config.Retention == js_WorkQueuePolicy)
-        return Error{Errc::kUnsupported, "stream " + stream_ + " cannot be read: a work queue cannot be replayed in order after a crash: use a stream with the retention `limits` or `interest`"};
+        return refuse(
+            "a work queue cannot be replayed in order after a crash: use a stream with the "
+            "retention `limits` or `interest`");
     if (config.Retention == js_InterestPolicy
         && (options_.group.empty() || !options_.subject.empty()))
-        return Error{Errc::kUnsupported, "stream " + stream_ + " cannot be read so: it keeps only what a consumer waits for: give consumer=NAME, and --where in the place of subject="};
+        return refuse(
+            "it keeps only what a consumer waits for: give consumer=NAME, and --where in the place "
+            "of subject=");
     return {};
 }
 

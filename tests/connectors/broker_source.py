@@ -58,9 +58,7 @@ class BrokerSourceTest(ProgramTest):
         self.wait_for_status(lambda status: words in status["source"]["waiting_for"])
 
     def rebuilt(self):
-        self.call("rebuild", "--data", "data", "--out", "rebuilt")
-        lines = self.read("rebuilt").split("\n")
-        (self.folder / "rebuilt").unlink()
+        lines = self.call("rebuild", "--data", "data").stdout.split("\n")
         return [line for line in lines if line]
 
     def counts(self):

@@ -190,11 +190,9 @@ class KafkaSource(BrokerSourceTest):
         done = self.take(self.source + "&sasl.password=hunter2")
         self.append("login", "# ours", "security.protocol = sasl_plaintext", "sasl.mechanism=PLAIN",
                     "sasl.username=ann", "sasl.password=hunter2")
-        engine = self.follow(self.source + "&settings=login")
-        self.wait_for(lambda: "SASL" in self.read("said") + json.dumps(self.status()))
-        engine.kill()
-        engine.wait()
-        self.assert_nowhere("hunter2", done.stdout, done.stderr, self.read("said"))
+        said = self.take(self.source + "&settings=login", code=2).stderr
+        self.assertIn("SASL", said)  # which the mock cluster does not have
+        self.assert_nowhere("hunter2", done.stdout, done.stderr, said)
 
     def test_mistakes_are_named(self):
         for rest, words in (("", "nothing is named"), ("/t?password=hunter2", "no parameter"),

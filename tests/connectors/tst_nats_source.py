@@ -22,17 +22,21 @@ class NatsSource(BrokerSourceTest):
         return info["num_ack_pending"] + info["num_pending"]
 
     def kill_both(self, source):
-        """Each KILLS times, while messages are under way."""
+        """Each KILLS times. By turns the engine lags, and reads on behind the server's return."""
         for kill in range(KILLS):
-            self.nats.publish("s.a", *rows(kill * 2000, kill * 2000 + 1000))
-            engine = self.follow(source, "--rate", "4000")
+            lags, some = kill % 2 == 1, rows(kill * 2000, (kill + 1) * 2000)
+            self.nats.publish("s.a", *some[:500])
+            engine = self.follow(source, "--rate", "2000" if lags else "max")
             self.wait_for_records(1)
-            self.nats.publish("s.b", *rows(kill * 2000 + 1000, (kill + 1) * 2000))
+            self.nats.publish("s.b", *some[500:1500])
             self.server.kill()
             self.nats.close()
             self.server.start()
             self.nats = self.server.client()
-            time.sleep(self.random.random() / 4)
+            self.nats.publish("s.a", *some[1500:])
+            time.sleep(self.random.random() / 10)
+            self.wait_for_status(lambda status: lags or any(
+                part["position"] > kill * 2000 + 1501 for part in status["source"]["parts"]))
             self.assertIsNone(engine.poll(), self.read("said"))
             engine.kill()
             engine.wait()

@@ -122,8 +122,11 @@ private:
     {
         const auto name = next<std::string>(words);
         const int count = next<int>(words);
-        if (mock_ != nullptr)
-            return must(rd_kafka_mock_topic_create(mock_, name.c_str(), count, kMockBrokers));
+        if (mock_ != nullptr) {
+            must(rd_kafka_mock_topic_create(mock_, name.c_str(), count, kMockBrokers));
+            partitionsOf(name);  // else the first message waits a second for its leader
+            return;
+        }
         rd_kafka_NewTopic_t* topic = rd_kafka_NewTopic_new(name.c_str(), count, -1, nullptr, 0);
         const KafkaQueue answers(rd_kafka_queue_new(producer_->get()));
         rd_kafka_CreateTopics(producer_->get(), &topic, 1, nullptr, answers.get());
