@@ -129,7 +129,7 @@ StreamDialog::StreamDialog(const Theme& theme, StreamPreview preview, QWidget* p
 
 void StreamDialog::buildForm()
 {
-    form_ = new JobForm(theme, preview_, formArea_);
+    form_ = new JobForm(theme_, preview_, formArea_);
     formArea_->setWidget(form_);
     connect(form_, &JobForm::changed, this, &StreamDialog::followWords);
 }
