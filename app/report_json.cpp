@@ -517,7 +517,7 @@ std::string summaryLine(const ClusterSnapshot& s)
                                 ? "not measured"
                                 : line("%.1f ms", static_cast<double>(latency.p99) / 1000.0);
     return line(
-        "%s: %llu records applied, %.0f records/s%s, p99 %s%s, %llu rejected, "
+        "%s: %llu records applied, %.0f records/s%s, p99 %s%s, %llu rejected%s, "
         "%llu checkpoints, %llu moves, %llu recoveries",
         nameOf(s.state), static_cast<unsigned long long>(s.recordsApplied),
         over ? s.recordsPerSecondOfRun : s.recordsPerSecond, over ? " over the run" : "",
@@ -526,6 +526,7 @@ std::string summaryLine(const ClusterSnapshot& s)
         : over           ? " over the run"
                          : " over 10 s",
         static_cast<unsigned long long>(s.source.recordsRejected),
+        s.source.startOffset > 0 ? " since this start" : "",
         static_cast<unsigned long long>(s.checkpointCount),
         static_cast<unsigned long long>(s.movesDone),
         static_cast<unsigned long long>(s.recoveriesDone));

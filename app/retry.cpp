@@ -76,6 +76,8 @@ Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
     std::erase_if(schema.dialect,
                   [](const std::string& word) { return word.starts_with("encoding="); });
     schema.dialect.insert(schema.dialect.end(), words.dialect.begin(), words.dialect.end());
+    for (const std::string& word : words.dialect)
+        if (word.starts_with("columns=")) schema.dialect.emplace_back("no-header=true");
     FS_TRY(const Job before, jobOf(stored));
     FS_TRY(const Job after, jobOf(schema));
     if (before.fields.numbers.size() == after.fields.numbers.size()
@@ -122,9 +124,14 @@ Result<RowRereader::Reader*> RowRereader::readerFor(const RejectedRow& row)
     FS_TRY(reader.dialect, dialectOf(schema_, source));
     FS_TRY(reader.parser, makeParser(schema_, uri.format, source));
     if (reader.parser->needsHeader() && row.header.empty())
-        return Error{Errc::kInvalid, "the columns of the row at offset " + std::to_string(row.record.offset) + " are not known: its file has no header, or retention has removed it: give --no-header and --columns"};
+        return Error{Errc::kInvalid, "the columns of the row at offset "
+            + std::to_string(row.record.offset)
+            + " are not known: its file has no header, or retention has removed it: give "
+              "--no-header and --columns"};
     FS_TRY(const Bytes header, decoded(row.header, reader.dialect));
-    FS_TRY_STATUS(reader.parser->resumeAt({}, header, Before::kOtherLines));
+    FS_TRY_STATUS(reader.parser->resumeAt({}, header, Before::kOtherLines)
+                      .during("the header does not fit these flags (--columns names the fields of "
+                              "the rows instead)"));
     return &reader;
 }
 

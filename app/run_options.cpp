@@ -211,6 +211,7 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
     edge.doors->dataDirectory = words.data;
     edge.doors->order = *order;
     edge.doors->follow = words.follow;
+    edge.doors->adopt = words.adoptSource;
     // Only the door has the passwords: the schema is stored and shown.
     edge.doors->openBroker = [given = splitName(words.source).second](const auto& request) {
         return openBrokerSource(given, request);

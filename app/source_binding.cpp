@@ -56,12 +56,15 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
         if (('\0' + known).find('\0' + placesOf(wanted)) != Bytes::npos) return {};
         if (adopt) return disk.writeWhole(path, known + placesOf(wanted));
     }
-    return Error{
-        Errc::kInvalid,
-        data + " was made with " + describe(stored) + ", not with " + describe(wanted)
-            + ": results would mix two streams: use the same arguments, or another --data"
-            + (moved ? "; if the source was moved or renamed, say so once with --adopt-source"
-                     : "")};
+    const std::string mixed = ": results would mix two streams: ";
+    if (moved)
+        return Error{Errc::kInvalid, data + " was made with --source "
+            + sourcesOf(stored, " --source ") + mixed
+            + "if it was moved or renamed, say so once with --adopt-source; else use another "
+              "--data"};
+    return Error{Errc::kInvalid, data + " was made with " + describe(stored) + ", not with "
+                                     + describe(wanted) + mixed
+                                     + "use the same arguments, or another --data"};
 }
 
 }  // namespace

@@ -51,7 +51,11 @@ bool isSameStream(StreamSchema stored, const StreamSchema& wanted)
     const bool pushed = before.ok() && now.ok() && before->kind == SourceKind::kPushed
                         && now->kind == SourceKind::kPushed && before->format == now->format;
     if (pushed || isSameFeed(stored.source, wanted.source)) stored.source = wanted.source;
-    return stored == wanted;
+    StreamSchema other = wanted;
+    for (StreamSchema* schema : {&stored, &other})
+        std::erase_if(schema->dialect,
+                      [](const std::string& word) { return word.starts_with("time-year="); });
+    return stored == other;
 }
 
 }  // namespace foreshard

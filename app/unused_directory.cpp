@@ -3,6 +3,7 @@
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/journal/segment_reader.h"
+#include "engine/source/file_ledger.h"
 
 #include <algorithm>
 
@@ -99,8 +100,9 @@ Status forgetStart(Disk& disk, const DataDirectory& dataDirectory)
     }
     for (const std::string& folder : {data.controlLog(), data.deadLetters()})
         FS_TRY_STATUS(emptyFolder(disk, folder));
-    for (const std::string& file : {data.sourcePrefix(), data.sourceFingerprint(),
-                                    data.sinkBinding(), data.membersElsewhere(), data.schema()})
+    for (const std::string& file :
+         {data.sourcePrefix(), data.sourceFingerprint(), FileLedger::beginningPath(data),
+          data.sinkBinding(), data.membersElsewhere(), data.schema()})
         FS_TRY_STATUS(disk.remove(file));
     return disk.syncDirectory(data.path());
 }

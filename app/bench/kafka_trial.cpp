@@ -75,7 +75,7 @@ Status benchKafka(const SourceTrial& trial)
     const std::int32_t partitions = partitionOf(trial.rows() - 1) + 1;
     trial.bench.report.note("kafka: a JSON message a row, in " + std::to_string(partitions)
         + " partitions of librdkafka's mock broker in this process; kafka_loop: "
-"rd_kafka_consume_callback_queue() on all of them, without a group");
+          "rd_kafka_consume_callback_queue() on all of them, without a group");
     FS_TRY(const auto host, KafkaClient::open({}, {RD_KAFKA_PRODUCER}));
     const Handle<rd_kafka_mock_cluster_t, rd_kafka_mock_cluster_destroy> mock(
         rd_kafka_mock_cluster_new(host->get(), 1));

@@ -104,7 +104,7 @@ Status list(const Flags& flags)
     sayCounts(counts, " rejected as ");
     if (counts.empty())
         say(flags.words.reason ? "no row is rejected for this reason" : "no row is rejected");
-    if (retried > 0) say(std::to_string(retried) + " that were have been fed again, and count");
+    if (retried > 0) say(std::to_string(retried) + " earlier ones were fed again by `retry`");
     if (archive.begin() > 0)
         say("retention has removed what lay in front of offset " + std::to_string(archive.begin()),
             Tone::kWarning);
@@ -115,10 +115,10 @@ Status retry(const Flags& flags)
 {
     FS_TRY(const RetryOutcome outcome, retryRejects(flags.words));
     const std::string fed = std::to_string(outcome.fed);
-    FS_TRY_STATUS(print(flags.json
-                            ? "{\"fed\":" + fed + ",\"left\":" + countsJson(outcome.left)
-                                  + ",\"more\":" + (outcome.more ? "true" : "false") + "}\n"
-                            : fed + (flags.words.dryRun ? " would count\n" : " count now\n")));
+    FS_TRY_STATUS(
+        print(flags.json ? "{\"fed\":" + fed + ",\"left\":" + countsJson(outcome.left)
+                               + ",\"more\":" + (outcome.more ? "true" : "false") + "}\n"
+                         : fed + (flags.words.dryRun ? " would be fed again\n" : " fed again\n")));
     sayCounts(outcome.left, " left as ");
     for (const std::string& warning : outcome.warnings)
         say(warning, Tone::kWarning);

@@ -88,6 +88,7 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
     }
     if (!source.note.empty()) say(source.note, Tone::kWarning);
     if (source.recordsRejected > 0) {
+        const std::string file = source.rejectSamples.empty() ? "" : source.rejectSamples[0].part;
         std::string reasons;
         for (int i = 0; i < kRejectReasonCount; ++i) {
             const auto reason = static_cast<RejectReason>(i);
@@ -99,7 +100,8 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
         say(std::to_string(source.recordsRejected) + " rows ("
                 + std::to_string(source.rejectedLines) + " lines) were rejected since this start ("
                 + reasons + "), the first one at line " + std::to_string(source.firstReject.line)
-                + ": " + rejectReasonText(source.firstReject.reason) + ", the last one at "
+                + (file.empty() ? "" : " of " + file) + ": "
+                + rejectReasonText(source.firstReject.reason) + ", the last one at "
                 + source.lastReject
                 + ": they are kept and part of `rebuild`: `foreshard rejects --data " + data
                 + "` lists them, `foreshard retry --rejects` reads them again with other flags",

@@ -33,6 +33,7 @@ public:
     struct Listing {
         std::vector<FileFacts> files;
         std::vector<FileFacts> besideTargets;  // where symbolic links among them lead
+        std::string folders;  // the same pattern, for those paths; empty: there is no such folder
     };
 
     virtual ~FileTree() = default;

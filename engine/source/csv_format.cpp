@@ -27,6 +27,9 @@ constexpr std::size_t kNone = BytesView::npos;
 std::string delimiterAdvice(const std::vector<std::string>& names)
 {
     const std::size_t at = names.size() == 1 ? names[0].find_first_of(",;\t|") : kNone;
+    const auto isNumber = [](const std::string& name) { return parseNumber(name).has_value(); };
+    if (std::any_of(names.begin(), names.end(), isNumber))
+        return "; if that is a row, give --no-header and --columns";
     if (at == kNone) return {};
     return ": give --delimiter "
            + (names[0][at] == '\t' ? "tab" : "'" + names[0].substr(at, 1) + "'");
@@ -56,6 +59,7 @@ private:
     // returns.
     std::optional<RowEnd> leaveQuotes(BytesView pending, ScanState& state, Beyond beyond) const;
     RowEnd wholeRow(BytesView row, const ScanState& state) const;
+    bool isOtherHeader(BytesView line) const;
     bool holdsRows(BytesView row) const;
     Result<Column> find(const std::string& wanted, const std::vector<std::string>& names) const;
     Status findValues(const std::vector<std::string>& names);
@@ -141,7 +145,20 @@ RowEnd CsvFormat::findEnd(BytesView pending, ScanState& state, Beyond beyond) co
 RowEnd CsvFormat::wholeRow(BytesView row, const ScanState& state) const
 {
     if (state.lines && holdsRows(row)) return {row.find('\n') + 1, RejectReason::kQuoteHoldsRows};
+    if (row.size() - header_.size() <= 2 && isOtherHeader(withoutLineEnd(row)))
+        return {row.size(), kOtherHeader};
     return {row.size(), RejectReason::kNone};
+}
+
+bool CsvFormat::isOtherHeader(BytesView line) const
+{
+    if (line.empty() || line == header_ || line.find_first_not_of(header_) != kNone) return false;
+    std::vector<CsvField> ours, theirs;
+    syntax_.split(header_, ours);
+    syntax_.split(line, theirs);
+    return std::is_permutation(
+        ours.begin(), ours.end(), theirs.begin(), theirs.end(),
+        [](const CsvField& a, const CsvField& b) { return a.text == b.text; });
 }
 
 // Is each line of the row, taken by itself, a row with a number in the value column? Then the
@@ -177,7 +194,8 @@ Result<CsvFormat::Column> CsvFormat::find(const std::string& wanted,
                                          + "' is not clear: it stands twice in the header, as "
                                            "columns "
                                          + number(found) + " and " + number(again)
-                                         + ": give one of them another name"};
+                                         + ": give one of them another name, there or with "
+                                           "--columns"};
     return Column(static_cast<std::size_t>(found - names.begin()));
 }
 
@@ -223,6 +241,11 @@ Status CsvFormat::readHeader(BytesView raw)
 Status CsvFormat::takeColumns(const std::vector<std::string>& names)
 {
     columns_ = names.size();
+    if (!hasHeader() && columns_ > 1) {
+        for (const std::string& name : names)
+            header_ += name + syntax_.delimiter();
+        header_.pop_back();
+    }
     if (values_.shapes()) {
         const auto value = std::find(names.begin(), names.end(), schema_.valueField);
         if (value != names.end()) value_ = static_cast<std::size_t>(value - names.begin());

@@ -30,7 +30,9 @@ constexpr DialectOption kOptions[] = {
      "second: '%d.%m.%Y %H:%M'; again for more",
      true},
     {"time-zone", "ZONE", "of times that name none (UTC): Europe/Berlin, +05:30"},
-    {"time-year", "YEAR", "of times whose --time-format has none, as syslog's"},
+    {"time-year", "YEAR",
+     "of times whose --time-format has none, as syslog's; 2026-07: the twelve months from July on. "
+     "It may change between runs"},
 };
 
 Error invalid(const std::string& name, const std::string& value, const std::string& what)
@@ -130,7 +132,9 @@ Result<Dialect> dialectOf(const StreamSchema& schema, std::size_t source)
 Status checkDialect(const Dialect& dialect, RecordFormatKind format)
 {
     const auto useless = [](const std::string& what) {
-        return Error{Errc::kInvalid, what + ": the source has another format: leave that out, or give it to one of several sources with --set"};
+        return Error{Errc::kInvalid, what
+            + ": the source has another format: leave that out, or give it to one of several "
+              "sources with --set"};
     };
     const bool csv = format == RecordFormatKind::kCsv;
     const bool lines = format == RecordFormatKind::kLines;

@@ -40,7 +40,9 @@ Result<std::string> parserFormat(const std::string& format, bool yearGiven)
         if (format[i + 1] == '-' || format[i + 1] == ':') ++i;
         const char letter = letters.append(1, format[++i]).back();
         if (BytesView("aAbBdDeFfhHImMpRsSTyYz%").find(letter) == BytesView::npos)
-            return invalid("%" + printable(format.substr(i, 1)) + " cannot be read: use %Y %y %m %b %B %d %e %a %A %H %I %p %M %S %f %z %s %F %T %R %D, and write a zone's name out, with --time-zone");
+            return invalid("%" + printable(format.substr(i, 1))
+                + " cannot be read: use %Y %y %m %b %B %d %e %a %A %H %I %p %M %S %f %z %s %F %T "
+                  "%R %D, and write a zone's name out, with --time-zone");
         // A plain %Y would take all digits of 20240501.
         made += letter == 'f'   ? "E*f"
                 : letter == 'z' ? "Ez"
@@ -66,13 +68,15 @@ Result<cctz::time_zone> zoneNamed(const std::string& name)
     const bool plain =
         name.find_first_of(".:") == std::string::npos && name[0] != '/' && name != "localtime";
     if (plain && cctz::load_time_zone(name, &zone)) return zone;
-    return Error{Errc::kInvalid, "--time-zone " + printable(name) + ": the time zone database has no such zone: give one such as Europe/Berlin, or +05:30"};
+    return Error{Errc::kInvalid, "--time-zone " + printable(name)
+        + ": the time zone database has no such zone: give one such as Europe/Berlin, or +05:30"};
 }
 
 }  // namespace
 
 struct FieldForms::Zone {
     cctz::time_zone rules;
+    cctz::civil_second yearBegins;  // for times without a year
     // Names of months are English, whatever language the process speaks.
     std::unique_ptr<std::remove_pointer_t<locale_t>, void (*)(locale_t)> names{
         newlocale(LC_ALL_MASK, "C", nullptr), freelocale};
@@ -83,18 +87,21 @@ Result<FieldForms> FieldForms::of(const Dialect& dialect)
     FieldForms forms;
     forms.dialect_ = dialect;
     const std::string& year = dialect.timeYear;
-    if (!year.empty() && (year.size() != 4 || !allDigits(year) || dialect.timeFormats.empty()))
+    const std::optional<WrittenTime> first = readTime(year + (year.size() == 4 ? "-01-01" : "-01"));
+    if (!year.empty() && (!first || year.size() > 7 || dialect.timeFormats.empty()))
         return Error{
             Errc::kInvalid,
             "--time-year " + printable(year)
-                + ": it cannot be used: give four digits, and a --time-format such as '%b %e %T'"};
+                + ": it cannot be used: give 2026 or 2026-07, and a --time-format such as '%b %e "
+                  "%T'"};
     if (dialect.timeFormats.empty() && dialect.timeZone.empty()) return forms;
     if (dialect.timeFormats.empty()) forms.dialect_.timeFormats = {"auto"};
     for (std::string& format : forms.dialect_.timeFormats) {
         FS_TRY(format, parserFormat(format, !year.empty()));
     }
     FS_TRY(const cctz::time_zone rules, zoneNamed(dialect.timeZone));
-    forms.zone_ = std::make_shared<Zone>(Zone{rules});
+    forms.zone_ =
+        std::make_shared<Zone>(Zone{rules, cctz::civil_second() + (first ? first->ms / 1000 : 0)});
     return forms;
 }
 
@@ -113,7 +120,11 @@ std::optional<BytesView> FieldForms::plainNumber(BytesView text, ByteArena& aren
     // The last group has three digits; those in front of it may have two, as in India.
     for (std::size_t end = plain.size(); !between.empty();) {
         const std::size_t at = plain.rfind(between);
-        if (at == Bytes::npos) break;
+        if (at == Bytes::npos) {
+            const std::size_t first = plain.find_first_not_of("+-");
+            if (end < plain.size() && (end - first > 3 || plain[first] == '0')) return std::nullopt;
+            break;
+        }
         plain.erase(at, between.size());
         end -= std::min(end, between.size());
         const std::size_t digits = end - at;
@@ -151,10 +162,17 @@ std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesV
         const auto utc = zone_->rules.lookup(cctz::civil_second() + seconds.count()).pre;
         return written->ms + Millis(utc.time_since_epoch() - seconds).count();
     }
-    const std::string dated = (format[0] == '|' ? "" : dialect_.timeYear) + '|' + Bytes(text);
+    const cctz::civil_second begin = zone_->yearBegins;
     cctz::time_point<std::chrono::duration<long double, std::milli>> at;
+    const auto readIn = [&](const std::string& year) {
+        return cctz::parse(format, year + '|' + Bytes(text), zone_->rules, &at);
+    };
     const locale_t before = uselocale(zone_->names.get());
-    const bool read = cctz::parse(format, dated, zone_->rules, &at);
+    const bool read =
+        format[0] == '|'
+            ? readIn({})
+            : (readIn(std::to_string(begin.year())) && at >= zone_->rules.lookup(begin).pre)
+                  || (begin.month() > 1 && readIn(std::to_string(begin.year() + 1)));
     uselocale(before);
     const long double ms = at.time_since_epoch().count();
     if (!read || std::abs(ms) > kMillisMax) return std::nullopt;

@@ -118,6 +118,7 @@ std::optional<std::int64_t> readZone(Cursor& in)
     in.accept(' ');
     if (in.rest.empty()) return std::nullopt;
     if (in.rest.ends_with(']')) in.rest = in.rest.substr(0, in.rest.find('['));
+    if (in.at('+') || in.at('-')) in.rest = in.rest.substr(0, in.rest.find(' '));  // "+0200 CEST"
     if (in.accept('Z') || in.accept('z')) return 0;
     if (in.rest.starts_with("UTC") || in.rest.starts_with("GMT")) {
         in.rest.remove_prefix(3);
@@ -367,6 +368,12 @@ std::optional<WrittenTime> readTime(BytesView text)
     const bool parted = text.size() > 4 && (text[4] == '-' || text[4] == '/');
     const bool basic = text.size() > 8 && (text[8] == 'T' || text[8] == 't');
     if ((parted || basic) && isDigit(text[0])) return parseIso(text);
+    // As numbers these would lie in August 1970, or around the year 2600.
+    if ((text.size() == 8 || text.size() == 14)
+        && (text.starts_with("19") || text.starts_with("20"))) {
+        const Bytes clock(text.size() == 8 ? "000000" : text.substr(8));
+        if (const auto time = parseIso(Bytes(text.substr(0, 8)) + 'T' + clock)) return time;
+    }
     const std::optional<double> number = parseNumber(text);
     if (!number) return std::nullopt;
     const double size = std::abs(*number);

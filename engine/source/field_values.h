@@ -32,7 +32,8 @@ RejectReason readValue(BytesView text, double& value);
 //   YYYYMMDDTHHMMSS[.f...] with the same behind,
 //   dd/Mon/yyyy:HH:MM:SS +zzzz (the Apache log's),
 //   [Day, ]dd Mon yyyy HH:MM[:SS] and a zone (RFC 2822, HTTP).
-// Of ISO 8601 also YYYY-Www-D, YYYY-DDD and 24:00; [Zone/Name] behind an offset is ignored.
+// Of ISO 8601 also YYYYMMDD[HHMMSS], YYYY-Www-D, YYYY-DDD and 24:00; [Zone/Name] behind an offset
+// is ignored.
 std::optional<std::int64_t> parseEventTime(BytesView text);
 
 // The same, for who knows the zone of times that name none.

@@ -1,7 +1,10 @@
 #include "engine/source/file_census.h"
 
+#include "engine/source/utf8.h"
+
 #include <algorithm>
 #include <cstring>
+#include <fnmatch.h>
 
 namespace foreshard {
 
@@ -42,8 +45,13 @@ Status FileCensus::list(FileTree& tree)
     found.merge(listed_);
     listed_ = std::move(found);
     outcome_.wanted = wanted;
+    folders_ = listing.folders;
+    outcome_.folderThere = !folders_.empty();
     if (wanted <= kFilesMax) return {};
-    return Error{Errc::kInvalid, std::to_string(wanted) + " files match, more than " + std::to_string(kFilesMax) + ": each is looked at again and again: move some away, and bring them in when others are read"};
+    return Error{Errc::kInvalid, std::to_string(wanted) + " files match, more than "
+        + std::to_string(kFilesMax)
+        + ": each is looked at again and again: move some away, and bring them in when others are "
+          "read"};
 }
 
 bool FileCensus::isAsKnown() const
@@ -77,6 +85,9 @@ void FileCensus::findFamilies()
 void FileCensus::followMarks()
 {
     for (const auto& [number, mark] : ledger_.marks()) {
+        const auto taken = paths_.find(mark.file.path);
+        const bool replaced = taken != paths_.end() && !listed_.contains(mark.file.id);
+        if (replaced && !mark.gone && !mark.cut) ledger_.change(number).cut = true;
         if (mark.missing) continue;
         const auto found = listed_.find(mark.file.id);
         if (found == listed_.end()) {
@@ -121,14 +132,31 @@ Result<bool> FileCensus::verify(Number number, const FileFacts& file)
     return false;
 }
 
+bool FileCensus::wasElsewhere(const FileMark& mark) const
+{
+    const std::string folder = mark.family.substr(0, mark.family.rfind('/') + 1);
+    const bool here =
+        folder == folders_ || ::fnmatch(folders_.c_str(), folder.c_str(), FNM_PATHNAME) == 0;
+    return !here
+           || !(rules_.pattern.matches(mark.family) || rules_.pattern.matches(mark.file.path));
+}
+
+void FileCensus::indexMarks()
+{
+    for (const auto& [number, mark] : ledger_.marks()) {
+        byFamily_.emplace(mark.family, number);
+        if (mark.missing && wasElsewhere(mark))
+            fromElsewhere_.emplace(mark.head.firstRow.crc, number);
+    }
+}
+
 void FileCensus::placeOthers()
 {
     std::vector<Listed*> others;
     for (auto& [id, one] : listed_)
         if (one.wanted && !one.claimed && one.file.size > 0) others.push_back(&one);
     if (others.empty()) return;
-    for (const auto& [number, mark] : ledger_.marks())
-        byName_.emplace(fileNameOf(mark.family), number);
+    indexMarks();
     std::sort(others.begin(), others.end(), [](const Listed* a, const Listed* b) {
         if (const int order = ::strverscmp(a->family.c_str(), b->family.c_str())) return order < 0;
         return std::pair(!a->rotated(), a->file.modifiedNs)
@@ -148,6 +176,11 @@ void FileCensus::placeOthers()
             outcome_.leftOut.push_back({one->file, "cannot be read"});
         }
     }
+    const auto isAway = [this](const auto& one) {
+        return one.second.missing && !one.second.family.empty() && wasElsewhere(one.second);
+    };
+    outcome_.strange = !fresh.empty() && !fromElsewhere_.empty()
+                       && std::all_of(ledger_.marks().begin(), ledger_.marks().end(), isAway);
     for (const Listed* one : fresh)
         admit(*one);
 }
@@ -155,10 +188,12 @@ void FileCensus::placeOthers()
 std::vector<FileLedger::Number> FileCensus::relativesOf(const Listed& one) const
 {
     std::vector<Number> numbers;
-    // What was read as a single file has no name.
-    for (const std::string& name : {std::string(), fileNameOf(one.family)})
-        for (auto [at, end] = byName_.equal_range(name); at != end; ++at)
+    // Of what was read as a single file, no first row is known.
+    for (const std::uint32_t row : {0U, one.head.firstRow.crc})
+        for (auto [at, end] = fromElsewhere_.equal_range(row); at != end; ++at)
             numbers.push_back(at->second);
+    for (auto [at, end] = byFamily_.equal_range(one.family); at != end; ++at)
+        numbers.push_back(at->second);
     std::reverse(numbers.begin(), numbers.end());
     return numbers;
 }
@@ -167,6 +202,9 @@ Result<bool> FileCensus::examine(Listed& one)
 {
     FS_TRY(Bytes text, shelf_.peek(one.file));
     one.head = shelf_.headOf(text);
+    const auto controls =
+        std::count_if(text.begin(), text.end(), [](char c) { return c > 1 && c < 9; });
+    one.binary = controls > std::ssize(text) / 64 && !isUtf8(text);
     FS_TRY(const bool copy, isCopy(one, text));
     // Without a row, a copy that is being made cannot be told from another file.
     const bool unknown = !rules_.finishAtEnd && !one.head.hasRow() && one.rotated();
@@ -204,6 +242,10 @@ Result<bool> FileCensus::isCopy(const Listed& one, BytesView text) const
         const Listed& original = listed_.at(found->second);
         const bool unpacks = name.size() > path.size();
         if (!original.claimed && (unpacks || !original.wanted)) continue;
+        // An earlier generation was written before this one began.
+        if (!unpacks && name != uncompressedPath(path)
+            && one.file.modifiedNs <= original.file.id.bornNs)
+            continue;
         FS_TRY(const Bytes theirs, shelf_.peek(original.file));
         if (theirs.starts_with(text)) return true;
     }
@@ -213,13 +255,12 @@ Result<bool> FileCensus::isCopy(const Listed& one, BytesView text) const
 Result<bool> FileCensus::adopt(Number number, Listed& one, BytesView text)
 {
     FileMark mark = ledger_.at(number);
-    const std::string name = fileNameOf(one.file.path);
-    const bool sameName = uncompressedPath(fileNameOf(mark.file.path)) == uncompressedPath(name);
+    const bool sameName = mark.family != one.family
+                          || uncompressedPath(mark.file.path) == uncompressedPath(one.file.path);
     // A later generation may begin as an earlier one did.
     const bool mayBe =
         one.rotated() ? mark.head.resembles(text) && (!mark.gone || !mark.rotated() || sameName)
-                      : mark.head.all.begins(text) && !mark.superseded
-                            && (sameName || mark.file.path.empty());
+                      : mark.head.all.begins(text) && !mark.superseded && sameName;
     if (!mayBe) return false;
     if (mark.skipped && (!mark.head.hasRow() || mark.head.all.bytes != one.head.all.bytes))
         return false;
@@ -247,13 +288,18 @@ Result<bool> FileCensus::adopt(Number number, Listed& one, BytesView text)
 void FileCensus::admit(const Listed& one)
 {
     const bool like = one.like && ledger_.at(*one.like).missing;
+    // As logrotate leaves a file that it is about to remove.
+    const bool shredded = one.binary && one.rotated() && byFamily_.contains(one.family);
     for (const Number number : relativesOf(one)) {
         const FileMark& mark = ledger_.at(number);
         if (!mark.missing || mark.superseded || mark.file.path != one.file.path) continue;
         // To read a long file again that is nearly the same would count most of it twice.
         const bool edited = one.like == number && mark.head.isFull() && one.head.isFull();
         if (edited || (!rules_.follow && !mark.gone && mark.byte > 0)) {
-            const Error error = edited ? Error{Errc::kStale, one.file.path + " was edited or shortened in front of line " + std::to_string(mark.line + 1) + ", where reading stands: its rows would count twice: put it back as it was, or move it to another folder"} : changedError(one.file.path, 0, mark.byte);
+            const Error error = edited ? Error{Errc::kStale, one.file.path
+                + " was edited or shortened in front of line " + std::to_string(mark.line + 1)
+                + ", where reading stands: its rows would count twice: put it back as it was, or "
+                  "move it to another folder"} : changedError(one.file.path, 0, mark.byte);
             outcome_.edited = {error, one.file.size};
             return;
         }
@@ -262,7 +308,7 @@ void FileCensus::admit(const Listed& one)
     FileMark mark{one.file, one.family, one.head};
     const bool history = rules_.first && !one.matches && one.file.modifiedNs < historyEndsNs_;
     // Reading had come further in the original than its copy goes.
-    mark.skipped = history || (like && one.shorter && one.rotated());
+    mark.skipped = history || shredded || (like && one.shorter && one.rotated());
     outcome_.changed.push_back(ledger_.add(std::move(mark)));
 }
 

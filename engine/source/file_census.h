@@ -31,6 +31,8 @@ public:
         bool settled = true;     // false: a file moved meanwhile; the next look will tell
         std::size_t listed = 0;  // a measure of what the look has cost
         std::size_t wanted = 0;
+        bool folderThere = false;
+        bool strange = false;  // all that was read lay elsewhere, and none of it is here
         std::vector<FileLedger::Number> changed;  // grown, new, missing or in another file
         std::vector<LeftOut> leftOut;
         std::optional<Error> unreadable;
@@ -53,6 +55,7 @@ private:
         FileHead head = {};
         std::optional<Number> like = {};  // begins as this missing content, and does not go on so
         bool shorter = false;
+        bool binary = false;
 
         bool rotated() const { return file.path != family; }
     };
@@ -67,6 +70,9 @@ private:
     void followMarks();
     // Whether the mark's content is still in `file`; else the mark is missing from now on.
     Result<bool> verify(Number number, const FileFacts& file);
+    // Under an earlier name of the source.
+    bool wasElsewhere(const FileMark& mark) const;
+    void indexMarks();
     void placeOthers();
     // True: it is something new, as far as the other files say.
     Result<bool> examine(Listed& one);
@@ -80,7 +86,9 @@ private:
     FileLedger& ledger_;
     std::map<FileId, Listed> listed_;
     std::map<std::string, FileId> paths_;
-    std::multimap<std::string, Number> byName_;  // of their families, without the folder
+    std::string folders_;
+    std::multimap<std::string, Number> byFamily_;
+    std::multimap<std::uint32_t, Number> fromElsewhere_;  // missing, by their first rows
     std::int64_t historyEndsNs_ = INT64_MAX;
     Outcome outcome_;
 };

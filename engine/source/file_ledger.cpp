@@ -88,7 +88,9 @@ Status FileLedger::load(BytesView cursor)
         const std::string path = pathOf(generation_);
         const Result<Bytes> bytes = disk_.readWhole(path);
         if (!bytes.ok() && bytes.error().code != Errc::kNotFound) return bytes.error();
-        const Error lost{Errc::kCorrupt, path + " is gone, or of another time than the buffer boxes: it says which files were read: restore the data directory from a copy"};
+        const Error lost{Errc::kCorrupt, path
+            + " is gone, or of another time than the buffer boxes: it says which files were read: "
+              "restore the data directory from a copy"};
         if (!bytes.ok()) return lost;
         FS_TRY(const BytesView body, openSourceFile(kMagic, *bytes, kWhat).during("read " + path));
         NumberReader saved(body);
@@ -97,6 +99,22 @@ Status FileLedger::load(BytesView cursor)
         changed_.clear();
     }
     return readMarks(in.rest());
+}
+
+Status FileLedger::saveBeginning()
+{
+    Bytes body;
+    for (const auto& [number, mark] : marks_)
+        if (mark.skipped) write(body, number, mark);
+    return disk_.writeWhole(beginningPath(data_), sealSourceFile(kMagic, body));
+}
+
+bool FileLedger::loadBeginning()
+{
+    const Result<Bytes> bytes = disk_.readWhole(beginningPath(data_));
+    if (!bytes.ok()) return false;
+    const Result<BytesView> body = openSourceFile(kMagic, *bytes, kWhat);
+    return body.ok() && readMarks(*body).ok();
 }
 
 Status FileLedger::readMarks(BytesView bytes)

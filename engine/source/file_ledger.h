@@ -45,7 +45,7 @@ struct FileMark {
     bool finished = false;    // all of `file` is read
     bool skipped = false;     // it is not to be read
     bool missing = false;     // no file is known to hold it
-    bool cut = false;         // because its file holds something else
+    bool cut = false;         // its path leads to something else
     bool superseded = false;  // another content has taken its path
     bool gone = false;        // missing for good; what that may have cost was said
 
@@ -60,6 +60,14 @@ public:
     FileLedger(Disk& disk, DataDirectory data) : disk_(disk), data_(std::move(data)) {}
     // kCorrupt.
     Status load(BytesView cursor);
+    // Until a stream has a record, it has no cursor to say which files were there before it.
+    Status saveBeginning();
+    // False: none was saved.
+    bool loadBeginning();
+    static std::string beginningPath(const DataDirectory& data)
+    {
+        return data.at("source.skipped");
+    }
 
     const std::map<Number, FileMark>& marks() const { return marks_; }
     const FileMark& at(Number number) const { return marks_.at(number); }

@@ -29,9 +29,11 @@ std::string uncompressedPath(const std::string& path)
 
 std::string unrotatedPath(const std::string& path)
 {
-    static const re2::RE2 kEnding(R"((?:[._-][0-9][0-9._:TZ-]*|\.old)$)", re2::RE2::Latin1);
+    static const re2::RE2 kEnding(R"((?:\.\d+|[._-]\d{4}[._-]?\d\d[\d._:TZ-]*))"
+                                  R"((?:\.old|(\.[A-Za-z]+))?$|\.old$)",
+                                  re2::RE2::Latin1);
     std::string plain = uncompressedPath(path);
-    re2::RE2::Replace(&plain, kEnding, "");
+    re2::RE2::Replace(&plain, kEnding, "\\1");
     return plain;
 }
 

@@ -20,7 +20,8 @@ struct FilePattern {
 std::string fileNameOf(const std::string& path);
 // Without ".gz" or ".zst".
 std::string uncompressedPath(const std::string& path);
-// The same, and without ".1", "-20260301", ".2026-03-01_10" or ".old".
+// The same, and without ".1", "-20260301", ".2026-03-01_10" or ".old", also in front of an
+// extension.
 std::string unrotatedPath(const std::string& path);
 
 }  // namespace foreshard

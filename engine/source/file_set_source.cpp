@@ -56,6 +56,11 @@ private:
     };
 
     Nanos lookCost() const { return kLookPerFile * static_cast<std::int64_t>(seen_.listed); }
+    // A folder that is emptied as it is read is no trouble.
+    bool findsNothing() const
+    {
+        return !seen_.folderThere || (seen_.wanted == 0 && ledger_.marks().empty());
+    }
     bool mayGoOn() const { return !rules_.finishAtEnd && position_.nextOffset > 0; }
     Status look(Instant now);
     Status judge(FileCensus::Outcome outcome, Instant now);
@@ -118,6 +123,14 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
 Status FileSetSource::look(Instant now)
 {
     FS_TRY(FileCensus::Outcome outcome, FileCensus::take(rules_, *doors_.files, shelf_, ledger_));
+    if (outcome.strange && !lookedAt_ && !doors_.adopt)
+        return Error{Errc::kStale, uri_ + " has nothing of what was read from "
+            + ledger_.marks().rbegin()->second.family
+            + ": it is another place: check the path and the current folder, or let its files "
+              "count as new with --adopt-source"};
+    if (rules_.first && rules_.follow && outcome.settled && outcome.folderThere
+        && position_.byte == 0)
+        FS_TRY_STATUS(ledger_.saveBeginning());
     lookedAt_ = now;
     hinted_ = false;
     mustLook_ = !outcome.settled || outcome.edited;
@@ -138,8 +151,9 @@ Status FileSetSource::judge(FileCensus::Outcome outcome, Instant now)
     if (seen_.edited && (rules_.finishAtEnd || now - editedAt_ >= kMayComeBack))
         return seen_.edited->first;
     if (seen_.unreadable && !mayGoOn()) return *seen_.unreadable;
-    if (rules_.finishAtEnd && seen_.wanted == 0 && ledger_.marks().empty())
-        return Error{Errc::kNotFound, uri_ + ": no file matches: check the path; a pattern needs quotes, and */ for each folder"};
+    if (rules_.finishAtEnd && findsNothing())
+        return Error{Errc::kNotFound, uri_
+            + ": no file matches: check the path; a pattern needs quotes, and */ for each folder"};
     return {};
 }
 
@@ -219,7 +233,13 @@ Result<ParsedBatch> FileSetSource::readFile(Turn turn, std::size_t bytesMax, std
     }
     shelf_.close(turn.number);
     mark.gone = mark.missing;  // read to its end, so nothing is lost
-    if (mark.gone) watches_.erase(turn.number);
+    if (!mark.gone) return parsed;
+    watches_.erase(turn.number);
+    // Only a record makes that durable.
+    if (parsed.records.empty()) {
+        reject(parsed.records.emplace_back(), RejectReason::kComment);
+        parsed.lines = {mark.line};
+    }
     return parsed;
 }
 
@@ -234,8 +254,9 @@ ParsedBatch FileSetSource::giveUp(Number number)
     if (mark.skipped || (mark.finished && !overwritten)) return parsed;
     RecordView& note = parsed.records.emplace_back();
     note.raw = parsed.arena.store(printable(mark.file.path.empty() ? uri_ : mark.file.path)
-        + (mark.cut ? " was cut or rewritten" : " was removed or replaced") + " when " + std::to_string(mark.line)
-        + " of its lines were read, and no whole copy lies beside it: if it held more, they are lost\n");
+        + " was cut, replaced or removed when " + std::to_string(mark.line)
+        + " of its lines were read, and no whole copy was found: if it had more they are lost, and "
+          "what is there now counts as new\n");
     reject(note, RejectReason::kLostInput);
     countRejected(note, true, parsed);
     parsed.lines = {++mark.line};
@@ -250,7 +271,7 @@ SourceSight FileSetSource::sight(Instant now)
         if (mark.gone) continue;
         SourcePart& part =
             sight.parts.emplace_back(SourcePart{mark.file.path, mark.file.size, mark.file.size});
-        part.state = mark.skipped   ? "left out: rotated before"
+        part.state = mark.skipped   ? "left out: rotated, and nothing new"
                      : mark.missing ? "removed or cut"
                                     : "at its end";
         if (mark.skipped || mark.finished || mark.missing) continue;
@@ -264,11 +285,14 @@ SourceSight FileSetSource::sight(Instant now)
                                          : "waits for its turn";
         if (watch.failure) sight.waitingFor = watch.failure->message;
         if (reader != nullptr && watch.caughtUp && reader->source().hasStalled(now))
-            sight.waitingFor = "the row at line " + std::to_string(mark.line + 1) + " of " + mark.file.path + " stays open: a quote without an end holds back the lines behind it: end the row in the source";
+            sight.waitingFor = "the row at line " + std::to_string(mark.line + 1) + " of "
+                + mark.file.path
+                + " stays open: a quote without an end holds back the lines behind it: end the row "
+                  "in the source";
     }
     for (const auto& [file, why] : seen_.leftOut)
         sight.parts.push_back({file.path, file.size, file.size, why});
-    if (seen_.wanted == 0 && ledger_.marks().empty())
+    if (findsNothing())
         sight.waitingFor = "no file matches " + uri_ + " yet: reading begins when one does";
     return sight;
 }
@@ -295,7 +319,9 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
     FS_TRY_STATUS(ledger.load(at.cursor));
     if (at.cursor.empty() && at.byte > 0) {
         if (at.hash == 0)
-            return Error{Errc::kStale, "cannot go on with " + request.schema.source + ": nothing is kept by which the file could be known again: read some more of it without --follow first"};
+            return Error{Errc::kStale, "cannot go on with " + request.schema.source
+                + ": nothing is kept by which the file could be known again: read some more of it "
+                  "without --follow first"};
         ledger.add({.file = {},
                     .family = {},
                     .byte = at.byte,
@@ -304,7 +330,8 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
                     .missing = true});
     }
     FileCensus::Rules rules{FilePattern::of(*doors.files, uri.path), doors.follow,
-                            request.finishAtEnd, at.cursor.empty()};
+                            request.finishAtEnd};
+    rules.first = at.cursor.empty() && (at.byte > 0 || !ledger.loadBeginning());
     return {std::make_unique<FileSetSource>(request, std::move(rules), std::move(shelf),
                                             std::move(ledger))};
 }

@@ -43,6 +43,17 @@ BytesView itemIn(BytesView raw)
     return raw.substr(0, raw.find_last_not_of(kBetweenItems) + 1);
 }
 
+void nest(char c, ScanState& state)
+{
+    if (c == '{' || c == '[') {
+        ++state.depth;
+        state.objects = state.objects << 1U | (c == '{' ? 1U : 0U);
+    } else if (c == '}' || c == ']') {
+        --state.depth;
+        state.objects >>= 1U;
+    }
+}
+
 // An item, and what stands between items up to the next one or the end of the line. So reading can
 // go on behind any of them, knowing nothing of the array. `opened`: one past the item's last byte.
 RowEnd findItemEnd(BytesView pending, ScanState& state, Beyond beyond)
@@ -54,8 +65,11 @@ RowEnd findItemEnd(BytesView pending, ScanState& state, Beyond beyond)
             state.quoted = c != '"' && c != '\n';
         } else if (state.depth > 0) {
             state.quoted = c == '"';
-            if (c == '{') ++state.depth;
-            if (c == '}') --state.depth;
+            // An object where a name belongs is the next item: this one lacks its end.
+            if (c == '{' && (state.objects & 1U) != 0
+                && pending[pending.find_last_not_of(" \t\r\n", at - 1)] != ':')
+                return {at};
+            nest(c, state);
         } else if (c == '\n') {
             return {at + 1};
         } else if (kBetweenItems.find(c) != BytesView::npos) {
@@ -63,7 +77,7 @@ RowEnd findItemEnd(BytesView pending, ScanState& state, Beyond beyond)
         } else {
             if (state.opened > 0 && (state.opened < at || c == '{')) return {at};
             state.quoted = c == '"';
-            state.depth = c == '{' ? 1 : 0;
+            if (c == '{') nest(c, state);
         }
         state.opened = at + 1;
     }

@@ -53,7 +53,8 @@ Error changedError(const std::string& uri, std::uint64_t from, std::uint64_t to)
     return {Errc::kStale, uri + " is not what was read any more: between its bytes "
                               + std::to_string(from) + " and " + std::to_string(to)
                               + " it holds something else: it was replaced, cut or edited: put the "
-                                "old file back, read the new one into another --data, or give --follow where files are rotated"};
+                                "old file back, read the new one into another --data, or give "
+                                  "--follow where files are rotated"};
 }
 
 Status checkHash(const std::string& uri, std::uint64_t hash, const SourceFingerprint& taken,

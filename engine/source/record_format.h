@@ -19,7 +19,8 @@ struct ScanState {
     bool broken = false;  // text stood behind a closing quote: the row ends with its line
     bool lines = false;   // some quoted field holds a line feed
     std::size_t opened = 0;
-    std::size_t depth = 0;  // json: open objects
+    std::size_t depth = 0;      // json: open objects and arrays
+    std::uint64_t objects = 0;  // a bit for each of the innermost: it is an object
 };
 
 // What follows the bytes at hand?
@@ -34,6 +35,9 @@ struct RowEnd {
     std::size_t length = BytesView::npos;
     RejectReason reason = RejectReason::kNone;  // why these bytes are no record
 };
+
+// From findEnd(): the rows behind this one have their columns in another order.
+inline constexpr RejectReason kOtherHeader = RejectReason::kFieldTwice;
 
 class RecordFormat {
 public:

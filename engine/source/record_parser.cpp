@@ -29,7 +29,9 @@ Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, Rec
 
 Error itemTooLong(std::uint64_t byte)
 {
-    return {Errc::kInvalid, "the JSON item at byte " + std::to_string(byte) + " is longer than --record-max: a brace is missing, or the records lie inside of one object: mend it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
+    return {Errc::kInvalid, "the JSON item at byte " + std::to_string(byte)
+        + " is longer than --record-max: a brace is missing, or the records lie inside of one "
+          "object: mend it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
 }
 
 }  // namespace
@@ -102,6 +104,12 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
            && out.records.size() + cuts_.size() < recordsMax) {
         RowCut cut = nextCut(pending.substr(used), end);
         if (cut.length == 0) break;
+        if (cut.reason == kOtherHeader) {
+            if (used > 0) break;
+            return Error{Errc::kInvalid, "line " + std::to_string(position_.line + 1)
+                + " is the header again, in another order: the fields behind it would be mixed up: "
+                  "give such files as a folder or a pattern, where each has its own"};
+        }
         if (kind_ == RecordFormatKind::kJson) {
             // There is no line end from which reading could go on safely.
             if (isFault(cut.reason)) return itemTooLong(position_.byte + used);
@@ -115,12 +123,22 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
     if (used == 0) return {};
     const BytesView block = handOver(used, out.arena);
     out.pieces.push_back(block);
+    if (kind_ == RecordFormatKind::kJson) noteArray(block);
     const RejectReason first = cuts_.front().reason;
     if (headerPending_ && first != RejectReason::kComment && first != RejectReason::kTornRow)
         return readHeader(block, cuts_.front(), out);
     readRows(block, out);
     out.absentField = rows_.format().absentField();
     return {};
+}
+
+void RecordParser::noteArray(BytesView block)
+{
+    block = withoutByteOrderMark(block);
+    const std::size_t first = block.find_first_not_of(" \t\r\n");
+    if (first == kNone) return;
+    const char last = block[block.find_last_not_of(" \t\r\n")];
+    arrayOpen_ = (arrayOpen_ || block[first] == '[' || last == ',') && last != ']';
 }
 
 // The first `used` pending bytes go into the arena: copied, or, when little else is pending, with

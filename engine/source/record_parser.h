@@ -69,6 +69,8 @@ public:
         return !dialect_.recordStart.empty() && pending().ends_with('\n');
     }
 
+    bool arrayIsOpen() const { return arrayOpen_; }
+
     // Goes on at `position` of a stream. `headerLine` is that stream's first record when
     // needsHeader() and position.byte > 0 (it is not emitted again), else empty. REQUIRES: nothing
     // fed yet.
@@ -105,6 +107,7 @@ private:
     std::size_t commentsLength(BytesView start) const;
     RowCut grownLine(BytesView window, bool end);
     Status readHeader(BytesView raw, const RowCut& cut, ParsedBatch& out);
+    void noteArray(BytesView block);
     void readRows(BytesView block, ParsedBatch& out);
     void readParts(std::size_t parts, BytesView block, std::span<RecordView> records,
                    std::span<std::uint64_t> lines, ParsedBatch& out);
@@ -114,6 +117,7 @@ private:
     std::size_t recordBytesMax_;
     Dialect dialect_;
     bool flushing_ = false;
+    bool arrayOpen_ = false;  // json: it was seen to begin, and not to end
     bool headerPending_;
     bool headChecked_ = false;
     bool insideLongLine_ = false;

@@ -23,7 +23,9 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
     const std::string& name = help.only ? request.schema.sources[which].uri : request.schema.source;
     if (isFileSet(request, uri)) {
         if (!help.only) return openFileSet(request, disk, uri);
-        return Error{Errc::kUnsupported, "--source " + name + ": one of several sources is one file, which may grow: leave patterns, folders and --follow out"};
+        return Error{Errc::kUnsupported, "--source " + name
+            + ": one of several sources is one file, which may grow: leave patterns, folders and "
+              "--follow out"};
     }
     TextSource::Options options{name, request.ratePerSecond, request.finishAtEnd};
     options.writersChange =

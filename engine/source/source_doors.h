@@ -38,6 +38,7 @@ struct SourceDoors {
     std::string dataDirectory = {};
     FileOrder order = FileOrder::kName;
     bool follow = false;
+    bool adopt = false;  // the files may lie elsewhere than before
 };
 
 }  // namespace foreshard

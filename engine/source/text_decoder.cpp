@@ -75,9 +75,9 @@ Result<Bytes> TextDecoder::transcode(Bytes bytes, bool last)
         if (!converter_) return std::exchange(encoded_, {});
     }
     Bytes text;
+    char room[4096];
     char* from = encoded_.data();
     for (std::size_t left = encoded_.size(); left > 0;) {
-        char room[4096];
         char* to = room;
         std::size_t free = sizeof room;
         const int fault = iconv(converter_.get(), &from, &left, &to, &free) == SIZE_MAX ? errno : 0;
@@ -88,6 +88,11 @@ Result<Bytes> TextDecoder::transcode(Bytes bytes, bool last)
         from += std::min(unit_, left);
         left -= std::min(unit_, left);
     }
+    // Some encodings hold a letter back, for an accent that may follow.
+    char* to = room;
+    std::size_t free = sizeof room;
+    if (last) iconv(converter_.get(), nullptr, nullptr, &to, &free);
+    text.append(room, to);
     encoded_.erase(0, static_cast<std::size_t>(from - encoded_.data()));
     return text;
 }

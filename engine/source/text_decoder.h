@@ -24,6 +24,7 @@ public:
     // Some more text; empty: more bytes are needed. `last`: none will come. kInvalid: see
     // Decompressor; an unknown encoding.
     Result<Bytes> take(bool last);
+    std::size_t bytesWaiting() const { return raw_.size() - used_; }
     // It is known by now that the text is the bytes, and all that was given is taken.
     bool isPlain() const { return returns_ == false && !decompressor_ && !converter_ && !hole_; }
 

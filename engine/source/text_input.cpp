@@ -47,6 +47,16 @@ Result<Input::Chunk> TextInput::read(std::uint64_t position, std::size_t lengthM
     return chunk;
 }
 
+std::uint64_t TextInput::placeOf(std::uint64_t position) const
+{
+    if (isPlain() || !seekable()) return position;
+    const std::uint64_t made =
+        std::max<std::uint64_t>({1, position, pass_.begin + pass_.text.size()});
+    const double share = static_cast<double>(position) / static_cast<double>(made);
+    return static_cast<std::uint64_t>(
+        share * static_cast<double>(pass_.read - pass_.decoder.bytesWaiting()));
+}
+
 Result<Input::Chunk> TextInput::readPipe(std::size_t lengthMax)
 {
     if (isPlain() && pass_.text.empty()) return input_->read(0, lengthMax);

@@ -20,10 +20,7 @@ public:
     // Of the file, not of its text.
     std::uint64_t size() override { return input_->size(); }
     // About where the file has this position, which was read lately.
-    std::uint64_t placeOf(std::uint64_t position) const
-    {
-        return isPlain() ? position : pass_.read;
-    }
+    std::uint64_t placeOf(std::uint64_t position) const;
     bool isPlain() const { return pass_.decoder.isPlain(); }
     // An earlier run has read of it: a file too short to tell what it is counts as plain text.
     void wasRead() { wasRead_ = true; }

@@ -162,10 +162,14 @@ Result<Source::Batch> TextSource::read(std::size_t bytesMax, Instant now)
 SourceSight TextSource::sight()
 {
     const std::uint64_t place = parts_.input->placeOf(parser().position().byte);
+    const bool cutOff = ended_ && caughtUp_ && parser().arrayIsOpen();
     const char* const state = !caughtUp_                    ? "reading"
                               : parser().pendingBytes() > 0 ? "its last row has no end yet"
                                                             : "at its end";
-    return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes", {}};
+    return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes",
+        cutOff ? parts_.uri
+        + " ends inside of its JSON array: it is cut off, or still being written: a later run goes "
+          "on behind the last whole item" : ""};
 }
 
 bool TextSource::holdsItsPlace()

@@ -129,11 +129,11 @@ def push_all(producer, source):
 
 
 def main():
-    if len(sys.argv) != 2:
-        sys.exit("usage: producer.py ENDPOINT < LINES")
+    if len(sys.argv) != 2 or "://" not in sys.argv[1]:
+        sys.exit("usage: producer.py tcp://127.0.0.1:7071 < LINES")
     context = zmq.Context()
     try:
-        producer = Producer(context, sys.argv[1])
+        producer = Producer(context, sys.argv[1].removeprefix("zmq:"))
         push_all(producer, sys.stdin.fileno())
     except (ValueError, OSError, zmq.ZMQError) as error:
         sys.exit(f"producer: {error}")

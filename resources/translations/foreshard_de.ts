@@ -1282,7 +1282,7 @@
     <message><source>  last saved: shard %L1: checkpoint %2, full, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, voll, Frame %3, %4 Bytes (%5) (%6)</translation></message>
     <message><source>leave the records of %1 to %2</source><translation>Records von %1 bei %2 lassen</translation></message>
     <message><source>left out: a copy of the file beside it</source><translation>ausgelassen: Kopie der Datei daneben</translation></message>
-    <message><source>left out: rotated before</source><translation>ausgelassen: schon vorher rotiert</translation></message>
+    <message><source>left out: rotated, and nothing new</source><translation>ausgelassen: rotiert, und nichts Neues</translation></message>
     <message><source>lift the cordon of %1</source><translation>%1 freigeben</translation></message>
     <message><source>line does not match the pattern</source><translation>die Zeile passt nicht zum Muster</translation></message>
     <message><source>line holds NUL bytes</source><translation>die Zeile enthält NUL-Bytes</translation></message>

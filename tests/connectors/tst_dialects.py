@@ -48,7 +48,7 @@ class Dialects(CountingTest):
                 self.assertEqual(self.reasons(), [(text.count("\n") + 2, "too-many-fields")])
 
     def test_numbers_of_another_country_are_not_guessed_at(self):
-        self.anew("csv", "k;v\n1.000;-1.234,5\nb;N/A\nc;1,5e1\nd;12.34.567\nx;1.5\ny;.500\nz;0,5\n",
+        self.anew("csv", "k;v\n1.000;-1.234,5\nb;N/A\nc;1,5e1\nd;12.34.567\nx;1.5\ny;0.500\nz;0,5\n",
                   "--delimiter", ";", "--decimal", ",", "--thousands", ".", "--null", "N/A",
                   "--where", "k != 'z' OR v > 0.6")
         self.assertEqual(self.sums(), {"1.000": -1234.5, "b": 0, "c": 15, "d": 1234567})
@@ -102,6 +102,19 @@ class Dialects(CountingTest):
         self.assertIn("--record-max", self.anew("json", json.dumps({"all": items}),
                                                 "--record-max", "64", code=2).stderr)
 
+    def test_damaged_json_array_costs_one_item_and_is_named(self):
+        done = self.anew("json", '[{"k":1,"v":1,\n{"k":2,"v":1},\n{"k":3,"v":1},\n')
+        self.assertIn("ends inside of its JSON array", done.stderr)
+        self.assertEqual(self.reasons(), [(1, "not-json")])
+        self.assert_once(2)
+
+    def test_header_in_another_order_stops_the_run(self):
+        self.assertIn("line 3", self.anew("csv", "k,v\n1,10\nv,k\n30,3\n", code=2).stderr)
+
+    def test_last_letter_of_an_encoding_with_accents_is_read(self):
+        self.anew("csv", "v,k\n1,cd", "--encoding", "CP1258")
+        self.assertEqual(self.sums(), {"cd": 1})
+
     def test_last_record_of_several_lines_does_not_wait_for_ever(self):
         self.write("in", " stray\n1 a\n at x\n took 5\n2 b\n took 7\n")
         engine = self.start(*self.flags("lines:in", "--record-start", r"^\d", "--pattern",
@@ -118,11 +131,13 @@ class Dialects(CountingTest):
                 ((), {"Wed, 01 May 2024 12:30:00 GMT": noon, "1 May 2024 14:30 +0200": noon,
                       "2024-W18-3T12:30Z": noon, "2024-122T12:30": noon, "2024-W53-1": None,
                       "2024-05-01T14:30+02:00[Europe/Paris]": noon, "05/01/2024 12:30": None,
-                      "2024-04-30T24:00:00-12:30": noon, "2024-05-01 14:30 UTC+02": noon}),
+                      "2024-04-30T24:00:00-12:30": noon, "2024-05-01 14:30 UTC+02": noon,
+                      "20240501123000": noon, "20240501": "2024-05-01T00:00:00.000Z",
+                      "2024-05-01 14:30:00 +0200 CEST": noon}),
                 (berlin, {"2024-05-01 14:30": noon, "2024-05-01 12:30Z": noon, "1714566600": noon,
                           "2024-10-27 02:30:00.5": "2024-10-27T00:30:00.500Z"}),
                 (("--time-format", "%d.%m.%Y %T,%f", "--time-format", "%b %e %T", "--time-year",
-                  "2024", "--time-format", "%Y%m%d%H%M%z", *berlin),
+                  "2023-07", "--time-format", "%Y%m%d%H%M%z", *berlin),
                  {"01.05.2024 14:30:00,123": "2024-05-01T12:30:00.123Z", "May  1 14:30:00": noon,
                   "202405011230Z": noon, "30.02.2024 14:30:00,0": None}),
                 (("--time-format", "%m/%d/%y %I:%M %p", "--time-zone", "+05:30"),

@@ -94,6 +94,7 @@ class Files(CountingTest):
             writer.write("late,1\ntorn,1")
         self.wait_until(lambda status: status["source"]["records_rejected"] == 1)
         self.stop(engine)
+        self.count("csv:current", "--follow")
         self.assert_once(7)
         self.assertEqual(self.reasons(), [(6, "torn-row")])
 
@@ -134,6 +135,57 @@ class Files(CountingTest):
         self.write("b.csv", "more,1\n", "ab")
         self.count("csv:b.csv")
         self.assert_once(4)
+
+    def test_followed_file_is_adopted_under_another_name(self):
+        self.table("a.csv", "a", 3)
+        self.count("csv:a.csv", "--follow")
+        self.table("b.csv", "a", 3)
+        os.remove(self.folder / "a.csv")
+        self.count("csv:b.csv", "--follow", "--adopt-source")
+        self.count("csv:b.csv", "--follow")
+        self.assert_once(3)
+
+    def test_name_that_leads_nowhere_or_elsewhere_is_refused(self):
+        self.table("in/a.csv", "a", 3)
+        self.count("csv:in/")
+        self.move("in", "away")
+        self.count("csv:in/", code=1)
+        self.table("other/a.csv", "b", 3)
+        os.symlink("other", self.folder / "in")
+        self.count("csv:in/", code=5)
+        self.count("csv:in/", "--adopt-source")
+        self.assert_once(6)
+
+    def test_rotated_names_count_from_the_first_start_on(self):
+        self.write("a.csv", "")
+        self.count("csv:a.csv", "--follow")
+        for name in ("a.1.csv", "a-2026-03-01.csv", "a.csv.1.old", "a.csv-20260301", "a-2.csv"):
+            self.table(name, name, 1)
+        self.count("csv:a.csv", "--follow")
+        self.write("a.1.csv.gz", gzip.compress(self.read("a.1.csv").encode()))
+        self.write("a.1.csv", random.Random(1).randbytes(50_000))  # as shred does
+        self.count("csv:a.csv", "--follow")
+        self.assert_once(4)
+
+    def test_file_that_an_empty_one_has_replaced_is_named(self):
+        self.table("a.csv", "a", 1)
+        self.count("csv:a.csv", "--follow")
+        self.write("new", "")
+        self.move("new", "a.csv")
+        self.count("csv:a.csv", "--follow")
+        self.assertEqual(self.reasons(), [(3, "lost-input")])
+
+    def test_new_file_that_begins_with_all_of_an_old_one_counts_whole(self):
+        self.table("d1/a.csv", "a", 1)
+        self.count("csv:d?/a.csv", "--follow")
+        self.table("d2/a.csv", "a", 2)
+        shutil.rmtree(self.folder / "d1")
+        self.count("csv:d?/a.csv", "--follow")
+        self.write("d2/a.csv.1.gz", gzip.compress(self.read("d2/a.csv").encode()))
+        self.table("new", "a", 3)
+        self.move("new", "d2/a.csv")
+        self.count("csv:d?/a.csv", "--follow")
+        self.assertEqual(self.sums(), {"a0": 3, "a1": 2, "a2": 1})
 
     def test_folder_that_was_copied_elsewhere_is_adopted(self):
         self.table("in/a.csv", "a", 3)

@@ -31,6 +31,7 @@ class Rejects(CountingTest):
     def test_retry_counts_each_once_and_leaves_the_stream_as_it_was(self):
         self.anew("csv", TEXT, "--sink", "jsonl:out")
         self.assertEqual(self.retry("--decimal", ",", "--dry-run")["fed"], 1)
+        self.assertEqual(self.retry("--delimiter", "$", "--columns", "k,v", "--dry-run")["fed"], 1)
         self.assertEqual([self.retry("--decimal", ",")["fed"] for _ in range(2)], [1, 0])
         self.assertEqual(self.retry("--let", "v=ltrim(v, '$')")["fed"], 1)
         self.write("in", "c,1\nbad\n", "ab")

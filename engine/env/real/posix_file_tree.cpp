@@ -54,7 +54,12 @@ public:
         if (!events_) events_.emplace(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
         Listing listing;
         std::set<fs::path> targets;
-        for (const fs::path& folder : expand(folders))
+        const std::set<fs::path> found = expand(folders);
+        std::error_code unknown;
+        if (!found.empty())
+            listing.folders =
+                (fs::weakly_canonical(fs::absolute(folders, unknown), unknown) / "").native();
+        for (const fs::path& folder : found)
             FS_TRY_STATUS(add(folder, listing.files, &targets));
         // A link may lead into a folder that is not for listing.
         for (const fs::path& folder : targets)

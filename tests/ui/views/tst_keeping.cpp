@@ -36,6 +36,7 @@
 #include <QProcess>
 #include <QPushButton>
 #include <QSpinBox>
+#include <QTableView>
 #include <QTemporaryDir>
 #include <QTextBrowser>
 #include <QToolButton>
@@ -477,5 +478,3 @@ private Q_SLOTS:
 
 QTEST_MAIN(KeepingTest)
 #include "tst_keeping.moc"
-
-#include <QTableView>
