@@ -46,7 +46,7 @@ std::string_view headerOf(natsMsg* message, const char* name)
 }  // namespace
 
 NatsConsumer::NatsConsumer(const NatsClient& client, Wanted wanted)
-    : client_(client), wanted_(std::move(wanted))
+    : client_(client), wanted_(std::move(wanted)), inbox_(client.connection.get())
 {
 }
 
@@ -55,23 +55,18 @@ Result<std::unique_ptr<NatsConsumer>> NatsConsumer::open(const NatsClient& clien
     std::unique_ptr<NatsConsumer> consumer(new NatsConsumer(client, std::move(wanted)));
     FS_TRY(const JetStreamConsumerInfo info, consumer->findOrCreate());
     FS_TRY_STATUS(consumer->adopt(*info));
-    Handle<natsInbox, natsInbox_Destroy> inbox;
-    natsStatus status = natsInbox_Create(Into(inbox));
-    if (status == NATS_OK)
-        status = natsConnection_SubscribeSync(Into(consumer->subscription_),
-                                              client.connection.get(), inbox.get());
+    const natsStatus status = consumer->inbox_.subscribe();
     if (status != NATS_OK) return consumer->trouble(natsReason(status));
-    consumer->inbox_ = inbox.get();
     return consumer;
 }
 
 NatsConsumer::~NatsConsumer()
 {
-    if (!wanted_.durable.empty() || inbox_.empty()) return;
+    if (!wanted_.durable.empty() || inbox_.subject().empty()) return;
     // Not waited for: the server removes it by itself, only later.
     const std::string subject = "$JS.API.CONSUMER.DELETE." + wanted_.stream + "." + name_;
-    natsConnection_PublishRequestString(client_.connection.get(), subject.c_str(), inbox_.c_str(),
-                                        "");
+    natsConnection_PublishRequestString(client_.connection.get(), subject.c_str(),
+                                        inbox_.subject().c_str(), "");
 }
 
 Result<JetStreamConsumerInfo> NatsConsumer::findOrCreate() const
@@ -135,15 +130,9 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull()
 {
     std::vector<NatsDelivery> out;
     FS_TRY_STATUS(request());
-    for (std::uint64_t queued = 1; queued > 0 && awaited_ > 0;) {
-        NatsMessage message;
-        const natsStatus status =
-            natsSubscription_NextMsg(Into(message), subscription_.get(), kFeedWait.count());
-        if (status == NATS_TIMEOUT) break;
-        if (status != NATS_OK) return trouble(natsReason(status));
+    if (natsConnection_IsClosed(client_.connection.get())) return trouble("the connection is lost");
+    for (NatsMessage& message : inbox_.take(kFeedWait))
         FS_TRY_STATUS(take(std::move(message), out));
-        if (--queued == 0) natsSubscription_QueuedMsgs(subscription_.get(), &queued);
-    }
     const auto now = FeedClock::now();
     if (out.empty()) {
         if (awaited_ > 0 && sent_ > received_ && now > sentDue_)
@@ -157,12 +146,10 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull()
     return out;
 }
 
-// One at a time, which bounds what waits in the library.
+// One at a time, which bounds what waits in the inbox.
 Status NatsConsumer::request()
 {
-    std::uint64_t queued = 0;
-    natsSubscription_QueuedMsgs(subscription_.get(), &queued);
-    if (awaited_ > 0 && (queued > 0 || FeedClock::now() < requestOver_)) return {};
+    if (awaited_ > 0 && (!inbox_.isEmpty() || FeedClock::now() < requestOver_)) return {};
     natsConnection* connection = client_.connection.get();
     awaited_ = batch_;
     requestOver_ = FeedClock::now() + kRequestLife + kNatsPatience;
@@ -171,8 +158,8 @@ Status NatsConsumer::request()
         "{\"batch\":" + std::to_string(batch_)
         + ",\"max_bytes\":" + std::to_string(kBatchBytes + natsConnection_GetMaxPayload(connection))
         + ",\"expires\":" + std::to_string(kRequestLife.count()) + "}";
-    const natsStatus status = natsConnection_PublishRequestString(connection, subject.c_str(),
-                                                                  inbox_.c_str(), body.c_str());
+    const natsStatus status = natsConnection_PublishRequestString(
+        connection, subject.c_str(), inbox_.subject().c_str(), body.c_str());
     return status == NATS_OK ? Status{} : trouble(natsReason(status));
 }
 
@@ -181,6 +168,7 @@ Status NatsConsumer::take(NatsMessage message, std::vector<NatsDelivery>& out)
     NatsDelivery delivery;
     if (!readReply(textOf(natsMsg_GetReply(message.get())), delivery)) {
         awaited_ = 0;
+        if (natsMsg_IsNoResponders(message.get())) return trouble("its consumer is gone");
         const std::string_view why = headerOf(message.get(), "Description");
         const bool usual = headerOf(message.get(), "Status") == "408"
                            || why == "Message Size Exceeds MaxBytes" || why == "Batch Completed";

@@ -3,7 +3,7 @@
 // none is missed unnoticed. After an error it is of no more use: kUnavailable, a new one may do
 // better; kInvalid, it will not. On one thread; the client outlives it.
 #include "engine/broker/feed.h"
-#include "engine/broker/nats_client.h"
+#include "engine/broker/nats_inbox.h"
 
 #include <deque>
 #include <memory>
@@ -56,8 +56,7 @@ private:
     const NatsClient& client_;
     Wanted wanted_;
     std::string name_;
-    std::string inbox_;
-    NatsSubscription subscription_;
+    NatsInbox inbox_;
     std::uint64_t firstNew_ = 0;
     std::uint64_t received_ = 0;  // number of the last delivery
     std::uint64_t sent_ = 0;      // the same, as the server has said

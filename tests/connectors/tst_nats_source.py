@@ -163,6 +163,26 @@ class NatsSource(BrokerSourceTest):
                                   ("T", 1, "there is none"), ("s.a", 2, "?subject=")):
             self.assertIn(words, self.take(f"nats:{self.server.address}/{rest}", code=code).stderr)
 
+    def test_stored_message_that_looks_like_a_status_is_a_message(self):
+        self.serve()
+        for n, source in enumerate((self.source, self.source + "&consumer=C")):
+            self.nats.publish("s.a", row(n))
+            for status in (100, 404, 408, 409, 503):
+                self.nats.publish("s.a", "", headers={"Status": status})
+            self.assertEqual(json.loads(self.take(source).stdout)["source"]["blank"], 5)
+        self.assert_each_once(range(2))
+
+    def test_consumer_that_is_deleted_again_and_again_loses_nothing(self):
+        self.serve()
+        engine = self.follow(self.source)
+        for n in range(KILLS):
+            self.nats.publish("s.a", row(n))
+            self.wait_for_records(n + 1)
+            for name in self.nats.api("CONSUMER.NAMES.S")["consumers"]:
+                self.nats.api(f"CONSUMER.DELETE.S.{name}")
+        self.stop(engine)
+        self.assert_each_once(range(KILLS))
+
     def test_page_of_the_handbook(self):
         self.serve()
         page = PAGES / "nats_source.md"
