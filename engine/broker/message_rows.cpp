@@ -77,7 +77,7 @@ void writeMembersOf(BytesView object, Bytes& out)
 std::uint32_t BrokerMessage::checksum() const
 {
     const auto seed = static_cast<std::uint32_t>(timeMs.value_or(0));
-    return crc32c(value.value_or(""), crc32c(key.value_or(""), seed));
+    return crc32c(value.value_or(""), keyIsStable ? crc32c(key.value_or(""), seed) : seed);
 }
 
 Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSchema& schema)

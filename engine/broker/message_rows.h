@@ -19,10 +19,11 @@ struct BrokerMessage {
     std::uint64_t offset = 0;
     std::optional<std::int64_t> timeMs;
     std::optional<BytesView> key;  // of NATS: the subject
+    bool keyIsStable = true;       // false: the broker may spell it differently another time
     std::optional<BytesView> value;
     std::vector<std::optional<BytesView>> headers;  // by MessageRows::headerNames()
 
-    // Of time, key and value.
+    // Of time, value and a stable key.
     std::uint32_t checksum() const;
 };
 

@@ -197,6 +197,7 @@ void NatsFeed::describe(const NatsDelivery& delivery)
     message_.offset = delivery.sequence;
     message_.timeMs = delivery.timeNanos / kNanosInAMilli;
     message_.key = natsMsg_GetSubject(message);
+    message_.keyIsStable = false;  // js_GetMsg() has it by way of JSON
     message_.value = BytesView(natsMsg_GetData(message),
                                static_cast<std::size_t>(natsMsg_GetDataLength(message)));
     message_.headers.clear();

@@ -183,6 +183,13 @@ class NatsSource(BrokerSourceTest):
         self.stop(engine)
         self.assert_each_once(range(KILLS))
 
+    def test_last_message_is_known_again_whatever_its_subject(self):
+        self.serve()
+        for n in range(2):
+            self.nats.publish("s.\u2028", row(n))
+            self.take(self.source)
+        self.assert_each_once(range(2))
+
     def test_page_of_the_handbook(self):
         self.serve()
         page = PAGES / "nats_source.md"
