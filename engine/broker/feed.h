@@ -43,6 +43,8 @@ public:
     void add(std::size_t index, const BrokerMessage& message);
     // There is nothing to take in front of `next`. Never goes back.
     void passTo(std::size_t index, std::uint64_t next);
+    // The next flush() has the places stored, even without a message.
+    void hurryBookmark() { nextBookmark_ = {}; }
     // Writes a note and goes on, where the options allow that; else kGap or kStale.
     Status lose(std::size_t index, const LogLoss& loss);
 

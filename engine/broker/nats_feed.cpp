@@ -6,6 +6,7 @@
 #include "engine/broker/nats_consumer.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace foreshard {
@@ -48,6 +49,7 @@ private:
     std::unique_ptr<NatsConsumer> replay_;
     LogBounds bounds_;
     std::optional<std::uint64_t> stopAt_;
+    std::uint64_t bookmarked_ = 0;
     bool hasHoles_ = false;     // sequences without a message to take are usual
     bool drained_ = false;      // the consumer has nothing more
     bool wasAttached_ = false;  // since this start
@@ -161,7 +163,13 @@ Status NatsFeed::look()
     FS_TRY_STATUS(askBounds());
     drained_ = drainedAt.has_value();
     if (!drainedAt) return {};
-    return passTo(std::min(*drainedAt, bounds_.end));
+    FS_TRY_STATUS(passTo(std::min(*drainedAt, bounds_.end)));
+    // The stored place keeps to the newer half of the stream, away from retention.
+    const std::uint64_t stored = std::max(bookmarked_, out_.partitions()[kStream].place.behindLast);
+    if (stored >= std::midpoint(bounds_.end, bounds_.first)) return {};
+    bookmarked_ = next();
+    out_.hurryBookmark();
+    return {};
 }
 
 Status NatsFeed::take(const std::vector<NatsDelivery>& deliveries)

@@ -190,6 +190,20 @@ class NatsSource(BrokerSourceTest):
             self.take(self.source)
         self.assert_each_once(range(2))
 
+    def test_other_subjects_that_pass_through_a_short_stream_are_no_loss(self):
+        self.serve(max_msgs=100)
+        source = self.source + "&subject=s.a"
+        self.nats.publish("s.a", row(0))
+        engine = self.follow(source)
+        self.wait_for_records(1)
+        for last in range(41, 202, 40):
+            self.nats.publish("s.b", *rows(40))
+            self.wait_for_status(lambda status: any(
+                part["position"] >= last for part in status["source"]["parts"]))
+        self.stop(engine)
+        self.take(source)
+        self.assert_each_once([0])
+
     def test_page_of_the_handbook(self):
         self.serve()
         page = PAGES / "nats_source.md"
