@@ -244,8 +244,11 @@ SourceSight BrokerSource::sight() const
     for (const LogPartition& one : state_.partitions) {
         const std::uint64_t next = one.place.next;
         const char* state = next < one.end ? "reading" : "at its end";
-        sight.parts.push_back(
-            {one.id.name(), next, std::max(next, one.end), one.waits ? "waiting" : state});
+        // Sequence numbers begin at 1.
+        const std::uint64_t first = one.id.number == PartitionId::kWhole ? 1 : 0;
+        sight.parts.push_back({one.id.name(), std::max(next, first) - first,
+                               std::max({next, one.end, first}) - first,
+                               one.waits ? "waiting" : state});
     }
     return sight;
 }

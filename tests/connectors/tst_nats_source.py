@@ -36,7 +36,7 @@ class NatsSource(BrokerSourceTest):
             self.nats.publish("s.a", *some[1500:])
             time.sleep(self.random.random() / 10)
             self.wait_for_status(lambda status: lags or any(
-                part["position"] > kill * 2000 + 1501 for part in status["source"]["parts"]))
+                part["position"] > kill * 2000 + 1500 for part in status["source"]["parts"]))
             self.assertIsNone(engine.poll(), self.read("said"))
             engine.kill()
             engine.wait()
@@ -77,6 +77,8 @@ class NatsSource(BrokerSourceTest):
         self.server.start()
         self.server.client().publish("s.a", *rows(5, 9))
         self.wait_for_records(9)
+        self.wait_for_status(lambda status: [(9, 9)] == [
+            (part["position"], part["end"]) for part in status["source"]["parts"]])
         self.server.process.send_signal(signal.SIGSTOP)
         self.stop(engine)
         self.assert_each_once(range(9))
