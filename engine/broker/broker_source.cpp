@@ -259,6 +259,9 @@ Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
                                                  const SourceRequest& request)
 {
     FS_TRY(FeedOptions options, parseFeedOptions(uri));
+    // In front of the settings file, which other programs may share.
+    if (options.address.kind == BrokerKind::kKafka)
+        options.address.settings.emplace("isolation.level", "read_committed");
     FS_TRY(options.address, withSettingsFile(options.address));
     options.finishAtEnd = request.finishAtEnd;
     FS_TRY_STATUS(checkDialectOfMessages(request.schema));

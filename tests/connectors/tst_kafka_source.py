@@ -206,6 +206,13 @@ class KafkaSource(BrokerSourceTest):
         self.assertIn("must be a file", self.take("a=kafka:h/t", "--source", "b=kafka:h/u",
                                                   "--time", "n", code=2).stderr)
 
+    def test_only_the_source_itself_chooses_the_isolation_level(self):
+        self.cluster()
+        self.append("shared", "isolation.level=none")
+        self.take(self.source + "&settings=shared")
+        self.assertIn("isolation.level is refused",
+                      self.take(self.source + "&isolation.level=none", code=2).stderr)
+
     def test_page_of_the_handbook(self):
         self.cluster(mock=True)
         page = PAGES / "kafka_source.md"
