@@ -2,6 +2,7 @@
 
 #include "engine/broker/feed.h"
 #include "engine/env/real/helper_thread.h"
+#include "engine/model/job.h"
 #include "engine/source/dialect.h"
 #include "engine/source/pacer.h"
 #include "engine/source/row_reader.h"
@@ -233,7 +234,8 @@ std::int64_t BrokerSource::heldBackAt(std::size_t reading) const
     std::int64_t ms = INT64_MAX;
     for (std::size_t i = 0; i < state_.partitions.size(); ++i) {
         const LogPartition& other = state_.partitions[i];
-        if (i != reading && other.place.next < other.end) ms = std::min(ms, latestMs_[i]);
+        if (i != reading && (other.waits || other.place.next < other.end))
+            ms = std::min(ms, latestMs_[i]);
     }
     return ms;
 }
@@ -264,6 +266,8 @@ Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
         options.address.settings.emplace("isolation.level", "read_committed");
     FS_TRY(options.address, withSettingsFile(options.address));
     options.finishAtEnd = request.finishAtEnd;
+    FS_TRY(const Job job, jobOf(request.schema));
+    options.timed = job.timed();
     FS_TRY_STATUS(checkDialectOfMessages(request.schema));
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema));
     FS_TRY(std::unique_ptr<RecordFormat> format, makeFormat(request.schema, options.format));

@@ -53,7 +53,9 @@ Result<std::size_t> FeedWriter::indexOf(const PartitionId& id)
 void FeedWriter::show(std::size_t index, std::uint64_t end, bool waits)
 {
     LogPartition& partition = state_.partitions[index];
-    if (partition.end == 0 && end > 0) nextState_ = {};  // what lags holds the stream time back
+    // What lags or waits holds the stream time back.
+    const bool changes = end != partition.end || waits != partition.waits;
+    if (changes && (options_.timed || partition.end == 0)) nextState_ = {};
     partition.end = end;
     partition.waits = waits;
 }
@@ -66,7 +68,8 @@ void FeedWriter::add(std::size_t index, const BrokerMessage& message)
     addEntry(index, chunk_.rows.size() - before, reason);
     if (chunk_.rows.size() < kChunkBytes) return;
     const std::size_t entries = chunk_.entries.size();
-    pushChunk();
+    full_.push_back(std::exchange(chunk_, {}));
+    if (!options_.timed) pushChunks();
     chunk_.rows.reserve(kChunkBytes + kChunkBytes / 16);
     chunk_.entries.reserve(entries + entries / 16);
 }
@@ -126,25 +129,28 @@ void FeedWriter::addBookmark()
     ++records_;
 }
 
-void FeedWriter::pushChunk()
+void FeedWriter::pushChunks()
 {
     if (const auto now = FeedClock::now(); now >= nextState_) {
         nextState_ = now + kStateEvery;
         queue_->publish(state_);
     }
+    for (FeedChunk& chunk : full_)
+        queue_->push(std::move(chunk));
+    full_.clear();
     if (!chunk_.entries.empty()) queue_->push(std::exchange(chunk_, {}));
 }
 
 void FeedWriter::flush()
 {
     if (FeedClock::now() >= nextBookmark_) addBookmark();
-    pushChunk();
+    pushChunks();
 }
 
 void FeedWriter::finish(const Status& outcome)
 {
     if (outcome.ok()) addBookmark();
-    pushChunk();
+    pushChunks();
     state_.waitingFor.clear();
     state_.outcome = outcome;
     queue_->publish(state_);

@@ -51,7 +51,7 @@ public:
     // What the broker may be told; empty: nothing. Never a cursor of a log that is gone.
     const Bytes& durableCursor();
 
-    // Hands over what was written.
+    // Hands over what was written. Of a timed job nothing goes before, or without what was shown.
     void flush();
     // The same for the last time.
     void finish(const Status& outcome);
@@ -59,7 +59,7 @@ public:
 private:
     void addEntry(std::size_t index, std::size_t rowBytes, RejectReason reason);
     void addBookmark();
-    void pushChunk();
+    void pushChunks();
 
     FeedOptions options_;
     MessageRows rows_;
@@ -70,6 +70,7 @@ private:
     Bytes durableCursor_;
     FeedState state_;
     std::map<PartitionId, std::size_t> indexes_;
+    std::vector<FeedChunk> full_;  // in front of chunk_
     FeedChunk chunk_;
     bool movedWithoutRow_ = false;
     FeedClock::time_point nextBookmark_;

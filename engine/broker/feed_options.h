@@ -35,6 +35,7 @@ struct FeedOptions {
     bool startAtLatest = false;
     OnLoss onLoss = OnLoss::kStop;
     std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
+    bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
 };
 

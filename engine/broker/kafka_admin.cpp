@@ -148,6 +148,18 @@ void KafkaAdmin::askBounds(const std::vector<PartitionId>& ids, KafkaSurvey& out
     }
 }
 
+std::vector<std::optional<std::uint64_t>> KafkaAdmin::askEnds(const std::vector<PartitionId>& ids)
+{
+    std::vector<std::optional<std::uint64_t>> ends(ids.size());
+    const KafkaPartitions list = listOf(ids, RD_KAFKA_OFFSET_END);
+    if (ids.empty()
+        || rd_kafka_offsets_for_times(client_->get(), list.get(), kKafkaPatienceMs) != kFine)
+        return ends;
+    for (std::size_t i = 0; i < ids.size(); ++i)
+        if (list->elems[i].offset >= 0) ends[i] = static_cast<std::uint64_t>(list->elems[i].offset);
+    return ends;
+}
+
 Error KafkaAdmin::silence(const std::string& who, rd_kafka_resp_err_t error)
 {
     rd_kafka_poll(client_->get(), 0);

@@ -36,6 +36,8 @@ public:
 
     // Waits for each topic and each leader.
     KafkaSurvey survey();
+    // Where each ends now; nothing: its leader, or another one, does not say.
+    std::vector<std::optional<std::uint64_t>> askEnds(const std::vector<PartitionId>& ids);
     // As Feed::confirm().
     void commit(const Bytes& cursor, bool last);
     // Why the last commit has failed; empty: it has not.

@@ -83,6 +83,7 @@ private:
     void stopFetching(bool all);
     void interrupt(Reading& reading);
     void fetch();
+    void renewEnds();
     void take(const rd_kafka_message_t& message);
     void takeMessage(std::size_t index, const rd_kafka_message_t& message);
     void describe(const rd_kafka_message_t& message, const PartitionId& id);
@@ -248,6 +249,31 @@ void KafkaFeed::fetch()
     const int count = rd_kafka_consume_callback_queue(
         fetched_.get(), static_cast<int>(kFeedWait.count()), onMessage, this);
     if (std::cmp_greater(count, kManyMessages) || bytesFetched_ > kManyBytes) wakeFetchers();
+    const FeedOptions& options = out_.options();
+    if (count > 0 && options.timed && !options.finishAtEnd && readings_.size() > 1) renewEnds();
+}
+
+// The stream time passes a partition that is at its end. That end must be of a later moment than
+// the messages that move the time, or a backlog may have come between.
+void KafkaFeed::renewEnds()
+{
+    std::vector<PartitionId> ids;
+    std::vector<Reading*> asked;
+    for (std::size_t i = 0; i < readings_.size(); ++i) {
+        const LogPartition& partition = out_.partitions()[i];
+        if (!readings_[i].isOn() || partition.place.next < readings_[i].bounds.end) continue;
+        ids.push_back(partition.id);
+        asked.push_back(&readings_[i]);
+    }
+    const std::vector<std::optional<std::uint64_t>> ends = admin_->askEnds(ids);
+    for (std::size_t i = 0; i < ends.size(); ++i) {
+        if (const auto end = ends[i])
+            asked[i]->bounds.end = *end;
+        else
+            interrupt(*asked[i]);
+    }
+    nextShow_ = {};
+    show();
 }
 
 void KafkaFeed::take(const rd_kafka_message_t& message)

@@ -1,5 +1,6 @@
 """The source kafka:. Tests that break the cluster use the mock one even beside a real one."""
 import json
+import signal
 import time
 import unittest
 
@@ -9,6 +10,8 @@ from handbook import run_page
 
 OFFSET_COMMIT, FETCH = 8, 1
 CORRUPT_MESSAGE, REBALANCE_IN_PROGRESS = 2, 27
+MINUTES = ("--time", "n", "--operator", "window:tumbling?size=1m")
+START = 1_700_000_040  # of a minute
 
 
 class KafkaSource(BrokerSourceTest):
@@ -212,6 +215,18 @@ class KafkaSource(BrokerSourceTest):
         self.take(self.source + "&settings=shared")
         self.assertIn("isolation.level is refused",
                       self.take(self.source + "&isolation.level=none", code=2).stderr)
+
+    def test_backlog_behind_a_stall_makes_nothing_late(self):
+        self.cluster(3)
+        self.send(rows(START, START + 3))
+        engine = self.follow(self.source.replace("refresh=50", "refresh=60000"), *MINUTES)
+        self.wait_for_records(3)
+        engine.send_signal(signal.SIGSTOP)
+        self.send(rows(START + 3, START + 1800))
+        engine.send_signal(signal.SIGCONT)
+        self.wait_for_records(1800)
+        self.stop(engine)
+        self.assertEqual(sum(int(line[3]) for line in self.results()[1:]), 1800)
 
     def test_page_of_the_handbook(self):
         self.cluster(mock=True)
