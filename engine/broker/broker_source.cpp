@@ -16,6 +16,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kSightEvery = 100ms;
+constexpr Nanos kReleaseAfter = 500ms;
 constexpr Nanos kClosePatience = 3s;
 
 Status checkDialectOfMessages(const StreamSchema& schema)
@@ -47,14 +48,16 @@ public:
         : uri_(request.schema.source),
           reader_(std::move(format)),
           pacer_(request.ratePerSecond),
-          position_(request.resumeAt)
+          position_(request.resumeAt),
+          newestMs_(position_.latestMs),
+          streamTimeMs_(position_.streamTimeMs)
     {
     }
     ~BrokerSource() override;
     Status start(FeedOptions options, MessageRows rows);
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
-    void durable(const SourcePosition& position) override { queue_->setDurable(position); }
+    void durable(const SourcePosition& position) override;
     std::string describe() const override { return uri_; }
     std::uint64_t openRowLine() const override { return 0; }
     bool replayable() const override { return true; }
@@ -67,6 +70,7 @@ private:
     bool hasEntries();
     void takeEntries(std::size_t rowsMax, ParsedBatch& out);
     void addHeader(ParsedBatch& out);
+    void releaseTime(ParsedBatch& out);
     void follow(Entries entries, std::span<RecordView> records, ByteArena& arena);
     std::int64_t heldBackAt(std::size_t reading) const;
     SourceSight sight() const;
@@ -75,6 +79,10 @@ private:
     RowReader reader_;
     Pacer pacer_;
     SourcePosition position_;
+    std::int64_t newestMs_;      // of all records
+    std::int64_t streamTimeMs_;  // that they were given
+    Instant nextRelease_;
+    Offset releases_ = 0;  // bookmarks that the feed has not counted
     Bytes headerLine_;
     bool rowsAreJson_ = false;
     FeedState state_;                     // with the places of what was handed to the edge
@@ -131,9 +139,15 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     batch.due = pacer_.due(now);
     const std::vector<RecordView>& records = batch.parsed.records;
     const std::uint64_t begin = position_.byte;
+    const std::int64_t beginMs = streamTimeMs_;
     while (hasEntries() && records.size() < rowsMax && position_.byte - begin < bytesMax)
         takeEntries(rowsMax - records.size(), batch.parsed);
     pacer_.take(records.size());
+    if (streamTimeMs_ > beginMs) nextRelease_ = now + kReleaseAfter;
+    if (now >= nextRelease_ && !state_.outcome && latestMs_.size() > 1) {
+        nextRelease_ = now + kReleaseAfter;
+        releaseTime(batch.parsed);
+    }
     if (entriesLeft_.empty() && state_.outcome) {
         batch.end = state_.outcome->ok();
         if (!batch.end && records.empty()) return state_.outcome->error();
@@ -146,6 +160,13 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
         batch.sight = sight();
     }
     return batch;
+}
+
+void BrokerSource::durable(const SourcePosition& position)
+{
+    SourcePosition ofFeed = position;
+    ofFeed.nextOffset -= std::min(releases_, position.nextOffset);
+    queue_->setDurable(ofFeed);
 }
 
 bool BrokerSource::hasEntries()
@@ -199,6 +220,20 @@ void BrokerSource::addHeader(ParsedBatch& out)
     pass(position_, header.raw, {});
 }
 
+// When what held the stream time back is over and no message moves it, a bookmark does.
+void BrokerSource::releaseTime(ParsedBatch& out)
+{
+    const std::int64_t ms = std::min(newestMs_, heldBackAt(FeedChunk::kNoPartition));
+    if (ms <= streamTimeMs_) return;
+    cuts_.assign(1, {1, RejectReason::kBlankLine, true, rowsAreJson_});
+    out.records.emplace_back();
+    out.lines.emplace_back();
+    reader_.read(out.arena.store("\n"), cuts_, position_, std::span(out.records).last(1),
+                 std::span(out.lines).last(1), out);
+    out.records.back().streamTimeMs = streamTimeMs_ = ms;
+    ++releases_;
+}
+
 // Moves the partitions on, and gives each record what depends on its partition.
 void BrokerSource::follow(Entries entries, std::span<RecordView> records, ByteArena& arena)
 {
@@ -220,11 +255,13 @@ void BrokerSource::follow(Entries entries, std::span<RecordView> records, ByteAr
             position_.byte += row.size() - record.raw.size();
             record.raw = arena.store(row);
         }
-        if (record.streamTimeMs == kNoTime) continue;
+        if (record.kind != RecordKind::kData || record.streamTimeMs == kNoTime) continue;
         if (std::exchange(heldFor, entry.partition) != entry.partition)
             heldAtMs = heldBackAt(heldFor);
         latestMs_[heldFor] = std::max(latestMs_[heldFor], record.streamTimeMs);
+        newestMs_ = std::max(newestMs_, record.streamTimeMs);
         record.streamTimeMs = std::min(record.streamTimeMs, heldAtMs);
+        streamTimeMs_ = std::max(streamTimeMs_, record.streamTimeMs);
     }
 }
 

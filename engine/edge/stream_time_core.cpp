@@ -40,10 +40,11 @@ void StreamTimeCore::take(std::vector<RecordView>& records)
 {
     if (!on()) return;
     for (RecordView& record : records) {
-        if (record.kind == RecordKind::kData) {
-            latestMs_ = std::max(latestMs_, record.eventTimeMs);
+        const bool data = record.kind == RecordKind::kData;
+        if (data) latestMs_ = std::max(latestMs_, record.eventTimeMs);
+        // By a blank line a source lets go of a time that it has held back.
+        if (data || record.reason == RejectReason::kBlankLine)
             nowMs_ = std::max(nowMs_, record.streamTimeMs);
-        }
         record.streamTimeMs = nowMs_;
     }
 }

@@ -228,6 +228,19 @@ class KafkaSource(BrokerSourceTest):
         self.stop(engine)
         self.assertEqual(sum(int(line[3]) for line in self.results()[1:]), 1800)
 
+    def test_time_goes_on_when_the_partition_that_held_it_is_at_its_end(self):
+        self.cluster(2)
+        self.send([row(START + 600)])
+        for value in [row(START)] * 5 + [None]:
+            self.kafka.send(self.topic, value, 1)
+            self.kafka.flush()
+        engine = self.follow(self.source, *MINUTES)
+        status = self.wait_for_status(lambda status: status["operators"][0]["closed"])
+        self.stop(engine)
+        self.assertEqual(status["operators"][0]["late"], 0)
+        self.assertEqual(sorted(line[3] for line in self.results()[1:]), ["1", "5"])
+        self.call("verify", "--data", "data")
+
     def test_page_of_the_handbook(self):
         self.cluster(mock=True)
         page = PAGES / "kafka_source.md"
