@@ -114,6 +114,9 @@ Status takeParameters(std::string_view query, BrokerAddress& out)
         const std::size_t equals = part.find('=');
         const std::string_view name = part.substr(0, equals);
         auto& into = name.find('.') == kNowhere ? out.options : out.settings;
+        // Options are shown, and a setting behind a second ? would be with them.
+        if (&into == &out.options && part.find('?') != kNowhere)
+            return invalid(out.kind, "there is a second ?");
         if (equals == kNowhere || name.empty()
             || !into.emplace(name, decoded(part.substr(equals + 1))).second)
             return invalid(out.kind, "parameters are name=value, joined by &, each once");
@@ -152,6 +155,7 @@ Result<BrokerAddress> parseBrokerAddress(std::string_view uri)
         return invalid(out.kind, "nothing is named behind the servers");
     // Most likely the rest of a password with a slash in it.
     if (rest.find('@') != kNowhere) return invalid(out.kind, "there is an @ behind the servers");
+    if (rest.find('&') != kNowhere) return invalid(out.kind, "there is an & in front of the ?");
     out.target = decoded(rest);
     if (question != kNowhere) FS_TRY_STATUS(takeParameters(uri.substr(question + 1), out));
     return out;

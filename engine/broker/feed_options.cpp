@@ -15,7 +15,11 @@ using Option = std::pair<const std::string, std::string>;
 
 Error invalid(const Option& option, const std::string& wanted)
 {
-    return {Errc::kInvalid, "the source's " + option.first + "=" + readable(option.second)
+    // Behind a wrong separator there may be a password.
+    const std::size_t equals = option.second.find('=');
+    const std::string shown =
+        equals == std::string::npos ? option.second : option.second.substr(0, equals) + "=...";
+    return {Errc::kInvalid, "the source's " + option.first + "=" + readable(shown)
                                 + ": this value is not understood: give " + wanted};
 }
 
@@ -98,7 +102,7 @@ Status takeTarget(FeedOptions& out)
     std::sort(out.topics.begin(), out.topics.end());
     out.topics.erase(std::unique(out.topics.begin(), out.topics.end()), out.topics.end());
     for (const std::string& topic : out.topics)
-        if (!isName(topic, " /*^[(|"))
+        if (!isName(topic, " /*^[(|="))
             return invalid({"topic", topic}, "names, or one pattern that begins with ^");
     return {};
 }

@@ -73,8 +73,10 @@ Result<SinkUri> parseSinkUri(const std::string& text)
         std::find_if(kSchemes.begin(), kSchemes.end(),
                      [&text](const Scheme& one) { return text.starts_with(one.name); });
     // What follows may hold a password.
-    if (scheme == kSchemes.end())
-        return invalid(text.substr(0, text.find_first_of(":=")), "it has no known kind in front");
+    if (scheme == kSchemes.end()) {
+        const std::string front = text.substr(0, text.find_first_of(":="));
+        return invalid(front.substr(front.rfind('@') + 1), "it has no known kind in front");
+    }
     const std::size_t query = text.rfind('?');
     SinkUri uri;
     uri.kind = scheme->kind;

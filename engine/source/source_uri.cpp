@@ -25,6 +25,24 @@ Error invalid(const std::string& uri, const std::string& why, const std::string&
     return {Errc::kInvalid, "source '" + uri + "' not understood: " + why + ": " + next};
 }
 
+// Of a source of no known kind: without what may be a login, or the value of a setting.
+std::string withoutLogin(const std::string& uri)
+{
+    const std::size_t cut = uri.find_first_of(":=@");
+    if (uri.find_first_of("=@") == std::string::npos) return uri;
+    return uri.substr(0, uri[cut] == '@' ? 0 : cut + 1) + "...";
+}
+
+Error unknownKind(const std::string& uri)
+{
+    const std::string shown = withoutLogin(uri);
+    if (const std::size_t colon = shown.find(':'); colon != std::string::npos)
+        return invalid(shown, "unknown scheme '" + shown.substr(0, colon) + "'");
+    if (uri.empty() || shown != uri) return invalid(shown, "it names no format");
+    return invalid(uri, "it names no format",
+                   "write csv:" + uri + ", jsonl:" + uri + " or lines:" + uri);
+}
+
 // "a=1&b=2" into `out`; false when a part is no name=value or comes twice.
 bool parseParameters(std::string_view query, std::map<std::string, std::string>& out)
 {
@@ -118,17 +136,14 @@ Result<SourceUri> parseSourceUri(const std::string& uri)
     }
     const std::size_t colon = uri.find(':');
     const std::string scheme = uri.substr(0, colon);
-    if (colon == std::string::npos)
-        return invalid(
-            uri, "it names no format",
-            uri.empty() ? kKnown : "write csv:" + uri + ", jsonl:" + uri + " or lines:" + uri);
+    if (colon == std::string::npos) return unknownKind(uri);
     const std::string_view rest = std::string_view(uri).substr(colon + 1);
     if (scheme == "synth") return parseSynth(uri, rest);
     if (scheme == "zmq") return parsePushed(uri, rest);
     if (scheme == "kafka") return parseBroker(SourceKind::kKafka, rest);
     if (scheme == "nats") return parseBroker(SourceKind::kNats, rest);
     const auto format = formatOf(scheme);
-    if (!format) return invalid(uri, "unknown scheme '" + scheme + "'");
+    if (!format) return unknownKind(uri);
     if (rest.empty()) return invalid(uri, "the file name is missing");
     SourceUri out;
     out.format = *format;

@@ -206,6 +206,17 @@ class NatsSource(BrokerSourceTest):
         self.take(source)
         self.assert_each_once([0])
 
+    def test_mistyped_address_is_not_echoed_with_its_password(self):
+        self.append("a.csv", "key,n", "a,1")
+        for uri in ("tls://u:hunter2@h/S", "NATS://u:hunter2@h/S", "hunter2@h:1/S",
+                    "h/S?auth.password=hunter2", "nats:h/S&auth.password=hunter2",
+                    "kafka:h/t&sasl.password=hunter2", "kafka:h/t;sasl.password=hunter2",
+                    "nats:h/S?format=json?auth.password=hunter2"):
+            for words in ((uri,), ("csv:a.csv", "--sink", uri)):
+                with self.subTest(words):
+                    done = self.take(*words, code=2)
+                    self.assert_nowhere("hunter2", done.stdout, done.stderr)
+
     def test_page_of_the_handbook(self):
         self.serve()
         page = PAGES / "nats_source.md"
