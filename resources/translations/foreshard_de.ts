@@ -1065,6 +1065,7 @@
     <name>engine</name>
     <message><source>%1 (dry run)</source><translation>%1 (Vorschau)</translation></message>
     <message><source>%1 at %2 UTC, on %3</source><translation>%1 um %2 UTC, auf %3</translation></message>
+    <message><source>%1 cannot be read: %2: it is tried again</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
     <message><source>%1 changes of the shard map wait for the disk already: repeat in a moment</source><translation>%1 Änderungen der Shard-Karte warten schon auf die Platte: gleich wiederholen</translation></message>
     <message><source>%1 does not answer: it is not running or cannot be reached: start it; nothing is lost, but shards stop when their outputs have filled the room for them</source><translation>%1 antwortet nicht: sie läuft nicht oder ist nicht erreichbar: starten; nichts geht verloren, doch Shards halten an, wenn ihre Ausgaben den Platz gefüllt haben</translation></message>
     <message><source>%1 does nothing for %2</source><translation>%1 tut %2 lang nichts</translation></message>
@@ -1078,6 +1079,7 @@
     <message><source>%1 has %2 of what it can do ahead</source><translation>%1 hat %2 seiner Leistung vor sich</translation></message>
     <message><source>%1 has ended: starting it again</source><translation>%1 ist beendet: er wird neu gestartet</translation></message>
     <message><source>%1 has no checkpoint left that holds: it starts from nothing and needs every frame from 1 on</source><translation>%1 hat keinen heilen Checkpoint mehr: er fängt bei null an und braucht jeden Frame ab 1</translation></message>
+    <message><source>%1 has no leader: the cluster is rebalancing or has lost a broker: it is waited for</source><translation>%1 hat keinen Leader: der Cluster verteilt neu oder hat einen Broker verloren: es wird gewartet</translation></message>
     <message><source>%1 has no slot to spare: move it to a node of its own, or deal out the records of its key with `isolate KEY --over 2`</source><translation>%1 hat keinen Slot übrig: auf einen eigenen Knoten verschieben oder die Records seines Schlüssels mit `isolate KEY --over 2` verteilen</translation></message>
     <message><source>%1 has the state of %2</source><translation>%1 hat den Zustand von %2</translation></message>
     <message><source>%1 holds again: it was repaired</source><translation>%1 gilt wieder: er wurde repariert</translation></message>
@@ -1157,6 +1159,10 @@
     <message><source>%1: the planner only proposes from now on; `balance auto` lets it act again</source><translation>%1: der Planer schlägt ab jetzt nur noch vor; in der Prognose lässt er sich wieder einschalten</translation></message>
     <message><source>%1: there is no such shard: look at `shards`</source><translation>%1: diesen Shard gibt es nicht</translation></message>
     <message><source>%1; its shards stayed, as it was slow and not dead</source><translation>%1; seine Shards blieben, denn er war nur langsam</translation></message>
+    <message><source>JetStream is not on, or not ready</source><translation>JetStream ist nicht eingeschaltet oder nicht bereit</translation></message>
+    <message><source>Kafka at %1 does not answer: %2: it is waited for</source><translation>Kafka unter %1 antwortet nicht: %2: es wird gewartet</translation></message>
+    <message><source>NATS at %1 does not answer: %2: check the address, and that the server runs</source><translation>NATS unter %1 antwortet nicht: %2: die Adresse prüfen, und ob der Server läuft</translation></message>
+    <message><source>a Kafka broker does not answer: %1: it is waited for</source><translation>ein Kafka-Broker antwortet nicht: %1: es wird gewartet</translation></message>
     <message><source>a field that is asked for stands twice</source><translation>ein verlangtes Feld steht zweimal da</translation></message>
     <message><source>a longer one would keep too many bytes in the box</source><translation>ein längeres ließe zu viele Bytes in der Box</translation></message>
     <message><source>a plan of %1 steps</source><translation>ein Plan mit %1 Schritten</translation></message>
@@ -1189,6 +1195,7 @@
     <message><source>checkpoint shard %L1</source><translation>Checkpoint Shard %L1</translation></message>
     <message><source>checkpoints do not hold, and are tried again with a growing pause: %1</source><translation>Checkpoints halten nicht und werden mit wachsender Pause neu versucht: %1</translation></message>
     <message><source>checkpoints hold again</source><translation>Checkpoints halten wieder</translation></message>
+    <message><source>chunks</source><translation>Blöcke</translation></message>
     <message><source>close</source><translation>Ende</translation></message>
     <message><source>command</source><translation>Befehl</translation></message>
     <message><source>committing</source><translation>wird festgeschrieben</translation></message>
@@ -1209,6 +1216,7 @@
     <message><source>delay-box %1: under way</source><translation>Stau Pufferbox %1: läuft noch</translation></message>
     <message><source>delay-box %L1</source><translation>Stau Pufferbox %L1</translation></message>
     <message><source>disk</source><translation>Platte</translation></message>
+    <message><source>done</source><translation>fertig</translation></message>
     <message><source>drain %1</source><translation>%1 leeren</translation></message>
     <message><source>drain %1: %2, about %3 ms</source><translation>%1 leeren: %2, etwa %3 ms</translation></message>
     <message><source>drain %1: no other node may take its shards: start with more --nodes, or let one in again with `cordon --lift`</source><translation>%1 leeren: kein anderer Knoten darf seine Shards nehmen: mit mehr --nodes starten oder einen wieder freigeben</translation></message>
@@ -1239,6 +1247,7 @@
     <message><source>history.sqlite cannot be read: past events and charts are missing, no record is: put a copy back, or remove it</source><translation>history.sqlite ist nicht lesbar: frühere Ereignisse und Diagramme fehlen, aber kein Record: eine Kopie zurücklegen oder die Datei entfernen</translation></message>
     <message><source>hot key: one customer asks for %1 again and again, half of all records, for %2</source><translation>häufiger Schlüssel: ein Kunde fragt immer wieder nach %1, die Hälfte aller Records, %2 lang</translation></message>
     <message><source>  in the minute before:</source><translation>  in der Minute davor:</translation></message>
+    <message><source>idle</source><translation>ruht</translation></message>
     <message><source>indented line does not match the pattern</source><translation>die eingerückte Zeile passt nicht zum Muster</translation></message>
     <message><source>info</source><translation>Info</translation></message>
     <message><source>    instead of: %1 (%2)</source><translation>    statt: %1 (%2)</translation></message>
@@ -1258,6 +1267,7 @@
     <message><source>it knows no leader</source><translation>es kennt keinen Leader</translation></message>
     <message><source>it takes rows again</source><translation>sie nimmt wieder Zeilen an</translation></message>
     <message><source>it was refused, or the standby has not caught up</source><translation>abgelehnt, oder der Standby hat nicht aufgeholt</translation></message>
+    <message><source>its consumer is gone</source><translation>sein Consumer ist verschwunden</translation></message>
     <message><source>its last row has no end yet</source><translation>die letzte Zeile hat noch kein Ende</translation></message>
     <message><source>key field is missing</source><translation>das Schlüsselfeld fehlt</translation></message>
     <message><source>key is no text and no number</source><translation>der Schlüssel ist weder Text noch Zahl</translation></message>
@@ -1304,6 +1314,7 @@
     <message><source>member %L1</source><translation>Mitglied %L1</translation></message>
     <message><source>merge %1 into %2</source><translation>%1 mit %2 zusammenlegen</translation></message>
     <message><source>message has no value</source><translation>die Nachricht hat keinen Wert</translation></message>
+    <message><source>messages</source><translation>Nachrichten</translation></message>
     <message><source>model</source><translation>Modell</translation></message>
     <message><source>more fields than columns</source><translation>mehr Felder als Spalten</translation></message>
     <message><source>more than half of the members have been silent for %1</source><translation>mehr als die Hälfte der Mitglieder schweigt seit %1</translation></message>
@@ -1363,6 +1374,7 @@
     <message><source>proposal %1: %2</source><translation>Vorschlag %1: %2</translation></message>
     <message><source>proposal %L1</source><translation>Vorschlag %L1</translation></message>
     <message><source>propose</source><translation>schlägt vor</translation></message>
+    <message><source>pushing</source><translation>sendet</translation></message>
     <message><source>quoted field does not close within the record limit</source><translation>ein Feld in Anführungszeichen schließt nicht innerhalb der Grenze</translation></message>
     <message><source>quoted field holds whole rows</source><translation>ein Feld in Anführungszeichen enthält ganze Zeilen</translation></message>
     <message><source>reactive (%1)</source><translation>reaktiv (%1)</translation></message>
@@ -1372,6 +1384,7 @@
     <message><source>reactive (model on trial)</source><translation>reaktiv (Modell auf Probe)</translation></message>
     <message><source>reactive (no answer for %1 ms)</source><translation>reaktiv (keine Antwort seit %1 ms)</translation></message>
     <message><source>reading</source><translation>wird gelesen</translation></message>
+    <message><source>reading goes on, but the group's offsets are not committed: %1: if this lasts, give the source a group=NAME that no other program is a member of</source><translation>es wird weiter gelesen, doch die Offsets der Gruppe werden nicht gespeichert: %1: bleibt es dabei, der Quelle mit group=NAME eine Gruppe ohne andere Mitglieder geben</translation></message>
     <message><source>reading has stopped: the disk of %1 has %2 MiB left, and %3 MiB are kept for checkpoints: free some space, and it goes on by itself; --retain-bytes bounds what is kept for rebuild</source><translation>es wird nicht gelesen: auf der Platte von %1 sind noch %2 MiB, und %3 MiB bleiben für Checkpoints: Platz schaffen, dann geht es von selbst weiter; --retain-bytes begrenzt, was aufgehoben wird</translation></message>
     <message><source>reading has stopped: the disk of %1 is full: free some space, and it goes on by itself</source><translation>es wird nicht gelesen: die Platte von %1 ist voll: Platz schaffen, dann geht es von selbst weiter</translation></message>
     <message><source>rebalance</source><translation>Knoten ausgleichen</translation></message>
@@ -1431,9 +1444,13 @@
     <message><source>stop: nothing got any further for %1 s: %2: nothing is lost: remove the cause and start again with the same arguments, then the rest is replayed</source><translation>Stopp: seit %1 s ging nichts voran: %2: nichts ist verloren: die Ursache beheben und mit denselben Argumenten neu starten, dann wird der Rest nachgeholt</translation></message>
     <message><source>stopped: %1</source><translation>gestoppt: %1</translation></message>
     <message><source>stopping: no more input, then a last checkpoint of every shard</source><translation>stoppt: keine Eingabe mehr, dann ein letzter Checkpoint jedes Shards</translation></message>
+    <message><source>stream %1 cannot be read: %2: it is tried again</source><translation>Stream %1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
+    <message><source>stream %1 cannot be read: there is none: check its name, or create it</source><translation>Stream %1 ist nicht lesbar: es gibt ihn nicht: den Namen prüfen oder ihn anlegen</translation></message>
     <message><source>text stands behind a closing quote</source><translation>Text hinter schließendem Anführungszeichen</translation></message>
     <message><source>the buffer box of %1 hands out nothing for %2</source><translation>die Pufferbox von %1 gibt %2 lang nichts heraus</translation></message>
     <message><source>the busiest node has %1 ahead, %2 were forecast, and without the plan it would have %3</source><translation>der vollste Knoten hat %1 vor sich, Prognose %2, ohne Plan wären es %3</translation></message>
+    <message><source>the cluster does not list it</source><translation>der Cluster führt die Partition nicht</translation></message>
+    <message><source>the connection is lost</source><translation>die Verbindung ist abgerissen</translation></message>
     <message><source>the control log's leader is killed without a farewell</source><translation>der Leader des Control-Logs wird ohne Abschied beendet</translation></message>
     <message><source>the customer who asked for %1 has gone</source><translation>der Kunde, der nach %1 fragte, ist weg</translation></message>
     <message><source>the disk is full: the reserve was given up, so that checkpoints can be finished</source><translation>die Platte ist voll: die Reserve wurde freigegeben, damit Checkpoints fertig werden</translation></message>
@@ -1450,6 +1467,7 @@
     <message><source>The last plan did not help: the busiest node had %1 % more to do</source><translation>Der letzte Plan half nicht: der vollste Knoten hatte %1 % mehr zu tun</translation></message>
     <message><source>The last plan helped: the busiest node had %1 % less to do</source><translation>Der letzte Plan half: der vollste Knoten hatte %1 % weniger zu tun</translation></message>
     <message><source>the leader</source><translation>der Leader</translation></message>
+    <message><source>the leader of %1 does not answer: %2: it is waited for</source><translation>der Leader von %1 antwortet nicht: %2: es wird gewartet</translation></message>
     <message><source>the model is %1</source><translation>das Modell ist %1</translation></message>
     <message><source>the model's forecasts are %1 for %2</source><translation>die Prognosen des Modells sind %2 lang gestört (%1)</translation></message>
     <message><source>the newest checkpoint of %1, %2, is lost</source><translation>der neueste Checkpoint von %1, %2, ist verloren</translation></message>
@@ -1468,10 +1486,12 @@
     <message><source>there are %1 already</source><translation>es sind schon %1</translation></message>
     <message><source>there is no open proposal %1: look at `proposals`</source><translation>Vorschlag %1 ist nicht offen: die Vorschläge ansehen</translation></message>
     <message><source>there is no open proposal: look at `proposals`</source><translation>es gibt keinen offenen Vorschlag</translation></message>
+    <message><source>there is nothing to read: no topic matches the pattern: check it, or create one</source><translation>es gibt nichts zu lesen: kein Topic passt zum Muster: es prüfen oder eines anlegen</translation></message>
     <message><source>there is room again: reading goes on</source><translation>es ist wieder Platz: es wird weitergelesen</translation></message>
     <message><source>time is not a time</source><translation>die Zeit ist keine Zeit</translation></message>
     <message><source>to find and load a shard takes %1</source><translation>einen Shard zu finden und zu laden dauert %1</translation></message>
     <message><source>too few fields</source><translation>zu wenige Felder</translation></message>
+    <message><source>topic %1 cannot be read: there is none: check its name, or create it</source><translation>Topic %1 ist nicht lesbar: es gibt es nicht: den Namen prüfen oder es anlegen</translation></message>
     <message><source>undo %1</source><translation>rückgängig: %1</translation></message>
     <message><source>undo %1: there is no such change among the newest: look at `plans`</source><translation>Änderung %1 ist nicht unter den neuesten: die Pläne ansehen</translation></message>
     <message><source>undo plan %1</source><translation>Plan %1 rückgängig machen</translation></message>
@@ -1485,6 +1505,7 @@
     <message><source>value is beyond the largest number</source><translation>der Wert ist größer als die größte Zahl</translation></message>
     <message><source>value is not a number</source><translation>der Wert ist keine Zahl</translation></message>
     <message><source>version %1: %2</source><translation>Version %1: %2</translation></message>
+    <message><source>waiting</source><translation>wartet</translation></message>
     <message><source>waits for its turn</source><translation>wartet, bis sie dran ist</translation></message>
     <message><source>warning</source><translation>Warnung</translation></message>
     <message><source>what waited was worked off %1 behind its end</source><translation>was wartete, war %1 nach seinem Ende abgearbeitet</translation></message>
