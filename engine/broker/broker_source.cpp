@@ -304,7 +304,7 @@ Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
     FS_TRY(options.address, withSettingsFile(options.address));
     options.finishAtEnd = request.finishAtEnd;
     FS_TRY(const Job job, jobOf(request.schema));
-    options.timed = job.timed();
+    options.timed = job.reachMs() > 0;
     FS_TRY_STATUS(checkDialectOfMessages(request.schema));
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema));
     FS_TRY(std::unique_ptr<RecordFormat> format, makeFormat(request.schema, options.format));
