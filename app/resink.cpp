@@ -5,17 +5,21 @@
 #include "engine/archive/proof_range.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/env/real/posix_io.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"
 #include "engine/operator/operator_layout.h"
 #include "engine/operator/operator_set.h"
 #include "engine/sink/closed_files.h"
+#include "engine/sink/real/file_publisher.h"
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_file.h"
 #include "engine/sink/store_session.h"
 #include "engine/wire/codec.h"
 
+#include <fcntl.h>
+#include <filesystem>
 #include <future>
 #include <utility>
 
@@ -91,35 +95,76 @@ private:
     Status status_;
 };
 
-// With its closed files. The progress goes last: it says whose they are.
-Status removeSinkFile(Disk& disk, const std::string& path, std::uint64_t stream, bool force)
+// Nothing: it is lost, damaged, or of another stream.
+std::optional<SinkProgress> ownProgress(Disk& disk, const std::string& path, std::uint64_t stream)
 {
+    const Result<Bytes> bytes = disk.readWhole(sinkProgressPath(path));
+    if (!bytes.ok()) return std::nullopt;
+    const Result<SinkProgress> progress = decodeSinkProgress(*bytes);
+    if (!progress.ok() || progress->stream != stream) return std::nullopt;
+    return *progress;
+}
+
+// Those that the progress counts. A published one may have been taken away, and its name used
+// again.
+Result<std::vector<std::string>> ownClosedFiles(Disk& disk, const SinkUri& uri,
+                                                const std::optional<SinkProgress>& own)
+{
+    const ClosedFiles closed(uri.target);
+    FS_TRY(const std::vector<std::string> names, disk.list(closed.folder()));
+    std::vector<std::string> paths;
+    for (const std::string& name : names) {
+        const std::optional<ClosedFile> file = closed.parse(name);
+        if (!file) continue;
+        const std::string path = closed.pathOf(*file);
+        const bool counted = own && file->number <= own->rotations;
+        const bool beingClosed = own && file->hidden && file->number == own->rotations + 1;
+        if ((counted && file->hidden) || ((counted || beingClosed) && beginsAsSinkFile(path)))
+            paths.push_back(path);
+        else if (uri.parameters.contains("rotate"))
+            return nameIsTaken(name);
+    }
+    return paths;
+}
+
+// A symbolic link stays, and what it leads to is emptied.
+Status removeRows(Disk& disk, const std::string& path)
+{
+    std::error_code unknown;
+    if (!std::filesystem::is_symlink(path, unknown)) return disk.remove(path);
+    FS_TRY(const UniqueFd file, openRegular(path, O_WRONLY | O_TRUNC, "empty"));
+    return syncData(file.get(), path);
+}
+
+// With its closed files. The progress goes last: it says whose they are.
+Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool force)
+{
+    const std::string& path = uri.target;
     const Result<std::unique_ptr<File>> file = disk.open(path, OpenMode::kAppend);
     if (!file.ok() && file.error().code != Errc::kNotFound) return file.error();
     FS_TRY(const std::shared_ptr<void> lock, disk.lock(path + ".lock"));
-    std::vector<std::string> paths;
-    if (file.ok() && (*file)->size() > 0) paths.push_back(path);
-    const ClosedFiles closed(path);
-    FS_TRY(const std::vector<std::string> names, disk.list(closed.folder()));
-    for (const std::string& name : names)
-        if (const auto one = closed.parse(name)) paths.push_back(closed.pathOf(*one));
+    const bool filled = file.ok() && (*file)->size() > 0;
+    const std::optional<SinkProgress> own = ownProgress(disk, path, stream);
+    // Just behind a rotation the file of another stream is empty.
     const Result<std::uint64_t> owner = sinkStreamOf(disk, path);
-    if (!force && !paths.empty() && (!owner.ok() || *owner != stream))
+    if (!force && !own && (filled || (file.ok() && owner.ok() && *owner != 0)))
         return Error{Errc::kInvalid,
-            paths.front()
+            path
             + " is not known to hold this data directory's outputs: it is somebody else's, or "
               "the .progress is lost: give another --sink, or overwrite it with --force"};
-    paths.push_back(sinkProgressPath(path));
-    for (const std::string& one : paths)
+    FS_TRY(const std::vector<std::string> closed, ownClosedFiles(disk, uri, own));
+    if (filled) FS_TRY_STATUS(removeRows(disk, path));
+    for (const std::string& one : closed)
         FS_TRY_STATUS(disk.remove(one));
-    return disk.syncDirectory(closed.folder());
+    FS_TRY_STATUS(disk.remove(sinkProgressPath(path)));
+    return disk.syncDirectory(folderOf(path));
 }
 
 Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& description,
                        const ResinkOptions& options)
 {
     if (uri.kind == SinkUri::Kind::kFile) {
-        FS_TRY_STATUS(removeSinkFile(disk, uri.target, description.stream, options.force));
+        FS_TRY_STATUS(removeSinkFile(disk, uri, description.stream, options.force));
         const auto file = std::make_shared<FileWriter>();
         FS_TRY_STATUS(file->open({uri, {}, options.log, std::chrono::days(1)}, description));
         return Write([file](const auto& batches) { return file->write(batches); });

@@ -60,6 +60,11 @@ std::optional<ClosedFile> ClosedFiles::parse(std::string_view name) const
     return std::nullopt;
 }
 
+Error nameIsTaken(const std::string& path)
+{
+    return {Errc::kInvalid, path + " would be overwritten: rotation needs its name, and it is not known to be this sink's: move such files away, or give the sink another name"};
+}
+
 bool isClosedFile(const std::string& path)
 {
     std::string name = path.substr(path.rfind('/') + 1);

@@ -1,6 +1,8 @@
 #pragma once
 // The names of the files that rotation has closed. The third one of out.jsonl is the hidden
 // .out.000003.jsonl, until it is published as out.000003.jsonl, perhaps with .gz or .zst. Pure.
+#include "engine/base/result.h"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,6 +32,9 @@ private:
     std::string stem_;
     std::string extension_;  // with its dot
 };
+
+// Of somebody else's file that is named like a closed one.
+Error nameIsTaken(const std::string& path);
 
 // It is named like a closed file of some sink, and not compressed.
 bool isClosedFile(const std::string& path);

@@ -34,12 +34,10 @@ Status FileTarget::findClosed()
     std::set<std::uint64_t> hidden;
     for (const std::string& other : names) {
         const std::optional<ClosedFile> file = closed.parse(other);
-        if (file && file->number > file_->rotations())
-            return Error{
-                Errc::kInvalid,
-                other + " would be overwritten: it is of an earlier sink: move such files away, or "
-                    + kResinkAdvice};
-        if (file && file->hidden) hidden.insert(file->number);
+        if (!file) continue;
+        const bool later = file->number > file_->rotations();
+        if (later && rotation_.on()) return nameIsTaken(other);
+        if (!later && file->hidden) hidden.insert(file->number);
     }
     if (rotation_.publish) std::for_each(hidden.begin(), hidden.end(), rotation_.publish);
     return {};

@@ -300,8 +300,10 @@ void SinkFile::rotate(std::function<void()> done)
     const ClosedFiles closed(path());
     step([this] { return stillThere(); });
     step([this] { return writeProgress(durableBytes_, false); });
-    step([this, closed] {
-        return env_.disk.rename(path(), closed.pathOf({rotations() + 1, true}));
+    step([this, closed]() -> Status {
+        const std::string hidden = closed.pathOf({rotations() + 1, true});
+        if (env_.disk.openInput(hidden).ok()) return nameIsTaken(hidden);
+        return env_.disk.rename(path(), hidden);
     });
     step([this, closed]() -> Status {
         FS_TRY_STATUS(env_.disk.syncDirectory(closed.folder()));

@@ -77,7 +77,43 @@ Status removeFile(const std::string& path)
     return errno == ENOENT ? Status{} : posixError(errno, "remove", path);
 }
 
+Status renameToNewName(const std::string& from, const std::string& to)
+{
+    if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return {};
+    if (errno == EEXIST || isThere(to))
+        return Error{Errc::kInvalid, to + " is somebody else's file: move it away"};
+    // Not every file system knows the flag.
+    return std::rename(from.c_str(), to.c_str()) == 0 ? Status{}
+                                                      : posixError(errno, "rename", from);
+}
+
+// The first bytes of its text, as far as they can be read; NULs behind them.
+Bytes headOf(const std::string& path)
+{
+    Bytes head(32, '\0');
+    const Result<UniqueFd> file = openRegular(path, O_RDONLY, "open");
+    if (!file.ok()) return head;
+    if (!path.ends_with(".zst")) {
+        const Handle<gzFile_s, gzclose> plainOrGzip(gzopen(path.c_str(), "rbe"));
+        gzread(plainOrGzip.get(), head.data(), static_cast<unsigned>(head.size()));
+        return head;
+    }
+    const Result<Bytes> packed = readAt(file->get(), 0, 2 * ZSTD_DStreamInSize(), path);
+    const Handle<ZSTD_DCtx, ZSTD_freeDCtx> context(ZSTD_createDCtx());
+    if (!packed.ok() || !context) return head;
+    ZSTD_inBuffer from{packed->data(), packed->size(), 0};
+    ZSTD_outBuffer to{head.data(), head.size(), 0};
+    ZSTD_decompressStream(context.get(), &to, &from);
+    return head;
+}
+
 }  // namespace
+
+bool beginsAsSinkFile(const std::string& path)
+{
+    const Bytes head = headOf(path);
+    return head.starts_with("{\"shard\":") || head.starts_with("shard,n,i,of,offset,key,");
+}
 
 FilePublisher::FilePublisher(const std::string& sinkPath, std::string suffix, LogSink log,
                              Nanos endPatience)
@@ -137,9 +173,8 @@ Status FilePublisher::reveal(std::uint64_t number) const
     for (const std::string suffix : {".gz", ".zst", ""}) {
         const std::string hidden = names_.pathOf({number, true, suffix});
         if (plain && !suffix.empty()) FS_TRY_STATUS(removeFile(hidden));
-        if (isThere(hidden)
-            && std::rename(hidden.c_str(), names_.pathOf({number, false, suffix}).c_str()) != 0)
-            return posixError(errno, "rename", hidden);
+        if (isThere(hidden))
+            FS_TRY_STATUS(renameToNewName(hidden, names_.pathOf({number, false, suffix})));
     }
     return syncFolder(names_.folder());
 }

@@ -1,7 +1,7 @@
 #pragma once
 // FilePublisher gives closed files their public names, compressed if that is wanted, on a thread of
 // its own. A file appears whole, in its order and once, wherever a kill comes, so readers may take
-// it away. One that cannot be compressed appears as it is.
+// it away. One that cannot be compressed appears as it is. One whose name is taken stays hidden.
 #include "engine/base/log.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/sink/closed_files.h"
@@ -9,6 +9,9 @@
 #include <atomic>
 
 namespace foreshard {
+
+// Compressed or not. False also if it cannot be read. Any thread.
+bool beginsAsSinkFile(const std::string& path);
 
 class FilePublisher {
 public:
