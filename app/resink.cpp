@@ -1,5 +1,6 @@
 #include "app/resink.h"
 
+#include "app/sink_name.h"
 #include "app/source_guard.h"
 #include "engine/archive/output_replay.h"
 #include "engine/archive/proof_range.h"
@@ -188,10 +189,8 @@ Result<SinkBinding> bindingOf(Disk& disk, const DataDirectory& data)
 
 Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& binding)
 {
-    // The path of a file may have a ? of its own.
-    const bool file = binding.uri.starts_with("jsonl:") || binding.uri.starts_with("csv:");
-    const std::string own = binding.uri + (file ? "?mode=committed" : "");
-    FS_TRY(SinkUri uri, resolveSinkUri(options.sink.empty() ? own : options.sink));
+    FS_TRY(const std::string words, options.sink.empty() ? boundSinkWords(binding) : options.sink);
+    FS_TRY(SinkUri uri, resolveSinkUri(words));
     if (uri.kind == SinkUri::Kind::kNull || uri.kind == SinkUri::Kind::kZmq)
         return Error{Errc::kInvalid,
             uri.uri
@@ -266,11 +265,12 @@ Result<ResinkReport> resink(const ResinkOptions& options)
            disk.lock(data.lock()).during("use data directory " + options.data));
     FS_TRY(SinkBinding binding, bindingOf(disk, data));
     FS_TRY(const SinkUri uri, targetOf(options, binding));
-    const bool inUse = binding.uri == uri.uri || binding.uri.starts_with("zmq:");
+    const bool apart = binding.uri.starts_with("zmq:");
+    const bool inUse = apart || isSameSink(binding.uri, uri.uri);
     FS_TRY(const std::uint64_t rows,
            writeAnew(disk, options, uri, binding.stream, inUse).during("resink " + uri.uri));
-    binding.uri = uri.uri;
-    if (!inUse) FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(), encodeSinkBinding(binding)));
+    binding.uri = storedSinkName(uri.uri);
+    if (!apart) FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(), encodeSinkBinding(binding)));
     FS_TRY_STATUS(disk.remove(data.at(kResinkMarker)));
     FS_TRY_STATUS(disk.syncDirectory(options.data));
     return ResinkReport{uri.uri, rows};

@@ -1,6 +1,7 @@
 #include "app/retry.h"
 
 #include "app/operator_report.h"
+#include "app/sink_name.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
 #include "engine/model/job.h"
@@ -200,8 +201,7 @@ Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, con
     const Result<Bytes> bound = disk.readWhole(DataDirectory(words.data).sinkBinding());
     if (bound.ok() && words.sink == RunWords{}.sink) {
         FS_TRY(const SinkBinding sink, decodeSinkBinding(*bound));
-        words.sink = sink.uri + (sink.uri.find('?') == std::string::npos ? "?" : "&")
-                     + "mode=" + nameOf(sink.mode);
+        FS_TRY(words.sink, boundSinkWords(sink));
     }
     return engineOptions(words, stored);
 }

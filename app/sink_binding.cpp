@@ -1,6 +1,7 @@
 #include "app/sink_binding.h"
 
 #include "app/resink.h"
+#include "app/sink_name.h"
 #include "app/source_guard.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/model/data_directory.h"
@@ -33,44 +34,58 @@ Status checkSink(Disk& disk, const EngineHostOptions& options, std::uint64_t str
           "resink` brings earlier outputs back"};
 }
 
+// The file was moved, perhaps with the data directory: its progress names the stream.
+bool hasMoved(Disk& disk, const EngineHostOptions& options, const SinkBinding& binding)
+{
+    const SinkUri& sink = options.sink;
+    if (!isOnDisk(sink) || placelessSinkName(sink.uri) != placelessSinkName(binding.uri))
+        return false;
+    const auto ownerOf = [&]() -> Result<std::uint64_t> {
+        if (sink.kind == SinkUri::Kind::kFile) return sinkStreamOf(disk, sink.target);
+        FS_TRY_STATUS(disk.open(sink.target, OpenMode::kAppend));
+        FS_TRY(const StreamDescription stream, describeForSink(disk, options, binding.stream));
+        FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, stream.layout));
+        FS_TRY_STATUS(store->connect());
+        FS_TRY(const std::string text, store->read());
+        FS_TRY(const StoreProgress progress, parseProgress(text));
+        return progress.stream;
+    };
+    const Result<std::uint64_t> owner = ownerOf();
+    return owner.ok() && *owner == binding.stream;
+}
+
 std::string wordsOf(const std::string& uri, SinkMode mode)
 {
-    return "--sink " + uri + (uri.find("?table=") == std::string::npos ? "?mode=" : "&mode=")
-           + nameOf(mode);
+    return uri == SinkUri{}.uri ? "no --sink" : "--sink " + sinkWords(uri, mode);
 }
 
 }  // namespace
 
 Result<std::uint64_t> bindSink(Disk& disk, const EngineHostOptions& options, std::uint64_t fresh)
 {
-    std::uint64_t stream = 0;
     const std::string path = DataDirectory(options.control.dataDirectory).sinkBinding();
     const SinkUri& wanted = options.sink;
-    const std::string words =
-        wanted.kind == SinkUri::Kind::kNull ? "no --sink" : wordsOf(wanted.uri, wanted.mode);
-    std::string made = "no --sink";
+    const std::string name = storedSinkName(wanted.uri);
+    SinkBinding made{SinkUri{}.uri, wanted.mode, 0};
     const Result<Bytes> bytes = disk.readWhole(path);
     if (bytes.ok()) {
-        FS_TRY(const SinkBinding binding, decodeSinkBinding(*bytes).during("read " + path));
-        made = wordsOf(binding.uri, binding.mode);
-        stream = binding.stream;
+        FS_TRY(made, decodeSinkBinding(*bytes).during("read " + path));
     } else if (bytes.error().code != Errc::kNotFound) {
         return bytes.error();
     } else if (fresh != 0 && wanted.kind != SinkUri::Kind::kNull) {
-        stream = fresh;
-        FS_TRY_STATUS(checkSink(disk, options, stream));
-        FS_TRY_STATUS(disk.writeWhole(path, encodeSinkBinding({wanted.uri, wanted.mode, stream})));
-        return stream;
+        made = {name, wanted.mode, fresh};
     }
-    if (made == words) {
-        FS_TRY_STATUS(checkSink(disk, options, stream));
-        return stream;
-    }
-    return Error{
-        Errc::kInvalid,
-        options.control.dataDirectory + " was made with " + made + ", not with " + words
-            + ": outputs would be missing or doubled: use the same --sink, or another --data"
-            + (stream == 0 ? "" : "; `foreshard resink --sink` changes the sink")};
+    if (made.mode != wanted.mode || !(isSameSink(made.uri, name) || hasMoved(disk, options, made)))
+        return Error{
+            Errc::kInvalid,
+            options.control.dataDirectory + " was made with " + wordsOf(made.uri, made.mode)
+                + ", not with " + wordsOf(name, wanted.mode)
+                + ": outputs would be missing or doubled: use the same --sink, or another --data"
+                + (made.stream == 0 ? "" : "; `foreshard resink --sink` changes the sink")};
+    FS_TRY_STATUS(checkSink(disk, options, made.stream));
+    if (made.stream != 0 && (!bytes.ok() || (isOnDisk(wanted) && made.uri != name)))
+        FS_TRY_STATUS(disk.writeWhole(path, encodeSinkBinding({name, made.mode, made.stream})));
+    return made.stream;
 }
 
 Result<StreamDescription> describeForSink(Disk& disk, const EngineHostOptions& options,

@@ -171,7 +171,7 @@ void addRejectCommands(CLI::App& app, int& exitCode)
         ->allow_extra_args(false);
     addDialectOptions(command, changes.dialect);
     addOption(command, "--sink URI", changes.sink,
-              "the run's, where it has a password or settings; else it is known");
+              "the run's, if that is a server or is rotated; else it is known");
 }
 
 }  // namespace foreshard

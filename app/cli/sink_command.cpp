@@ -183,11 +183,12 @@ void addResinkCommand(CLI::App& app, int& exitCode)
     CLI::App* command = app.add_subcommand("resink", "write a sink anew from its data directory");
     addOption(*command, "--data DIR", options->data, "the data directory; no engine may run on it")
         ->required();
-    addOption(*command,
-              "--sink jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
-              options->sink,
-              "as for `run`, with password or rotation; another one than before is the directory's "
-              "from now on");
+    addOption(
+        *command,
+        "--sink jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
+        options->sink,
+        "as for `run`, needed for a server or rotation; another one than before is the directory's "
+        "from now on");
     command->add_flag("--force", options->force,
                       "also overwrite files or tables that are not known to be this directory's");
     command->add_flag("--from-checkpoints", options->fromCheckpoints,
