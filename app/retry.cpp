@@ -229,7 +229,12 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     while (!host->waitUntilOver(std::chrono::milliseconds(20)))
         if (host->snapshot().source.nextOffset == archive.end() + outcome.fed) host->stop();
     FS_TRY_STATUS(host->outcome());
-    outcome.warnings = operatorWarnings(host->snapshot());
+    const ClusterSnapshot last = host->snapshot();
+    outcome.warnings = operatorWarnings(last);
+    if (last.sink.pendingBytes > 0 || !last.sink.problem.empty())
+        outcome.warnings.push_back(
+            "outputs are pending, and kept for the next `foreshard run`: "
+            + (last.sink.problem.empty() ? "the sink has not confirmed them" : last.sink.problem));
     return outcome;
 }
 

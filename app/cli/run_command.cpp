@@ -132,6 +132,8 @@ LogSink logFor(const RunFlags& flags, const std::shared_ptr<ErrorLog>& errors)
     if (flags.verbose) return logLine;
     const bool tells = flags.summary && !flags.words.scenario.empty();
     return [errors, tells](LogLevel level, std::string_view text) {
+        // A run may wait for its sink without end.
+        if (level == LogLevel::kWarning && text.starts_with("sink: ")) level = LogLevel::kError;
         errors->take(level, text);
         const bool news = level == LogLevel::kWarning || text.starts_with("drill: ");
         if (tells && news) logLine(level, text);
@@ -261,8 +263,9 @@ Status writeReport(const std::string& path, const std::string& json)
 // What is said and written when the engine is over; the exit code.
 int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
 {
-    const ClusterSnapshot last = host.snapshot();
+    ClusterSnapshot last = host.snapshot();
     const Status outcome = host.outcome();
+    if (!outcome.ok()) last.state = EngineState::kFailed;  // control does not hear of a sink's end
     say(summaryLine(last));
     const std::uint64_t answers = last.predictor.answered;
     const std::string silent = predictor.atTheEnd(answers + last.predictor.missed, answers);
