@@ -7,6 +7,12 @@ std::string filledMark(std::size_t table) { return "filled." + std::to_string(ta
 
 }  // namespace
 
+Error tableChanged(const std::string& why)
+{
+    return {Errc::kGap, why + ": a table was dropped or changed: undo that, or " + kResinkAdvice
+                            + ", a changed one with --force"};
+}
+
 Result<std::string> SqlStore::read()
 {
     SqlStatement select{"SELECT progress FROM foreshard_progress WHERE name="};

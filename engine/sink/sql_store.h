@@ -8,13 +8,13 @@
 
 namespace foreshard {
 
+// kGap, behind the database's own words.
+Error tableChanged(const std::string& why);
+
 // One connection. Threads and errors are as of Store; kGap: a table or column is not as it was
 // made.
 class SqlConnection {
 public:
-    static constexpr const char* kTableChanged =
-        ": a table was dropped or changed: undo that, or drop it and ";
-
     virtual ~SqlConnection() = default;
     virtual SqlDialect dialect() const = 0;
     // A transaction of the former connection is rolled back.

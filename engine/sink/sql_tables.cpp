@@ -57,9 +57,10 @@ std::string lowered(std::string text)
 }
 
 // The sink's own columns keep their names.
-void makeNamesDistinct(SqlTable& table, std::size_t bytesMax)
+void makeNamesDistinct(SqlTable& table, const SqlDialect& dialect)
 {
-    std::set<std::string> taken;
+    const std::size_t bytesMax = dialect.nameBytesMax;
+    std::set<std::string> taken(dialect.systemColumns.begin(), dialect.systemColumns.end());
     const auto settle = [&](Column& column) {
         std::string wanted = column.name;
         while (wanted.empty() || !taken.insert(lowered(distinctText(wanted, bytesMax))).second)
@@ -361,7 +362,7 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
                 "there can be no table " + printable(table.name)
                 + ": the name is taken, or longer than 57 bytes: give another ?table=, or the "
                   "operator another name"};
-        makeNamesDistinct(table, dialect.nameBytesMax);
+        makeNamesDistinct(table, dialect);
     }
     made.layout_ = std::move(layout);
     made.dialect_ = dialect;

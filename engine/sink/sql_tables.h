@@ -23,10 +23,11 @@ struct SqlStatement {
 };
 
 struct SqlDialect {
-    std::array<std::string_view, 4> types;  // by CellType
-    bool numbersValues = false;             // $1, $2 stand for them, else ?
-    std::size_t keyBytesMax = SIZE_MAX;     // that an index takes
-    std::size_t nameBytesMax = SIZE_MAX;    // of a column
+    std::array<std::string_view, 4> types;        // by CellType
+    bool numbersValues = false;                   // $1, $2 stand for them, else ?
+    std::size_t keyBytesMax = SIZE_MAX;           // that an index takes
+    std::size_t nameBytesMax = SIZE_MAX;          // of a column
+    std::vector<std::string> systemColumns = {};  // that every table has
 
     // Adds the value; gives what stands for it in the text.
     std::string add(SqlStatement& statement, SqlValue value) const;

@@ -61,7 +61,11 @@ public:
 
     SqlDialect dialect() const override
     {
-        return {{"bigint", "double precision", "text", "timestamptz"}, true, 2000, 63};
+        return {{"bigint", "double precision", "text", "timestamptz"},
+                true,
+                2000,
+                63,
+                {"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"}};
     }
 
     Status connect() override
@@ -69,6 +73,12 @@ public:
         FS_TRY_STATUS(logIn());
         PQsetNoticeProcessor(
             connection_.get(), [](void*, const char*) {}, nullptr);
+        FS_TRY(const std::string encoding, run({"SHOW server_encoding"}));
+        if (encoding != "UTF8" && encoding != "SQL_ASCII")
+            return Error{Errc::kInvalid,
+                         "the database cannot hold every text: its encoding is "
+                             + printable(encoding)
+                             + ": give one made with `createdb -E UTF8 -T template0`"};
         // A writer that freezes must not keep its locks from the next one.
         FS_TRY_STATUS(run({"SET idle_in_transaction_session_timeout='10s'"}));
         FS_TRY(const std::string syncs, run({"SHOW synchronous_commit"}));
@@ -130,7 +140,7 @@ private:
     Error away() const
     {
         return {Errc::kUnavailable,
-                reason() + ": check that PostgreSQL runs there and takes writes"};
+                reason() + ": check that PostgreSQL runs there, takes writes, and fits sslmode="};
     }
 
     // By SQLSTATE: appendix A of PostgreSQL's manual.
@@ -150,8 +160,7 @@ private:
         if (isOf({"42P07", "42710"})
             || (schema != nullptr && std::string_view(schema) == "pg_catalog"))
             return away();
-        if (isOf({"23", "42P01", "42703", "42804", "42P10"}))
-            return {Errc::kGap, reason() + kTableChanged + kResinkAdvice};
+        if (isOf({"23", "42P01", "42703", "42804", "42P10"})) return tableChanged(reason());
         return {Errc::kInvalid,
                 reason() + ": PostgreSQL refuses the statement: remove the cause, and start again"};
     }

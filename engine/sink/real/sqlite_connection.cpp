@@ -84,8 +84,7 @@ private:
             return Error{Errc::kUnavailable,
                          why + ": another program writes to it: end that one's transaction"};
         if (code == SQLITE_FULL) return Error{Errc::kUnavailable, why + ": free some space"};
-        if (code == SQLITE_ERROR || code == SQLITE_CONSTRAINT)
-            return Error{Errc::kGap, why + kTableChanged + kResinkAdvice};
+        if (code == SQLITE_ERROR || code == SQLITE_CONSTRAINT) return tableChanged(why);
         if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB)
             return Error{Errc::kCorrupt,
                          why + ": give another file, or remove it and " + kResinkAdvice};
