@@ -43,6 +43,8 @@ public:
     // From here on, of this writer and any earlier one only one can commit behind what read()
     // gives.
     virtual Status fence() = 0;
+    // The refusal of begin(), for a store whose fence() would harm another writer. Changes nothing.
+    virtual Status checkMayBegin() { return {}; }
     // Makes it ready for a first row. kInvalid: it holds rows that must stay.
     virtual Status begin(Clearing clearing) = 0;
     // kGap: rows that the progress speaks of are gone. Adds what is there beyond it.

@@ -63,6 +63,7 @@ Status StoreSession::openAnew(bool force)
         if (found.stream != progress_.stream) return ofAnotherStream();
         clearing = Clearing::kRows;
     }
+    FS_TRY_STATUS(store_->checkMayBegin());
     FS_TRY_STATUS(store_->fence());
     FS_TRY_STATUS(store_->begin(clearing));
     return claim({});

@@ -14,7 +14,15 @@ namespace {
 constexpr int kPatienceMs = 5000;
 constexpr int kCommitPatienceMs = 30'000;
 constexpr int kStepMs = 100;
+constexpr const char* kOffsets = "offsets";  // the mark: the least sum of the partitions' ends
 constexpr rd_kafka_resp_err_t kFine = RD_KAFKA_RESP_ERR_NO_ERROR;
+// The library may also say so of a broker that is just coming back.
+constexpr rd_kafka_resp_err_t kNoFeature = RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE;
+
+Error unsupported(rd_kafka_resp_err_t code)
+{
+    return {Errc::kInvalid, std::string(rd_kafka_err2str(code)) + ": the brokers lack what the sink needs: use ones that have transactions, and before Kafka 2.4 create TOPIC and TOPIC.foreshard yourself"};
+}
 
 Status outcome(rd_kafka_resp_err_t code)
 {
@@ -26,11 +34,17 @@ Status outcome(rd_kafka_resp_err_t code)
             why
             + ": a row is longer than a message may be: raise message.max.bytes here and "
               "max.message.bytes of the topic"};
+    if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
+        return Error{Errc::kInvalid, why + ": fewer brokers run than a new topic is to have replicas: start them, lower default.replication.factor, or create the topic yourself"};
+    if (code == RD_KAFKA_RESP_ERR_UNSUPPORTED_VERSION
+        || code == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
+        return unsupported(code);
     constexpr std::array kRefusals = {RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
                                       RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT,
                                       RD_KAFKA_RESP_ERR_INVALID_RECORD,
+                                      RD_KAFKA_RESP_ERR_INVALID_CONFIG,
                                       RD_KAFKA_RESP_ERR_POLICY_VIOLATION,
                                       RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION};
     if (std::count(kRefusals.begin(), kRefusals.end(), code) > 0)
@@ -73,6 +87,8 @@ public:
                          trouble->message + ": check the settings sasl.* and ssl.*"};
         FS_TRY_STATUS(outcome(code));
         heard_ = true;
+        if (metadata->topic_cnt > 0 && metadata->topics->partition_cnt > 0)
+            leaders_[name] = metadata->topics->partitions->leader;
         if (metadata->topic_cnt == 0
             || metadata->topics->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
             return 0;
@@ -103,6 +119,39 @@ public:
         return std::string();
     }
 
+    // None if there is no such topic, or the cluster does not tell them to this user.
+    Result<BrokerSettings> settings(const std::string& name)
+    {
+        BrokerSettings found;
+        FS_TRY(const int there, partitions(name));
+        if (there == 0) return found;
+        const Handle<rd_kafka_AdminOptions_t, rd_kafka_AdminOptions_destroy> options(
+            rd_kafka_AdminOptions_new(get(), RD_KAFKA_ADMIN_OP_DESCRIBECONFIGS));
+        FS_TRY_STATUS(outcome(
+            rd_kafka_AdminOptions_set_request_timeout(options.get(), kPatienceMs, nullptr, 0)));
+        FS_TRY_STATUS(
+            outcome(rd_kafka_AdminOptions_set_broker(options.get(), leaders_[name], nullptr, 0)));
+        const Handle<rd_kafka_ConfigResource_t, rd_kafka_ConfigResource_destroy> wanted(
+            rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, name.c_str()));
+        rd_kafka_ConfigResource_t* one = wanted.get();
+        const KafkaQueue answers(rd_kafka_queue_new(get()));
+        rd_kafka_DescribeConfigs(get(), &one, 1, options.get(), answers.get());
+        const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
+        const rd_kafka_resp_err_t code =
+            answer ? rd_kafka_event_error(answer.get()) : RD_KAFKA_RESP_ERR__TIMED_OUT;
+        if (code == kNoFeature) return found;
+        FS_TRY_STATUS(outcome(code));
+        std::size_t count = 0;
+        const auto* const results = rd_kafka_DescribeConfigs_result_resources(
+            rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
+        if (count == 0) return found;
+        const auto* const entries = rd_kafka_ConfigResource_configs(*results, &count);
+        for (const rd_kafka_ConfigEntry_t* entry : std::span(entries, count))
+            if (const char* const value = rd_kafka_ConfigEntry_value(entry))
+                found[rd_kafka_ConfigEntry_name(entry)] = value;
+        return found;
+    }
+
     // With the cluster's usual numbers, but for a topic of progress.
     Status create(const std::string& name, bool ofProgress)
     {
@@ -117,6 +166,8 @@ public:
         rd_kafka_CreateTopics(client_->get(), &one, 1, nullptr, answers.get());
         // The library answers by itself after socket.timeout.ms.
         const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
+        if (answer && rd_kafka_event_error(answer.get()) == kNoFeature)
+            return unsupported(kNoFeature);
         FS_TRY_STATUS(
             outcome(answer ? rd_kafka_event_error(answer.get()) : RD_KAFKA_RESP_ERR__TIMED_OUT));
         std::size_t count = 0;
@@ -146,6 +197,7 @@ private:
 
     std::unique_ptr<KafkaClient> client_;
     std::map<std::string, KafkaTopic> topics_;
+    std::map<std::string, std::int32_t> leaders_;  // of one partition of each topic
     bool heard_ = false;
 };
 
@@ -191,16 +243,27 @@ public:
     // Also ends the open transaction of an earlier writer, one way or the other.
     Status fence() override
     {
-        return outcome(rd_kafka_init_transactions(producer_->get(), kCommitPatienceMs));
+        if (!hasFenced_) FS_TRY_STATUS(checkProgressIsKept());
+        const KafkaError error(rd_kafka_init_transactions(producer_->get(), kCommitPatienceMs));
+        const rd_kafka_resp_err_t code = rd_kafka_error_code(error.get());
+        if (code == kNoFeature && !hasFenced_) return unsupported(code);
+        hasFenced_ = hasFenced_ || code == kFine;
+        return outcome(code);
     }
 
-    Status begin(Clearing /*clearing*/) override
+    Status checkMayBegin() override
     {
         FS_TRY(const TopicClient::Range all, allOffsets());
         if (all.end > all.begin)
             return Error{Errc::kInvalid,
                          "the topic has messages already: outputs would be doubled, or mix with "
                          "others: delete or empty it, or give another one"};
+        return {};
+    }
+
+    Status begin(Clearing /*clearing*/) override
+    {
+        FS_TRY_STATUS(checkMayBegin());
         for (const std::string& name : {address_.target, progressTopic_}) {
             FS_TRY(const int partitions, reader_->partitions(name));
             if (partitions == 0)
@@ -215,7 +278,11 @@ public:
     {
         for (int waitedMs = 0; waitedMs < kPatienceMs; waitedMs += kStepMs) {
             FS_TRY(const TopicClient::Range all, allOffsets());
-            if (static_cast<std::uint64_t>(all.end) >= progress.marks["messages"]) return {};
+            if (const auto end = static_cast<std::uint64_t>(all.end);
+                end >= progress.marks[kOffsets]) {
+                progress.marks[kOffsets] = end;  // markers and aborted messages have offsets, too
+                return {};
+            }
             std::this_thread::sleep_for(std::chrono::milliseconds(kStepMs));
         }
         return Error{
@@ -235,7 +302,7 @@ public:
             OutputRow row;
             for (std::size_t i = 0; rows.next(row); ++i)
                 FS_TRY_STATUS(send(address_.target, row.key, lines[i]));
-            progress.marks["messages"] += batch.rows;
+            progress.marks[kOffsets] += batch.rows;
         }
         // So even a reader of all that is uncommitted sees no progress ahead of its rows.
         FS_TRY_STATUS(outcome(rd_kafka_flush(producer_->get(), kCommitPatienceMs)));
@@ -244,6 +311,15 @@ public:
     }
 
 private:
+    Status checkProgressIsKept()
+    {
+        FS_TRY(BrokerSettings settings, reader_->settings(progressTopic_));
+        if (settings["cleanup.policy"].find("delete") == std::string::npos
+            || (settings["retention.ms"] == "-1" && settings["retention.bytes"] == "-1"))
+            return {};
+        return Error{Errc::kInvalid, "topic " + progressTopic_ + " would lose the progress: its old messages are deleted: set its cleanup.policy to compact"};
+    }
+
     // Summed over the partitions.
     Result<TopicClient::Range> allOffsets()
     {
@@ -286,6 +362,7 @@ private:
     std::optional<TopicClient> reader_;
     std::optional<TopicClient> producer_;
     std::string transaction_;
+    bool hasFenced_ = false;
 };
 
 }  // namespace
