@@ -2,6 +2,7 @@
 
 #include "engine/broker/nats_client.h"
 #include "engine/model/plain_text.h"
+#include "engine/sink/commit_plan.h"
 #include "engine/sink/row_text.h"
 
 #include <algorithm>
@@ -14,9 +15,21 @@ constexpr const char* kBucket = "foreshard";
 constexpr const char* kHeader = "Foreshard-Behind";
 constexpr const char* kSequence = "sequence";  // the mark of the last message
 constexpr std::size_t kUnansweredMax = 1000;
+constexpr std::size_t kPlanFramesMax = 256;  // a plan has to fit into a message
 
-// The mark that counts the rows which are there of the shard's next frame.
-std::string partMark(ShardId shard) { return "rows." + std::to_string(shard.value); }
+// The end of an id. The same id in two attempts would let the messages of one follow those of the
+// other.
+std::string attemptOf(const StoreProgress& progress)
+{
+    return '@' + std::to_string(progress.writer) + '.' + std::to_string(progress.commits);
+}
+
+std::string headerOf(natsMsg* message, const char* name)
+{
+    const char* value = nullptr;
+    natsMsgHeader_Get(message, name, &value);
+    return value == nullptr ? "" : value;
+}
 
 Status outcome(natsStatus status, jsErrCode code = {})
 {
@@ -25,6 +38,10 @@ Status outcome(natsStatus status, jsErrCode code = {})
         return Error{Errc::kInvalid,
                      "a row is longer than a message may be: raise max_payload of the server, or "
                      "max_msg_size of the stream"};
+    if (code == JSStreamNameExistErr)
+        return Error{Errc::kInvalid,
+                     "a stream of that name has other subjects: create a stream for this subject "
+                     "yourself, or give another subject"};
     return Error{Errc::kUnavailable,
         natsReason(status)
         + ": JetStream does not go on: check that it runs and has room, and this user's "
@@ -88,29 +105,33 @@ public:
         FS_TRY_STATUS(findStream());
         if (!stream_) return lost();
         FS_TRY_STATUS(findLast());
-        const std::uint64_t noted = progress.marks[kSequence];
-        if (last_ >= noted) return catchUp(progress);
-        const jsStreamConfig& limits = *stream_->Config;
-        const std::uint64_t end = stream_->State.LastSeq;
-        const bool expired =
-            isAlone()
-                ? limits.MaxAge > 0 && end == noted
-                : (limits.MaxAge > 0 || limits.MaxMsgs > 0 || limits.MaxBytes > 0) && end >= noted;
-        return last_ == 0 && expired ? Status{} : lost();
+        const CommitPlan plan = CommitPlan::takeFrom(progress);
+        if (last_ == 0)
+            FS_TRY_STATUS(catchUpUnseen(progress, plan));
+        else
+            FS_TRY_STATUS(last_ < progress.marks[kSequence] ? lost() : catchUp(progress, plan));
+        frames_ = progress.frames;
+        return {};
     }
 
     Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) override
     {
-        lastId_.clear();
-        unanswered_ = 0;
-        for (const OutputBatch& batch : batches)
-            FS_TRY_STATUS(publishFrame(batch, progress, &batch == &batches.back()));
-        const std::string text = progressText(progress);
-        const auto size = static_cast<int>(text.size());
-        if (revision_ == 0)
-            return outcome(kvStore_Create(&revision_, bucket_.get(), subject(), text.data(), size));
-        return outcome(
-            kvStore_Update(&revision_, bucket_.get(), subject(), text.data(), size, revision_));
+        while (!batches.empty()) {
+            const auto some = batches.first(std::min(batches.size(), kPlanFramesMax));
+            batches = batches.subspan(some.size());
+            StoreProgress before = progress;
+            before.frames = frames_;
+            CommitPlan::note(before, some, std::max(last_, stream_->State.LastSeq));
+            FS_TRY_STATUS(save(before));
+            lastId_.clear();
+            unanswered_ = sent_ = 0;
+            for (const OutputBatch& batch : some) {
+                FS_TRY_STATUS(publishFrame(batch, progress, &batch == &some.back()));
+                frames_[batch.shard] = batch.n;
+            }
+        }
+        frames_ = progress.frames;
+        return save(progress);
     }
 
 private:
@@ -120,6 +141,25 @@ private:
     bool isAlone() const
     {
         return stream_->Config->SubjectsLen == 1 && address_.target == *stream_->Config->Subjects;
+    }
+
+    Status save(const StoreProgress& progress)
+    {
+        const std::string text = progressText(progress);
+        const auto size = static_cast<int>(text.size());
+        if (revision_ == 0)
+            return outcome(kvStore_Create(&revision_, bucket_.get(), subject(), text.data(), size));
+        return outcome(
+            kvStore_Update(&revision_, bucket_.get(), subject(), text.data(), size, revision_));
+    }
+
+    // Its limits may remove the subject's older messages; with `all`, the last one too.
+    bool mayRemove(bool all) const
+    {
+        const jsStreamConfig& limits = *stream_->Config;
+        const bool bounded = limits.MaxMsgs > 0 || limits.MaxBytes > 0;
+        return limits.MaxAge > 0
+               || (all ? bounded && !isAlone() : bounded || limits.MaxMsgsPerSubject > 0);
     }
 
     Status findStream()
@@ -154,8 +194,9 @@ private:
         config.SubjectsLen = 1;
         // The server keeps each id in memory for so long.
         config.Duplicates = Nanos{10s}.count();
-        return outcome(js_AddStream(Into(stream_), jetStream(), &config, nullptr, nullptr))
-            .during("create stream " + name);
+        jsErrCode code{};
+        const natsStatus status = js_AddStream(Into(stream_), jetStream(), &config, nullptr, &code);
+        return outcome(status, code).during("create stream " + name);
     }
 
     Status findLast()
@@ -167,20 +208,43 @@ private:
         return status == NATS_NOT_FOUND ? Status{} : outcome(status);
     }
 
-    // Goes back frame by frame, to where the progress ends.
-    Status catchUp(StoreProgress& progress)
+    // The subject has no message left.
+    Status catchUpUnseen(StoreProgress& progress, const CommitPlan& plan)
+    {
+        std::uint64_t& noted = progress.marks[kSequence];
+        const std::uint64_t end = stream_->State.LastSeq;
+        if (!mayRemove(true) || end < noted) return noted == 0 ? Status{} : lost();
+        const bool noneArrived = plan.rows() == 0 || stream_->State.FirstSeq <= plan.end() + 1;
+        if (noneArrived) return isAlone() && noted != 0 && end != noted ? lost() : Status{};
+        if (refusedAt_ == revision_)
+            plan.advance(progress, sent_);
+        else if (isAlone() && end - plan.end() <= plan.rows())
+            plan.advance(progress, end - plan.end());
+        else if (!address_.options.contains(kOnDoubt))
+            return Error{Errc::kGap, "it is not known how many of " + std::to_string(plan.rows()) + " rows were published: their commit was cut off, and the stream has since removed them among other messages: add on-doubt=repeat to the sink to publish them again"};
+        noted = end;
+        return {};
+    }
+
+    // Goes back frame by frame, to where the progress ends or the stream begins.
+    Status catchUp(StoreProgress& progress, const CommitPlan& plan)
     {
         std::map<ShardId, SinkRow> newest;
+        std::optional<std::uint64_t> rowsBefore;  // the oldest frame seen, if that is of the plan
         for (std::uint64_t at = last_; at > progress.marks[kSequence];) {
             NatsMessage message;
             const natsStatus status =
                 js_GetMsg(Into(message), jetStream(), stream_->Config->Name, at, nullptr, nullptr);
+            if (status == NATS_NOT_FOUND && mayRemove(false)) {
+                if (at == last_) return outcome(status);  // it has expired just now: look again
+                if (!rowsBefore) return lost();
+                plan.advance(progress, *rowsBefore);
+                break;
+            }
             FS_TRY_STATUS(status == NATS_NOT_FOUND ? lost() : outcome(status));
-            const char* header = nullptr;
-            natsMsgHeader_Get(message.get(), kHeader, &header);
             std::uint64_t stream = 0;
             std::uint64_t behind = 0;
-            std::istringstream(header == nullptr ? "" : header) >> stream >> behind;
+            std::istringstream(headerOf(message.get(), kHeader)) >> stream >> behind;
             const BytesView line(natsMsg_GetData(message.get()),
                                  static_cast<std::size_t>(natsMsg_GetDataLength(message.get())));
             const Result<SinkRow> row = readRow(SinkFormat::kJsonl, Bytes(line) + '\n');
@@ -189,6 +253,9 @@ private:
                     "message " + std::to_string(at)
                     + " is no output of this data directory: something else publishes to the "
                       "subject: remove that message, or purge the subject and " + kResinkAdvice};
+            const bool planned =
+                headerOf(message.get(), "Nats-Msg-Id").ends_with(attemptOf(progress));
+            rowsBefore = planned ? plan.rowsBefore(row->shard, row->n) : std::nullopt;
             newest.emplace(row->shard, *row);
             if (row->i == row->of)
                 progress.frames[row->shard] = std::max(progress.frames[row->shard], row->n);
@@ -209,9 +276,7 @@ private:
         const std::string behind = std::to_string(progress.stream) + ' ' + std::to_string(last_);
         const std::string frame =
             std::to_string(batch.shard.value) + '.' + std::to_string(batch.n) + '.';
-        // The same id in two attempts would let the messages of one follow those of the other.
-        const std::string attempt =
-            '@' + std::to_string(progress.writer) + '.' + std::to_string(progress.commits);
+        const std::string attempt = attemptOf(progress);
         const auto part = progress.marks.extract(partMark(batch.shard));
         if (part && part.mapped() >= batch.rows) return lost();
         for (std::uint64_t i = part ? part.mapped() : 0; i < batch.rows; ++i) {
@@ -221,6 +286,7 @@ private:
             FS_TRY_STATUS(outcome(natsMsgHeader_Set(message.get(), kHeader, behind.c_str())));
             FS_TRY_STATUS(publish(message.get(), (frame + std::to_string(i + 1)).append(attempt),
                                   isLast && i + 1 == batch.rows));
+            ++sent_;
         }
         progress.marks[kSequence] = last_;
         return {};
@@ -247,6 +313,7 @@ private:
         JetStreamAck ack;
         jsErrCode code{};
         const natsStatus status = js_PublishMsg(Into(ack), jetStream(), message, nullptr, &code);
+        if (!chained && code == JSStreamWrongLastSequenceErr) refusedAt_ = revision_;
         FS_TRY_STATUS(outcome(status, code));
         last_ = ack->Sequence;
         unanswered_ = 0;
@@ -261,6 +328,9 @@ private:
     std::uint64_t last_ = 0;      // sequence of the subject's last message; 0: it has none
     std::string lastId_;          // of that, if this commit has sent it
     std::size_t unanswered_ = 0;
+    ShardFrames frames_;           // that are published
+    std::uint64_t sent_ = 0;       // rows of the last plan
+    std::uint64_t refusedAt_ = 0;  // revision of a plan of which just `sent_` rows have arrived
 };
 
 }  // namespace

@@ -83,9 +83,11 @@ Result<BrokerAddress> brokerOf(const SinkUri& uri)
     FS_TRY(BrokerAddress address,
            parseBrokerAddress((uri.kind == Kind::kKafka ? "kafka:" : "nats:") + uri.target
                               + (query.empty() ? "" : "?") + query));
-    if (!address.options.empty())
+    const bool repeats = uri.kind == Kind::kNats && parameter(uri, kOnDoubt) == "repeat";
+    if (address.options.size() > (repeats ? 1U : 0U))
         return invalid("list of parameters",
-                       "mode=, settings=FILE, and settings of the client, whose names have a dot");
+                       "mode=, settings=FILE, for nats: on-doubt=repeat, and settings of the "
+                       "client, whose names have a dot");
     const std::string& name = address.target;
     if (!isMadeOf(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-") || name.size() > kNameBytesMax
         || ('.' + name + '.').find("..") != std::string::npos)
@@ -142,7 +144,8 @@ Result<SinkUri> resolveSinkUri(const std::string& text)
     } else if (isSql(uri)) {
         FS_TRY(uri.uri, nameOfTables(uri));
     } else if (uri.kind == Kind::kKafka || uri.kind == Kind::kNats) {
-        FS_TRY(const BrokerAddress address, brokerOf(uri));
+        FS_TRY(BrokerAddress address, brokerOf(uri));
+        address.options.clear();
         uri.uri = publicUri(address);
     }
     return uri;
