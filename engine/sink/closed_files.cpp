@@ -62,7 +62,11 @@ std::optional<ClosedFile> ClosedFiles::parse(std::string_view name) const
 
 Error nameIsTaken(const std::string& path)
 {
-    return {Errc::kInvalid, path + " would be overwritten: rotation needs its name, and it is not known to be this sink's: move such files away, or give the sink another name"};
+    return {Errc::kInvalid,
+        path
+        + " would be overwritten: rotation needs its name, and it is not "
+          "known to be this sink's: move such files away, or give the sink "
+          "another name"};
 }
 
 bool isClosedFile(const std::string& path)

@@ -21,7 +21,11 @@ constexpr rd_kafka_resp_err_t kNoFeature = RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATUR
 
 Error unsupported(rd_kafka_resp_err_t code)
 {
-    return {Errc::kInvalid, std::string(rd_kafka_err2str(code)) + ": the brokers lack what the sink needs: use ones that have transactions, and before Kafka 2.4 create TOPIC and TOPIC.foreshard yourself"};
+    return {Errc::kInvalid,
+        std::string(rd_kafka_err2str(code))
+        + ": the brokers lack what the sink needs: use ones that have "
+          "transactions, and before Kafka 2.4 create TOPIC and "
+          "TOPIC.foreshard yourself"};
 }
 
 Status outcome(rd_kafka_resp_err_t code)
@@ -35,7 +39,11 @@ Status outcome(rd_kafka_resp_err_t code)
             + ": a row is longer than a message may be: raise message.max.bytes here and "
               "max.message.bytes of the topic"};
     if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
-        return Error{Errc::kInvalid, why + ": fewer brokers run than a new topic is to have replicas: start them, lower default.replication.factor, or create the topic yourself"};
+        return Error{Errc::kInvalid,
+            why
+            + ": fewer brokers run than a new topic is to have replicas: start "
+              "them, lower default.replication.factor, or create the topic "
+              "yourself"};
     if (code == RD_KAFKA_RESP_ERR_UNSUPPORTED_VERSION
         || code == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
         return unsupported(code);
@@ -317,7 +325,10 @@ private:
         if (settings["cleanup.policy"].find("delete") == std::string::npos
             || (settings["retention.ms"] == "-1" && settings["retention.bytes"] == "-1"))
             return {};
-        return Error{Errc::kInvalid, "topic " + progressTopic_ + " would lose the progress: its old messages are deleted: set its cleanup.policy to compact"};
+        return Error{Errc::kInvalid,
+            "topic " + progressTopic_
+            + " would lose the progress: its old messages are deleted: set its "
+              "cleanup.policy to compact"};
     }
 
     // Summed over the partitions.

@@ -221,7 +221,11 @@ private:
         else if (isAlone() && end - plan.end() <= plan.rows())
             plan.advance(progress, end - plan.end());
         else if (!address_.options.contains(kOnDoubt))
-            return Error{Errc::kGap, "it is not known how many of " + std::to_string(plan.rows()) + " rows were published: their commit was cut off, and the stream has since removed them among other messages: add on-doubt=repeat to the sink to publish them again"};
+            return Error{Errc::kGap,
+                "it is not known how many of " + std::to_string(plan.rows())
+                + " rows were published: their commit was cut off, and the stream "
+                  "has since removed them among other messages: add on-doubt=repeat"
+                  " to the sink to publish them again"};
         noted = end;
         return {};
     }
