@@ -3,7 +3,9 @@ import collections
 import os
 import random
 import subprocess
+import sys
 import time
+import unittest
 
 from program import PROGRAM, ROOT, ProgramTest
 
@@ -11,6 +13,19 @@ KILLS = int(os.environ.get("FORESHARD_KILLS", 3))
 PAGES = ROOT / "resources/handbook/connectors"
 KEYS = 101
 STREAM = ("--source", "csv:in.csv", "--key", "k", "--value", "v", "--shards", "4", "--nodes", "2")
+
+
+def main(lanes=3):
+    """The tests mostly wait, so they run side by side, unless some are asked for by name."""
+    if sys.argv[1:] not in ([], ["-v"]):
+        unittest.main()
+    suites = unittest.defaultTestLoader.loadTestsFromName("__main__")
+    names = [test.id().removeprefix("__main__.") for suite in suites for test in suite]
+    runs = [subprocess.Popen([sys.executable, "-B", *sys.argv, *names[lane::lanes]],
+                             stderr=subprocess.PIPE) for lane in range(min(lanes, len(names)))]
+    for run in runs:
+        sys.stderr.buffer.write(run.communicate()[1])
+    sys.exit(any(run.returncode for run in runs))
 
 
 def immediate(sink):
@@ -47,7 +62,14 @@ class SinkTest(ProgramTest):
         return self.finish(*STREAM, "--sink", immediate(self.sink), code=code)
 
     def resink(self, *arguments, code=0):
+        if "--sink" not in arguments and isinstance(self, OfEveryServer):
+            arguments += ("--sink", self.sink)
         return self.call("resink", "--data", "data", *arguments, code=code)
+
+    def retry(self, *arguments, code=0):
+        """Of values with a $ in front."""
+        return self.call("retry", "--rejects", "--data", "data", "--let", "v=ltrim(v,'$')",
+                         *arguments, code=code)
 
     def until(self, condition):
         def holds():
@@ -67,9 +89,10 @@ class SinkTest(ProgramTest):
     def assert_refused(self, process, words):
         self.assertGreater(process.wait(60), 0)
         self.assertIn(words, self.read("said"))
+        self.assertNotIn("foreshard: running:", self.read("said"))
 
-    def assert_each_once(self):
-        rows = self.outputs()
+    def assert_each_once(self, gone=()):
+        rows = [*gone, *self.outputs()]
         offsets = collections.Counter(int(row["offset"]) for row in rows)
         wrong = [(i, offsets[i]) for i in range(1, self.fed + 1) if offsets[i] != 1]
         self.assertEqual(wrong[:5], [])
@@ -111,6 +134,7 @@ class SinkTest(ProgramTest):
         leave()
         self.feed(300)
         self.until(lambda status: "takes nothing" in status["sink"]["problem"])
+        self.wait_for(lambda: "takes nothing" in self.read("said"))
         self.stop(self.process)
         self.engine()
         self.until(lambda status: status["sink"]["problem"])
@@ -138,6 +162,41 @@ class OfEverySink:
         self.stop(engine)
         self.stop(self.process)
         self.assert_each_once()
+
+
+class OfEveryFile:
+    def test_it_is_found_from_any_folder_and_may_move(self):
+        self.feed(300)
+        self.append("in.csv", "k0,$1")
+        self.complete()
+        other = self.folder / "other"
+        other.mkdir()
+        for words in (["resink"], ["retry", "--rejects", "--let", "v=ltrim(v,'$')"]):
+            done = subprocess.run([PROGRAM, *words, "--data", "../data"], cwd=other,
+                                  capture_output=True)
+            self.assertEqual((done.returncode, done.stderr), (0, b""))
+        self.sink = self.sink.replace(":", f":{self.folder}/")
+        self.complete()
+        self.sink = self.sink.replace("/out.", "/other/out.")
+        self.assertIn("was made with", self.complete(code=2).stderr)
+        self.assertEqual(list(other.iterdir()), [])
+        for path in self.folder.glob("out.*"):
+            path.rename(other / path.name)
+        self.complete()
+        self.assertRegex(self.resink().stdout, "301 outputs.*:other/out")
+
+
+class OfEveryServer:
+    def test_its_address_may_change_and_is_never_taken_from_the_directory(self):
+        self.feed(100)
+        self.complete()
+        self.feed(100)
+        self.append("in.csv", "k0,$1")
+        self.sink = self.sink.replace("127.0.0.1", "localhost")
+        self.complete()
+        self.assert_each_once()
+        for done in (self.call("resink", "--data", "data", code=2), self.retry(code=2)):
+            self.assertIn("--sink is missing", done.stderr)
 
 
 class OfEveryStore(OfEverySink):

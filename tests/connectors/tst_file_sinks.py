@@ -4,9 +4,8 @@ import gzip
 import itertools
 import json
 import subprocess
-import unittest
 
-from sinks import OfEverySink, SinkTest
+from sinks import OfEveryFile, OfEverySink, SinkTest, main
 
 
 def text_of(path):
@@ -15,7 +14,7 @@ def text_of(path):
     return gzip.decompress(path.read_bytes()).decode() if path.suffix == ".gz" else path.read_text()
 
 
-class RotatedFiles(OfEverySink, SinkTest):
+class RotatedFiles(OfEveryFile, OfEverySink, SinkTest):
     sink = "jsonl:out.txt?rotate=10kB&compress=gzip"
 
     def closed(self):
@@ -62,7 +61,39 @@ class RotatedFiles(OfEverySink, SinkTest):
     def test_a_closed_file_of_another_sink_is_never_overwritten(self):
         self.append("out.000002.txt.gz", "mine")
         self.assertIn("would be overwritten", self.complete(code=2).stderr)
-        self.assertIn("--force", self.resink(code=2).stderr)
+        self.assertIn("move such files", self.resink("--sink", self.sink, "--force", code=2).stderr)
+        mine = (self.folder / "out.000002.txt.gz").rename(self.folder / "mine")
+        self.engine()
+        self.delivered()
+        mine = mine.rename(self.folder / "out.000001.txt.gz")
+        self.delivered(300)
+        self.stop(self.process)
+        self.assertIn("somebody else's", self.read("said"))
+        self.assertEqual(mine.read_text(), "mine\n")
+        mine.unlink()
+        self.complete()
+        self.assert_each_once()
+
+    def test_resink_removes_only_its_own_closed_files(self):
+        for compress in ("", "&compress=gzip", "&compress=zstd"):
+            self.sink = "csv:out.txt?rotate=1kB" + compress
+            self.feed(200)
+            self.complete()
+        reused, dated = self.closed()[0], self.folder / "out.202601.txt"
+        reused.rename(dated)
+        reused.write_text("mine")
+        self.resink("--force")
+        self.assertEqual((self.closed(), dated.exists()), ([reused], True))
+
+    def test_resink_writes_through_a_link(self):
+        self.sink = "jsonl:link"
+        (self.folder / "link").symlink_to("real")
+        self.feed(10)
+        self.complete()
+        self.append("real", "edited")
+        self.resink()
+        self.assertTrue((self.folder / "link").is_symlink())
+        self.assertEqual(self.read("real").count("\n"), 10)
 
     def test_a_removed_file_is_refused_until_resink_has_come_to_its_end(self):
         for _ in range(2):
@@ -82,4 +113,4 @@ class RotatedFiles(OfEverySink, SinkTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

@@ -2,15 +2,15 @@
 import json
 import unittest
 
-from brokers import Kafka
+from brokers import REAL_KAFKA, Kafka
 from handbook import run_page
-from sinks import PAGES, OfEveryStore, SinkTest
+from sinks import PAGES, OfEveryServer, OfEveryStore, SinkTest, main
 
-PRODUCE, END_TRANSACTION = 0, 26
-TOO_LARGE, INVALID_EPOCH = 10, 47
+PRODUCE, INIT_PRODUCER, END_TRANSACTION = 0, 22, 26
+TOO_LARGE, OLD_FORMAT, INVALID_EPOCH, ID_FORBIDDEN = 10, 43, 47, 53
 
 
-class KafkaSink(OfEveryStore, SinkTest):
+class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
     def setUp(self):
         super().setUp()
         self.use(Kafka(self))
@@ -63,9 +63,33 @@ class KafkaSink(OfEveryStore, SinkTest):
         self.assert_secret("sesame", done.stdout, done.stderr)
         self.assert_each_once()
 
+    def test_a_refused_resink_fences_nobody_and_old_brokers_are_not_waited_for(self):
+        self.use(Kafka(self, mock=True))
+        self.engine()
+        self.delivered()
+        self.kafka.fail(PRODUCE, OLD_FORMAT)
+        self.feed(1)
+        self.assert_refused(self.process, "the brokers lack")
+        self.kafka.fail(INIT_PRODUCER, ID_FORBIDDEN)
+        self.assertIn("has messages already", self.resink("--force", code=2).stderr)
+
+    def test_the_progress_counts_offsets_that_are_no_rows(self):
+        self.feed(10)
+        self.complete()
+        self.kafka.send(self.topic, "in place of a marker")
+        self.kafka.flush()
+        self.complete()
+        words = self.kafka.read(self.topic + ".foreshard")[-1].value.split()
+        self.assertGreater(int(words[words.index(b"offsets") + 1]), 10)
+
+    @unittest.skipUnless(REAL_KAFKA, "topics of the mock cluster have no configuration")
+    def test_a_progress_topic_that_forgets_is_refused(self):
+        self.kafka.topic(name=self.topic + ".foreshard")
+        self.assertIn("cleanup.policy", self.complete(code=2).stderr)
+
     def test_its_page_runs_as_printed(self):
         run_page(self, PAGES / "kafka_sink.md", BROKERS=Kafka(self, mock=True).brokers)
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

@@ -1,13 +1,12 @@
 """nats: as a sink."""
 import json
-import unittest
 
 from brokers import NatsServer
 from handbook import run_page
-from sinks import PAGES, OfEveryStore, SinkTest
+from sinks import PAGES, OfEveryServer, OfEveryStore, SinkTest, immediate, main
 
 
-class NatsSink(OfEveryStore, SinkTest):
+class NatsSink(OfEveryServer, OfEveryStore, SinkTest):
     def setUp(self):
         super().setUp()
         self.server = NatsServer(self, "--auth", "sesame")
@@ -61,6 +60,51 @@ class NatsSink(OfEveryStore, SinkTest):
             self.complete()
         self.assertEqual(client.api("STREAM.INFO.out_rows")["state"]["last_seq"], 200)
 
+    def cut_a_commit_off(self, subject, keep):
+        """After 700 of 1000 rows, of which the stream keeps `keep`. Gives those that are gone."""
+        client = self.client()
+        config = {"name": "out_rows", "subjects": [subject], "max_age": 3600 * 10**9}
+        client.api("STREAM.CREATE.out_rows", **config, discard="new", max_msgs=700)
+        self.feed(1000)
+        self.engine()
+        self.wait_for(lambda: client.api("STREAM.INFO.out_rows")["state"]["messages"] == 700)
+        self.process.kill()
+        self.process.wait()
+        gone = self.outputs()[:700 - keep]
+        self.server.kill()  # with the messages that are still on their way
+        self.server.start()
+        self.client().api("STREAM.UPDATE.out_rows", **config)
+        self.client().api("STREAM.PURGE.out_rows", keep=keep)  # as its limits would
+        return gone
+
+    def test_a_commit_goes_on_behind_its_last_message(self):
+        gone = self.cut_a_commit_off("out.>", keep=1)
+        self.complete()
+        self.assert_each_once(gone)
+
+    def test_a_commit_whose_messages_are_gone_goes_on_in_a_stream_of_its_own(self):
+        gone = self.cut_a_commit_off("out.rows", keep=0)
+        self.complete()
+        self.assert_each_once(gone)
+
+    def test_rows_in_doubt_are_repeated_only_on_request(self):
+        gone = self.cut_a_commit_off("out.>", keep=0)
+        self.assertIn("on-doubt=repeat", self.complete(code=3).stderr)
+        self.sink += "?on-doubt=repeat"
+        self.complete()
+        self.assertEqual(len({row["offset"] for row in gone + self.outputs()}), self.fed)
+
+    def test_a_stream_name_that_is_taken_is_refused(self):
+        self.client().stream("out_rows", "out_rows")
+        self.assertIn("has other subjects", self.complete(code=2).stderr)
+
+    def test_retry_says_that_outputs_are_pending(self):
+        self.feed(10)
+        self.append("in.csv", "k0,$1")
+        self.complete()
+        self.server.kill()
+        self.assertIn("outputs are pending", self.retry("--sink", immediate(self.sink)).stderr)
+
     def test_a_stream_that_was_purged_or_deleted_is_refused_until_resink(self):
         for damage in ("PURGE", "DELETE"):
             self.feed(300)
@@ -84,4 +128,4 @@ class NatsSink(OfEveryStore, SinkTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

@@ -6,11 +6,11 @@ import random
 import re
 import signal
 import sqlite3
-import unittest
 
 from handbook import run_page
 from postgres import Postgres
-from sinks import KEYS, PAGES, STREAM, OfEveryStore, SinkTest, immediate
+from sinks import (KEYS, PAGES, STREAM, OfEveryFile, OfEveryServer, OfEveryStore, SinkTest,
+                   immediate, main)
 
 OPERATORS = {"total": "aggregate", "slide": "window:sliding?size=4s&every=2s&early=1s&lateness=1s",
              "visit": "window:session?gap=1s&early=500ms&lateness=3s",
@@ -60,6 +60,7 @@ class OfTables(OfEveryStore):
         self.process.wait()
 
     def test_tables_equal_the_results_of_every_operator(self):
+        self.sink = self.tables
         self.run_job_with_splits_and_merges(self.tables)
         self.finish(*JOB, "--sink", self.tables)
         self.assertTrue(self.select("SELECT a, late_record FROM t_late WHERE operator = 'visit'"))
@@ -118,7 +119,7 @@ class OfTables(OfEveryStore):
                          [{"seen": 1, "word": "w"}] * 4)
 
 
-class Sqlite(OfTables, SinkTest):
+class Sqlite(OfEveryFile, OfTables, SinkTest):
     tables = "sqlite:out.db?table=t"
     sink = tables + "&form=log"
 
@@ -197,7 +198,7 @@ class Sqlite(OfTables, SinkTest):
                 self.assertNotIn("sesame", self.finish(*STREAM, "--sink", sink, code=2).stderr)
 
 
-class Postgresql(OfTables, SinkTest):
+class Postgresql(OfEveryServer, OfTables, SinkTest):
     @classmethod
     def setUpClass(cls):
         cls.server = Postgres(cls)
@@ -234,9 +235,20 @@ class Postgresql(OfTables, SinkTest):
             self.assert_secret("sesame", done.stdout, done.stderr)
         self.assert_each_once()
 
+    def test_a_field_may_be_named_like_a_system_column(self):
+        self.append("x.csv", "k,xmin,at", "a,b,1700000000")
+        self.finish("--source", "csv:x.csv", "--key", "k", "--time", "at", "--sink", self.tables,
+                    "--operator", "dedup?within=1m&select=xmin")
+        self.assertEqual(self.select("SELECT xmin_ FROM t"), [{"xmin_": "b"}])
+
+    def test_a_database_that_cannot_hold_every_text_is_refused(self):
+        self.execute("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0")
+        self.sink += "&dbname=latin"
+        self.assertIn("-E UTF8", self.complete(code=2).stderr)
+
     def test_its_page_runs_as_printed(self):
         run_page(self, PAGES / "postgres.md", PG=self.server.conninfo)
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()
