@@ -172,7 +172,7 @@ class NatsSource(BrokerSourceTest):
             for status in (100, 404, 408, 409, 503):
                 self.nats.publish("s.a", "", headers={"Status": status})
             self.assertEqual(json.loads(self.take(source).stdout)["source"]["blank"], 5)
-        self.assert_each_once(range(2))
+        self.assertEqual(self.counts(), {"k0": 1, "k1": 1})
 
     def test_consumer_that_is_deleted_again_and_again_loses_nothing(self):
         self.serve()
