@@ -131,6 +131,7 @@ std::string withoutDrills(std::string text, std::string& drills)
         drills += (drills.empty() ? "?" : "&") + text.substr(at + 1, end - at - 1);
         text.erase(end == text.size() ? at : at + 1, end - at);
     }
+    if (!text.empty() && text.find('?') == text.size() - 1) text.pop_back();
     return text;
 }
 

@@ -64,6 +64,14 @@ const CLI::App* commandOf(const CLI::App& app, const std::string& name)
     return found.empty() ? nullptr : found.front();
 }
 
+// NAME.FLAG
+bool isOfSource(const std::string& key, const CLI::App& run)
+{
+    const std::size_t point = key.find('.');
+    return point != std::string::npos && point > 0
+           && run.get_option_no_throw("--" + key.substr(point + 1)) != nullptr;
+}
+
 // What follows a value may be a comment only.
 void endOfLine(const std::string& rest, const std::string& place)
 {
@@ -161,7 +169,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         }
         const std::size_t equals = line.find('=');
         const std::string key = trimmed(line.substr(0, equals));
-        const bool ofSource = section == "run" && key.find('.') != std::string::npos;
+        const bool ofSource = section == "run" && isOfSource(key, *commandOf(app_, section));
         if (equals == std::string::npos || !(ofSource || isName(key)))
             refuse(where + ": ", "'" + line + "' is no `name = value`");
         const std::string place = where + ", key '" + key + "': ";
