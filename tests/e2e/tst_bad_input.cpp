@@ -294,8 +294,8 @@ void BadInputTest::flags_unknownOrSenseless_areRefused_data()
     row("--policy fixed:5", "--policy");
     row("--routing random", "--routing");
     row("--rate -1", "--rate");
-    row("--operator topk", "topk");
-    row("--sink parquet:out", "sink parquet:out");
+    row("--operator median", "median");
+    row("--sink parquet:out", "sink parquet:");  // what follows may be a password
     row("--durability maybe", "--durability");
     row("--durability interval:0", "--durability");
     row("--drill earthquake:100", "--drill");

@@ -183,7 +183,7 @@ private Q_SLOTS:
         fill(rig, *openStore(rig), 2);
         rig.run(2s);
         std::size_t refused = 0;
-        for (int cut = 0; cut < 60; ++cut) {
+        for (int cut = 0; cut < 70; ++cut) {
             const auto file = rig.disk().open(segment(0, 1), OpenMode::kAppend);
             QVERIFY((*file)->truncate((*file)->size() - 8).ok());
             const bool whole = rebuild(rig).status.ok();
