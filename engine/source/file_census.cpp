@@ -195,6 +195,10 @@ std::vector<FileLedger::Number> FileCensus::relativesOf(const Listed& one) const
     for (auto [at, end] = byFamily_.equal_range(one.family); at != end; ++at)
         numbers.push_back(at->second);
     std::reverse(numbers.begin(), numbers.end());
+    // One that has come no further than the header would fit the copy of any other.
+    std::stable_sort(numbers.begin(), numbers.end(), [this](Number a, Number b) {
+        return ledger_.at(a).byte > ledger_.at(b).byte;
+    });
     return numbers;
 }
 
@@ -244,7 +248,7 @@ Result<bool> FileCensus::isCopy(const Listed& one, BytesView text) const
         if (!original.claimed && (unpacks || !original.wanted)) continue;
         // An earlier generation was written before this one began.
         if (!unpacks && name != uncompressedPath(path)
-            && one.file.modifiedNs <= original.file.id.bornNs)
+            && one.file.modifiedNs < original.file.id.bornNs)
             continue;
         FS_TRY(const Bytes theirs, shelf_.peek(original.file));
         if (theirs.starts_with(text)) return true;

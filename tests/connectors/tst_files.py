@@ -167,6 +167,16 @@ class Files(CountingTest):
         self.count("csv:a.csv", "--follow")
         self.assert_once(4)
 
+    def test_bare_header_is_not_taken_for_an_earlier_generation(self):
+        self.table("in/a.csv.1", "a", 3)
+        self.table("in/a.csv", "b", 0)
+        self.count("csv:in", "--follow")
+        self.write("in/a.csv.2.gz", gzip.compress(self.read("in/a.csv.1").encode()))
+        os.remove(self.folder / "in/a.csv.1")
+        self.write("in/a.csv", "")
+        self.count("csv:in", "--follow")
+        self.assert_once(3)
+
     def test_file_that_an_empty_one_has_replaced_is_named(self):
         self.table("a.csv", "a", 1)
         self.count("csv:a.csv", "--follow")
@@ -182,6 +192,7 @@ class Files(CountingTest):
         shutil.rmtree(self.folder / "d1")
         self.count("csv:d?/a.csv", "--follow")
         self.write("d2/a.csv.1.gz", gzip.compress(self.read("d2/a.csv").encode()))
+        time.sleep(0.05)  # times of files go in steps of some milliseconds
         self.table("new", "a", 3)
         self.move("new", "d2/a.csv")
         self.count("csv:d?/a.csv", "--follow")
