@@ -49,13 +49,26 @@ Json checkpointJson(const CheckpointInfo& info)
             {"wall_ms", info.wallMs}};
 }
 
-Json sinkJson(const SinkSnapshot& sink)
+// Records count as applied by their checkpoints too, but only an owner knows what it still owes.
+bool sinkHasAll(const ClusterSnapshot& snapshot)
 {
+    const auto hasReported = [](const ShardSnapshot& shard) {
+        return shard.state == ShardState::kLive
+               && shard.recordsApplied >= shard.lastCheckpoint.recordsApplied;
+    };
+    return snapshot.sink.pendingBytes == 0 && snapshot.sink.problem.empty()
+           && std::ranges::all_of(snapshot.shards, hasReported);
+}
+
+Json sinkJson(const ClusterSnapshot& snapshot)
+{
+    const SinkSnapshot& sink = snapshot.sink;
     return {{"uri", sink.uri.empty() ? "null:" : sink.uri},
             {"mode", sink.uri.empty() ? "" : nameOf(sink.mode)},
             {"rows", sink.rows},
             {"bytes", sink.bytes},
             {"pending_bytes", sink.pendingBytes},
+            {"caught_up", sinkHasAll(snapshot)},
             {"problem", sink.problem}};
 }
 
@@ -241,7 +254,7 @@ void addTotals(Json& json, const ClusterSnapshot& s)
     json["data_directory"] = s.dataDirectory;
     json["box_bytes"] = s.boxBytes;
     json["disk_free_bytes"] = s.diskFreeBytes;
-    json["sink"] = sinkJson(s.sink);
+    json["sink"] = sinkJson(s);
 }
 
 Json fullJson(const ClusterSnapshot& s)

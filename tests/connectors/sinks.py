@@ -80,7 +80,7 @@ class SinkTest(ProgramTest):
     def delivered(self, count=1):
         """Returns when the sink has confirmed so many more records, and all before."""
         self.feed(count)
-        self.until(lambda s: s["records_applied"] == self.fed and not s["sink"]["pending_bytes"])
+        self.until(lambda s: s["records_applied"] == self.fed and s["sink"]["caught_up"])
 
     def stop(self, process):
         process.terminate()
