@@ -9,6 +9,7 @@ fs_add_module(engine_control_core
         drain_watch.cpp
         drill_core.cpp
         edge_table.cpp
+        effects.cpp
         end_core.cpp
         latency_figures.cpp
         load_core.cpp

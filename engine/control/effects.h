@@ -138,26 +138,24 @@ using Effect =
                  SendSnapshot, BeginStop, SetState, RestartNode, CauseFault, ChangeMember,
                  NoteLoads, NoteCheckpoint, NoteMove, NoteRecovery, NoteProposal, NoteDrill, Fail>;
 
+// Nothing that moves or ends an Effect is inline: every part would compile all kinds of them.
 class Effects {
 public:
-    void send(std::string to, Message message)
-    {
-        list_.emplace_back(Send{std::move(to), std::move(message)});
-    }
-    void send(std::string to, Message message, CrashPoint passed)
-    {
-        list_.emplace_back(Send{std::move(to), std::move(message), passed});
-    }
-    void say(EventSeverity severity, EventKind kind, std::string text)
-    {
-        list_.emplace_back(Say{severity, kind, std::move(text)});
-    }
-    void fail(Error error) { list_.emplace_back(Fail{std::move(error)}); }
-    void add(Effect effect) { list_.push_back(std::move(effect)); }
+    Effects();
+    Effects(const Effects& other);
+    Effects(Effects&& other) noexcept;
+    Effects& operator=(Effects other) noexcept;
+    ~Effects();
+
+    void send(std::string to, Message message);
+    void send(std::string to, Message message, CrashPoint passed);
+    void say(EventSeverity severity, EventKind kind, std::string text);
+    void fail(Error error);
+    void add(Effect effect);
 
     const std::vector<Effect>& list() const { return list_; }
     bool empty() const { return list_.empty(); }
-    std::vector<Effect> take() { return std::exchange(list_, {}); }
+    std::vector<Effect> take();
 
 private:
     std::vector<Effect> list_;
