@@ -14,24 +14,6 @@ target_compile_definitions(fs_qt_common INTERFACE
     QT_NO_KEYWORDS QT_NO_CAST_FROM_ASCII QT_NO_CAST_TO_ASCII
     QT_NO_NARROWING_CONVERSIONS_IN_CONNECT QT_STRICT_ITERATORS)
 
-# Half of the time for the console and the tests would go into reading Qt's headers again and again.
-function(fs_precompile_qt)
-    file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
-    add_library(fs_precompiled_qt OBJECT ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp)
-    target_link_libraries(fs_precompiled_qt PRIVATE fs_common fs_qt_common Qt6::Core)
-    target_precompile_headers(fs_precompiled_qt PRIVATE <algorithm> <array> <atomic> <charconv>
-        <chrono> <cmath> <deque> <functional> <map> <memory> <optional> <set> <span> <string>
-        <variant> <vector> <QtCore>)
-endfunction()
-
-# A target to which a library adds flags of its own reads the headers as ever.
-set(CMAKE_CXX_COMPILE_OPTIONS_INVALID_PCH "")
-function(fs_use_precompiled_qt target)
-    if(FORESHARD_PRECOMPILE)
-        target_precompile_headers(${target} REUSE_FROM fs_precompiled_qt)
-    endif()
-endfunction()
-
 # fs_add_module(engine_base SOURCES a.cpp ... DEPENDS fs_x ... PRIVATE_DEPENDS lib ...)
 # A static library fs_<name>; DEPENDS is the only way to see another folder.
 function(fs_add_module name)
@@ -39,9 +21,6 @@ function(fs_add_module name)
     add_library(fs_${name} STATIC ${ARG_SOURCES})
     target_include_directories(fs_${name} PUBLIC ${CMAKE_SOURCE_DIR})
     target_link_libraries(fs_${name} PUBLIC ${ARG_DEPENDS} PRIVATE fs_common ${ARG_PRIVATE_DEPENDS})
-    if(name MATCHES "^ui_")
-        fs_use_precompiled_qt(fs_${name})
-    endif()
 endfunction()
 
 # fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 60])
@@ -55,10 +34,12 @@ function(fs_add_test name)
     # moc 6.4 cannot parse libstdc++ 12's <concepts> when it comes before any Qt header; it needs nothing of it.
     set_target_properties(${name} PROPERTIES AUTOMOC ON AUTOMOC_MOC_OPTIONS "-D_GLIBCXX_CONCEPTS=1"
         RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+    # It is empty, since a test includes its own .moc.
+    set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/${name}_autogen/mocs_compilation.cpp
+        PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
     target_link_libraries(${name} PRIVATE fs_common fs_qt_common ${ARG_DEPENDS} Qt6::Test)
     target_compile_definitions(${name} PRIVATE
         FORESHARD_SOURCE_DIR="${CMAKE_SOURCE_DIR}" FORESHARD_BIN_DIR="${CMAKE_BINARY_DIR}/bin")
-    fs_use_precompiled_qt(${name})
     # What is tested is optimised; a test's own code is compiled for longer than it runs.
     target_compile_options(${name} PRIVATE -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
     add_test(NAME ${name} COMMAND ${name})

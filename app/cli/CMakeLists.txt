@@ -6,3 +6,6 @@ add_executable(foreshard main.cpp bench_command.cpp command_tree.cpp config_file
 target_link_libraries(foreshard PRIVATE fs_common fs_app_allocator fs_app_engine fs_app_bench fs_app_manual
     fs_app_monitor fs_engine_simulation CLI11::CLI11 nlohmann_json::nlohmann_json)
 fs_embed_text(foreshard kManualText ${CMAKE_CURRENT_SOURCE_DIR}/manual.txt)
+# The work is done in other folders, and the optimiser takes long over the templates of CLI11.
+target_compile_options(foreshard PRIVATE
+    $<$<CONFIG:RelWithDebInfo>:-Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>)
