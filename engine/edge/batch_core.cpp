@@ -4,6 +4,7 @@
 #include "engine/model/key_hash.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
@@ -12,6 +13,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kHotPpmMin = 50'000;  // of its shard's load
+constexpr std::size_t kRecordsAhead = 8;
 
 }  // namespace
 
@@ -51,8 +53,16 @@ BatchCore::Shard& BatchCore::shardOf(ShardId id)
 BatchCore::Cut BatchCore::cut(const std::vector<RecordView>& records)
 {
     Cut out;
-    for (const RecordView& record : records)
-        add(record, out);
+    // The tables by slot are too large for the nearest cache: their rows are asked for ahead.
+    std::array<std::uint64_t, kRecordsAhead> hashes{};
+    for (std::size_t i = 0; i < records.size() + kRecordsAhead; ++i) {
+        std::uint64_t& hash = hashes[i % kRecordsAhead];
+        if (i >= kRecordsAhead) add(records[i - kRecordsAhead], hash, out);
+        if (i >= records.size()) continue;
+        hash = keyHash(records[i].key);
+        sharder_.prefetch(slotOfHash(hash));
+        slots_.prefetch(slotOfHash(hash));
+    }
     std::sort(begun_.begin(), begun_.end());
     for (const auto& [id, shard] : begun_)
         if (shard->packer.count() > 0) cutFrame(id, *shard, out);
@@ -73,9 +83,8 @@ BatchCore::Cut BatchCore::cutTime(const std::vector<ShardId>& shards,
     return out;
 }
 
-void BatchCore::add(const RecordView& record, Cut& out)
+void BatchCore::add(const RecordView& record, std::uint64_t hash, Cut& out)
 {
-    const std::uint64_t hash = keyHash(record.key);
     const bool data = record.kind == RecordKind::kData;
     const CostTable::Cost cost =
         data ? costs_.of(recordClassOf(record.type, record.raw.size())) : CostTable::Cost{};

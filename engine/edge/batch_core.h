@@ -73,7 +73,7 @@ private:
     };
 
     Shard& shardOf(ShardId id);
-    void add(const RecordView& record, Cut& out);
+    void add(const RecordView& record, std::uint64_t hash, Cut& out);
     void cutFrame(ShardId id, Shard& shard, Cut& out) const;
 
     std::uint64_t frameBytes_;

@@ -19,6 +19,8 @@ public:
         tick.nanos += nanos;
         return ++tick.records;
     }
+    // add() is soon called for it.
+    void prefetch(std::uint32_t slot) const { __builtin_prefetch(&tick_[slot], 1); }
     // `owners`: by slot, or empty.
     void endTick(const std::vector<ShardId>& owners);
     // The shard's slots from this one on have half of its load, as near as whole slots allow; 0:

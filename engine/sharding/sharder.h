@@ -36,6 +36,11 @@ public:
     // has succeeded, `hash` is keyHash() of the record's key, and `costBucket` that of its cost
     // (record_cost.h).
     ShardId shardOf(const RecordView& record, std::uint64_t hash, int costBucket);
+    // That is soon asked for a key of the slot.
+    void prefetch(std::uint32_t slot) const
+    {
+        if (!owners_.empty()) __builtin_prefetch(&owners_[slot]);
+    }
 
     // By slot; empty while records are routed by class.
     const std::vector<ShardId>& owners() const { return owners_; }
