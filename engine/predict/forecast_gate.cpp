@@ -88,7 +88,7 @@ bool ForecastGate::useModel(Instant now) const
 std::string ForecastGate::text(Instant now) const
 {
     if (useModel(now)) return "model";
-    if (!answeredAt_) return "reactive (model loading)";
+    if (!answeredAt_) return "reactive (no model so far)";
     if (now - *answeredAt_ > options_.silence) {
         const auto limit = static_cast<long long>(toMillis(options_.silence));
         return "reactive (no answer for " + std::to_string(limit) + " ms)";

@@ -1380,6 +1380,7 @@
     <message><source>reactive (%1)</source><translation>reaktiv (%1)</translation></message>
     <message><source>reactive (model benched: error %1x reactive)</source><translation>reaktiv (Modell ausgesetzt: Fehler %1 mal reaktiv)</translation></message>
     <message><source>reactive (model benched: senseless forecast)</source><translation>reaktiv (Modell ausgesetzt: sinnlose Prognose)</translation></message>
+    <message><source>reactive (no model so far)</source><translation>reaktiv (bisher kein Modell)</translation></message>
     <message><source>reactive (model loading)</source><translation>reaktiv (Modell lädt)</translation></message>
     <message><source>reactive (model on trial)</source><translation>reaktiv (Modell auf Probe)</translation></message>
     <message><source>reactive (no answer for %1 ms)</source><translation>reaktiv (keine Antwort seit %1 ms)</translation></message>

@@ -55,7 +55,7 @@ void ForecastGateTest::gate_beforeTheFirstAnswer_isReactive()
 {
     const ForecastGate gate;
     QVERIFY(!gate.useModel({}));
-    QCOMPARE(gate.text({}), std::string("reactive (model loading)"));
+    QCOMPARE(gate.text({}), std::string("reactive (no model so far)"));
 }
 
 void ForecastGateTest::gate_afterItsTrial_letsAGoodModelSpeak()
