@@ -20,8 +20,9 @@ struct FrameHeader {
     Offset firstOffset = 0;
     Offset lastOffset = 0;  // inclusive; offsets between may belong to other shards
     std::uint32_t records = 0;
-    SourcePosition sourceAfter;  // the source's position once this batch is durable
-    WallMillis wallMs = 0;       // when the edge cut it
+    // The source's position once this batch is durable; only one of its frames has the cursor.
+    SourcePosition sourceAfter;
+    WallMillis wallMs = 0;  // when the edge cut it
     // When its first record was due at the source, or was read when the source has no pace;
     // monotonic in the edge's process, for latency only.
     Instant dueAt;

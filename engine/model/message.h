@@ -256,8 +256,8 @@ struct ScrubReply {
 // producer -> source: the next lines of a producer, each with its end; numbered from 1 on.
 struct Produce {
     std::uint64_t producer = 0;  // drawn at random by each
-    std::uint64_t n = 0;
-    std::uint64_t oldest = 0;  // of its numbers that are not acknowledged
+    std::uint64_t n = 0;         // 0: its farewell
+    std::uint64_t oldest = 0;    // of its numbers that are not acknowledged
     Bytes lines;
 };
 // source -> producer: everything up to n is durable; or n was refused, and so is all behind it.

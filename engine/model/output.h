@@ -85,7 +85,7 @@ struct SinkProgress {
 
 // Which sink a data directory belongs to.
 struct SinkBinding {
-    std::string uri;  // as given, without the mode
+    std::string uri;  // without the mode and any password; a path is absolute
     SinkMode mode = SinkMode::kCommitted;
     std::uint64_t stream = 0;
 };

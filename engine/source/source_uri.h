@@ -28,11 +28,11 @@ struct SourceUri {
     RecordFormatKind format = RecordFormatKind::kLines;  // of files and standard input
     std::string path;  // file: as given; standard input: "-"; pushed: the endpoint
     std::string name;  // synth: which stream
-    std::map<std::string, std::string> parameters;  // synth: seed=1, rate=5000, ...
+    std::map<std::string, std::string> parameters;  // behind the question mark
 };
 
-// csv:FILE, jsonl:FILE, lines:FILE, -, -?format=csv|jsonl|lines, synth:NAME?a=1&b=2,
-// zmq:ENDPOINT, zmq:ENDPOINT?format=jsonl|lines.
+// csv:, jsonl:, json: or lines: with a file, folder or pattern; - for standard input; synth:NAME;
+// zmq:ENDPOINT; kafka:BROKERS/TOPICS; nats:SERVERS/STREAM. Each may end in ?NAME=VALUE&...
 // kInvalid: not understood (names what is); kUnsupported: a transport this program does not read.
 Result<SourceUri> parseSourceUri(const std::string& uri);
 
