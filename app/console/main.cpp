@@ -326,11 +326,14 @@ bool closeBackend(Backend& backend)
 class Console {
 public:
     explicit Console(Showing showing);
-    // Until the window is closed; the exit code. Without a cluster somebody is asked for one.
+    // Until the window is closed; the exit code. Without a cluster those of the last time come
+    // back, or somebody is asked for one.
     int run(const std::optional<ui::SavedCluster>& named);
 
 private:
     Status open(ui::SavedCluster cluster);
+    // False: none is there any more.
+    bool reopen();
     // Until one is open; false: somebody has closed the page.
     bool ask(QWidget* parent);
     void watchLive(ui::MainWindow& files, const QString& endpoint);
@@ -381,6 +384,17 @@ Status Console::open(ui::SavedCluster cluster)
     QObject::connect(&view, &ui::MainWindow::connectRequested, &view,
                      [this, &view](const QString& endpoint) { watchLive(view, endpoint); });
     return {};
+}
+
+bool Console::reopen()
+{
+    QString problem;
+    for (const ui::SavedCluster& cluster : ui::clustersLeftOpen())
+        if (const Status status = open(cluster); !status.ok())
+            problem = ui::engineText(status.error().message);
+    if (backends_.empty()) return false;
+    if (!problem.isEmpty()) window_->current().messages().showError(problem, problem);
+    return true;
 }
 
 bool Console::ask(QWidget* parent)
@@ -444,9 +458,10 @@ int Console::run(const std::optional<ui::SavedCluster>& named)
         return fail(status.error(), status.error().code == Errc::kInvalid ? 2 : 1);
     // Closing the page is not the end: a window follows.
     QGuiApplication::setQuitOnLastWindowClosed(false);
-    if (!named && !ask(nullptr)) return 0;
+    if (!named && !reopen() && !ask(nullptr)) return 0;
     QGuiApplication::setQuitOnLastWindowClosed(true);
     const int code = show();
+    if (showing_.options.persist) ui::noteLeftOpen(window_->clusters());
     window_.reset();
     bool closed = true;
     for (Backend& backend : backends_)

@@ -13,6 +13,7 @@ namespace foreshard::ui {
 namespace {
 
 const char* const kList = "clusters";
+const char* const kOpenList = "open";
 
 template <class Enum>
 Enum enumOf(const QVariant& value, Enum last)
@@ -21,11 +22,11 @@ Enum enumOf(const QVariant& value, Enum last)
     return number < 0 || number > static_cast<int>(last) ? Enum{} : static_cast<Enum>(number);
 }
 
-void write(const std::vector<SavedCluster>& clusters)
+void write(const char* list, const std::vector<SavedCluster>& clusters)
 {
     QSettings kept = consoleSettings();
-    kept.remove(QLatin1String(kList));
-    kept.beginWriteArray(QLatin1String(kList));
+    kept.remove(QLatin1String(list));
+    kept.beginWriteArray(QLatin1String(list));
     for (std::size_t i = 0; i < clusters.size(); ++i) {
         const SavedCluster& one = clusters[i];
         kept.setArrayIndex(static_cast<int>(i));
@@ -36,6 +37,26 @@ void write(const std::vector<SavedCluster>& clusters)
         kept.setValue(QStringLiteral("colour"), static_cast<int>(one.colour));
     }
     kept.endArray();
+}
+
+std::vector<SavedCluster> read(const char* list)
+{
+    std::vector<SavedCluster> clusters;
+    QSettings kept = consoleSettings();
+    const int count =
+        std::min(kept.beginReadArray(QLatin1String(list)), static_cast<int>(kSavedClustersMax));
+    for (int i = 0; i < count; ++i) {
+        kept.setArrayIndex(i);
+        SavedCluster one;
+        one.kind = enumOf(kept.value(QStringLiteral("kind")), ClusterKind::kStream);
+        one.where = kept.value(QStringLiteral("where")).toString();
+        one.name = kept.value(QStringLiteral("name")).toString();
+        one.mode = enumOf(kept.value(QStringLiteral("mode")), ClusterMode::kReadOnly);
+        one.colour = enumOf(kept.value(QStringLiteral("colour")), ClusterColour::kTest);
+        if (one.kind != ClusterKind::kDemo && !one.where.isEmpty()) clusters.push_back(one);
+    }
+    kept.endArray();
+    return clusters;
 }
 
 // A file is remembered once, as it was read last.
@@ -133,24 +154,16 @@ QString commandLineOf(const StreamWords& words)
     return line;
 }
 
-std::vector<SavedCluster> savedClusters()
+std::vector<SavedCluster> savedClusters() { return read(kList); }
+
+std::vector<SavedCluster> clustersLeftOpen() { return read(kOpenList); }
+
+void noteLeftOpen(std::vector<SavedCluster> clusters)
 {
-    std::vector<SavedCluster> clusters;
-    QSettings kept = consoleSettings();
-    const int count =
-        std::min(kept.beginReadArray(QLatin1String(kList)), static_cast<int>(kSavedClustersMax));
-    for (int i = 0; i < count; ++i) {
-        kept.setArrayIndex(i);
-        SavedCluster one;
-        one.kind = enumOf(kept.value(QStringLiteral("kind")), ClusterKind::kStream);
-        one.where = kept.value(QStringLiteral("where")).toString();
-        one.name = kept.value(QStringLiteral("name")).toString();
-        one.mode = enumOf(kept.value(QStringLiteral("mode")), ClusterMode::kReadOnly);
-        one.colour = enumOf(kept.value(QStringLiteral("colour")), ClusterColour::kTest);
-        if (one.kind != ClusterKind::kDemo && !one.where.isEmpty()) clusters.push_back(one);
-    }
-    kept.endArray();
-    return clusters;
+    std::erase_if(clusters, [](const SavedCluster& one) {
+        return one.kind == ClusterKind::kDemo || one.kind == ClusterKind::kStream;
+    });
+    write(kOpenList, clusters);
 }
 
 SavedCluster asRemembered(SavedCluster cluster)
@@ -171,14 +184,14 @@ void saveCluster(const SavedCluster& cluster)
     std::erase_if(clusters, [&](const SavedCluster& one) { return isSame(one, cluster); });
     clusters.insert(clusters.begin(), cluster);
     if (clusters.size() > kSavedClustersMax) clusters.pop_back();
-    write(clusters);
+    write(kList, clusters);
 }
 
 void forgetCluster(const SavedCluster& cluster)
 {
     std::vector<SavedCluster> clusters = savedClusters();
     std::erase_if(clusters, [&](const SavedCluster& one) { return isSame(one, cluster); });
-    write(clusters);
+    write(kList, clusters);
 }
 
 }  // namespace foreshard::ui

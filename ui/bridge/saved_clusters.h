@@ -60,4 +60,9 @@ SavedCluster asRemembered(SavedCluster cluster);
 void saveCluster(const SavedCluster& cluster);
 void forgetCluster(const SavedCluster& cluster);
 
+// The tabs of the window that was closed last. An engine inside the program has ended with it, and
+// is left out.
+std::vector<SavedCluster> clustersLeftOpen();
+void noteLeftOpen(std::vector<SavedCluster> clusters);
+
 }  // namespace foreshard::ui

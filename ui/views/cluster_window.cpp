@@ -180,6 +180,14 @@ void ClusterWindow::closeUnasked()
 }
 
 // Each stream that would end is asked about, one after the other.
+std::vector<SavedCluster> ClusterWindow::clusters() const
+{
+    std::vector<SavedCluster> all;
+    for (const Cluster& one : clusters_)
+        all.push_back(one.saved);
+    return all;
+}
+
 void ClusterWindow::closeEvent(QCloseEvent* event)
 {
     for (const Cluster& one : clusters_) {

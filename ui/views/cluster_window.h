@@ -25,6 +25,7 @@ public:
     // And shows it. `bridge` lives until removed() names it, or this ends. REQUIRES: !full().
     MainWindow& add(EngineBridge& bridge, const MainWindow::Options& options);
     bool full() const { return clusters_.size() >= kClustersMax; }
+    std::vector<SavedCluster> clusters() const;
     // False: it is not open.
     bool showCluster(const SavedCluster& cluster);
     // REQUIRES: one was added.

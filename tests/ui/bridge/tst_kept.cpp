@@ -117,6 +117,17 @@ private Q_SLOTS:
         QCOMPARE(savedClusters().size(), kSavedClustersMax);
     }
 
+    void clusters_leftOpen_comeBack_butNoEngineIsStarted()
+    {
+        const SavedCluster engine{
+            ClusterKind::kConnect, QStringLiteral("ipc:///a"), {}, ClusterMode::kReadOnly};
+        const SavedCluster files{ClusterKind::kOpen, QStringLiteral("/data")};
+        noteLeftOpen({engine, {}, {ClusterKind::kStream, QStringLiteral("[]")}, files});
+        QCOMPARE(clustersLeftOpen(), (std::vector{engine, files}));
+        noteLeftOpen({});
+        QVERIFY(clustersLeftOpen().empty());
+    }
+
 private:
     QTemporaryDir folder_;
 };
