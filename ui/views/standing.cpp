@@ -22,7 +22,7 @@ QString pastText(WallMillis at, const std::vector<Happening>& marks)
 
 StatusMessageBar::Standing proposalOf(const ClusterSnapshot& snapshot)
 {
-    if (snapshot.proposals.empty()) return {};
+    if (snapshot.proposals.empty() || snapshot.state != EngineState::kRunning) return {};
     const ProposalSnapshot& newest = snapshot.proposals.back();
     if (newest.state != ProposalState::kOpen) return {};
     const QString after = newest.awayMs == 0
@@ -55,6 +55,9 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
         formatDateTime(bridge.snapshot()->wallMs).section(u'.', 0, 0) + QStringLiteral(" UTC");
     switch (bridge.sight()) {
         case EngineSight::kLive:
+            // The header has room for its beginning only, and the next step is at its end.
+            if (bridge.snapshot()->state == EngineState::kFailed)
+                return {engineText(bridge.snapshot()->failure), true};
             return proposalOf(*bridge.snapshot());
         case EngineSight::kEnded:
         case EngineSight::kRecorded:

@@ -390,6 +390,16 @@ private Q_SLOTS:
         QCOMPARE(stage.window.currentView(), QStringLiteral("forecast"));
     }
 
+    void failure_isShownWhole_inPlaceOfAProposal()
+    {
+        Stage stage;
+        stage.bench.run(5);
+        stage.bench.link.setEngine(EngineState::kFailed, false);
+        stage.bench.run(3);
+        QTRY_COMPARE(stage.window.messages().text().toStdString(),
+                     stage.bench.bridge.snapshot()->failure);
+    }
+
     void palette_findsTheDraft_alsoInAPastMoment()
     {
         Stage stage;
