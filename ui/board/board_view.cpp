@@ -52,6 +52,25 @@ QMenu* makeDraftMenu(const ClusterSnapshot& snapshot, PlanDraft& draft,
     return menu;
 }
 
+// Empty: the column's title is.
+QString widestIn(int column)
+{
+    switch (column) {
+        case ShardTableModel::kState:
+            return shardStateText(ShardState::kRestoring);
+        case ShardTableModel::kReason:
+            return QString(32, u'x');
+        case ShardTableModel::kClass:
+            return loadClassText(LoadClass::kMedium);
+        case ShardTableModel::kCheckpoint:
+            return QStringLiteral("00:00:00.000");
+        case ShardTableModel::kRate:
+            return formatRate(99'000);
+        default:
+            return {};
+    }
+}
+
 }  // namespace
 
 BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
@@ -130,19 +149,17 @@ void BoardView::buildTable()
     table_->setAlternatingRowColors(true);
     table_->setTabKeyNavigation(false);
     table_->verticalHeader()->hide();
-    table_->verticalHeader()->setDefaultSectionSize(space::kRowHeight);
+    table_->verticalHeader()->setMinimumSectionSize(space::kRowHeight);
+    table_->verticalHeader()->setMaximumSectionSize(2 * space::kRowHeight);
+    table_->verticalHeader()->setSectionResizeMode(QHeaderView::Stretch);
     table_->horizontalHeader()->setHighlightSections(false);
     table_->setContextMenuPolicy(Qt::CustomContextMenu);
     const QFontMetrics metrics(theme_.body());
     for (int i = 0; i < ShardTableModel::kColumns; ++i) {
         const QString title = model_->headerData(i, Qt::Horizontal, Qt::DisplayRole).toString();
-        const QString widest = i == ShardTableModel::kReason  ? QString(34, u'x')
-                               : i == ShardTableModel::kClass ? loadClassText(LoadClass::kMedium)
-                               : i == ShardTableModel::kCheckpoint ? QStringLiteral("00:00:00.000")
-                                                                   : QString();
         const int wanted =
-            std::max(metrics.horizontalAdvance(title), metrics.horizontalAdvance(widest));
-        table_->setColumnWidth(i, std::max(72, wanted + 40));
+            std::max(metrics.horizontalAdvance(title), metrics.horizontalAdvance(widestIn(i)));
+        table_->setColumnWidth(i, std::max(72, wanted + 32));
     }
     stack_->addWidget(table_);
     connect(table_, &QTableView::customContextMenuRequested, this,

@@ -69,6 +69,8 @@ void NodeStrip::paintEvent(QPaintEvent*)
     const Tokens& t = theme_.tokens();
     painter.fillRect(rect(), t.surface0);
     painter.setFont(theme_.label());
+    const double numberWidth =
+        painter.fontMetrics().horizontalAdvance(QString::number(nodes_.size())) + space::kInCard;
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         const NodeSnapshot& node = nodes_[i];
         const QRectF place = tile(i);
@@ -80,6 +82,9 @@ void NodeStrip::paintEvent(QPaintEvent*)
         bar.setWidth(bar.width() * std::clamp(node.load / static_cast<double>(kOneNode), 0.0, 1.0));
         painter.fillRect(bar, node.load >= kOneNode / 10 * 9 ? t.loadHigh : t.textSoft);
         painter.setPen(node.state == NodeState::kDead ? t.failed : t.text);
+        // Where numbers would touch each other, some are left out.
+        const auto every = static_cast<std::size_t>(numberWidth / std::max(1.0, place.width())) + 1;
+        if (i % every != 0 && !target && node.state != NodeState::kDead) continue;
         painter.drawText(
             place.adjusted(0, 0, 0, -4), Qt::AlignCenter,
             place.width() >= kNamed ? nodeName(node.id) : QString::number(node.id.value));

@@ -67,8 +67,8 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
     text->setWordWrap(true);
     text->setProperty("role", QStringLiteral("soft"));
     tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
-    tables_->addWidget(buildPanel(tr("Busy keys"), keys_, {130, 100}), 1);
-    tables_->addWidget(buildPanel(tr("What the buffer boxes keep"), boxes_, {56, 90, 96, 80}), 1);
+    tables_->addWidget(buildPanel(tr("Busy keys"), keys_, {110, 96}), 1);
+    tables_->addWidget(buildPanel(tr("What the buffer boxes keep"), boxes_, {52, 84, 92, 80}), 1);
     lanes_ = new ShardLanes(ShardLanes::Kind::kReplay, bridge_, theme_, this);
     auto* panels = new QHBoxLayout;
     panels->setSpacing(space::kBetweenCards);
@@ -138,7 +138,8 @@ void CorrelationStart::resizeEvent(QResizeEvent* event)
     const bool large = width() >= kLanesFrom && height() >= ShardLanes::kPageHeightMin;
     lanes_->setVisible(large);
     tables_->setDirection(large ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
-    tables_->setStretch(1, large ? 2 : 1);
+    tables_->setStretch(0, 4);
+    tables_->setStretch(1, large ? 8 : 5);
 }
 
 void CorrelationStart::refresh()

@@ -7,6 +7,7 @@
 #include "ui/views/record_life.h"
 #include "ui/widgets/hit_lanes.h"
 #include "ui/widgets/plain_table.h"
+#include "ui/widgets/shard_lanes.h"
 
 #include <QApplication>
 #include <QBoxLayout>
@@ -194,7 +195,26 @@ QWidget* CorrelationView::buildResult()
     column->addWidget(found_.life);
     column->addWidget(scroll);
     column->addWidget(table_, 1);
+    found_.owners = new ShardLanes{ShardLanes::Kind::kOwner, bridge_, theme_, page};
+    found_.owners->hide();
+    column->addWidget(found_.owners, 1);
     return page;
+}
+
+void CorrelationView::resizeEvent(QResizeEvent* event)
+{
+    QWidget::resizeEvent(event);
+    shareHeight();
+}
+
+// Few hits leave room to show where their shards have been since.
+void CorrelationView::shareHeight()
+{
+    const int left = height() - model_->rowCount() * space::kRowHeight;
+    const bool room = left >= ShardLanes::kPageHeightMin;
+    found_.owners->setVisible(room);
+    if (room) return endBehindLastRow(*table_);
+    table_->setMaximumHeight(QWIDGETSIZE_MAX);
 }
 
 void CorrelationView::applyTheme() { found_.summary->setFont(theme_.title()); }
@@ -287,6 +307,7 @@ void CorrelationView::take(const CommandReply& reply)
     }
     model_->setHits(reply.hits);
     lanes_->setHits(model_->hits());
+    shareHeight();
     const auto verified = std::count_if(reply.hits.begin(), reply.hits.end(),
                                         [](const LocateHit& hit) { return hit.verified; });
     const auto maybe = static_cast<std::ptrdiff_t>(reply.hits.size()) - verified;

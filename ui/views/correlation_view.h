@@ -33,6 +33,9 @@ public:
     void searchKey(const foreshard::Bytes& key);
     void searchOffset(Offset offset);
 
+protected:
+    void resizeEvent(QResizeEvent* event) override;
+
 private:
     enum Page {
         kIdle,
@@ -55,6 +58,7 @@ private:
     void tellLife(const LocateHit& hit);
     void fail(const QString& message);
     void copyRows() const;
+    void shareHeight();
 
     EngineBridge& bridge_;
     const Theme& theme_;
@@ -74,6 +78,7 @@ private:
         QLabel* summary = nullptr;
         QLabel* life = nullptr;  // of the chosen row's record
         QLabel* counts = nullptr;
+        QWidget* owners = nullptr;  // of the shards, over time
     } found_;
     HitLanes* lanes_ = nullptr;
     QTableView* table_ = nullptr;

@@ -167,6 +167,7 @@ QWidget* ForecastView::buildHead()
     planner_ = new QComboBox{head};
     planner_->setAccessibleName(tr("What the planner does"));
     planner_->addItems({tr("does nothing"), tr("proposes"), tr("acts by itself")});
+    row->addSpacing(2 * space::kAroundPanel);
     row->addWidget(label);
     row->addWidget(planner_);
     connect(planner_, &QComboBox::activated, this, [this](int index) {

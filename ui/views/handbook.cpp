@@ -13,7 +13,7 @@
 namespace foreshard::ui {
 namespace {
 
-constexpr int kListWidth = 230;
+constexpr int kListWidth = 260;
 constexpr const char* kPages[] = {
     "operators/overview",      "operators/expressions",  "operators/aggregate",
     "operators/tumbling",      "operators/sliding",      "operators/session",

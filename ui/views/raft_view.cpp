@@ -114,6 +114,7 @@ QWidget* RaftView::buildNumbers()
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kBetweenCards);
     auto* row = new QHBoxLayout;
+    row->setSpacing(2 * space::kBetweenCards);
     const std::array<QString, kNumbers> names{tr("Term"), tr("Leader"), tr("Committed index"),
                                               tr("Applied index")};
     for (std::size_t i = 0; i < kNumbers; ++i) {

@@ -8,6 +8,7 @@
 #include "ui/widgets/plain_table.h"
 
 #include <QBoxLayout>
+#include <QHeaderView>
 #include <QLabel>
 #include <QStackedWidget>
 #include <QTableView>
@@ -16,6 +17,8 @@
 
 namespace foreshard::ui {
 namespace {
+
+constexpr int kStackedFrom = 680;  // pixels of the page's height
 
 QString stateOf(const ClusterSnapshot& snapshot, bool live)
 {
@@ -82,21 +85,23 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     table_ = makePlainTable(rejects_, tr("Lines that are no records"), page);
     table_->setColumnWidth(0, 300);
     table_->setColumnWidth(2, 180);
+    table_->horizontalHeader()->setStretchLastSection(true);
     parts_ = new TextRowsModel({tr("Part"), tr("Position"), tr("Lag"), tr("State")}, this);
     parts_->setNumberColumns({1, 2});
     partsTable_ = makePlainTable(parts_, tr("Files, partitions or producers of the source"), page);
     partsTable_->setTextElideMode(Qt::ElideMiddle);
+    partsTable_->horizontalHeader()->setStretchLastSection(true);
     rate_ = new LoadChartsPanel(theme, tr("Read, records/s"), {{}}, false, page);
     auto* column = new QVBoxLayout(page);
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kAroundPanel);
     column->setSpacing(space::kBetweenCards);
     column->addLayout(streams);
-    auto* progress = new QHBoxLayout;
-    progress->setSpacing(space::kBetweenCards);
-    progress->addWidget(partsTable_, 3);
-    progress->addWidget(rate_, 2);
-    column->addLayout(progress, 3);
+    progress_ = new QBoxLayout(QBoxLayout::LeftToRight);
+    progress_->setSpacing(space::kBetweenCards);
+    progress_->addWidget(partsTable_, 3);
+    progress_->addWidget(rate_, 2);
+    column->addLayout(progress_, 3);
     column->addWidget(rejectsHead_);
     column->addWidget(table_, 2);
     pages_ = new QStackedWidget(this);
@@ -189,6 +194,10 @@ void StreamsView::showParts(const SourceSight& sight)
     partsTable_->setVisible(!rows.empty());
     partsTable_->setColumnWidth(0, width() / 5);
     parts_->setRows(std::move(rows));
+    const bool stacked = height() >= kStackedFrom;
+    progress_->setDirection(stacked ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
+    if (stacked) return endBehindLastRow(*partsTable_);
+    partsTable_->setMaximumHeight(QWIDGETSIZE_MAX);
 }
 
 void StreamsView::showRejects(const SourceSnapshot& source)
@@ -219,6 +228,7 @@ void StreamsView::showRejects(const SourceSnapshot& source)
                                          lineOf(source.firstReject), lineOf(source.newestReject)));
     table_->setVisible(!rows.empty());
     rejects_->setRows(std::move(rows));
+    endBehindLastRow(*table_);
 }
 
 }  // namespace foreshard::ui

@@ -6,6 +6,7 @@
 
 #include <QWidget>
 
+class QBoxLayout;
 class QLabel;
 class QStackedWidget;
 class QTableView;
@@ -41,6 +42,7 @@ private:
     FigureList* source_ = nullptr;
     FigureList* sink_ = nullptr;
     TextRowsModel* parts_ = nullptr;
+    QBoxLayout* progress_ = nullptr;  // the parts and the rate
     QTableView* partsTable_ = nullptr;
     QLabel* rejectsHead_ = nullptr;
     TextRowsModel* rejects_ = nullptr;

@@ -45,6 +45,12 @@ void fitColumns(QTableView& table)
     }
 }
 
+void endBehindLastRow(QTableView& table)
+{
+    table.setMaximumHeight(table.horizontalHeader()->sizeHint().height()
+                           + table.model()->rowCount() * space::kRowHeight + space::kInCard);
+}
+
 void hideRowsAfter(QTableView& table, WallMillis until,
                    const std::function<WallMillis(int row)>& timeOf)
 {

@@ -16,6 +16,8 @@ QTableView* makePlainTable(QAbstractItemModel* model, const QString& accessibleN
 
 // Each column as wide as its first rows need, within reason.
 void fitColumns(QTableView& table);
+// It takes no more height than its present rows need.
+void endBehindLastRow(QTableView& table);
 
 // Of rows with the newest first: hides those after `until`; 0: none.
 void hideRowsAfter(QTableView& table, WallMillis until,
