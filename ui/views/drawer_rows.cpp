@@ -111,7 +111,8 @@ std::vector<DrawerRow> auditRows(const ClusterSnapshot& snapshot, const Snapshot
     for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry) {
         if (rows.size() >= 2 * kDrawerRowsMax) break;
         // What the engine does by itself is among the events.
-        if (entry->actor != "operator" && entry->actor != "planner") continue;
+        if (entry->actor == "start" || entry->actor == "control" || entry->actor == "recovery")
+            continue;
         if (ours.contains(entry->index)) continue;
         QString text = engineText(entry->reason);
         if (entry->shards.size() == 1)

@@ -484,6 +484,19 @@ private Q_SLOTS:
         QVERIFY(!stage.drawer.isOpen());
     }
 
+    void audit_hasWhatTheCommandLineDoes()
+    {
+        ClusterSnapshot snapshot;
+        snapshot.seq = 1;
+        for (const char* actor : {"start", "ctl", "recovery"}) {
+            snapshot.raft.recent.emplace_back().actor = actor;
+            snapshot.raft.recent.back().index = ++snapshot.raft.commit;
+        }
+        SnapshotHistory history;
+        history.add(snapshot);
+        QCOMPARE(auditRows(snapshot, history, {}).size(), std::size_t{1});
+    }
+
     void audit_hasWhatAScenarioDoes()
     {
         ClusterSnapshot snapshot;
