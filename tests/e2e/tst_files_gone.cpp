@@ -86,6 +86,8 @@ QStringList FilesGoneTest::runArguments() const
             u"id"_s,
             u"--value"_s,
             u"n"_s,
+            u"--policy"_s,
+            u"fixed:200"_s,
             u"--listen"_s,
             u"ipc://"_s + folder_->filePath(u"sock"_s)};
 }
