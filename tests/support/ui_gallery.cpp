@@ -317,7 +317,8 @@ private:
              [&](MainWindow& window, ScriptedLink& link, EngineBridge& bridge) {
                  bridge.killNode({1});
                  link.advance(8000);
-                 timelineOf(window).setOrder(TimelineOrder::kNode);
+                 for (QComboBox* order : window.findChildren<QComboBox*>())
+                     if (order->isVisible()) QTest::keyClick(order, Qt::Key_Down);
              });
         shot(QStringLiteral("timeline-checkpoint"),
              [&](MainWindow& window, ScriptedLink&, EngineBridge&) {

@@ -196,7 +196,7 @@ void NodeColumnItem::paintBar(QPainter& painter, const QRectF& rect) const
     };
     painter.setPen(Qt::NoPen);
     painter.setBrush(t.surface3 == t.surface1 ? t.line : t.surface3);
-    if (target_) painter.setBrush(t.lineStrong);
+    if (target_) painter.setBrush(t.surface0);
     painter.drawRoundedRect(rect, 3, 3);
     const QColor fill = node_.load >= kOneNode / 10 * 9 ? t.loadHigh : t.textSoft;
     painter.setBrush(fill);

@@ -175,7 +175,7 @@ void BoardView::buildHint()
 {
     hint_ = new QLabel(this);
     hint_->setTextFormat(Qt::PlainText);
-    hint_->setContentsMargins(0, 6, 0, 6);
+    hint_->setMinimumHeight(space::kRowHeight);
     hint_->setIndent(space::kAroundPanel);
     hint_->setAccessibleName(tr("What the gesture would do"));
     hint_->setMinimumWidth(1);  // long forecasts are cut, never widen the window

@@ -87,7 +87,7 @@ QString movePlanText(const MovePlan& plan)
         ids.append(QString::number(shard.value));
     QStringList parts;
     for (const NodeChange& change : plan.changes) {
-        parts.append(QStringLiteral("%1 %2 \u2192 %3")
+        parts.append(QStringLiteral("%1: %2 \u2192 %3")
                          .arg(nodeName(change.node), withoutUnit(change.before),
                               formatPercent(change.after)));
     }

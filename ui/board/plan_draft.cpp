@@ -92,7 +92,7 @@ QString forecastText(const NodeForecast& node)
     const auto number = [](Ppm share) {
         return formatPercent(share).section(QLatin1Char(' '), 0, 0);
     };
-    return QStringLiteral("%1 %2 \u2192 %3 (%4 \u2013 %5)")
+    return QStringLiteral("%1: %2 \u2192 %3 (%4 \u2013 %5)")
         .arg(nodeName(node.node), number(node.before), formatPercent(node.after),
              number(node.afterP10), formatPercent(node.afterP90));
 }

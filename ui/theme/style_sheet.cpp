@@ -46,7 +46,7 @@ QPushButton { background: @surface2; border: 1px solid @lineStrong; border-radiu
 QPushButton:hover { background: @surface3; }
 QPushButton:pressed { background: @line; }
 QPushButton:focus { border: 2px solid @accent; padding: 3px 11px; }
-QPushButton:disabled { color: @textFaint; border-color: @line; background: @surface1; }
+QPushButton:disabled { color: @textFaint; border: 1px dashed @line; background: @surface1; }
 QPushButton[role="primary"] { background: @accent; color: @onAccent; border-color: @accent; }
 QPushButton[role="primary"]:focus { border-color: @text; }
 QPushButton[role="primary"]:disabled { background: @surface2; color: @textFaint;
@@ -70,6 +70,7 @@ QTableView::item { padding: 0 16px 0 8px; border: 0; }
 QTreeView::item, QListView::item { padding: 0 8px; border: 0; }
 QTableView::item:selected, QTreeView::item:selected, QListView::item:selected {
     background: @surface3; color: @text; }
+QListView::item:selected { border-left: 3px solid @accent; padding-left: 5px; }
 QTableView::item:focus { border: 1px solid @accent; padding: 0 15px 0 7px; }
 QHeaderView { background: @surface1; }
 QHeaderView::section { background: @surface1; color: @textSoft; border: 0;
@@ -86,6 +87,7 @@ QTabBar[role="clusters"]::tab { padding: 3px 8px; margin-left: 8px; }
 QTabBar[role="clusters"] QToolButton { padding: 0; }
 QTabBar::tab:focus { color: @accent; }
 QScrollArea { background: transparent; border: 0; }
+QAbstractScrollArea::corner { background: transparent; border: 0; }
 QScrollBar:vertical { background: transparent; width: 10px; margin: 0; }
 QScrollBar:horizontal { background: transparent; height: 10px; margin: 0; }
 QScrollBar::handle { background: @lineStrong; border-radius: 3px; margin: 2px; }

@@ -15,6 +15,7 @@ namespace {
 constexpr double kGlyph = 14;
 constexpr double kGap = 5;
 constexpr double kBetween = 18;
+constexpr int kLine = 16;
 
 struct Item {
     QString word;
@@ -92,7 +93,7 @@ QSize TimelineLegend::sizeHint() const
     double width = 0;
     for (const Item& item : items())
         width += kGlyph + kGap + metrics.horizontalAdvance(item.word) + kBetween;
-    return {static_cast<int>(width), space::kRowHeight};
+    return {static_cast<int>(width), 2 * kLine};
 }
 
 void TimelineLegend::paintEvent(QPaintEvent*)
@@ -101,14 +102,17 @@ void TimelineLegend::paintEvent(QPaintEvent*)
     painter.setFont(theme_.label());
     const QFontMetrics metrics{theme_.label()};
     double left = 0;
-    const double bottom = height() / 2.0 + 7;
+    double top = sizeHint().width() - kBetween < width() ? kLine / 2 : 0;
     for (const Item& item : items()) {
         const double wide = metrics.horizontalAdvance(item.word);
-        // A word that does not fit is left out whole, not cut.
-        if (left + kGlyph + kGap + wide > width()) break;
-        item.draw(painter, left, bottom, theme_.tokens());
+        if (left + kGlyph + kGap + wide > width()) {
+            if (top > 0) break;  // what does not fit is left out whole, not cut
+            top = kLine;
+            left = 0;
+        }
+        item.draw(painter, left, top + kLine - 1, theme_.tokens());
         painter.setPen(theme_.tokens().textSoft);
-        painter.drawText(QRectF{left + kGlyph + kGap, 0, wide + 2, double(height())},
+        painter.drawText(QRectF{left + kGlyph + kGap, top, wide + 2, kLine},
                          Qt::AlignLeft | Qt::AlignVCenter, item.word);
         left += kGlyph + kGap + wide + kBetween;
     }

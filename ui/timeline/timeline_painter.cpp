@@ -332,12 +332,24 @@ void TimelinePainter::paintRuler(QPainter& painter)
         const double x = area.left() + std::round(time_.toX(at));
         painter.fillRect(QRectF{x, area.top() - kMarkRow - 8, 1, 8}, tokens_.lineStrong);
         const QString word = tickText(at, step);
-        if (x + 4 + metrics.horizontalAdvance(word) > area.right()) continue;
+        const QRectF taken{x + 4, 0, metrics.horizontalAdvance(word), area.top()};
+        if (taken.right() > area.right() || taken.intersects(cursorFlag())) continue;
         painter.drawText(QRectF{x + 4, 0, kTickPixels, area.top() - kMarkRow},
                          Qt::AlignLeft | Qt::AlignVCenter, word);
     }
     painter.restore();
     painter.fillRect(QRectF{0, area.top() - 1, area.right(), 1}, tokens_.lineStrong);
+}
+
+QRectF TimelinePainter::cursorFlag() const
+{
+    if (!state_.cursorX) return {};
+    const QRectF area = strip();
+    const double width =
+        QFontMetricsF{labelFont_}.horizontalAdvance(QStringLiteral("00:00:00.000")) + 12;
+    const double left = area.left() + std::round(*state_.cursorX) - width / 2;
+    return {std::clamp(left, area.left(), area.right() - width), 4, width,
+            area.top() - kMarkRow - 8};
 }
 
 void TimelinePainter::paintCursor(QPainter& painter)
@@ -357,9 +369,7 @@ void TimelinePainter::paintCursor(QPainter& painter)
     painter.fillRect(QRectF{x, area.top(), 1, area.height()}, faded(tokens_.text, 0.45F));
     painter.setFont(labelFont_);
     const QString word = formatTime(static_cast<WallMillis>(time_.toTime(*state_.cursorX)));
-    const double width = QFontMetricsF{labelFont_}.horizontalAdvance(word) + 12;
-    const double left = std::clamp(x - width / 2, area.left(), area.right() - width);
-    const QRectF flag{left, 4, width, area.top() - kMarkRow - 8};
+    const QRectF flag = cursorFlag();
     painter.fillRect(flag, tokens_.surface3);
     painter.setPen(tokens_.text);
     painter.drawText(flag, Qt::AlignCenter, word);

@@ -63,6 +63,7 @@ private:
     void paintGrid(QPainter& painter);
     void paintMarks(QPainter& painter);
     void paintRuler(QPainter& painter);
+    QRectF cursorFlag() const;  // where its time is written; empty without a cursor
     void paintCursor(QPainter& painter);
 
     const Tokens& tokens_;

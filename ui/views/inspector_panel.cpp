@@ -53,7 +53,7 @@ void setText(QLabel* label, const QString& text)
 void fadeWhileLost(QWidget& panel, const EngineBridge& bridge)
 {
     auto* fade = new QGraphicsOpacityEffect(&panel);
-    fade->setOpacity(0.55);
+    fade->setOpacity(0.7);
     panel.setGraphicsEffect(fade);
     const auto follow = [fade, &bridge] {
         fade->setEnabled(bridge.linkState() == LinkState::kLost);

@@ -19,7 +19,7 @@ protected:
     void paintEvent(QPaintEvent*) override
     {
         QColor veil = theme_.tokens().surface0;
-        veil.setAlphaF(0.45F);
+        veil.setAlphaF(0.3F);
         QPainter(this).fillRect(rect(), veil);
     }
 

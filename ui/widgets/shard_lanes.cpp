@@ -177,10 +177,12 @@ void ShardLanes::paintWords(QPainter& painter, std::uint64_t most) const
 void ShardLanes::paintOwners(QPainter& painter, ShardId shard, const QRect& lane) const
 {
     const Tokens& tokens = theme_.tokens();
+    QColor later = tokens.text;
+    later.setAlphaF(0.28F);
     bool moved = false;
     for (const Stay& stay : staysOf(bridge_.history().samples(shard), range())) {
         const QRect bar = stretchOf(lane, range(), stay.time);
-        painter.fillRect(bar, moved ? tokens.lineStrong : tokens.surface3);
+        painter.fillRect(bar, moved ? later : tokens.surface3);
         if (moved)
             painter.fillRect(bar.left(), bar.top(), space::kFocusRing, bar.height(), tokens.text);
         moved = true;

@@ -116,7 +116,8 @@ QString TermStrip::logSentence() const
 double TermStrip::xOf(WallMillis wallMs) const
 {
     const double span = std::max<double>(1, static_cast<double>(nowMs_ - startMs_));
-    return static_cast<double>(wallMs - startMs_) / span * width();
+    return kLabel
+           + std::max(0.0, static_cast<double>(wallMs - startMs_)) / span * (width() - kLabel);
 }
 
 QString TermStrip::sentence() const
@@ -149,20 +150,22 @@ void TermStrip::paintEvent(QPaintEvent*)
     QColor fill = tokens.accent;
     fill.setAlphaF(0.22F);
     for (std::size_t i = 0; i < segments_.size(); ++i) {
-        const double x0 = std::max(0.0, xOf(segments_[i].fromMs));
+        const double x0 = xOf(segments_[i].fromMs);
         const double x1 = i + 1 < segments_.size() ? xOf(segments_[i + 1].fromMs) : width();
-        if (x1 <= 0) continue;
+        if (x1 <= kLabel) continue;
         const QRectF box{x0, kTop, x1 - x0 - 1, kHeight};
         painter.fillRect(box, fill);
         painter.fillRect(QRectF{x0, kTop, 2, kHeight}, tokens.accent);
         painter.setPen(tokens.text);
-        painter.drawText(box.adjusted(8, 0, 0, 0), Qt::AlignLeft | Qt::AlignVCenter,
-                         tr("term %1").arg(segments_[i].term));
+        const QRectF room = box.adjusted(8, 0, 0, 0);
+        const QString name = tr("term %1").arg(segments_[i].term);
+        if (painter.fontMetrics().horizontalAdvance(name) <= room.width())
+            painter.drawText(room, Qt::AlignLeft | Qt::AlignVCenter, name);
     }
     for (const WallMillis commit : commits_)
         painter.fillRect(QRectF{std::round(xOf(commit)), kTop + kHeight - 6, 1, 6}, tokens.text);
     painter.setPen(tokens.textFaint);
-    const QRectF times{0, kTop + kHeight, double(width()), kTimes};
+    const QRectF times{kLabel, kTop + kHeight, double(width()) - kLabel, kTimes};
     painter.drawText(times, Qt::AlignLeft | Qt::AlignVCenter, timeText(startMs_));
     painter.drawText(times, Qt::AlignCenter,
                      members_.empty() ? tr("small ticks are commits")
@@ -180,12 +183,11 @@ void TermStrip::paintMembers(QPainter& painter) const
         painter.fillRect(QRectF{0, top, double(width()), kLane - 4}, tokens.surface2);
         for (std::size_t i = 0; i < leads_.size(); ++i) {
             if (leads_[i].member != member) continue;
-            const double x0 = std::max(0.0, xOf(leads_[i].fromMs));
+            const double x0 = xOf(leads_[i].fromMs);
             const double x1 = i + 1 < leads_.size() ? xOf(leads_[i + 1].fromMs) : width();
             painter.fillRect(QRectF{x0, top, std::max(2.0, x1 - x0), kLane - 4}, tokens.accent);
         }
-        const QRectF name{4, top, kLabel, kLane - 4};
-        painter.fillRect(name.adjusted(-4, 0, 0, 0), tokens.surface2);
+        const QRectF name{4, top, kLabel - 4, kLane - 4};
         painter.setPen(tokens.textSoft);
         painter.drawText(name, Qt::AlignLeft | Qt::AlignVCenter, tr("member %1").arg(member));
         top += kLane;

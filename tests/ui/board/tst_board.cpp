@@ -150,7 +150,7 @@ private Q_SLOTS:
         QCoreApplication::processEvents();
         PlanDraft& draft = stage.view.draft();
         QVERIFY(draft.text().contains(QStringLiteral("4 ")));
-        QVERIFY(draft.text().contains(QStringLiteral("node 0 62 \u2192 45 %")));
+        QVERIFY(draft.text().contains(QStringLiteral("node 0: 62 \u2192 45 %")));
         QTest::keyClick(&draft, Qt::Key_Escape);
         QVERIFY(!draft.open());
         QCOMPARE(stage.count<RebalanceCommand>(), 0);
@@ -273,7 +273,7 @@ private Q_SLOTS:
         const MovePlan plan = planMove(snapshot, {{17}}, {2});
         QVERIFY(plan.possible());
         QCOMPARE(movePlanText(plan),
-                 QStringLiteral("17 \u2192 node 2: node 0 62 \u2192 48 %, node 2 31 \u2192 45 %, "
+                 QStringLiteral("17 \u2192 node 2: node 0: 62 \u2192 48 %, node 2: 31 \u2192 45 %, "
                                 "replays 8\u202F120 records"));
         QVERIFY(!planMove(snapshot, {{17}}, {0}).possible());
         QVERIFY(!planMove(snapshot, {{17}}, {9}).possible());
