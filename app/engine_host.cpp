@@ -267,8 +267,8 @@ EngineOptions EngineHost::engineOptions()
     const unsigned processors = std::thread::hardware_concurrency();
     if (const std::size_t helpers = ParserThreads::helpersFor(processors); helpers > 0)
         engine.edge.parser = std::make_shared<ParserThreads>(helpers);
-    // With two processors both are busy without it, and records that change theirs cost more.
-    if (processors > 2 && !engine.edge.wrapSource) engine.edge.wrapSource = readAhead;
+    // Of a plain aggregate the edge has more than half of all work.
+    if (processors > 1 && !engine.edge.wrapSource) engine.edge.wrapSource = readAhead;
     engine.edge.batchBytes = batchBytes(options_.control.shards);
     engine.operatorSpec = options_.operatorSpec;
     engine.operatorTimeout = options_.operatorTimeout;
