@@ -105,7 +105,11 @@ void PredictorServiceFaultsTest::tenTimesTooSlow_isLeftOut_andTakenBack()
     LateSocket between(at("between").toLocal8Bit(), at("p").toLocal8Bit());
     QVERIFY(between.listens());
     RunningProgram engine(this->engine("slow", "between"));
-    QTRY_VERIFY_WITH_TIMEOUT(gate() == u"model"_s || gate().contains(u"benched"_s), 40'000);
+    // Asked once a round: the model may go from one of these to the other at any moment.
+    const auto isJudged = [this] {
+        return gate().contains(QRegularExpression(u"^model$|benched"_s));
+    };
+    QVERIFY(QTest::qWaitFor(isJudged, 40'000));
 
     between.delay(std::chrono::seconds(1));
     QTRY_VERIFY_WITH_TIMEOUT(gate().startsWith(u"reactive (no answer"_s), 3000);

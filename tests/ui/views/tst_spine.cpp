@@ -7,6 +7,7 @@
 #include "ui/theme/formatting.h"
 #include "ui/views/cluster_window.h"
 #include "ui/views/command_palette.h"
+#include "ui/views/correlation_start.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/drawer.h"
 #include "ui/views/health_header.h"
@@ -265,7 +266,7 @@ private Q_SLOTS:
         QVERIFY(owners->accessibleDescription().contains(u"shard 3: node 3, node 2;"));
         stage.window.showView(QStringLiteral("correlation"));
         stage.bench.run(5);
-        auto* replays = stage.window.findChild<CorrelationView*>()->findChild<ShardLanes*>();
+        auto* replays = stage.window.findChild<CorrelationStart*>()->findChild<ShardLanes*>();
         QVERIFY(replays->isVisible());
         QTest::mouseClick(replays, Qt::LeftButton, {}, {200, replays->height() - 30});
         QCOMPARE(stage.bench.bridge.selectedShard(), std::optional(ShardId{15}));
