@@ -20,6 +20,7 @@ struct BenchOptions {
     bool json = false;
     // For "csv": a command that does the same with FILE KEY VALUE; see peer.h.
     std::string against;
+    std::string ownOperator;  // for "operators": one more, as `run --operator` is given it
 
     // For "policy": a file to take the place of the generated stream, as `run` is given it.
     std::string source, key, pattern;

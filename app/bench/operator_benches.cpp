@@ -133,8 +133,10 @@ Status benchEachOperator(Bench& bench)
         {"topk_of", "topk?k=3&of=value"},
         {"distinct", "distinct?of=value"},
         {"dedup", "dedup?within=10s"},
-        {"join", "join?within=1s&select=a.value,b.value"}};
+        {"join", "join?within=1s&select=a.value,b.value"},
+        {"own", bench.options.ownOperator}};
     for (const auto& [name, text] : operators) {
+        if (text.empty()) continue;
         for (std::uint32_t i = 0; i < bench.options.rounds; ++i) {
             RunWords words = wordsFor(bench, text);
             if (text == "aggregate") {

@@ -20,6 +20,8 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     command->add_option("--rows", options->rows, "sources: records from each of them (10000000)");
     addOption(*command, "--directory DIR", options->directory,
               "where the files go; removed afterwards, of a killed bench by a later one");
+    addOption(*command, "--operator plugin:FILE|lua:FILE", options->ownOperator,
+              "operators: your own as well, on the fields key, value and time");
     addOption(*command, "--against CMD", options->against,
               "csv: a command that does the same job, run with FILE KEY VALUE");
     addOption(*command, "--source csv:FILE|jsonl:FILE|lines:FILE", options->source,
