@@ -317,6 +317,7 @@ private:
              [&](MainWindow& window, ScriptedLink& link, EngineBridge& bridge) {
                  bridge.killNode({1});
                  link.advance(8000);
+                 timelineOf(window);
                  for (QComboBox* order : window.findChildren<QComboBox*>())
                      if (order->isVisible()) QTest::keyClick(order, Qt::Key_Down);
              });

@@ -59,7 +59,7 @@ QString widestIn(int column)
         case ShardTableModel::kState:
             return shardStateText(ShardState::kRestoring);
         case ShardTableModel::kReason:
-            return QString(32, u'x');
+            return QString(29, u'x');
         case ShardTableModel::kClass:
             return loadClassText(LoadClass::kMedium);
         case ShardTableModel::kCheckpoint:

@@ -114,7 +114,6 @@ QWidget* RaftView::buildNumbers()
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kBetweenCards);
     auto* row = new QHBoxLayout;
-    row->setSpacing(2 * space::kBetweenCards);
     const std::array<QString, kNumbers> names{tr("Term"), tr("Leader"), tr("Committed index"),
                                               tr("Applied index")};
     for (std::size_t i = 0; i < kNumbers; ++i) {
@@ -132,7 +131,7 @@ QWidget* RaftView::buildNumbers()
     sentence_ = new QLabel{panel};
     sentence_->setWordWrap(true);
     sentence_->setProperty("role", QStringLiteral("soft"));
-    row->setSpacing(space::kAroundPanel);
+    row->setSpacing(2 * space::kBetweenCards);
     column->addLayout(row);
     column->addStretch(1);
     column->addWidget(sentence_);

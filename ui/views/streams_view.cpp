@@ -192,7 +192,7 @@ void StreamsView::showParts(const SourceSight& sight)
                         amountOf(sight, part.end - std::min(part.end, part.position)),
                         engineText(part.state)});
     partsTable_->setVisible(!rows.empty());
-    partsTable_->setColumnWidth(0, width() / 4);
+    partsTable_->setColumnWidth(0, width() * 23 / 100);
     parts_->setRows(std::move(rows));
     const bool stacked = height() >= kStackedFrom;
     progress_->setDirection(stacked ? QBoxLayout::TopToBottom : QBoxLayout::LeftToRight);
