@@ -63,6 +63,8 @@ private:
     QStringList arguments(bool untilEnd) const
     {
         QStringList all{QStringLiteral("run"),
+                        QStringLiteral("--predictor"),
+                        QStringLiteral("off"),
                         QStringLiteral("--data"),
                         data(),
                         QStringLiteral("--key"),
