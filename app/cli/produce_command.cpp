@@ -66,11 +66,25 @@ public:
         }
     }
 
+    // A slow input would go on for hours before there is no room, and a step has to wait.
+    bool isOver(std::uint64_t pushed)
+    {
+        const Clock::time_point now = Clock::now();
+        if (flags_.patience == 0 || now - looked_ < kStep) return false;
+        looked_ = now;
+        const std::uint64_t durable = producer_.recordsDurable();
+        if (std::exchange(durable_, durable) != durable || durable == pushed) heard_ = now;
+        return toSeconds(now - heard_) >= flags_.patience;
+    }
+
 private:
     const Producer& producer_;
     const ProduceFlags& flags_;
     ProgressLine& progress_;
     bool said_ = false;
+    Clock::time_point looked_;
+    Clock::time_point heard_;
+    std::uint64_t durable_ = 0;
 };
 
 // Hands each line to `take`; the last one may have no end.
@@ -120,6 +134,7 @@ Status pushAll(Input& input, Producer& producer, const ProduceFlags& flags, std:
             if (waitForSignal(1) != 0) return Error{Errc::kUnavailable, "stopped by a signal"};
         }
         pacer.take(1);
+        if (patience.isOver(pushed)) FS_TRY_STATUS(producer.waitUntilDurable(kStep));
         FS_TRY_STATUS(patience.wait([&](milliseconds step) { return producer.send(line, step); }));
         ++pushed;
         bytes += line.size();
@@ -157,6 +172,8 @@ int produce(const ProduceFlags& flags)
     say(std::to_string(durable) + " of " + std::to_string(pushed)
         + " records that were sent are durable; `foreshard ctl status` counts those that were "
           "rejected because they do not fit");
+    if (durable < pushed)
+        say("of the others some may count as well: look at the status before you send them again");
     return status.ok() ? 0 : reportError(status.error());
 }
 

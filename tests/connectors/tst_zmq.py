@@ -126,6 +126,12 @@ class Producers(ProgramTest):
         for name in "producer.cpp", "producer.py":
             self.assertLessEqual((EXAMPLES / name).read_text().count("\n"), 200)
 
+    def test_a_slow_producer_gives_up_too(self):
+        self.append("slow.jsonl", *["{}"] * 10_000)
+        done = self.call("produce", "--to", f"zmq:ipc://{self.folder}/nobody", "--rate", 20,
+                         "--patience", 0.5, "slow.jsonl", code=1)
+        self.assertIn("some may count as well", done.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()
