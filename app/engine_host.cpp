@@ -78,6 +78,7 @@ PeerBounds outsiderBounds()
     bounds.messagesMax = 64;
     bounds.waitingBytesOfOne = 4U << 20U;
     bounds.waitingBytesOfAll = 16U << 20U;
+    bounds.roles = {PeerRole::kOperator, PeerRole::kViewer};
     return bounds;
 }
 
@@ -90,6 +91,7 @@ PeerBounds producerBounds()
     bounds.messagesMax = 1000;
     bounds.waitingBytesOfOne = 32U << 20U;
     bounds.waitingBytesOfAll = 128U << 20U;
+    bounds.roles = {PeerRole::kProducer};
     return bounds;
 }
 
@@ -115,7 +117,15 @@ Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
     host->disk_ = std::make_unique<PosixDisk>();
     FS_TRY_STATUS(host->prepareDirectory());
     host->disk_->startThreads();
-    host->network_ = std::make_unique<ZmqNetwork>();
+    // The network's thread outlives the parts, the strand of the hang watch does not.
+    host->options_.security.refused = [engine = host.get()](const std::string& text) {
+        engine->watchStrand_->post([engine, text] {
+            if (engine->state() != EngineState::kRunning) return;
+            engine->parts_->controlSeats()->post(
+                [text](ControlDriver& control) { control.turnedAway(text); });
+        });
+    };
+    host->network_ = std::make_unique<ZmqNetwork>(host->options_.security);
     if (host->options_.sink.kind == SinkUri::Kind::kZmq) {
         FS_TRY(const auto stream, describeForSink(*host->disk_, host->options_, host->stream_));
         FS_TRY(host->sinkDoor_,
@@ -469,7 +479,8 @@ Status EngineHost::startSink()
 {
     const SinkUri& sink = options_.sink;
     if (sink.kind == SinkUri::Kind::kNull) return {};
-    if (sink.kind == SinkUri::Kind::kZmq) return network_->dial(sink.target, "sink", "control");
+    if (sink.kind == SinkUri::Kind::kZmq)
+        return network_->dial(sink.target, "sink", "control", PeerRole::kSink);
     FS_TRY(const StreamDescription stream, describeForSink(*disk_, options_, stream_));
     sinkStrand_ = std::make_unique<StrandThread>("fs-sink");
     sinkEnv_ = envOn(*sinkStrand_);
@@ -486,8 +497,8 @@ Status EngineHost::startSink()
 Status EngineHost::startPredictor()
 {
     if (!options_.predictorEndpoint.empty()) {
-        return network_->dial(options_.predictorEndpoint, options_.control.predictorName,
-                              "control");
+        return network_->dial(options_.predictorEndpoint, options_.control.predictorName, "control",
+                              PeerRole::kPredictor);
     }
     if (!options_.predictor) return {};
     predictorStrand_ = std::make_unique<StrandThread>("fs-predictor");

@@ -51,6 +51,7 @@ struct EngineHostOptions {
     std::function<bool()> compressOn;
     std::uint64_t historyBytes = 64U << 20U;  // of history.sqlite; 0: none is kept
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
+    WireSecurity security;                    // of all its endpoints; the engine sets `refused`
 };
 
 class EngineHost {

@@ -34,10 +34,11 @@ Result<std::unique_ptr<NetworkLink>> NetworkLink::embedded(ZmqNetwork& network)
     return link;
 }
 
-Result<std::unique_ptr<NetworkLink>> NetworkLink::remote(const std::string& endpoint, bool readOnly)
+Result<std::unique_ptr<NetworkLink>> NetworkLink::remote(const std::string& endpoint, bool readOnly,
+                                                         const std::string& keys)
 {
     std::unique_ptr<NetworkLink> link(new NetworkLink(endpoint, "engine", readOnly));
-    link->own_ = std::make_unique<ZmqNetwork>();
+    link->own_ = std::make_unique<ZmqNetwork>(WireSecurity{keys});
     FS_TRY_STATUS(link->open(*link->own_));
     FS_TRY_STATUS(link->own_->dial(endpoint, "engine", kName));
     return link;

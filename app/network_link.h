@@ -19,8 +19,9 @@ class NetworkLink final : public ui::EngineLink {
 public:
     // Over the network of an engine in this process; `network` outlives the link.
     static Result<std::unique_ptr<NetworkLink>> embedded(ZmqNetwork& network);
-    // Over a socket of its own; the engine may come and go.
-    static Result<std::unique_ptr<NetworkLink>> remote(const std::string& endpoint, bool readOnly);
+    // Over a socket of its own; the engine may come and go. `keys`: see WireSecurity.
+    static Result<std::unique_ptr<NetworkLink>> remote(const std::string& endpoint, bool readOnly,
+                                                       const std::string& keys = {});
     ~NetworkLink() override;
 
     void setListener(std::function<void()> wake) override;

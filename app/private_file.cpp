@@ -32,7 +32,7 @@ Status syncFolderOf(const std::string& path)
 
 }  // namespace
 
-Status writePrivate(const std::string& path, BytesView bytes)
+Status writePrivate(const std::string& path, BytesView bytes, std::optional<uid_t> owner)
 {
     const std::string temporary = path + ".tmp";
     ::unlink(temporary.c_str());
@@ -41,6 +41,7 @@ Status writePrivate(const std::string& path, BytesView bytes)
     if (fd < 0) return failed("make", temporary);
     const bool written =
         ::fchmod(fd, S_IRUSR | S_IWUSR) == 0
+        && (!owner || ::fchown(fd, *owner, static_cast<gid_t>(-1)) == 0)
         && ::write(fd, bytes.data(), bytes.size()) == static_cast<ssize_t>(bytes.size())
         && ::fsync(fd) == 0;
     Status status = written ? Status{} : Status{failed("write", temporary)};

@@ -3,12 +3,14 @@
 #include "engine/base/bytes.h"
 #include "engine/base/result.h"
 
+#include <optional>
 #include <string>
+#include <sys/types.h>
 
 namespace foreshard {
 
 // Replaces it wholly or not at all, durably.
-Status writePrivate(const std::string& path, BytesView bytes);
+Status writePrivate(const std::string& path, BytesView bytes, std::optional<uid_t> owner = {});
 // kNotFound when it is absent. kInvalid when it is no file of its owner's alone, or not `size`
 // bytes long.
 Result<Bytes> readPrivate(const std::string& path, std::size_t size);

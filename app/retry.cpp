@@ -197,6 +197,7 @@ Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, con
     RunWords words;
     words.data = given.data;
     words.sink = given.sink;
+    words.security = given.security;
     words.predictor = words.balance = "off";
     const Result<Bytes> bound = disk.readWhole(DataDirectory(words.data).sinkBinding());
     if (bound.ok() && words.sink == RunWords{}.sink) {

@@ -10,9 +10,9 @@
 namespace foreshard {
 
 struct RetryWords {
-    // `data` and `sink`; and what is to be read otherwise: dialect, pattern, key, time, type,
-    // value, where, and lets, which come in front of the stored ones or replace those of their
-    // name.
+    // `data`, `sink`, `security`; and what is to be read otherwise: dialect, pattern, key, time,
+    // type, value, where, and lets, which come in front of the stored ones or replace those of
+    // their name.
     RunWords changes;
     std::optional<RejectReason> reason;  // nothing: all but parts of rows
     bool dryRun = false;

@@ -365,6 +365,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     FS_TRY_STATUS(chooseModel(words, options));
     options.modulePaths = predictorModulePaths();
     options.listenEndpoint = words.listen;
+    options.security = words.security;
     return options;
 }
 

@@ -35,6 +35,7 @@ struct RunWords {
     std::string sink = "null:";
     std::string durability = "sync";
     std::string listen;
+    WireSecurity security;
     std::string predictor;  // "", "off" or an endpoint
     std::string model;
     std::vector<std::string> modelKeys;  // files of keys that a model must be signed with

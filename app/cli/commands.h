@@ -16,6 +16,7 @@ class App;
 namespace foreshard {
 
 class HistoryReader;
+struct WireSecurity;
 
 void addRunCommand(CLI::App& app, int& exitCode);
 void addDataCommands(CLI::App& app, int& exitCode);  // results, rebuild, locate, verify
@@ -36,6 +37,10 @@ void addProduceCommand(CLI::App& app, int& exitCode);
 void addMemberCommand(CLI::App& app, int& exitCode);
 void addCrashPointsCommand(CLI::App& app, int& exitCode);
 void addManualCommands(CLI::App& app, int& exitCode);  // completion, manual
+
+// --keys; for a command that listens --insecure, too, and who is turned away is said.
+void addDialOptions(CLI::App& command, WireSecurity& security);
+void addListenOptions(CLI::App& command, WireSecurity& security);
 
 // Arms the crash point that FORESHARD_CRASH_AT names, if any. REQUIRES: no other thread runs.
 Status armCrashPointFromEnvironment();

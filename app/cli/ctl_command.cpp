@@ -2,10 +2,10 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/reply_output.h"
+#include "app/cli/silence_advice.h"
 #include "app/plan_report.h"
 #include "app/report_json.h"
 #include "app/run_options.h"
-#include "engine/env/real/endpoint_probe.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/zmq_network.h"
 #include "engine/model/endpoint.h"
@@ -28,6 +28,7 @@ namespace {
 
 struct CtlFlags {
     std::string endpoint;
+    WireSecurity security;
     bool json = false;
     bool dryRun = false;
     LogIndex expectVersion = 0;
@@ -57,7 +58,9 @@ constexpr auto kCommandMax = std::chrono::minutes(10);
 // One question over one connection.
 class CtlClient {
 public:
-    explicit CtlClient(std::string endpoint) : endpoint_(std::move(endpoint)) {}
+    explicit CtlClient(const CtlFlags& flags) : endpoint_(flags.endpoint), network_(flags.security)
+    {
+    }
     ~CtlClient()
     {
         network_.close("ctl");
@@ -74,7 +77,7 @@ public:
         std::unique_lock<std::mutex> lock(mutex_);
         heardAt_ = Clock::now();
         while (!snapshot_) {
-            if (Clock::now() - heardAt_ > kSilenceMax) return silence();
+            if (Clock::now() - heardAt_ > kSilenceMax) return silenceAt(endpoint_);
             probe(lock, [this] { return snapshot_.has_value(); });
         }
         if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
@@ -103,36 +106,6 @@ private:
         const bool over = snapshot_->state == EngineState::kDone;
         const bool another = std::abs(startOf(*snapshot_) - asked.start) > kInexactMs;
         return another && !over ? "the engine was started again" : nullptr;
-    }
-
-    // A stopped program still has its socket: the system accepts connections for it.
-    Error silence() const
-    {
-        const std::string asked = "ask " + endpoint_ + ": ";
-        switch (listenerAt(endpoint_)) {
-            case Listener::kSilent:
-                return {Errc::kUnavailable,
-                        asked + "the engine at " + endpoint_
-                            + " does not answer: it is frozen or busy: look whether its process "
-                              "is stopped (`ps`, state T: `kill -CONT PID`), and try again"};
-            case Listener::kPeer:
-                return {Errc::kUnavailable,
-                        asked + "what listens there does not answer: it is an engine that is "
-                                "busy or lacks most members of its control log, or a sink or "
-                                "predictor: start the members again, or look which program it is"};
-            case Listener::kOther:
-                return {Errc::kUnavailable,
-                        asked + "what listens there ends the connection: another program than "
-                                "foreshard, or an engine with as many peers as it takes: give "
-                                "what `run --listen` was given, or close a console and try "
-                                "again"};
-            case Listener::kNobody:
-                break;
-        }
-        return {Errc::kUnavailable,
-                asked + "no answer within 5 s: no engine listens there: start one with "
-                        "`foreshard run --listen "
-                    + endpoint_ + "`"};
     }
 
     void send(const Command& command) { network_.send("ctl", "engine", encode(command)); }
@@ -207,7 +180,7 @@ Result<Message> ask(const CtlFlags& flags, CommandBody body)
     command.expectVersion = flags.expectVersion;
     command.actor = "ctl";
     command.body = std::move(body);
-    CtlClient client(flags.endpoint);
+    CtlClient client(flags);
     return client.ask(command);
 }
 
@@ -569,6 +542,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     ctl->fallthrough();
     addOption(*ctl, "--connect ENDPOINT", flags->endpoint, "endpoint the engine listens at")
         ->required();
+    addDialOptions(*ctl, flags->security);
     ctl->add_flag("--json", flags->json, "one JSON document");
     ctl->add_flag("--dry-run", flags->dryRun, "say what would happen, change nothing");
     ctl->add_option("--expect-version", flags->expectVersion,

@@ -27,6 +27,7 @@ constexpr MemberId kBesideEngine{0};
 constexpr std::uint32_t kMembersMax = 5;
 
 struct MemberFlags {
+    WireSecurity security;
     std::string join;
     std::string data;
     std::uint32_t number = 0;
@@ -140,7 +141,7 @@ Status serveMember(const MemberFlags& flags)
     FS_TRY(const MemberDoor::Names names, bindName(disk, flags, random.next() | 1U));
     FS_TRY_STATUS(checkMadeByThisVersion(disk, flags.data));
     disk.startThreads();
-    ZmqNetwork network;
+    ZmqNetwork network(flags.security);
     StrandThread strand("fs-member");
     Env env{strand, disk, network, random};
     MemberSeat seat(env, flags, names);
@@ -168,6 +169,7 @@ void addMemberCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--join ENDPOINT", flags->join,
               "endpoint that the engine has as --members-at")
         ->required();
+    addDialOptions(*command, flags->security);
     command->add_option("--number", flags->number, "which member this is: 1, 2...; each once")
         ->required()
         ->check(CLI::Range(1U, kMembersMax - 1));

@@ -52,6 +52,7 @@ int probeModel(TorchForecaster& probe, StrandThread& strand, SideThread& side)
 }
 
 struct PredictorFlags {
+    WireSecurity security;
     std::string listen;
     std::string model;
     std::vector<std::string> keys;
@@ -75,7 +76,7 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
             return std::max(0, code);
         }
     }
-    ZmqNetwork network;
+    ZmqNetwork network(flags.security);
     Env env{strand, disk, network, random};
     std::unique_ptr<PredictorService> service;
     Status started;
@@ -278,6 +279,7 @@ void addPredictCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--listen ENDPOINT", flags->listen,
               "endpoint, e.g. ipc:///run/predictor.sock")
         ->required();
+    addListenOptions(*command, flags->security);
     addOption(*command, "--model FILE", flags->model, "model file (the shipped one)");
     addOption(*command, "--model-key FILE", flags->keys, "see `foreshard run --help`");
     command->callback([flags, &exitCode] {

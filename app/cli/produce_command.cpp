@@ -24,6 +24,7 @@ constexpr milliseconds kStep{100};
 constexpr milliseconds kSayAfter{2000};
 
 struct ProduceFlags {
+    WireSecurity security;
     std::string to;
     std::string file;
     double rate = 0;
@@ -162,7 +163,7 @@ int produce(const ProduceFlags& flags)
     PosixDisk disk;
     const Result<std::unique_ptr<Input>> input = disk.openInput(flags.file);
     if (!input.ok()) return reportError(input.error());
-    ZmqNetwork network;
+    ZmqNetwork network(flags.security);
     const Result<std::unique_ptr<Producer>> producer = Producer::dial(network, to->path);
     if (!producer.ok()) return reportError(producer.error());
     std::uint64_t pushed = 0;
@@ -174,6 +175,8 @@ int produce(const ProduceFlags& flags)
           "rejected because they do not fit");
     if (durable < pushed)
         say("of the others some may count as well: look at the status before you send them again");
+    if (durable < pushed && to->path.starts_with("tcp:"))
+        say("an engine is silent, too, unless it allows your --keys as a producer's");
     return status.ok() ? 0 : reportError(status.error());
 }
 
@@ -186,6 +189,7 @@ void addProduceCommand(CLI::App& app, int& exitCode)
         app.add_subcommand("produce", "push the lines of a file into `run --source zmq:ENDPOINT`");
     addOption(*command, "--to zmq:ENDPOINT", flags->to, "where an engine has its --source")
         ->required();
+    addDialOptions(*command, flags->security);
     command->add_option("--rate", flags->rate, "lines per second; 0: as fast as they are taken")
         ->check(CLI::Range(0.0, 1e12));
     addOption(*command, "--patience SECONDS", flags->patience,

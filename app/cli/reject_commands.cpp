@@ -158,6 +158,7 @@ void addRejectCommands(CLI::App& app, int& exitCode)
     command.add_flag("--rejects")
         ->description("what is fed again: the rows that `foreshard rejects` lists")
         ->required();
+    addDialOptions(command, changes.security);
     command.add_flag("--dry-run", words.dryRun, "only say how many would count");
     for (const auto& [option, word] : {std::pair{"--key FIELD", &changes.key},
                                        {"--value FIELD", &changes.value},

@@ -132,8 +132,10 @@ LogSink logFor(const RunFlags& flags, const std::shared_ptr<ErrorLog>& errors)
     if (flags.verbose) return logLine;
     const bool tells = flags.summary && !flags.words.scenario.empty();
     return [errors, tells](LogLevel level, std::string_view text) {
-        // A run may wait for its sink without end.
-        if (level == LogLevel::kWarning && text.starts_with("sink: ")) level = LogLevel::kError;
+        // A run may wait for its sink without end, and who is not let in cannot ask why.
+        const bool urgent =
+            text.starts_with("sink: ") || text.find(" is not let in: ") != text.npos;
+        if (level == LogLevel::kWarning && urgent) level = LogLevel::kError;
         errors->take(level, text);
         const bool news = level == LogLevel::kWarning || text.starts_with("drill: ");
         if (tells && news) logLine(level, text);
@@ -472,6 +474,16 @@ void addMemberOptions(CLI::App& command, RunWords& words)
               "bytes of state that plans bring to other nodes in a second; 0: no limit");
 }
 
+// Where others come to it.
+void addDoorOptions(CLI::App& command, RunFlags& flags)
+{
+    addOption(command, "--listen ENDPOINT", flags.words.listen,
+              "endpoint for ctl and consoles, e.g. ipc:///run/foreshard.sock");
+    addOption(command, "--metrics ADDRESS:PORT", flags.metrics,
+              "serve /metrics for Prometheus there, e.g. 127.0.0.1:9464");
+    addListenOptions(command, flags.words.security);
+}
+
 // What lies on the disk, and for how long.
 void addStorageOptions(CLI::App& command, RunWords& words)
 {
@@ -540,10 +552,7 @@ void addRunCommand(CLI::App& app, int& exitCode)
               "?mode=immediate");
     addOption(*command, "--durability sync|interval:MS|none", words.durability,
               "how soon a record must be on the disk (sync)");
-    addOption(*command, "--listen ENDPOINT", words.listen,
-              "endpoint for ctl and consoles, e.g. ipc:///run/foreshard.sock");
-    addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
-              "serve /metrics for Prometheus there, e.g. 127.0.0.1:9464");
+    addDoorOptions(*command, *flags);
     addOption(*command, "--predictor off|ENDPOINT", words.predictor,
               "follow measured load alone, or ask the `foreshard predictor` there; "
               "usually the program has its own");

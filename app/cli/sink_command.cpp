@@ -24,6 +24,7 @@ namespace foreshard {
 namespace {
 
 struct SinkFlags {
+    WireSecurity security;
     std::string listen;
     std::string out;
     std::string verify;
@@ -98,7 +99,7 @@ int serveSink(const SinkFlags& flags)
     PosixDisk disk;
     SystemRandom random;
     StrandThread strand("fs-sink");
-    ZmqNetwork network;
+    ZmqNetwork network(flags.security);
     const LogSink log = [](LogLevel level, std::string_view text) { say(text, toneOf(level)); };
     Result<SinkDoor::Options> identity = sinkIdentity(*uri, flags.identity, log);
     if (!identity.ok()) return reportError(identity.error());
@@ -152,6 +153,7 @@ void addSinkCommand(CLI::App& app, int& exitCode)
     CLI::App* command = app.add_subcommand(
         "sink", "take the outputs of `run --sink zmq:ENDPOINT` into a file, database or broker");
     addOption(*command, "--listen ENDPOINT", flags->listen, "endpoint, e.g. ipc:///run/sink.sock");
+    addListenOptions(*command, flags->security);
     addOption(*command,
               "--out jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
               flags->out, "what to write, as for `run --sink`; goes on with an existing one");

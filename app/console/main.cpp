@@ -147,15 +147,15 @@ std::optional<ui::SavedCluster> namedCluster(const QCommandLineParser& parser)
     return std::nullopt;
 }
 
-Status openBackend(const ui::SavedCluster& cluster, Backend& backend)
+Status openBackend(const ui::SavedCluster& cluster, const QString& keys, Backend& backend)
 {
     const std::string where = cluster.where.toStdString();
     if (cluster.kind == ui::ClusterKind::kDemo || cluster.kind == ui::ClusterKind::kStream)
         return startInside(cluster, backend);
     if (cluster.kind == ui::ClusterKind::kConnect) {
         FS_TRY_STATUS(checkEndpoint("--connect", where));
-        FS_TRY(backend.link,
-               NetworkLink::remote(where, cluster.mode == ui::ClusterMode::kReadOnly));
+        FS_TRY(backend.link, NetworkLink::remote(where, cluster.mode == ui::ClusterMode::kReadOnly,
+                                                 keys.toStdString()));
         return {};
     }
     if (std::filesystem::is_regular_file(where)) {
@@ -372,7 +372,9 @@ Status Console::open(ui::SavedCluster cluster)
     if (window_->full())
         return Error{Errc::kBusy, "open one more cluster: the window is full: close one of them"};
     Backend opened;
-    FS_TRY_STATUS(openBackend(cluster, opened));
+    const QString keys = showing_.parser.value(QStringLiteral("keys"));
+    FS_TRY_STATUS(openBackend(
+        cluster, keys.isEmpty() ? qEnvironmentVariable("FORESHARD_KEYS") : keys, opened));
     Backend& backend = backends_.emplace_back(std::move(opened));
     buildBridge(backend, cluster.kind);
     ui::MainWindow::Options options = showing_.options;

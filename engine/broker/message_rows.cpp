@@ -1,6 +1,7 @@
 #include "engine/broker/message_rows.h"
 
 #include "engine/base/crc32c.h"
+#include "engine/base/hex.h"
 #include "engine/source/dialect.h"
 #include "engine/source/field_values.h"
 #include "engine/source/readable.h"
@@ -16,17 +17,6 @@ constexpr BytesView kHeaderPrefix = "_header.";
 constexpr BytesView kJsonBlanks = " \t\r\n";
 constexpr std::size_t kNowhere = BytesView::npos;
 
-Bytes hexOf(BytesView bytes)
-{
-    static constexpr BytesView kDigits = "0123456789abcdef";
-    Bytes out;
-    for (const char c : bytes) {
-        const auto byte = static_cast<unsigned char>(c);
-        out.append({kDigits[byte / 16U], kDigits[byte % 16U]});
-    }
-    return out;
-}
-
 // Bytes that are no UTF-8 stay, unlike in jsonString(): two keys must not become one.
 void writeJsonText(BytesView text, Bytes& out)
 {
@@ -34,7 +24,7 @@ void writeJsonText(BytesView text, Bytes& out)
     for (const char c : text) {
         if (c == '"' || c == '\\') out.push_back('\\');
         if (static_cast<unsigned char>(c) < ' ')
-            out.append("\\u00").append(hexOf({&c, 1}));
+            out.append("\\u00").append(toHex({&c, 1}));
         else
             out.push_back(c);
     }
@@ -183,7 +173,7 @@ void MessageRows::writeField(const Field& field, const BrokerMessage& message, B
         case Kind::kKey:
             return writeText(message.key, out);
         case Kind::kKeyHex:
-            return message.key ? writeText(hexOf(*message.key), out) : writeText(std::nullopt, out);
+            return message.key ? writeText(toHex(*message.key), out) : writeText(std::nullopt, out);
         case Kind::kHeader:
             return writeText(message.headers.at(field.header), out);
     }

@@ -18,14 +18,6 @@ std::string dryRun(const Command& command, const std::string& text)
     return command.dryRun ? "dry run: " + text : text;
 }
 
-bool onlyAsks(const Command& command)
-{
-    return std::holds_alternative<StatusCommand>(command.body)
-           || std::holds_alternative<SubscribeCommand>(command.body)
-           || std::holds_alternative<FollowCommand>(command.body)
-           || std::holds_alternative<LocateCommand>(command.body);
-}
-
 Error stoppingError() { return {Errc::kBusy, "the engine is stopping: start it again first"}; }
 
 }  // namespace

@@ -1,5 +1,5 @@
 #pragma once
-// The two answers to a command.
+// Whether a command changes anything, and the two answers to it.
 #include "engine/base/result.h"
 #include "engine/model/assignment.h"
 #include "engine/model/command.h"
@@ -8,6 +8,14 @@
 #include <utility>
 
 namespace foreshard {
+
+inline bool onlyAsks(const Command& command)
+{
+    return std::holds_alternative<StatusCommand>(command.body)
+           || std::holds_alternative<SubscribeCommand>(command.body)
+           || std::holds_alternative<FollowCommand>(command.body)
+           || std::holds_alternative<LocateCommand>(command.body);
+}
 
 inline CommandReply refused(const AssignmentState& assignment, const Command& command,
                             const Error& error)

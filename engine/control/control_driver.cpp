@@ -38,6 +38,20 @@ LogLevel levelOf(EventSeverity severity)
                                                  : LogLevel::kError;
 }
 
+Status filesThere(const LogWriter& log, Disk& disk, const ControlOptions& options)
+{
+    FS_TRY_STATUS(log.filesThere());
+    if (options.keptFiles.empty()) return {};
+    FS_TRY(const std::vector<std::string> names, disk.list(options.dataDirectory));
+    for (const std::string& file : options.keptFiles) {
+        if (std::binary_search(names.begin(), names.end(), file)) continue;
+        return Error{Errc::kCorrupt, options.dataDirectory + "/" + file
+                                         + " is gone: it was removed or moved while the engine "
+                                           "runs: put it back from a copy, then start again"};
+    }
+    return {};
+}
+
 }  // namespace
 
 ControlDriver::ControlDriver(Env& env, NodeSupervisor& supervisor, ControlOptions options)
@@ -173,6 +187,12 @@ void ControlDriver::nodeGone(NodeId node)
     perform(std::move(effects));
 }
 
+void ControlDriver::turnedAway(const std::string& text)
+{
+    if (gate_) gate_->turnedAway();
+    note(EventSeverity::kWarning, EventKind::kRefused, text);
+}
+
 void ControlDriver::take(const std::string& from, const std::string& to, const Bytes& bytes)
 {
     const Instant now = env_.strand.now();
@@ -289,7 +309,8 @@ void ControlDriver::performOne(Effect effect)
 void ControlDriver::endIfSettled()
 {
     if (core_->end() != EndCore::Step::kSettled || state_ == EngineState::kFailed) return;
-    if (const Status status = filesThere(); !status.ok()) return fail(status.error());
+    if (const Status status = filesThere(*log_, env_.disk, options_); !status.ok())
+        return fail(status.error());
     if (!checkpointsThere()) return;
     note(EventSeverity::kInfo, EventKind::kEngine, kSettledWords);
     setState(EngineState::kDone);
@@ -305,21 +326,8 @@ void ControlDriver::watchFiles(Instant now)
     }
     if (now - looked_.files < kLookAtFilesEvery) return;
     looked_.files = now;
-    if (const Status status = filesThere(); !status.ok()) fail(status.error());
-}
-
-Status ControlDriver::filesThere() const
-{
-    FS_TRY_STATUS(log_->filesThere());
-    if (options_.keptFiles.empty()) return {};
-    FS_TRY(const std::vector<std::string> names, env_.disk.list(options_.dataDirectory));
-    for (const std::string& file : options_.keptFiles) {
-        if (std::binary_search(names.begin(), names.end(), file)) continue;
-        return Error{Errc::kCorrupt, options_.dataDirectory + "/" + file
-                                         + " is gone: it was removed or moved while the engine "
-                                           "runs: put it back from a copy, then start again"};
-    }
-    return {};
+    if (const Status status = filesThere(*log_, env_.disk, options_); !status.ok())
+        fail(status.error());
 }
 
 bool ControlDriver::checkpointsThere()

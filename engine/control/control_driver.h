@@ -33,6 +33,8 @@ public:
     void stop();
     // Its supervisor has seen the node end.
     void nodeGone(NodeId node);
+    // The network has not let somebody in: counted, and an event.
+    void turnedAway(const std::string& text);
     // Empty before start() has opened the log.
     ClusterSnapshot snapshot();
     EngineState state() const { return state_; }
@@ -58,7 +60,6 @@ private:
     void performOne(Effect effect);
     void endIfSettled();
     void watchFiles(Instant now);
-    Status filesThere() const;
     // False when the file of a checkpoint that the end would rely on is gone.
     bool checkpointsThere();
     void publish(Instant now);

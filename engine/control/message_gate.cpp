@@ -2,8 +2,10 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/base/overloaded.h"
+#include "engine/control/command_reply.h"
 #include "engine/control/log/assignment_core.h"
 #include "engine/journal/segment_reader.h"
+#include "engine/model/peer_key.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/senders.h"
@@ -51,17 +53,37 @@ std::optional<Message> MessageGate::admit(Instant now, const std::string& from,
     if (!decoded.ok()) return refused("a damaged message");
     if (!speaksForItself(from, *decoded)) return refused("a message in another's name");
     if (!isPossible(now, *decoded)) return refused("a message that cannot be so");
+    auto* const command = std::get_if<Command>(&*decoded);
+    if (command != nullptr && !authorize(now, from, *command, effects)) return std::nullopt;
     return std::move(decoded).value();
+}
+
+bool MessageGate::authorize(Instant now, const std::string& from, Command& command,
+                            Effects& effects)
+{
+    const std::optional<PeerKey> peer = provenKey(from);
+    if (!peer) return true;  // the socket's owner, or with --insecure
+    command.actor = describe(*peer);
+    if (peer->role == PeerRole::kOperator || onlyAsks(command)) return true;
+    refuse(now, from, "a command that is for operators", effects);
+    const Error error{
+        Errc::kReadOnly,
+        command.actor + " may only look: the engine has this key as a viewer's: use an operator's"};
+    effects.send(from, foreshard::refused(view_.assignment, command, error));
+    return false;
 }
 
 void MessageGate::refuse(Instant now, const std::string& from, const std::string& what,
                          Effects& effects)
 {
     ++refused_;
-    if (refused_ > 1 && now - lastSaid_ < kSayAgain) return;
-    lastSaid_ = now;
+    const std::optional<PeerKey> peer = provenKey(from);
+    const auto [said, first] = lastSaid_.try_emplace(peer ? peer->key : "", now);
+    if (!first && now - said->second < kSayAgain) return;
+    said->second = now;
     effects.say(EventSeverity::kWarning, EventKind::kRefused,
-                from + " sent " + what + ": it may not say that, and nothing of it was done ("
+                (peer ? describe(*peer) : from) + " sent " + what
+                    + ": it may not say that, and nothing of it was done ("
                     + std::to_string(refused_) + " refused so far)");
 }
 

@@ -1,7 +1,8 @@
 #pragma once
 // MessageGate decides whether a message is listened to: who said it (the network knows), whether he
 // may, and whether it can be so at all, by what control knows. What is refused is counted and said
-// to people now and then. Pure: time arrives with each call.
+// to people now and then, for each key apart. A command that comes with a key is given in that
+// key's name. Pure: time arrives with each call.
 #include "engine/base/bytes.h"
 #include "engine/base/time.h"
 #include "engine/control/control_options.h"
@@ -10,6 +11,7 @@
 #include "engine/model/message.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -26,10 +28,13 @@ public:
     // The message, when it is one to be listened to. `to`: the name under which it came in.
     std::optional<Message> admit(Instant now, const std::string& from, const std::string& to,
                                  const Bytes& bytes, Effects& effects);
+    // The network has not let somebody in.
+    void turnedAway() { ++refused_; }
     std::uint64_t refused() const { return refused_; }
 
 private:
     void refuse(Instant now, const std::string& from, const std::string& what, Effects& effects);
+    bool authorize(Instant now, const std::string& from, Command& command, Effects& effects);
     bool isPossible(Instant now, const Message& message);
     static bool mayBe(const Command& command);
     bool mayBe(const NodeReport& report) const;
@@ -46,7 +51,7 @@ private:
     Instant edgeHeard_;           // when its first report came
     std::uint64_t edgeTick_ = 0;  // the tick of that report
     std::uint64_t refused_ = 0;
-    Instant lastSaid_;
+    std::map<std::string, Instant> lastSaid_;  // by key; "": of all that have none
 };
 
 }  // namespace foreshard

@@ -38,6 +38,10 @@ SinkMonitor::Effects SinkMonitor::tick(Instant now)
 std::string SinkMonitor::problemAt(Instant now) const
 {
     if (now - *heard_ > kSilence) {
+        if (uri_.starts_with("zmq:tcp:"))
+            return uri_
+                   + " does not answer: it is away, or a key is not allowed: see what it prints"
+                   + kNothingLost;
         return uri_ + " does not answer: it is not running or cannot be reached: start it"
                + kNothingLost;
     }

@@ -47,7 +47,7 @@ std::string trouble(std::string_view endpoint)
     if (address.find_first_of(";/ ") != std::string_view::npos) return "this is no address";
     const std::size_t colon = address.rfind(':');
     if (colon == std::string_view::npos || address.ends_with(']')) return "it has no port";
-    if (colon == 0) return "it has no address";
+    if (colon == 0 || address[colon - 1] == '@') return "it has no address";
     return portTrouble(address.substr(colon + 1));
 }
 

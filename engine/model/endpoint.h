@@ -8,6 +8,7 @@
 namespace foreshard {
 
 // "ipc:///path", "ipc://@name", "tcp://host:port" with a port of 1 to 65535, or "inproc://name".
+// To dial it may be "tcp://NAME@host:port", with the name of the key that is expected there.
 // kInvalid otherwise; `what` begins the message: "listen at", "--connect".
 Status checkEndpoint(const std::string& what, const std::string& endpoint);
 

@@ -1,7 +1,7 @@
 // Pushes the lines of standard input into `foreshard run --source zmq:ENDPOINT`, each once.
 //
 //     c++ -std=c++17 -O2 producer.cpp -lzmq -o producer
-//     ./producer tcp://127.0.0.1:7071 < orders.jsonl
+//     ./producer ipc:///tmp/in.sock < orders.jsonl
 //
 // It needs cppzmq alone, and waits for an engine as long as it takes. The handbook's page on
 // producers describes the messages.

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Pushes the lines of standard input into `foreshard run --source zmq:ENDPOINT`, each once.
 
-    producer.py tcp://127.0.0.1:7071 < orders.jsonl
+    producer.py ipc:///tmp/in.sock < orders.jsonl
 
 It needs pyzmq alone, and waits for an engine as long as it takes. The handbook's page on producers
 describes the messages.
@@ -130,7 +130,7 @@ def push_all(producer, source):
 
 def main():
     if len(sys.argv) != 2 or "://" not in sys.argv[1]:
-        sys.exit("usage: producer.py tcp://127.0.0.1:7071 < LINES")
+        sys.exit("usage: producer.py ipc:///tmp/in.sock < LINES")
     context = zmq.Context()
     try:
         producer = Producer(context, sys.argv[1].removeprefix("zmq:"))

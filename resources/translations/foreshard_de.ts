@@ -1067,6 +1067,7 @@
     <message><source>%1 at %2 UTC, on %3</source><translation>%1 um %2 UTC, auf %3</translation></message>
     <message><source>%1 cannot be read: %2: it is tried again</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
     <message><source>%1 changes of the shard map wait for the disk already: repeat in a moment</source><translation>%1 Änderungen der Shard-Karte warten schon auf die Platte: gleich wiederholen</translation></message>
+    <message><source>%1 does not answer: it is away, or a key is not allowed: see what it prints; nothing is lost, but shards stop when their outputs have filled the room for them</source><translation>%1 antwortet nicht: die Senke ist fort, oder ein Schlüssel ist nicht erlaubt: siehe ihre Ausgabe; nichts geht verloren, doch Shards halten an, wenn ihre Ausgaben den Platz gefüllt haben</translation></message>
     <message><source>%1 does not answer: it is not running or cannot be reached: start it; nothing is lost, but shards stop when their outputs have filled the room for them</source><translation>%1 antwortet nicht: sie läuft nicht oder ist nicht erreichbar: starten; nichts geht verloren, doch Shards halten an, wenn ihre Ausgaben den Platz gefüllt haben</translation></message>
     <message><source>%1 does nothing for %2</source><translation>%1 tut %2 lang nichts</translation></message>
     <message><source>%1 failed %2 times and stops the engine: %3</source><translation>%1 scheiterte %2 mal und stoppt die Engine: %3</translation></message>

@@ -114,7 +114,8 @@ void OutOfResourcesTest::ctl_towardsAFrozenEngine_saysThatItIsThere()
                              QStringLiteral("status")};
     RunningProgram engine({QStringLiteral("run"), QStringLiteral("--source"),
                            QStringLiteral("synth:mixed?rate=100"), QStringLiteral("--data"),
-                           path(QStringLiteral("/data")), QStringLiteral("--listen"), endpoint});
+                           path(QStringLiteral("/data")), QStringLiteral("--listen"), endpoint,
+                           QStringLiteral("--insecure")});
     QTRY_COMPARE_WITH_TIMEOUT(runProgram(ask).exitCode, 0, 60'000);
     engine.send(SIGSTOP);
     const Outcome outcome = runProgram(ask);

@@ -3,9 +3,11 @@ fs_add_module(engine_env_real
         cage.cpp
         compressed_file.cpp
         crash_handler.cpp
+        curve_guard.cpp
         endpoint_probe.cpp
         file_shrinker.cpp
         helper_thread.cpp
+        key_folder.cpp
         last_words.cpp
         lock_probe.cpp
         mapped_witness.cpp
@@ -25,4 +27,4 @@ fs_add_module(engine_env_real
         zmq_receiver.cpp
         zmtp_check.cpp
     DEPENDS fs_engine_env fs_engine_model
-    PRIVATE_DEPENDS cppzmq PkgConfig::SECCOMP PkgConfig::ZSTD Threads::Threads)
+    PRIVATE_DEPENDS cppzmq PkgConfig::SECCOMP PkgConfig::SODIUM PkgConfig::ZSTD Threads::Threads)

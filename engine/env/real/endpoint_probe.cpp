@@ -66,6 +66,7 @@ Listener listenerAtAddress(const std::string& address)
 {
     const std::size_t colon = std::min(address.size(), address.rfind(':'));
     std::string host = address.substr(0, colon);
+    host.erase(0, host.find('@') + 1);
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
     const std::string port = colon == address.size() ? "" : address.substr(colon + 1);
     addrinfo wanted = {};

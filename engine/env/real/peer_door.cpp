@@ -23,11 +23,20 @@ namespace {
 
 constexpr std::string_view kIpc = "ipc://";
 constexpr std::string_view kTcp = "tcp://";
-constexpr int kBacklog = 128;
-constexpr int kDescriptorsEach = 3;  // the peer's, ours to ZeroMQ, ZeroMQ's
+constexpr int kBacklog = 512;
+constexpr std::size_t kDescriptorsEach = 3;  // the peer's, ours to ZeroMQ, ZeroMQ's
+// Two more; and strangers can fill all three doors of an engine, which needs as much for its files.
+constexpr std::size_t kDescriptorsWithSeat = (kDescriptorsEach + 2) * 4;
 constexpr std::size_t kDescriptorsOfOthers = 160;
 constexpr std::size_t kConnectionsLeast = 4;
+constexpr std::size_t kEndingMax = 4;  // that have made room, and wait for ZeroMQ to close
 constexpr int kAgainMillis = 100;
+constexpr std::chrono::milliseconds kHandshakeTime{200};
+// Greeting and WELCOME of CurveZMQ have 234 bytes, an ERROR 12 more: only READY gets beyond this.
+constexpr std::uint64_t kSentWhenProven = 260;
+constexpr std::uint64_t kHandshakeBytesMax = 4096;
+// Of whole messages, on their way to the thread that receives them.
+constexpr std::uint64_t kUnderWayBytes = 1U << 20U;
 
 constexpr int kSocketFlags = SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
 
@@ -62,6 +71,65 @@ UniqueFd listenOn(int family, const sockaddr* address, socklen_t length)
     return fd;
 }
 
+using Addresses = std::unique_ptr<addrinfo, void (*)(addrinfo*)>;
+
+// Null: there is none. A name stands for an address of IPv4, as in ZeroMQ.
+Addresses resolve(const std::string& endpoint, int flags)
+{
+    const std::string address = endpoint.substr(std::min(endpoint.size(), kTcp.size()));
+    const std::size_t colon = std::min(address.size(), address.rfind(':'));
+    std::string host = address.substr(0, colon);
+    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    const std::string port = colon == address.size() ? "" : address.substr(colon + 1);
+    addrinfo how = {};
+    how.ai_family = host.find(':') == std::string::npos ? AF_INET : AF_INET6;
+    how.ai_socktype = SOCK_STREAM;
+    how.ai_flags = flags | AI_NUMERICSERV;
+    addrinfo* found = nullptr;
+    const bool known =
+        !port.empty() && ::getaddrinfo(host.c_str(), port.c_str(), &how, &found) == 0;
+    return {known ? found : nullptr, ::freeaddrinfo};
+}
+
+// The connection may still be under way.
+UniqueFd connectTo(const std::string& endpoint)
+{
+    const Addresses found = resolve(endpoint, 0);
+    if (!found) return UniqueFd();
+    UniqueFd fd(::socket(found->ai_family, kSocketFlags, 0));
+    if (::connect(fd.get(), found->ai_addr, found->ai_addrlen) != 0 && errno != EINPROGRESS)
+        return UniqueFd();
+    return fd;
+}
+
+bool isOfThisProcess(int fd)
+{
+    ucred who = {};
+    socklen_t size = sizeof who;
+    return ::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &who, &size) == 0 && who.pid == ::getpid();
+}
+
+std::string originOf(int fd)
+{
+    sockaddr_storage address = {};
+    socklen_t length = sizeof address;
+    auto* const generic = static_cast<sockaddr*>(static_cast<void*>(&address));
+    std::array<char, NI_MAXHOST> host{};
+    if (::getpeername(fd, generic, &length) == 0)
+        ::getnameinfo(generic, length, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST);
+    return host.data();
+}
+
+// As far as it has come, with `bytes`: a greeting, then a command of 168 bytes that is called so.
+bool opensWithWelcome(Bytes& opening, BytesView bytes)
+{
+    constexpr std::size_t kGreetingBytes = 64;
+    constexpr BytesView kWelcome = "\x04\xa8\x07WELCOME";
+    opening += bytes.substr(0, kGreetingBytes + kWelcome.size() - opening.size());
+    return kWelcome.starts_with(
+        BytesView(opening).substr(std::min(opening.size(), kGreetingBytes)));
+}
+
 // Reads as much as has room. False when that side is over.
 bool fill(int fd, Bytes& waiting)
 {
@@ -94,13 +162,14 @@ short wanted(const Bytes& incoming, const Bytes& outgoing)
 
 }  // namespace
 
-std::size_t PeerDoor::connectionsMax()
+std::size_t PeerDoor::connectionsMax(bool ownSeats)
 {
     rlimit limit = {};
     if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return kConnectionsLeast;
     const std::size_t files = limit.rlim_cur;
     const std::size_t left = files > kDescriptorsOfOthers ? files - kDescriptorsOfOthers : 0;
-    return std::clamp(left / kDescriptorsEach, kConnectionsLeast, kConnectionsMost);
+    return std::clamp(left / (ownSeats ? kDescriptorsWithSeat : kDescriptorsEach),
+                      kConnectionsLeast, kConnectionsMost);
 }
 
 UniqueFd PeerDoor::listenAt(const std::string& endpoint)
@@ -111,34 +180,26 @@ UniqueFd PeerDoor::listenAt(const std::string& endpoint)
             static_cast<const sockaddr*>(static_cast<const void*>(&local.address));
         return listenOn(AF_UNIX, generic, local.length);
     }
-    const std::string address = endpoint.substr(std::min(endpoint.size(), kTcp.size()));
-    const std::size_t colon = std::min(address.size(), address.rfind(':'));
-    std::string host = address.substr(0, colon);
-    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-    const std::string port = colon == address.size() ? "" : address.substr(colon + 1);
-    addrinfo how = {};
-    how.ai_socktype = SOCK_STREAM;
-    how.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV | AI_PASSIVE;
-    addrinfo* found = nullptr;
-    if (port.empty() || ::getaddrinfo(host.c_str(), port.c_str(), &how, &found) != 0)
-        throw zmq::error_t(EINVAL);
-    const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(found, ::freeaddrinfo);
+    const Addresses found = resolve(endpoint, AI_NUMERICHOST | AI_PASSIVE);
+    if (!found) throw zmq::error_t(EINVAL);
     return listenOn(found->ai_family, found->ai_addr, found->ai_addrlen);
 }
 
-PeerDoor::PeerDoor(UniqueFd listener, std::string inner, std::uint64_t messageBytesMax)
+PeerDoor::PeerDoor(UniqueFd listener, Options options)
     : listener_(std::move(listener)),
-      inner_(std::move(inner)),
-      messageBytesMax_(messageBytesMax),
-      connectionsMax_(connectionsMax()),
+      options_(std::move(options)),
+      connectionsMax_(connectionsMax(options_.takeSeat != nullptr)),
       wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK))
 {
     if (!wake_.valid()) throw zmq::error_t(errno);
     thread_ = startHelperThread("fs-door", [this] { run(); });
 }
 
-PeerDoor::~PeerDoor()
+PeerDoor::~PeerDoor() { stop(); }
+
+void PeerDoor::stop()
 {
+    if (!thread_.joinable()) return;
     constexpr std::uint64_t kOne = 1;
     const ssize_t written = ::write(wake_.get(), &kOne, sizeof kOne);
     FS_CHECK(written == sizeof kOne);
@@ -161,33 +222,102 @@ void PeerDoor::run()
         if (items[0].revents != 0) return;
         for (std::size_t i = 0; i < connections_.size(); ++i)
             move(*connections_[i], items[2 + 2 * i].revents, items[3 + 2 * i].revents);
-        std::erase_if(connections_, [](const auto& one) { return one->over; });
+        dropEnded();
         if (items[1].revents != 0) acceptAll();
     }
 }
 
+void PeerDoor::dropEnded()
+{
+    std::erase_if(connections_, [this](const auto& one) {
+        if (one->over && options_.leaveSeat) options_.leaveSeat(one->seat);
+        return one->over;
+    });
+}
+
+bool PeerDoor::makeRoom(const std::string& origin)
+{
+    std::map<std::string, std::vector<Connection*>> byOrigin;
+    std::map<std::string, std::vector<Connection*>> byKey;
+    std::size_t strangers = 0;
+    std::size_t open = 0;
+    for (const auto& one : connections_) {
+        if (!one->peer.valid()) continue;
+        ++open;
+        const bool proven = one->sent >= kSentWhenProven;
+        (proven ? byKey[std::to_string(one->seat.tally->keyHash)] : byOrigin[one->origin])
+            .push_back(one.get());
+        strangers += proven ? 0 : 1;
+    }
+    if (open < connectionsMax_) return true;
+    // Strangers can take no more than an eighth of the places from the others.
+    const auto& groups = strangers > connectionsMax_ / 8 ? byOrigin : byKey;
+    const auto size = [](const auto& group) { return group.second.size(); };
+    const auto& [name, most] = *std::ranges::max_element(groups, {}, size);
+    const bool young = std::chrono::steady_clock::now() - most.front()->since < kHandshakeTime;
+    if (name == origin && young) return false;
+    end(*most.front());
+    return true;
+}
+
+// Nobody is left waiting in the system's queue, where strangers would stand in front of him.
 void PeerDoor::acceptAll()
 {
     for (int i = 0; i < kBacklog; ++i) {
-        UniqueFd peer(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
-        if (!peer.valid()) {
+        full_ = connections_.size() >= connectionsMax_ + kEndingMax;
+        if (full_) return;
+        UniqueFd fd(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
+        if (!fd.valid()) {
             // Without a free descriptor the listener would stay ready: stop polling it for a while.
             full_ = errno != EAGAIN && errno != EINTR && errno != ECONNABORTED;
             return;
         }
-        if (connections_.size() >= connectionsMax_) continue;  // closed at once
-        constexpr int kOn = 1;
-        ::setsockopt(peer.get(), IPPROTO_TCP, TCP_NODELAY, &kOn, sizeof kOn);
-        UniqueFd inner = connectInner();
-        if (!inner.valid()) continue;
-        connections_.push_back(std::make_unique<Connection>(
-            Connection{std::move(peer), std::move(inner), ZmtpCheck(messageBytesMax_), {}, {}}));
+        const bool room = connections_.size() < connectionsMax_
+                          || (options_.takeSeat && makeRoom(originOf(fd.get())));
+        if (room) add(std::move(fd));  // else closed at once
     }
 }
 
-UniqueFd PeerDoor::connectInner() const
+void PeerDoor::add(UniqueFd accepted)
 {
-    const LocalAddress local = localAddress("@" + inner_);
+    const bool outwards = !options_.outwards.empty();
+    if (outwards && !isOfThisProcess(accepted.get())) return;
+    const std::optional<Seat> seat = options_.takeSeat ? options_.takeSeat() : options_.ofAll;
+    if (!seat) return;
+    UniqueFd other = outwards ? connectTo(options_.outwards) : connectInner(seat->inner);
+    if (!other.valid()) {
+        if (options_.leaveSeat) options_.leaveSeat(*seat);
+        return;
+    }
+    UniqueFd& peer = outwards ? other : accepted;
+    UniqueFd& inner = outwards ? accepted : other;
+    constexpr int kOn = 1;
+    ::setsockopt(peer.get(), IPPROTO_TCP, TCP_NODELAY, &kOn, sizeof kOn);
+    if (seat->tally) seat->tally->bytes = 0;
+    const std::string origin = options_.takeSeat ? originOf(peer.get()) : "";
+    connections_.push_back(
+        std::make_unique<Connection>(Connection{std::move(peer),
+                                                std::move(inner),
+                                                ZmtpCheck(options_.messageBytesMax),
+                                                {},
+                                                {},
+                                                *seat,
+                                                origin}));
+}
+
+// ZeroMQ has to close first: it ends the process when a heartbeat is due on a connection that was
+// closed while its queue was full.
+void PeerDoor::end(Connection& connection)
+{
+    connection.peer = UniqueFd();
+    connection.in.waiting.clear();
+    connection.out.waiting.clear();
+    ::shutdown(connection.inner.get(), SHUT_WR);
+}
+
+UniqueFd PeerDoor::connectInner(const std::string& inner)
+{
+    const LocalAddress local = localAddress("@" + inner);
     UniqueFd fd(::socket(AF_UNIX, kSocketFlags, 0));
     const auto* generic = static_cast<const sockaddr*>(static_cast<const void*>(&local.address));
     // ZeroMQ's queue is full: the peer tries again, as after every lost connection.
@@ -195,28 +325,44 @@ UniqueFd PeerDoor::connectInner() const
     return fd;
 }
 
-void PeerDoor::move(Connection& connection, short peerEvents, short innerEvents)
+bool PeerDoor::mayPass(Connection& connection, BytesView bytes) const
+{
+    if (!connection.seat.tally) return connection.check.take(bytes);
+    const bool outwards = !options_.outwards.empty();
+    if (outwards && !opensWithWelcome(connection.opening, bytes)) return false;
+    const bool proven = outwards || connection.sent >= kSentWhenProven;
+    connection.check.allow(proven ? options_.messageBytesMax : kHandshakeBytesMax);
+    const std::uint64_t unfinished = connection.seat.tally->bytes += bytes.size();
+    return unfinished <= (proven ? options_.messageBytesMax + kUnderWayBytes : kHandshakeBytesMax)
+           && connection.check.take(bytes);
+}
+
+void PeerDoor::move(Connection& connection, short peerEvents, short innerEvents) const
 {
     constexpr short kReadable = POLLIN | POLLHUP | POLLERR;
     Way& in = connection.in;
     Way& out = connection.out;
+    if (!connection.peer.valid()) {
+        connection.over = !fill(connection.inner.get(), out.waiting);
+        return out.waiting.clear();
+    }
     if ((peerEvents & kReadable) != 0) {
         const std::size_t before = in.waiting.size();
         in.ended = !fill(connection.peer.get(), in.waiting) || in.ended;
-        if (!connection.check.take(BytesView(in.waiting).substr(before))) {
-            connection.over = true;
-            return;
-        }
+        if (!mayPass(connection, BytesView(in.waiting).substr(before))) return end(connection);
     }
-    if ((innerEvents & kReadable) != 0)
+    if ((innerEvents & kReadable) != 0) {
+        const std::size_t before = out.waiting.size();
         out.ended = !fill(connection.inner.get(), out.waiting) || out.ended;
+        connection.sent += out.waiting.size() - before;
+    }
     const bool wrote =
         empty(connection.inner.get(), in.waiting) && empty(connection.peer.get(), out.waiting);
     // What a side sent before it closed is still passed on. But ZeroMQ closes first only when the
     // peer was silent for long: bytes that this peer does not take now, it never will.
     const bool innerGone = (innerEvents & (POLLHUP | POLLERR)) != 0;
-    connection.over = !wrote || (in.ended && in.waiting.empty()) || out.ended
-                      || (innerGone && !out.waiting.empty());
+    connection.over = out.ended || (innerGone && !out.waiting.empty());
+    if (!wrote || (in.ended && in.waiting.empty())) end(connection);
 }
 
 }  // namespace foreshard

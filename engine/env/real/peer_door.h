@@ -6,11 +6,20 @@
 // Bounded: connectionsMax() at a time, further ones are closed at once; kBufferBytes each way for
 // each of them. A peer that is not read from waits; one that reads nothing is ended by ZeroMQ's
 // heartbeat. One thread for all.
+//
+// With CURVE anybody may come, so nobody can keep the door full: a new connection takes
+// the place of a stranger from the address that has most, or else of one of the key that has most.
+//
+// A door may also lead outwards, for a socket that dials with CURVE: libzmq 4.3.4 takes a READY
+// that no WELCOME came before, and so would believe a listener that has no key at all.
 #include "engine/base/result.h"
+#include "engine/env/real/door_tally.h"
 #include "engine/env/real/unique_fd.h"
 #include "engine/env/real/zmtp_check.h"
 
+#include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <thread>
@@ -24,16 +33,33 @@ public:
     static constexpr std::size_t kConnectionsMost = 128;
 
     // What the limit of open files leaves room for, at most kConnectionsMost.
-    static std::size_t connectionsMax();
+    static std::size_t connectionsMax(bool ownSeats = false);
     // A socket that listens at "ipc://path", "ipc://@name" or "tcp://address:port" (digits).
     // Throws zmq::error_t with the system's reason.
     static UniqueFd listenAt(const std::string& endpoint);
 
-    // `inner`: the abstract local socket ("name" without its 0) that ZeroMQ listens at.
-    PeerDoor(UniqueFd listener, std::string inner, std::uint64_t messageBytesMax);
+    // ZeroMQ's side of one connection.
+    struct Seat {
+        std::string inner;  // the abstract local socket ("name" without its 0) that it listens at
+        std::shared_ptr<DoorTally> tally = {};  // with CURVE
+    };
+    struct Options {
+        std::uint64_t messageBytesMax = 0;
+        Seat ofAll = {};
+        // Or with CURVE each has its own; nothing: there is none now. Called on the door's thread.
+        std::function<std::optional<Seat>()> takeSeat = {};
+        std::function<void(const Seat&)> leaveSeat = {};
+        // Not empty: ZeroMQ comes to the listener, and the peer is at this "tcp://host:port".
+        std::string outwards = {};
+    };
+
+    PeerDoor(UniqueFd listener, Options options);
     ~PeerDoor();
     PeerDoor(const PeerDoor&) = delete;
     PeerDoor& operator=(const PeerDoor&) = delete;
+
+    // Nothing is passed on or called any more; the connections stay open until the destructor.
+    void stop();
 
 private:
     struct Way {
@@ -41,26 +67,36 @@ private:
         bool ended = false;
     };
     struct Connection {
-        UniqueFd peer;
+        UniqueFd peer;  // none: it has ended, and ZeroMQ has not seen that yet
         UniqueFd inner;
         ZmtpCheck check;
         Way in;   // from the peer
         Way out;  // to it
+        Seat seat;
+        std::string origin = {};  // the peer's address
         bool over = false;
+        std::uint64_t sent = 0;  // bytes to the peer
+        Bytes opening = {};      // its first ones
+        std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
     };
 
     void run();
     void acceptAll();
-    UniqueFd connectInner() const;
-    static void move(Connection& connection, short peerEvents, short innerEvents);
+    static UniqueFd connectInner(const std::string& inner);
+    // For one that comes from `origin`. False: it is the one to go.
+    bool makeRoom(const std::string& origin);
+    void add(UniqueFd accepted);
+    static void end(Connection& connection);
+    void dropEnded();
+    bool mayPass(Connection& connection, BytesView bytes) const;
+    void move(Connection& connection, short peerEvents, short innerEvents) const;
 
     UniqueFd listener_;
-    std::string inner_;
-    std::uint64_t messageBytesMax_;
+    Options options_;
     std::size_t connectionsMax_;
     UniqueFd wake_;
     std::vector<std::unique_ptr<Connection>> connections_;  // of the thread
-    bool full_ = false;                                     // of descriptors: accepts later
+    bool full_ = false;                                     // accepts later
     std::thread thread_;
 };
 

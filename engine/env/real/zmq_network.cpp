@@ -30,6 +30,7 @@ namespace {
 
 constexpr std::string_view kIpc = "ipc://";
 constexpr std::string_view kTcp = "tcp://";
+constexpr int kZeroCopyReceive = 10;  // ZMQ_ZERO_COPY_RECV: libzmq has it, zmq.h only as a draft
 
 // The file of an ipc endpoint; empty for other endpoints and for abstract sockets ("ipc://@name").
 std::string ipcPath(const std::string& endpoint)
@@ -75,23 +76,52 @@ bool isLoopback(std::string host)
     return ::inet_pton(AF_INET6, host.c_str(), &six) == 1 && IN6_IS_ADDR_LOOPBACK(&six);
 }
 
-// Nobody proves who he is, so nobody from another machine may come: every transport but ipc, inproc
-// and the loopback is refused, and so is a name, which could mean more than it says. Returns what
-// to bind.
-Result<std::string> bindable(const std::string& endpoint)
+// "tcp://NAME@HOST:PORT"; the name may be missing.
+struct TcpAddress {
+    explicit TcpAddress(const std::string& endpoint)
+        : host(endpoint.substr(0, endpoint.rfind(':')).substr(kTcp.size())),
+          port(endpoint.substr(endpoint.rfind(':')))
+    {
+        if (const std::size_t at = host.find('@'); at != std::string::npos) {
+            name = host.substr(0, at);
+            host.erase(0, at + 1);
+        }
+        if (host == "localhost") host = "127.0.0.1";
+    }
+    std::string text() const { return std::string(kTcp) + host + port; }
+
+    std::string name;
+    std::string host;
+    std::string port;  // with its colon
+};
+
+Error needsKeys(const std::string& what)
+{
+    return Error{Errc::kInvalid,
+                 "other machines could listen in, and nobody would have to prove who he is: give "
+                 "--keys DIR (see `foreshard keys`); --insecure is for 127.0.0.1 alone"}
+        .during(what);
+}
+
+// Returns what to bind. A host's name could mean more than it says.
+Result<std::string> bindable(const std::string& endpoint, const WireSecurity& security)
 {
     FS_TRY_STATUS(checkEndpoint("listen at", endpoint));
     if (!endpoint.starts_with(kTcp)) return endpoint;
-    const std::string address = endpoint.substr(kTcp.size());
-    const std::size_t colon = std::min(address.size(), address.rfind(':'));
-    const std::string host = address.substr(0, colon);
-    if (host == "localhost") return std::string(kTcp) + "127.0.0.1" + address.substr(colon);
-    if (isLoopback(host)) return endpoint;
+    const std::string what = "listen at " + endpoint;
+    TcpAddress address(endpoint);
+    if (address.host == "*") address.host = "0.0.0.0";
+    const bool digits = address.host.starts_with('[')
+                        || address.host.find_first_not_of("0123456789.") == std::string::npos;
+    if (!digits || !address.name.empty())
+        return Error{Errc::kInvalid, what + ": this is a name: give an address in digits"};
+    if (!security.keys.empty()) return address.text();
+    if (!isLoopback(address.host)) return needsKeys(what);
+    if (security.insecure) return address.text();
     return Error{Errc::kInvalid,
-                 "listen at " + endpoint
-                     + ": other machines could reach this address, and nobody would have to prove "
-                       "who he is: write one of this machine alone, like tcp://127.0.0.1:7070, or "
-                       "ipc://path"};
+                 "every user of this machine could come in: give --keys DIR (see `foreshard keys`) "
+                 "or --insecure, or use ipc://path"}
+        .during(what);
 }
 
 // Of the socket behind a PeerDoor; ZeroMQ takes connections of this process alone there.
@@ -128,10 +158,12 @@ void proveThreads()
 
 class ZmqNetwork::Impl {
 public:
-    Impl()
+    explicit Impl(WireSecurity security) : security_(std::move(security))
     {
         proveThreads();
         context_.set(zmq::ctxopt::blocky, false);
+        // Else a part of a few bytes would hold on to a whole buffer.
+        zmq_ctx_set(context_.handle(), kZeroCopyReceive, 0);
         receiver_ = std::make_unique<ZmqReceiver>(
             context_, [this](const std::string& name) { return mailboxOf(name); });
     }
@@ -144,7 +176,8 @@ public:
     void send(const std::string& from, const std::string& to, SharedBytes message);
     Status listen(const std::string& endpoint, const std::string& deliverTo,
                   const PeerBounds& bounds);
-    Status dial(const std::string& endpoint, const std::string& as, const std::string& deliverTo);
+    Status dial(const std::string& endpoint, const std::string& as, const std::string& deliverTo,
+                PeerRole role);
 
 private:
     // A socket file that listen() made. ZeroMQ leaves it behind.
@@ -156,20 +189,28 @@ private:
 
     std::shared_ptr<ZmqMailbox> mailboxOf(const std::string& name);
     Status ownSocketFile(const std::string& path);
+    Status listenWithKeys(const std::string& endpoint, const std::string& deliverTo,
+                          const PeerBounds& bounds);
+    // Not connected yet. Throws zmq::error_t.
+    Result<ZmqReceiver::Dealer> dealerFor(const std::string& endpoint, PeerRole role);
 
-    zmq::context_t context_;  // destroyed last: it waits for every socket
-    std::mutex mutex_;        // guards the four below
+    const WireSecurity security_;
+    // Guarded by mutex_. They outlive the context: ZeroMQ has to close first.
+    std::vector<std::unique_ptr<PeerDoor>> doors_;
+    zmq::context_t context_;                                    // it waits for every socket
+    std::mutex mutex_;                                          // guards the four below
     std::map<std::string, std::shared_ptr<ZmqMailbox>> names_;  // null: being opened
     std::set<std::string> dialed_;
     std::vector<SocketFile> socketFiles_;
     std::uint64_t generation_ = 0;
     std::unique_ptr<ZmqReceiver> receiver_;
-    std::vector<std::unique_ptr<PeerDoor>> doors_;  // guarded by mutex_; go before the receiver
 };
 
 // While we still answer at a socket file nobody else replaces it, so it goes before the socket.
 ZmqNetwork::Impl::~Impl()
 {
+    for (const auto& door : doors_)
+        door->stop();
     for (const SocketFile& file : socketFiles_) {
         struct stat info = {};
         if (::lstat(file.path.c_str(), &info) == 0 && info.st_dev == file.device
@@ -242,7 +283,9 @@ void ZmqNetwork::Impl::send(const std::string& from, const std::string& to, Shar
 Status ZmqNetwork::Impl::listen(const std::string& endpoint, const std::string& deliverTo,
                                 const PeerBounds& bounds)
 {
-    FS_TRY(const std::string place, bindable(endpoint));
+    FS_TRY(const std::string place, bindable(endpoint, security_));
+    if (place.starts_with(kTcp) && !security_.keys.empty())
+        return listenWithKeys(place, deliverTo, bounds);
     const std::string path = ipcPath(endpoint);
     if (!path.empty()) FS_TRY_STATUS(makeRoomAt(path));
     // The socket file is never more open than it will be, not even before ownSocketFile().
@@ -259,14 +302,35 @@ Status ZmqNetwork::Impl::listen(const std::string& endpoint, const std::string& 
         FS_TRY_STATUS(receiver_->addRouter(routed, deliverTo, bounds));
         if (listener.valid()) {
             const std::lock_guard lock(mutex_);
-            doors_.push_back(
-                std::make_unique<PeerDoor>(std::move(listener), inner, bounds.messageBytesMax));
+            doors_.push_back(std::make_unique<PeerDoor>(
+                std::move(listener), PeerDoor::Options{bounds.messageBytesMax, {inner}}));
         }
     } catch (const zmq::error_t& error) {
         restore();
         return zmqError(error, "listen at", endpoint);
     }
     return path.empty() ? Status{} : ownSocketFile(path);
+}
+
+Status ZmqNetwork::Impl::listenWithKeys(const std::string& endpoint, const std::string& deliverTo,
+                                        const PeerBounds& bounds)
+{
+    ZmqReceiver::KeyedDoor keyed{deliverTo, bounds, std::make_shared<PeerQueue>(bounds), nullptr};
+    FS_TRY(keyed.guard, CurveGuard::open(security_, bounds.roles).during("listen at " + endpoint));
+    PeerDoor::Options door{bounds.messageBytesMax};
+    door.takeSeat = [this, keyed]() -> std::optional<PeerDoor::Seat> {
+        const PeerDoor::Seat seat{innerName(), std::make_shared<DoorTally>()};
+        if (!receiver_->addSeat(keyed, seat.inner, seat.tally).ok()) return std::nullopt;
+        return seat;
+    };
+    door.leaveSeat = [this](const PeerDoor::Seat& seat) { receiver_->removeSeat(seat.inner); };
+    try {
+        const std::lock_guard lock(mutex_);
+        doors_.push_back(std::make_unique<PeerDoor>(PeerDoor::listenAt(endpoint), door));
+        return {};
+    } catch (const zmq::error_t& error) {
+        return zmqError(error, "listen at", endpoint);
+    }
 }
 
 // Closes the new socket file to other users and notes it for removal.
@@ -281,41 +345,61 @@ Status ZmqNetwork::Impl::ownSocketFile(const std::string& path)
     return {};
 }
 
+Result<ZmqReceiver::Dealer> ZmqNetwork::Impl::dealerFor(const std::string& endpoint, PeerRole role)
+{
+    ZmqReceiver::Dealer dealer{{context_, zmq::socket_type::dealer}, endpoint};
+    if (!endpoint.starts_with(kTcp)) return dealer;
+    const std::string what = "dial " + endpoint;
+    const TcpAddress address(endpoint);
+    if (security_.keys.empty()) {
+        if (!isLoopback(address.host) || !address.name.empty()) return needsKeys(what);
+        dealer.socket.set(zmq::sockopt::ipv6, address.host.starts_with('['));
+        return dealer;
+    }
+    FS_TRY(dealer.guard, CurveGuard::open(security_, {role}).during(what));
+    FS_TRY_STATUS(dealer.guard->protectDialer(dealer.socket, address.name).during(what));
+    dealer.endpoint = "ipc://@" + innerName();
+    dealer.tally = std::make_shared<DoorTally>();
+    const PeerDoor::Options door{
+        PeerBounds{}.messageBytesMax, {{}, dealer.tally}, {}, {}, address.text()};
+    const std::lock_guard lock(mutex_);
+    doors_.push_back(std::make_unique<PeerDoor>(PeerDoor::listenAt(dealer.endpoint), door));
+    return dealer;
+}
+
 Status ZmqNetwork::Impl::dial(const std::string& endpoint, const std::string& as,
-                              const std::string& deliverTo)
+                              const std::string& deliverTo, PeerRole role)
 {
     constexpr int kRetryMillis = 50;
+    constexpr int kRetryMillisAtDoor = 200;  // that always answers, so ZeroMQ never slows down
     constexpr int kRetryMillisMax = 1'000;
     constexpr std::chrono::milliseconds kFirstWait{250};
     FS_TRY_STATUS(checkEndpoint("dial", endpoint));
-    {
-        const std::lock_guard lock(mutex_);
-        if (as.starts_with(kPeerPrefix) || names_.contains(as) || !dialed_.insert(as).second)
-            return Error{Errc::kBusy, "dial " + endpoint + ": the name " + as
-                                          + " is taken: choose another name"};
-    }
     try {
-        zmq::socket_t socket(context_, zmq::socket_type::dealer);
+        FS_TRY(ZmqReceiver::Dealer dealer, dealerFor(endpoint, role));
+        zmq::socket_t& socket = dealer.socket;
         setPeerLimits(socket, PeerBounds{});
         // Without a connection messages are dropped, not hoarded until they are out of date.
         socket.set(zmq::sockopt::immediate, true);
-        socket.set(zmq::sockopt::reconnect_ivl, kRetryMillis);
+        socket.set(zmq::sockopt::reconnect_ivl, dealer.guard ? kRetryMillisAtDoor : kRetryMillis);
         socket.set(zmq::sockopt::reconnect_ivl_max, kRetryMillisMax);
-        socket.connect(endpoint);
+        socket.connect(dealer.endpoint);
         zmq::pollitem_t writable{socket.handle(), 0, ZMQ_POLLOUT, 0};
         zmq::poll(&writable, 1, kFirstWait);
-        return receiver_->addDealer(std::move(socket), as, deliverTo);
+        if (const std::lock_guard lock(mutex_);
+            as.starts_with(kPeerPrefix) || names_.contains(as) || !dialed_.insert(as).second)
+            return Error{Errc::kBusy, "dial " + endpoint + ": the name " + as
+                                          + " is taken: choose another name"};
+        return receiver_->addDealer(std::move(dealer), as, deliverTo);
     } catch (const zmq::error_t& error) {
-        const std::lock_guard lock(mutex_);
-        dialed_.erase(as);
         return zmqError(error, "dial", endpoint);
     }
 }
 
-ZmqNetwork::ZmqNetwork()
+ZmqNetwork::ZmqNetwork(WireSecurity security)
 {
     try {
-        impl_ = std::make_unique<Impl>();
+        impl_ = std::make_unique<Impl>(std::move(security));
     } catch (const zmq::error_t& error) {
         startError_ = zmqError(error, "start", "the network");
     } catch (const std::system_error& error) {
@@ -352,10 +436,10 @@ Status ZmqNetwork::listen(const std::string& endpoint, const std::string& delive
 }
 
 Status ZmqNetwork::dial(const std::string& endpoint, const std::string& as,
-                        const std::string& deliverTo)
+                        const std::string& deliverTo, PeerRole role)
 {
     if (!impl_) return *startError_;
-    return impl_->dial(endpoint, as, deliverTo);
+    return impl_->dial(endpoint, as, deliverTo, role);
 }
 
 }  // namespace foreshard

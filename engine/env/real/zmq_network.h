@@ -6,17 +6,20 @@
 // most as many, and 256 MiB, wait on its strand; what is above is dropped. Between processes a
 // message is one part of at most 64 MiB; bigger ones are dropped. The peer does not learn the
 // sender's name: the listening side calls it "peer:<hex>", the dialing side calls the other one as
-// it chose. A peer that dials again gets a new "peer:" name. Peers are not authenticated: whoever
-// can reach the endpoint can talk, so ipc sockets are open to their owner only, and tcp is for this
-// machine's own address alone.
+// it chose. A peer that dials again gets a new "peer:" name. ipc sockets are open to their owner
+// only. With keys all tcp is encrypted, both sides prove who they are, and a peer's name has its
+// key (provenKey()); without them tcp is for this machine alone.
 //
 // Stop the strands before the destructor; it ends the receiver thread, closes the sockets, removes
 // the ipc files and ends the context. Errors of ZeroMQ never leave as exceptions.
 #include "engine/env/env.h"
+#include "engine/model/peer_key.h"
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace foreshard {
 
@@ -27,11 +30,21 @@ struct PeerBounds {
     int messagesMax = 10'000;                       // that ZeroMQ keeps for each peer, one way
     std::uint64_t waitingBytesOfOne = 128U << 20U;  // for their handler
     std::uint64_t waitingBytesOfAll = 256U << 20U;
+    std::vector<PeerRole> roles = {PeerRole::kControl};  // that are let in, with keys
+};
+
+struct WireSecurity {
+    std::string keys = {};  // a KeyFolder, read when tcp is used; empty: none
+    bool insecure = false;  // without keys, tcp of the loopback may be listened at
+    // Who was turned away, and why: every 10 s at most for each listed key, and for all the others
+    // together. Called on the network's thread; may be empty.
+    std::function<void(const std::string&)> refused = {};
 };
 
 class ZmqNetwork final : public Network {
 public:
-    ZmqNetwork();
+    ZmqNetwork() : ZmqNetwork(WireSecurity{}) {}
+    explicit ZmqNetwork(WireSecurity security);
     ~ZmqNetwork() override;
     ZmqNetwork(const ZmqNetwork&) = delete;
     ZmqNetwork& operator=(const ZmqNetwork&) = delete;
@@ -42,8 +55,8 @@ public:
     // To an opened name, a dialed name, or a "peer:<hex>" heard from.
     void send(const std::string& from, const std::string& to, SharedBytes message) override;
 
-    // Takes peers at "ipc://path", "tcp://127.0.0.1:port" (or another address of the
-    // loopback, in digits), "tcp://localhost:port" or "inproc://name".
+    // Takes peers at "ipc://path", "tcp://address:port" (in digits, "localhost" or "*") or
+    // "inproc://name".
     // What they send goes to the opened name `deliverTo`, from "peer:<hex>". An ipc file nobody
     // answers at is replaced; kBusy when somebody does or the port is taken.
     Status listen(const std::string& endpoint, const std::string& deliverTo,
@@ -51,8 +64,9 @@ public:
     // Messages to the name `as` go to whoever listens at `endpoint`; what comes back goes to
     // `deliverTo`, from `as`. Waits up to 250 ms for the peer, so that a first message is not
     // lost, and is ok without it: it is tried again every 50 ms to 1 s for ever. Messages sent
-    // while there is no connection are dropped.
-    Status dial(const std::string& endpoint, const std::string& as, const std::string& deliverTo);
+    // while there is no connection are dropped. With keys, the peer must have one of `role`.
+    Status dial(const std::string& endpoint, const std::string& as, const std::string& deliverTo,
+                PeerRole role = PeerRole::kControl);
 
 private:
     class Impl;

@@ -1,6 +1,9 @@
 #include "engine/env/real/zmq_receiver.h"
 
+#include "engine/base/hex.h"
 #include "engine/env/real/helper_thread.h"
+
+#include <zmq_addon.hpp>
 
 #include <algorithm>
 #include <array>
@@ -19,6 +22,8 @@ namespace foreshard {
 namespace {
 
 constexpr char kWakeAddress[] = "inproc://receiver/wake";
+constexpr char kZapAddress[] = "inproc://zeromq.zap.01";
+constexpr Nanos kDialAnew = 5s;
 constexpr std::uint32_t kForwardingMax = 10'000;
 constexpr std::int64_t kPeerMessageBytesMax = std::int64_t{64} << 20;
 constexpr std::uint64_t kBurstBytes = 8U << 20U;
@@ -30,32 +35,6 @@ constexpr std::uint64_t kMessageOverheadBytes = 256;  // of one that waits
 Bytes bytesOf(const zmq::message_t& message)
 {
     return {static_cast<const char*>(message.data()), message.size()};
-}
-
-std::string toHex(const Bytes& bytes)
-{
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    std::string text;
-    for (const char c : bytes) {
-        const auto byte = static_cast<unsigned char>(c);
-        text += kDigits[byte >> 4U];
-        text += kDigits[byte & 15U];
-    }
-    return text;
-}
-
-// Empty when `text` is not the hex form of anything.
-Bytes fromHex(std::string_view text)
-{
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    Bytes bytes;
-    for (std::size_t i = 0; i + 1 < text.size(); i += 2) {
-        const std::size_t high = kDigits.find(text[i]);
-        const std::size_t low = kDigits.find(text[i + 1]);
-        if (high == std::string_view::npos || low == std::string_view::npos) return {};
-        bytes += static_cast<char>(high << 4U | low);
-    }
-    return text.size() % 2 == 0 ? bytes : Bytes{};
 }
 
 }  // namespace
@@ -189,11 +168,47 @@ Status ZmqReceiver::addRouter(const std::string& endpoint, const std::string& de
     });
 }
 
-Status ZmqReceiver::addDealer(zmq::socket_t socket, const std::string& as,
-                              const std::string& deliverTo)
+Status ZmqReceiver::addSeat(const KeyedDoor& door, const std::string& inner,
+                            std::shared_ptr<DoorTally> tally)
 {
-    return runOnThread([this, &socket, &as, &deliverTo]() -> Status {
-        ports_.push_back({Kind::kDealer, as, deliverTo, std::move(socket)});
+    const auto add = [&]() -> Status {
+        if (std::ranges::count(ports_, Kind::kZap, &Port::kind) == 0) {
+            zmq::socket_t zap(context_, zmq::socket_type::rep);
+            zap.bind(kZapAddress);
+            ports_.push_back({Kind::kZap, kZapAddress, {}, std::move(zap)});
+        }
+        zmq::socket_t socket(context_, zmq::socket_type::dealer);
+        setPeerLimits(socket, door.bounds);
+        takeOwnProcessOnly(socket);
+        door.guard->protectListener(socket, inner);
+        socket.bind("ipc://@" + inner);
+        ports_.push_back(
+            {Kind::kSeat, inner, door.deliverTo, std::move(socket), door.queue, door.guard, tally});
+        return {};
+    };
+    try {
+        return runOnThread(add);
+    } catch (const zmq::error_t& error) {
+        return zmqError(error, "listen at", inner);
+    }
+}
+
+void ZmqReceiver::removeSeat(const std::string& inner)
+{
+    postWork([this, inner] {
+        const auto seat = std::ranges::find(ports_, inner, &Port::name);
+        drain(*seat);  // its last words
+        burstBytes_ += seat->tally->bytes;
+        ports_.erase(seat);
+        portsChanged_ = true;
+    });
+}
+
+Status ZmqReceiver::addDealer(Dealer dealer, const std::string& as, const std::string& deliverTo)
+{
+    return runOnThread([this, &dealer, &as, &deliverTo]() -> Status {
+        ports_.push_back({Kind::kDealer, as, deliverTo, std::move(dealer.socket), nullptr,
+                          std::move(dealer.guard), dealer.tally, dealer.endpoint});
         return {};
     });
 }
@@ -288,7 +303,7 @@ void ZmqReceiver::drain(Port& port)
 {
     try {
         for (int i = 0; i < kDrainMax; ++i) {
-            if (!receiveOne(port)) return;
+            if (!(port.kind == Kind::kZap ? answerZap(port.socket) : receiveOne(port))) return;
         }
     } catch (const zmq::error_t&) {
         return;  // a datagram network: what cannot be received is lost, the next poll goes on
@@ -309,16 +324,35 @@ bool ZmqReceiver::receiveOne(Port& port)
         more = part.more();
         ++count;
     }
-    if (count != (port.kind == Kind::kDealer ? 1U : 2U)) return true;
-    switch (port.kind) {
-        case Kind::kRouter:
-            deliverFromPeer(port, kPeerPrefix + toHex(bytesOf(parts[0])), bytesOf(parts[1]));
-            break;
-        case Kind::kDealer:
-            deliverToName(port.deliverTo, port.name, bytesOf(parts[0]));
-            break;
-    }
+    if (count != (port.kind == Kind::kRouter ? 2U : 1U)) return true;
+    if (port.tally) port.tally->bytes = 0;
+    if (port.kind == Kind::kRouter)
+        deliverFromPeer(port, bytesOf(parts[0]), parts[1]);
+    else if (port.kind == Kind::kSeat)
+        deliverFromPeer(port, port.name, parts[0]);
+    else if (!port.guard || port.guard->trustsDialed())
+        deliverToName(port.deliverTo, port.name, bytesOf(parts[0]));
     return true;
+}
+
+// False when nobody asks. The parts are those of rfc.zeromq.org/spec/27.
+bool ZmqReceiver::answerZap(zmq::socket_t& socket)
+{
+    constexpr std::size_t kId = 1;
+    constexpr std::size_t kDomain = 2;
+    constexpr std::size_t kKey = 6;
+    zmq::multipart_t request;
+    if (!request.recv(socket, ZMQ_DONTWAIT)) return false;
+    const std::string key = request.size() > kKey ? toHex(bytesOf(request[kKey])) : "";
+    const auto port = std::ranges::find(ports_, bytesOf(request[kDomain]), &Port::name);
+    const bool admitted = port != ports_.end() && port->guard && port->guard->admit(key);
+    // 300, "not now": the peer tries again, and its key may be allowed by then.
+    const std::array<std::string, 6> parts = {
+        "1.0", bytesOf(request[kId]), admitted ? "200" : "300", "", key, ""};
+    zmq::multipart_t reply;
+    for (const std::string& part : parts)
+        reply.addstr(part);
+    return reply.send(socket);
 }
 
 void ZmqReceiver::deliverToName(const std::string& name, std::string from, Bytes message)
@@ -326,16 +360,26 @@ void ZmqReceiver::deliverToName(const std::string& name, std::string from, Bytes
     if (const auto mailbox = lookup_(name)) mailbox->send(std::move(from), std::move(message));
 }
 
-void ZmqReceiver::deliverFromPeer(const Port& port, const std::string& from, Bytes message)
+void ZmqReceiver::deliverFromPeer(const Port& port, const Bytes& identity, zmq::message_t& body)
 {
+    burstBytes_ += body.size();
+    std::string from = kPeerPrefix + toHex(identity);
+    // All connections of a key share one bound.
+    const std::string sender = port.guard ? body.gets("User-Id") : from;
+    if (port.guard) {
+        port.tally->keyHash = std::hash<std::string>{}(sender);
+        const std::optional<PeerKey> peer = port.guard->admit(sender);
+        if (!peer) return;
+        from = provenName(from, *peer);
+    }
     const std::shared_ptr<ZmqMailbox> mailbox = lookup_(port.deliverTo);
-    burstBytes_ += message.size();
-    const std::uint64_t size = message.size() + from.size() + kMessageOverheadBytes;
-    if (!mailbox || !port.queue->take(from, size)) return;
-    mailbox->send(from, std::move(message),
-                  std::shared_ptr<void>(nullptr, [queue = port.queue, from, size](std::nullptr_t) {
-                      queue->give(from, size);
-                  }));
+    const std::uint64_t size = body.size() + from.size() + kMessageOverheadBytes;
+    if (!mailbox || !port.queue->take(sender, size)) return;
+    mailbox->send(
+        from, bytesOf(body),
+        std::shared_ptr<void>(nullptr, [queue = port.queue, sender, size](std::nullptr_t) {
+            queue->give(sender, size);
+        }));
 }
 
 void ZmqReceiver::giveMemoryBack()
@@ -356,24 +400,39 @@ void ZmqReceiver::giveMemoryBack()
         mallctl(what, nullptr, nullptr, nullptr, 0);
 }
 
+void ZmqReceiver::sendToDialed(Port& port, const Bytes& message)
+{
+    if (port.guard && !port.guard->trustsDialed()) return;
+    const auto now = std::chrono::steady_clock::now();
+    if (port.socket.send(zmq::buffer(message), zmq::send_flags::dontwait)) port.sent = now;
+    if (!port.guard || now - port.sent < kDialAnew) return;
+    // After an error of its protocol, which anybody on the way can cause, ZeroMQ gives up for ever.
+    port.sent = now;
+    zmq_disconnect(port.socket.handle(), port.dialed.c_str());
+    port.socket.connect(port.dialed);
+}
+
 void ZmqReceiver::forwardNow(const std::string& to, const Bytes& message)
 {
     const bool toPeer = to.starts_with(kPeerPrefix);
     const Bytes identity =
-        toPeer ? fromHex(std::string_view(to).substr(sizeof kPeerPrefix - 1)) : Bytes{};
+        toPeer ? fromHex(to.substr(0, to.find(' ')).substr(sizeof kPeerPrefix - 1)) : Bytes{};
     if (toPeer && identity.empty()) return;
+    const std::optional<PeerKey> peer = provenKey(to);
+    const auto leadsThere = [&](const Port& port) {
+        if (!toPeer) return port.kind == Kind::kDealer && port.name == to;
+        if (!peer) return port.kind == Kind::kRouter;
+        return port.kind == Kind::kSeat && port.name == identity && port.guard->holderOf(peer->key);
+    };
     for (Port& port : ports_) {
-        if (toPeer ? port.kind != Kind::kRouter : port.kind != Kind::kDealer || port.name != to)
-            continue;
+        if (!leadsThere(port)) continue;
         try {
+            if (!toPeer) return sendToDialed(port, message);
             constexpr auto kDontWait = zmq::send_flags::dontwait;
-            if (toPeer) {
-                const auto flags = kDontWait | zmq::send_flags::sndmore;
-                // Full: dropped. A router that does not know the peer throws, and the next is
-                // asked.
-                if (!port.socket.send(zmq::buffer(identity), flags)) return;
-            }
-            static_cast<void>(port.socket.send(zmq::buffer(message), kDontWait).has_value());
+            // Full: dropped. A router that does not know the peer throws, and the next is asked.
+            if (port.guard
+                || port.socket.send(zmq::buffer(identity), kDontWait | zmq::send_flags::sndmore))
+                static_cast<void>(port.socket.send(zmq::buffer(message), kDontWait).has_value());
             return;
         } catch (const zmq::error_t&) {
             continue;

@@ -2,6 +2,8 @@
 // The thread that owns the listening and the dialing sockets of a ZmqNetwork. Internal to
 // ZmqNetwork; the constructor throws zmq::error_t.
 #include "engine/env/env.h"
+#include "engine/env/real/curve_guard.h"
+#include "engine/env/real/door_tally.h"
 #include "engine/env/real/zmq_mailbox.h"
 #include "engine/env/real/zmq_network.h"
 
@@ -49,6 +51,19 @@ public:
     // Finds the mailbox of an opened name, or nothing. Called on the receiver thread.
     using Lookup = std::function<std::shared_ptr<ZmqMailbox>(const std::string& name)>;
 
+    struct KeyedDoor {
+        std::string deliverTo;
+        PeerBounds bounds;
+        std::shared_ptr<PeerQueue> queue;
+        std::shared_ptr<CurveGuard> guard;
+    };
+    struct Dealer {
+        zmq::socket_t socket;
+        std::string endpoint;  // that it is connected to
+        std::shared_ptr<CurveGuard> guard = nullptr;
+        std::shared_ptr<DoorTally> tally = nullptr;
+    };
+
     ZmqReceiver(zmq::context_t& context, Lookup lookup);
     ~ZmqReceiver();
     ZmqReceiver(const ZmqReceiver&) = delete;
@@ -57,23 +72,34 @@ public:
     // Any thread. Those with a Status wait for the receiver thread.
     Status addRouter(const std::string& endpoint, const std::string& deliverTo,
                      const PeerBounds& bounds);
-    Status addDealer(zmq::socket_t socket, const std::string& as, const std::string& deliverTo);
+    // A socket for one connection, at the abstract local socket `inner`. The peers of a router
+    // would choose their own names, and so could take each other's.
+    Status addSeat(const KeyedDoor& door, const std::string& inner,
+                   std::shared_ptr<DoorTally> tally);
+    void removeSeat(const std::string& inner);
+    Status addDealer(Dealer dealer, const std::string& as, const std::string& deliverTo);
     // Sends to a "peer:" or a dialed name; drops when 10000 or 256 MiB are already under
     // way to this thread.
     void forward(const std::string& to, SharedBytes message);
 
 private:
     enum class Kind : std::uint8_t {
+        kSeat,
         kRouter,
-        kDealer
+        kDealer,
+        kZap  // where ZeroMQ asks whether a key is let in
     };
     // A socket and what happens to its messages; receiver thread only.
     struct Port {
         Kind kind;
-        std::string name;  // endpoint of a router, name of a dealer
+        std::string name;  // endpoint of a router or seat, name of a dealer
         std::string deliverTo;
         zmq::socket_t socket;
-        std::shared_ptr<PeerQueue> queue = nullptr;  // of a router
+        std::shared_ptr<PeerQueue> queue = nullptr;  // of a router or seat
+        std::shared_ptr<CurveGuard> guard = nullptr;
+        std::shared_ptr<DoorTally> tally = nullptr;  // with a guard
+        std::string dialed = {};                     // endpoint of a dealer
+        std::chrono::steady_clock::time_point sent = std::chrono::steady_clock::now();
     };
     using Work = std::function<void()>;
 
@@ -83,9 +109,11 @@ private:
     void runWork();
     void drain(Port& port);
     bool receiveOne(Port& port);
+    bool answerZap(zmq::socket_t& socket);
+    static void sendToDialed(Port& port, const Bytes& message);
     void forwardNow(const std::string& to, const Bytes& message);
     void deliverToName(const std::string& name, std::string from, Bytes message);
-    void deliverFromPeer(const Port& port, const std::string& from, Bytes message);
+    void deliverFromPeer(const Port& port, const Bytes& identity, zmq::message_t& body);
     // After a burst from outside the memory of its messages goes back to the system.
     void giveMemoryBack();
 

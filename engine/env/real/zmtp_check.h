@@ -18,6 +18,7 @@ public:
     // What follows in the stream, cut anywhere. False once the connection is to be ended: an older
     // version, a message of several parts or over the limit, or no ZMTP at all.
     bool take(BytesView bytes);
+    void allow(std::uint64_t messageBytesMax) { messageBytesMax_ = messageBytesMax; }
 
 private:
     static constexpr std::size_t kGreetingBytes = 64;

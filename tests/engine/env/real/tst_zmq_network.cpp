@@ -282,7 +282,7 @@ void ZmqNetworkTest::peers_overIpc_talkBothWays()
 void ZmqNetworkTest::peers_overTcp_carryMegabytes()
 {
     StrandThread strand("test-net");
-    ZmqNetwork server;
+    ZmqNetwork server(WireSecurity{.insecure = true});
     ZmqNetwork client;
     Post atServer;
     QVERIFY(server.open("control", strand, atServer.handler()).ok());
@@ -366,7 +366,7 @@ void ZmqNetworkTest::listen_toWhatIsNoSocket_leavesItAlone()
 
 void ZmqNetworkTest::listen_withBadAddresses_saysWhy()
 {
-    ZmqNetwork network;
+    ZmqNetwork network(WireSecurity{.insecure = true});
     for (const char* endpoint :
          {"tcp://*:7070", "tcp://0.0.0.0:7070", "tcp://eth0:7070", "tcp://[::]:7070",
           "tcp://192.168.1.1:7070", "ws://*:7070", "tcp://", "nonsense", "ftp://127.0.0.1:1",
