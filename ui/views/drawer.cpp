@@ -167,8 +167,11 @@ std::vector<DrawerRow> Drawer::rowsOf(Tab tab) const
 void Drawer::refresh()
 {
     showCounts();
-    // Rows never move under the pointer.
-    if (isOpen() && !table_->viewport()->underMouse()) showRows();
+    // Rows never move under the pointer. Below them it is left by the click that opens the drawer.
+    const QWidget& rows = *table_->viewport();
+    const bool aimedAt = !rows_.empty() && rows.underMouse()
+                         && table_->indexAt(rows.mapFromGlobal(QCursor::pos())).isValid();
+    if (!aimedAt) showRows();
 }
 
 void Drawer::showCounts()

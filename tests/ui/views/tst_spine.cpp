@@ -498,6 +498,20 @@ private Q_SLOTS:
         QCOMPARE(auditRows(snapshot, history, {}).size(), std::size_t{1});
     }
 
+    void emptyDrawer_fills_alsoUnderThePointer()
+    {
+        Stage stage;
+        stage.bench.run(5);
+        stage.drawer.open(Drawer::kAlerts);
+        const auto* table = stage.drawer.findChild<QTableView*>();
+        const auto first = [table] { return table->model()->index(0, 1).data().toString(); };
+        QCOMPARE(first(), QStringLiteral("Nothing here."));
+        table->viewport()->setAttribute(Qt::WA_UnderMouse);
+        stage.bench.bridge.killNode({1});
+        stage.bench.run(3);
+        QTRY_VERIFY(first() != u"Nothing here.");
+    }
+
     void audit_hasWhatAScenarioDoes()
     {
         ClusterSnapshot snapshot;
