@@ -124,6 +124,7 @@ Status benchEachOperator(Bench& bench)
         << "columns = {{sum = 0}} numbers = {'value'} function apply(state, record) state.sum = "
            "state.sum + record.value end";
     const std::pair<std::string, std::string> operators[] = {
+        {"own", bench.options.ownOperator},  // first: it may be refused
         {"where_and_let", "aggregate"},
         {"tumbling", "window:tumbling?size=10s"},
         {"sliding", "window:sliding?size=60s&every=10s"},
@@ -133,8 +134,7 @@ Status benchEachOperator(Bench& bench)
         {"topk_of", "topk?k=3&of=value"},
         {"distinct", "distinct?of=value"},
         {"dedup", "dedup?within=10s"},
-        {"join", "join?within=1s&select=a.value,b.value"},
-        {"own", bench.options.ownOperator}};
+        {"join", "join?within=1s&select=a.value,b.value"}};
     for (const auto& [name, text] : operators) {
         if (text.empty()) continue;
         for (std::uint32_t i = 0; i < bench.options.rounds; ++i) {
