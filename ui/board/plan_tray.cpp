@@ -130,7 +130,7 @@ QVariant PlanTableModel::data(const QModelIndex& index, int role) const
         case kState:
             return row.state;
         case kActor:
-            return row.actor;
+            return row.actor.section(QStringLiteral(" (key "), 0, 0);  // the audit has that
         case kTime:
             return utcCell(row.wallMs).section(QLatin1Char(' '), 1).left(8);
         default:
