@@ -87,13 +87,13 @@ void noteSplits(std::map<ShardId, ShardReplay>& replays, const AssignmentState& 
         for (const auto& [id, shard] : *all) {
             const auto own = replays.find(id);
             const auto parent = replays.find(shard.parent.shard);
-            if (!shard.parent.there() || own == replays.end()) continue;
-            const std::optional<Offset> begin = own->second.noteSplitOff();
+            if (!shard.parent.there()) continue;
+            const Offset begin = own == replays.end() ? 0 : own->second.noteSplitOff();
             const auto owner = assignment.shards.find(shard.parent.shard);
             const bool newest =
                 owner != assignment.shards.end() && owner->second.slotsSince == shard.parent.since;
-            if (begin && !newest && parent != replays.end())
-                parent->second.noteGiven(shard.parent.since, *begin);
+            if (!newest && parent != replays.end())
+                parent->second.noteGiven(shard.parent.since, begin);
         }
     }
 }

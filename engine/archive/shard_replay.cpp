@@ -90,12 +90,11 @@ Result<std::unique_ptr<KeyedState>> ShardReplay::load(Disk& disk,
     return state;
 }
 
-std::optional<Offset> ShardReplay::noteSplitOff()
+Offset ShardReplay::noteSplitOff()
 {
-    for (const CheckpointInfo& info : manifest_.of(shard_))
-        if (info.n == 0) return info.offset;
-    lacksFirst_ = true;
-    return std::nullopt;
+    const std::vector<CheckpointInfo>& list = manifest_.of(shard_);
+    lacksFirst_ = std::ranges::count(list, FrameNo{0}, &CheckpointInfo::n) == 0;
+    return list.empty() ? 0 : std::ranges::min(list, {}, &CheckpointInfo::offset).offset;
 }
 
 Offset ShardReplay::end() const

@@ -69,8 +69,9 @@ public:
     // At that epoch of its slots a part of its state went to another shard, which has had it from
     // `begin` on: nothing older leads beyond that.
     void noteGiven(Epoch since, Offset begin) { given_.push_back({since, begin}); }
-    // It was split off: what it began with must be known. Gives the offset of that, if it is.
-    std::optional<Offset> noteSplitOff();
+    // It began with keys of another shard. Gives from which offset on a checkpoint may have them:
+    // that of its oldest one; 0 when it has none any more, since a third shard has its state then.
+    Offset noteSplitOff();
     // Behind the last record that is known here.
     Offset end() const;
     // Is there anything that the shard has begun with or saved by then?
