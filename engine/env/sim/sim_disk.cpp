@@ -303,6 +303,11 @@ void SimDisk::dropUnissued(AppendStream& stream)
     std::uint64_t end = appends[stream.underWay - 1].end;
     const std::uint64_t begin = appends.front().begin;
     if (random_.chance(500)) end = begin + random_.below(end - begin + 1);
+    // The file may have been opened again meanwhile: what was synced through that stays.
+    std::uint64_t durable = file.content.size();
+    for (auto range = file.unsynced.rbegin(); range != file.unsynced.rend(); ++range)
+        if (range->end == durable) durable = range->begin;
+    end = std::max(end, durable);
     if (end < file.content.size()) file.content.resize(end);
     std::erase_if(file.unsynced, [&](const auto& range) { return range.begin >= end; });
     for (auto& range : file.unsynced)
