@@ -108,6 +108,13 @@ bool RunningProgram::stopped() const
     return text.mid(text.lastIndexOf(')') + 2, 1) == "T";
 }
 
+bool RunningProgram::signalWaits() const
+{
+    QFile status(QStringLiteral("/proc/%1/status").arg(pid()));
+    if (!running() || !status.open(QIODevice::ReadOnly)) return false;
+    return !status.readAll().contains("ShdPnd:\t0000000000000000");
+}
+
 bool RunningProgram::waitForError(const QByteArray& text, int milliseconds)
 {
     const QDeadlineTimer deadline(milliseconds);

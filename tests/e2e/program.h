@@ -42,6 +42,8 @@ public:
     void send(int signal);
     // Is it stopped by a signal right now?
     bool stopped() const;
+    // Has it yet to take a signal that was sent?
+    bool signalWaits() const;
     // True when it ended within `milliseconds`.
     bool waitForEnd(int milliseconds);
     // True when it said so on standard error within `milliseconds`.

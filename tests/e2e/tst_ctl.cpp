@@ -493,7 +493,9 @@ void CtlTest::secondSigterm_endsAtOnceAndARestartCompletes()
         arguments + QStringList{QStringLiteral("--operator"), QStringLiteral("work?scale=100")});
     QVERIFY(!slow.waitForEnd(1'500));
     slow.terminate();
-    if (!slow.waitForEnd(300)) slow.terminate();
+    // Signals within 300 ms of the one that the program has taken count as that one.
+    QVERIFY(eventually([&slow] { return !slow.signalWaits(); }));
+    if (!slow.waitForEnd(1'000)) slow.terminate();
     QElapsedTimer clock;
     clock.start();
     QVERIFY(slow.waitForEnd(5'000));
