@@ -129,12 +129,36 @@ Status startInside(const ui::SavedCluster& cluster, Backend& backend)
     return {};
 }
 
+// Of several with one name, the one that was used last.
+std::optional<ui::SavedCluster> profileNamed(const QString& name)
+{
+    for (const ui::SavedCluster& cluster : ui::savedClusters())
+        if (ui::titleOf(cluster) == name) return cluster;
+    return std::nullopt;
+}
+
+QString unknownProfile(const QString& name)
+{
+    QStringList names;
+    for (const ui::SavedCluster& cluster : ui::savedClusters())
+        names << ui::titleOf(cluster);
+    return QStringLiteral("no saved cluster is called '%1': %2")
+        .arg(name, names.isEmpty() ? QStringLiteral("the start page saves them")
+                                   : QStringLiteral("give one of ") + names.join(u", "));
+}
+
 // What the options name; nothing: somebody is to be asked.
 std::optional<ui::SavedCluster> namedCluster(const QCommandLineParser& parser)
 {
     const ui::ClusterMode mode = parser.isSet(QStringLiteral("read-only"))
                                      ? ui::ClusterMode::kReadOnly
                                      : ui::ClusterMode::kFree;
+    if (parser.isSet(QStringLiteral("profile"))) {
+        std::optional<ui::SavedCluster> saved =
+            profileNamed(parser.value(QStringLiteral("profile")));
+        if (saved && mode == ui::ClusterMode::kReadOnly) saved->mode = mode;
+        return saved;
+    }
     for (const auto& [option, kind] : {std::pair{QStringLiteral("open"), ui::ClusterKind::kOpen},
                                        {QStringLiteral("connect"), ui::ClusterKind::kConnect}}) {
         if (parser.isSet(option)) return ui::SavedCluster{kind, parser.value(option), {}, mode};
@@ -291,9 +315,12 @@ QString wrongOption(const QCommandLineParser& parser)
     if (!parser.positionalArguments().isEmpty())
         return QStringLiteral("unexpected '%1'").arg(parser.positionalArguments().constFirst());
     int clusters = 0;
-    for (const char* name : {"demo", "open", "connect"})
+    for (const char* name : {"demo", "open", "connect", "profile"})
         clusters += parser.isSet(QLatin1String(name)) ? 1 : 0;
-    if (clusters > 1) return QStringLiteral("give one of --demo, --open and --connect");
+    if (clusters > 1) return QStringLiteral("give one of --demo, --open, --connect and --profile");
+    const QString profile = parser.value(QStringLiteral("profile"));
+    if (parser.isSet(QStringLiteral("profile")) && !profileNamed(profile))
+        return unknownProfile(profile);
     bool isNumber = false;
     const double after = parser.value(QStringLiteral("after")).toDouble(&isNumber);
     if (!isNumber || !(after >= 0 && after <= 86'400))
@@ -307,7 +334,8 @@ QString wrongOption(const QCommandLineParser& parser)
 
 int usage(const QString& what)
 {
-    std::fprintf(stderr, "foreshard-console: %s: see --help\n", qPrintable(what));
+    std::fprintf(stderr, "foreshard-console: %s: see --help\n",
+                 printable(what.toStdString()).c_str());
     return 2;
 }
 
@@ -380,7 +408,8 @@ Status Console::open(ui::SavedCluster cluster)
     ui::MainWindow::Options options = showing_.options;
     options.cluster = cluster;
     ui::MainWindow& view = window_->add(*backend.bridge, options);
-    if (options.persist) ui::saveCluster(cluster);
+    // To look only this once changes nothing of what was saved.
+    if (options.persist) ui::saveCluster(ui::asRemembered({cluster.kind, cluster.where}));
     if (options.persist && cluster.kind == ui::ClusterKind::kDemo) offerTour(view);
     QObject::connect(&view, &ui::MainWindow::startRequested, &view, [this] { ask(window_.get()); });
     QObject::connect(&view, &ui::MainWindow::connectRequested, &view,
@@ -406,6 +435,8 @@ bool Console::ask(QWidget* parent)
         page.showProblem(problem);
         if (page.exec() != QDialog::Accepted || !page.chosen()) return false;
         const Status status = open(*page.chosen());
+        if (status.ok() && showing_.options.persist)
+            ui::saveCluster(ui::asRemembered(*page.chosen()));
         if (status.ok()) return true;
         problem = ui::engineText(status.error().message);
     }

@@ -1,0 +1,6 @@
+if(TARGET foreshard-console)
+    add_test(NAME tst_console_options
+        COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tst_console_options.py -v)
+    set_tests_properties(tst_console_options PROPERTIES TIMEOUT 180 ENVIRONMENT
+        "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/operators")
+endif()
