@@ -109,6 +109,14 @@ public:
     Status check(int i) const;
 
 private:
+    // IS DISTINCT FROM is IS NOT, and IS NOT DISTINCT FROM is IS.
+    void shortenDistinct();
+    // The bracket opens the list of an IN, and one of its members is a text.
+    bool listsText(int open) const;
+    // The BETWEEN whose AND token i is; -1: there is none.
+    int betweenOf(int i) const;
+    // The value that these tokens make is compared with a number as it is written.
+    bool isBesideNumber(int first, int last) const;
     // By the comparison on one side of token i; `step` is 1 or -1.
     FieldUse comparedAs(int i, int step) const;
     // The bracket, CASE or END around token i on that side; -1 or size(): there is none.
@@ -128,11 +136,69 @@ Status Tokens::read(BytesView text)
         FS_TRY(all_.emplace_back(), firstToken(text.substr(at)));
         open += all_.back().is(" ( ") ? 1 : all_.back().is(" ) ") ? -1 : 0;
     }
+    shortenDistinct();
     if (size() > kTokensMax)
         return Error{Errc::kInvalid, "it has more than 5000 parts: give some of them a --let"};
     if (open != 0) return Error{Errc::kInvalid, "its brackets are no pairs: count them"};
     if (all_.empty()) return Error{Errc::kInvalid, "it is empty: give one like total > 100"};
     return {};
+}
+
+void Tokens::shortenDistinct()
+{
+    const Tokens& at = *this;
+    for (int i = 0; i < size() && size() <= kTokensMax; ++i) {
+        const bool same = at[i + 1].is(" not ");
+        const int distinct = i + (same ? 2 : 1);
+        if (!at[i].is(" is ") || !at[distinct].is(" distinct ") || !at[distinct + 1].is(" from "))
+            continue;
+        const auto behind = all_.erase(all_.begin() + i + 1, all_.begin() + distinct + 2);
+        if (!same) all_.insert(behind, Token{Token::kWord, "NOT", "not"});
+    }
+}
+
+bool Tokens::listsText(int open) const
+{
+    const Tokens& at = *this;
+    if (!at[open - 1].is(" in ") || !at[open].is(" ( ")) return false;
+    for (int i = open; i < size() && !at[i].is(" ) ");) {
+        if (at[i].is(" ( , ") && (at[i + 1].kind == Token::kText || givesText(i + 1))) return true;
+        ++i;
+        if (at[i].is(" ( case ")) i = around(i, 1) + 1;
+    }
+    return false;
+}
+
+int Tokens::betweenOf(int i) const
+{
+    const Tokens& at = *this;
+    if (!at[i].is(" and ")) return -1;
+    while (--i >= 0 && !at[i].is(" and or ( case ")) {
+        if (at[i].is(" between ")) return i;
+        if (at[i].is(" ) end ")) i = around(i, -1);
+    }
+    return -1;
+}
+
+bool Tokens::isBesideNumber(int first, int last) const
+{
+    const Tokens& at = *this;
+    while (at[first - 1].is(" ( ") && at[last + 1].is(" ) ")
+           && (at[first - 2].kind != Token::kWord || at[first - 2].is(kKeywords))) {
+        --first;
+        ++last;
+    }
+    if (at[first - 1].is(kArithmetic) || at[last + 1].is(kArithmetic)) return false;
+    const auto compared = [&at](int i, int step) {
+        i += at[i + step].is(" not ") ? 2 * step : step;
+        if ((!at[i].is(kOrder) && !at[i].is(kEquality)) || (step < 0 && at[i].is(" when ")))
+            return false;
+        do
+            i += step;
+        while (at[i].is(step > 0 ? " ( not - + " : " not "));
+        return at[i].kind == Token::kNumber && !at[i + step].is(" || ");
+    };
+    return compared(last, 1) || compared(first, -1);
 }
 
 bool Tokens::isField(int i) const
@@ -150,6 +216,7 @@ FieldUse Tokens::comparedAs(int i, int step) const
     if (at[i].is(kOnTexts)) return FieldUse::kText;
     const bool order = at[i].is(kOrder);
     if ((!order && !at[i].is(kEquality)) || (step < 0 && at[i].is(" when "))) return FieldUse::kAny;
+    if (step > 0 && listsText(i + 1)) return FieldUse::kText;
     do
         i += step;
     while (at[i].is(" ( not - + "));
@@ -176,6 +243,7 @@ FieldUse Tokens::useOf(int first, int last) const
     const bool chosen = before.is(" then else ") && behind.is(" when else end ");
     for (const FieldUse use : {comparedAs(last, 1), comparedAs(first, -1)})
         if (use != FieldUse::kAny && !chosen) return use;
+    if (const int between = betweenOf(first - 1); between >= 0) return comparedAs(between + 1, -1);
     if (behind.is(" as ") && at[last + 2].is(" text ")) return FieldUse::kText;
     const int open = around(first, -1);
     const int close = around(last, 1);
@@ -183,6 +251,7 @@ FieldUse Tokens::useOf(int first, int last) const
     if (before.is(" and or not when ") || behind.is(" and or ")) return FieldUse::kNumberOrText;
     if (!before.is(" ( , ") || !behind.is(" , ) ")) return FieldUse::kAny;
     const Token& function = at[open - 1];
+    if (listsText(open)) return FieldUse::kText;
     if (function.is(kOfNumbers)) return FieldUse::kNumber;
     if (function.is(kOfTexts)) return FieldUse::kText;
     if (function.is(" iif ") && first == open + 1) return FieldUse::kNumberOrText;
@@ -216,9 +285,7 @@ Status Tokens::check(int i) const
     if (call && token.is(" min max ") && at[i + 3].is(" ) "))
         return wrong(
             "takes two arguments or more here, of one row: that of many rows is for --agg");
-    if (const int end = givesText(i) ? around(i + 1, 1) : size();
-        (at[end + 1].is(kOrder) || at[end + 1].is(kEquality)) && at[end + 2].kind == Token::kNumber
-        && !at[i - 1].is(kArithmetic))
+    if (givesText(i) && isBesideNumber(i, around(i + 1, 1)))
         return wrong(
             "gives a text, and is compared with a number: put the number in single quotes, or "
             "write CAST(... AS INTEGER)");
