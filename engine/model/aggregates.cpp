@@ -73,6 +73,8 @@ Result<AggregateCall> parseCall(BytesView text, AggregateList& list)
         if (bracket == text.size()) return call;
         return wrong(text, "count takes no field, it counts the records of the key");
     }
+    if (!text.ends_with(')') && text.find(')') != BytesView::npos)
+        return wrong(text, "a column is named as its function is written, and takes no alias");
     if (bracket == text.size() || !text.ends_with(')')) return wrong(text, "it needs a field");
     BytesView inside = text.substr(bracket + 1, text.size() - bracket - 2);
     const std::optional<std::string> field = takeField(inside);

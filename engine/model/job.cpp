@@ -353,6 +353,8 @@ Result<Job> jobOf(const StreamSchema& schema)
     for (OperatorPlan& plan : job.operators) {
         plan.aggregates.numbers = job.fields.numbers;
         plan.aggregates.texts = job.fields.texts;
+        // The end of a source moves the time on by so much, which must make no row too old.
+        if (plan.keepMs != 0 && plan.keepMs != kNeverMs) plan.keepMs += job.reachMs();
     }
     return job;
 }
