@@ -43,10 +43,10 @@ void QuarantineCore::written(std::uint64_t number, const Status& status, Effects
 
 void QuarantineCore::stopFull(const DeadLetter& letter, Effects& effects)
 {
-    stopAt(
-        letter,
-        "the dead-letter log holds as many records as it may: correct the operator and start again",
-        effects);
+    stopAt(letter,
+           "the dead-letter log holds as many records as it may: correct the operator and start "
+           "again, a changed script or plug-in with another --data",
+           effects);
 }
 
 void QuarantineCore::stopAt(const DeadLetter& letter, const std::string& why, Effects& effects)

@@ -216,7 +216,7 @@ void KeyedState::apply(const RecordView& record, std::uint64_t hash, RowTaker* r
     if (rowBytes_ > kRowBytesMax)
         throw std::length_error(
             "it and the records beside it put out more than 24 MiB: give a finer key, a shorter "
-            "span, or select fewer fields");
+            "span or a lower --rate, or select fewer fields");
 }
 
 std::size_t KeyedState::passTime(std::int64_t timeMs, Offset offset, RowTaker* rows,

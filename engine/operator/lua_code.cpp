@@ -18,6 +18,7 @@ namespace {
 // Of one record, and of loading.
 constexpr int kStepsMax = 10'000'000;
 constexpr std::size_t kAllocatedMax = 64U << 20U;
+constexpr std::size_t kLeftOverMax = 1U << 20U;
 constexpr char kTooManySteps[] =
     "the script takes more than 10 million steps: look for a loop without an end";
 constexpr char kTooMuchMemory[] =
@@ -207,6 +208,8 @@ Status Interpreter::apply(const ForeshardCall& call)
 {
     call_ = &call;
     lua_settop(lua_, kTry);
+    // A string that is still there costs nothing: what a record may do would depend on the last.
+    if (allocated_ > kLeftOverMax) lua_gc(lua_, LUA_GCCOLLECT, 0);
     lua_pushvalue(lua_, kCall);
     return run();
 }

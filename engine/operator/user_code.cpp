@@ -139,6 +139,9 @@ ForeshardText UserCall::copy(const ForeshardCall* call, const char* data, std::s
         // A wild size is the record's failure, and must not look like a machine without memory.
         if (size > FORESHARD_TEXT_BYTES_MAX)
             throw std::length_error("it copies a text of more than 1 MiB: keep less");
+        constexpr std::size_t kCopiedBytesMax = 64U << 20U;
+        if ((self.copiedBytes_ += size) > kCopiedBytesMax)
+            throw std::length_error("it copies more than 64 MiB for one record: copy less");
         if (size > 0) return textOf(self.copies_.emplace_front(data, size));
     } catch (const std::exception&) {
         self.failure_ = std::current_exception();

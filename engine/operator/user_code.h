@@ -64,6 +64,7 @@ private:
     std::forward_list<Bytes> copies_;
     std::vector<std::vector<Cell>> rows_;
     std::size_t rowBytes_ = 0;
+    std::size_t copiedBytes_ = 0;
     std::exception_ptr failure_;
 };
 

@@ -89,7 +89,7 @@ typedef struct ForeshardCall {
     // A value for each column: assign to them. Never write through a text's pointer. Texts are read
     // after you have returned, so assign literals, (parts of) texts of this call, or a copy().
     ForeshardValue* state;
-    // A copy that the engine frees, of a text in a buffer of your own.
+    // A copy that the engine frees, of a text in a buffer of your own; 64 MiB in all for a record.
     ForeshardText (*copy)(const struct ForeshardCall* call, const char* data, size_t size);
     // Puts a row out to the --sink, if there is one: a value for each column, copied at once.
     // `state` is such a row.
