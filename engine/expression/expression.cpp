@@ -116,7 +116,8 @@ Status Expression::prepare()
 }
 
 RejectReason Expression::evaluate(std::span<const FieldText> row,
-                                  std::span<const std::size_t> places, bool dashIsZero)
+                                  std::span<const std::size_t> places, bool dashIsZero,
+                                  std::span<const FieldText> numbers)
 {
     sqlite3_stmt* const statement = prepared_->statement.get();
     sqlite3_reset(statement);
@@ -124,7 +125,7 @@ RejectReason Expression::evaluate(std::span<const FieldText> row,
     int index = 0;
     int former = SQLITE_NULL;
     for (const auto& [field, use, likeFormer, marker] : statement_.parameters) {
-        FieldText text = row[places[field]];
+        const FieldText text = row[places[field]];
         ++index;
         if (!text) {
             mayBeNull = true;
@@ -132,10 +133,11 @@ RejectReason Expression::evaluate(std::span<const FieldText> row,
             sqlite3_bind_null(statement, index);
             continue;
         }
-        if (dashIsZero && use == FieldUse::kNumber && text == "-") text = "0";
+        BytesView number = numbers.empty() ? *text : *numbers[places[field]];
+        if (dashIsZero && use == FieldUse::kNumber && number == "-") number = "0";
         const bool marked = !marker.empty() && text == marker;
         const int type =
-            !marked && bindNumber(statement, index, *text, use) ? SQLITE_FLOAT : SQLITE_TEXT;
+            !marked && bindNumber(statement, index, number, use) ? SQLITE_FLOAT : SQLITE_TEXT;
         const bool unlike = likeFormer && former != SQLITE_NULL && former != type;
         former = type;
         if (unlike || (type == SQLITE_TEXT && use == FieldUse::kNumber && !marked))
@@ -159,6 +161,12 @@ bool Expression::holds()
     sqlite3_stmt* const statement = prepared_->statement.get();
     return (sqlite3_column_type(statement, 0) == SQLITE_TEXT && text() == "true")
            || sqlite3_column_double(statement, 0) != 0;
+}
+
+bool Expression::isNumber() const
+{
+    const int type = sqlite3_column_type(prepared_->statement.get(), 0);
+    return type == SQLITE_INTEGER || type == SQLITE_FLOAT;
 }
 
 FieldText Expression::text()

@@ -30,12 +30,14 @@ public:
     // The names that it uses, each once.
     const std::vector<std::string>& fields() const { return statement_.fields; }
     // Field i is `row[places[i]]`. `dashIsZero`: as a number, as web servers write it.
+    // `numbers`: the same row for where a field is taken as a number, if that is written otherwise.
     // kMixedTypes, kNoValue, kExpressionFailed: there is no answer.
     RejectReason evaluate(std::span<const FieldText> row, std::span<const std::size_t> places,
-                          bool dashIsZero = false);
+                          bool dashIsZero = false, std::span<const FieldText> numbers = {});
     // The answer, until the next one. A number is written so that it reads back the same.
     bool holds();
     FieldText text();
+    bool isNumber() const;
 
 private:
     struct Prepared;

@@ -37,8 +37,13 @@ std::string delimiterAdvice(const std::vector<std::string>& names)
 
 class CsvFormat final : public RecordFormat {
 public:
-    CsvFormat(const StreamSchema& schema, const Dialect& dialect, ValueFields values)
-        : schema_(schema), dialect_(dialect), syntax_(dialect), values_(std::move(values))
+    CsvFormat(const StreamSchema& schema, std::vector<std::string> keyFields,
+              const Dialect& dialect, ValueFields values)
+        : schema_(schema),
+          keyFields_(std::move(keyFields)),
+          dialect_(dialect),
+          syntax_(dialect),
+          values_(std::move(values))
     {
     }
 
@@ -65,6 +70,7 @@ private:
     Status findValues(const std::vector<std::string>& names);
 
     StreamSchema schema_;
+    std::vector<std::string> keyFields_;
     Dialect dialect_;
     CsvSyntax syntax_;
     Bytes header_;  // its line, where no row could look the same
@@ -74,6 +80,7 @@ private:
     Column value_;  // the first number
     ValueFields values_;
     std::vector<std::size_t> valueColumns_;  // of values_
+    std::vector<bool> ofKey_;                // likewise
     std::vector<CsvField> fields_;           // of the row being parsed
 };
 
@@ -202,9 +209,11 @@ Result<CsvFormat::Column> CsvFormat::find(const std::string& wanted,
 Status CsvFormat::findValues(const std::vector<std::string>& names)
 {
     valueColumns_.clear();
+    ofKey_.clear();
     for (std::size_t i = 0; i < values_.count(); ++i) {
         FS_TRY(const Column column, find(values_.name(i), names));
         valueColumns_.push_back(*column);
+        ofKey_.push_back(values_.shapes() && std::ranges::count(keyFields_, values_.name(i)) > 0);
     }
     return {};
 }
@@ -293,7 +302,9 @@ RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& ou
     if (values_.plain()) return readValue(syntax_.text(fields_[*value_], out.arena), record.value);
     return values_.read(record, out, [&](std::size_t i) -> std::optional<BytesView> {
         const CsvField& field = fields_[valueColumns_[i]];
-        if (!field.quoted && trimmed(field.text).empty()) return std::nullopt;
+        // Blanks are a key of their own, as they are where no row is shaped.
+        const BytesView written = ofKey_[i] ? field.text : trimmed(field.text);
+        if (!field.quoted && written.empty()) return std::nullopt;
         return syntax_.text(field, out.arena);
     });
 }
@@ -304,7 +315,8 @@ Result<std::unique_ptr<RecordFormat>> makeCsvFormat(const StreamSchema& schema, 
 {
     FS_TRY(ValueFields values, ValueFields::of(schema, source, EmptyFields::kEmptyText));
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
-    auto format = std::make_unique<CsvFormat>(schema, dialect, std::move(values));
+    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
+    auto format = std::make_unique<CsvFormat>(schema, keyFieldsOf(own), dialect, std::move(values));
     if (!format->hasHeader()) FS_TRY_STATUS(format->takeColumns(dialect.columns));
     return {std::move(format)};
 }

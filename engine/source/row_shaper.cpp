@@ -85,11 +85,23 @@ std::size_t RowShaper::placeOf(const std::string& name, std::size_t lets)
     return lets_.size() + placeField(inputs_, name);
 }
 
+FieldText RowShaper::plainOf(FieldText text, ByteArena& arena) const
+{
+    if (!text) return text;
+    if (const FieldText plain = forms_.plainNumber(*text, arena)) return plain;
+    return parseNumber(*text) ? "no number" : text;
+}
+
 void RowShaper::makeNumbersPlain(ByteArena& arena)
 {
-    plainRow_ = row_;
+    plainRow_.resize(row_.size());
     for (std::size_t i = lets_.size(); i < row_.size(); ++i)
-        if (row_[i]) plainRow_[i] = forms_.plainNumber(*row_[i], arena).value_or(*row_[i]);
+        plainRow_[i] = plainOf(row_[i], arena);
+}
+
+RejectReason RowShaper::evaluate(Step& step)
+{
+    return step.expression.evaluate(row_, step.places, empty_ == EmptyFields::kDash, plainRow_);
 }
 
 RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
@@ -97,12 +109,13 @@ RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
     for (std::size_t i = 0; i < lets_.size(); ++i) {
         Step& let = lets_[i];
         if (let.forWhere != forWhere) continue;
-        const RejectReason reason =
-            let.expression.evaluate(operands(), let.places, empty_ == EmptyFields::kDash);
+        const RejectReason reason = evaluate(let);
         if (reason != RejectReason::kNone) return reason;
         row_[i] = let.expression.text();
         if (row_[i]) row_[i] = arena.store(*row_[i]);
-        operands()[i] = row_[i];
+        // A text is made of fields as they are written.
+        if (!plainRow_.empty())
+            plainRow_[i] = let.expression.isNumber() ? row_[i] : plainOf(row_[i], arena);
     }
     return RejectReason::kNone;
 }
@@ -113,8 +126,7 @@ RejectReason RowShaper::shape(RecordView& record, ByteArena& arena)
     if (!forms_.hasPlainNumbers()) makeNumbersPlain(arena);
     RejectReason reason = evaluateLets(true, arena);
     if (reason == kFine && where_) {
-        reason =
-            where_->expression.evaluate(operands(), where_->places, empty_ == EmptyFields::kDash);
+        reason = evaluate(*where_);
         if (reason == kFine && !where_->expression.holds()) return RejectReason::kFiltered;
     }
     if (reason == kFine) reason = evaluateLets(false, arena);
@@ -156,9 +168,7 @@ RejectReason RowShaper::readValues(RecordView& record, ByteArena& arena)
         if (i >= numbers_.size()) return at(texts_[i - numbers_.size()]);
         const FieldText text = at(numbers_[i]);
         if (empty_ == EmptyFields::kDash && text == "-") return FieldText("0");
-        const bool written = text && numbers_[i] >= lets_.size();
-        if (forms_.hasPlainNumbers() || !written || trimmed(*text).empty()) return text;
-        return FieldText(forms_.plainNumber(*text, arena).value_or("no number"));
+        return text && !plainRow_.empty() ? plainRow_[numbers_[i]] : text;
     });
 }
 

@@ -51,8 +51,9 @@ private:
     // In row_, for who comes behind so many lets.
     std::size_t placeOf(const std::string& name, std::size_t lets);
     FieldText at(std::size_t place) const { return place == kAbsent ? std::nullopt : row_[place]; }
-    // What expressions see.
-    std::vector<FieldText>& operands() { return forms_.hasPlainNumbers() ? row_ : plainRow_; }
+    RejectReason evaluate(Step& step);
+    // For plainRow_: what is a number only outside of the dialect is none.
+    FieldText plainOf(FieldText text, ByteArena& arena) const;
     void makeNumbersPlain(ByteArena& arena);
     RejectReason evaluateLets(bool forWhere, ByteArena& arena);
     RejectReason readKey(RecordView& record, ByteArena& arena);
@@ -62,8 +63,9 @@ private:
     std::vector<Step> lets_;
     std::optional<Step> where_;
     std::vector<std::string> inputs_;
-    std::vector<FieldText> row_;       // the lets, then the inputs
-    std::vector<FieldText> plainRow_;  // the same, with a point in its numbers and no groups
+    std::vector<FieldText> row_;  // the lets, then the inputs
+    std::vector<FieldText>
+        plainRow_;  // the same, with a point in its numbers and no groups; or empty
     FieldForms forms_;
     bool timeUnreadable_ = false;
     std::vector<std::size_t> key_, numbers_, texts_;
