@@ -15,13 +15,13 @@ using Millis = std::chrono::milliseconds;
 
 bool allDigits(BytesView text) { return text.find_first_not_of("0123456789") == BytesView::npos; }
 
-// Milliseconds of one unit; 0: the format is no unit.
-long double unitOf(const std::string& format)
+// Nanoseconds of one unit; 0: the format is no unit.
+std::int64_t unitOf(const std::string& format)
 {
-    return format == "s"    ? 1e3L
-           : format == "ms" ? 1
-           : format == "us" ? 1e-3L
-           : format == "ns" ? 1e-6L
+    return format == "s"    ? 1'000'000'000
+           : format == "ms" ? 1'000'000
+           : format == "us" ? 1000
+           : format == "ns" ? 1
                             : 0;
 }
 
@@ -54,6 +54,8 @@ Result<std::string> parserFormat(const std::string& format, bool yearGiven)
     if (letters.find_first_of("deDFs") == std::string::npos)
         return invalid(
             "it has no day: give auto, s, ms, us, ns, or a format such as '%d.%m.%Y %H:%M:%S'");
+    if (letters.find_first_of("mbBhDFs") == std::string::npos)
+        return invalid("it has no month: add %m or %b");
     if (letters.find_first_of("yYDFs") != std::string::npos) return made.substr(2);
     if (!yearGiven) return invalid("it has no year: say which one it is with --time-year");
     return made;
@@ -149,11 +151,7 @@ std::optional<std::int64_t> FieldForms::time(BytesView text) const
 std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesView text) const
 {
     constexpr long double kMillisMax = 1e15L;
-    if (const long double unit = unitOf(format); unit > 0) {
-        const std::optional<double> number = parseNumber(text);
-        if (!number || std::abs(*number * unit) > kMillisMax) return std::nullopt;
-        return std::llround(*number * unit);
-    }
+    if (const std::int64_t unit = unitOf(format); unit > 0) return epochMillis(text, unit);
     if (format == "auto") {
         const std::optional<WrittenTime> written = readTime(text);
         if (!written) return std::nullopt;

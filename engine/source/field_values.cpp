@@ -73,7 +73,7 @@ std::int64_t zoneMillis(Cursor& in)
 {
     const bool west = in.at('-');
     if (!in.accept('-')) in.expect('+');
-    const std::int64_t hours = in.number(2, 0, 23);
+    const std::int64_t hours = in.number(in.rest.size() == 1 ? 1 : 2, 0, 23);
     const bool colon = in.accept(':');
     const std::int64_t minutes = colon || !in.rest.empty() ? in.number(2, 0, 59) : 0;
     const std::int64_t millis = (hours * 60 + minutes) * 60'000;
@@ -101,7 +101,7 @@ void readClock(Cursor& in, Civil& civil, bool colon)
     civil.hour = in.number(2, 0, 24);
     if (colon) in.expect(':');
     civil.minute = in.number(2, 0, 59);
-    if (colon && !in.accept(':')) return;
+    if (colon ? !in.accept(':') : in.rest.empty() || !isDigit(in.rest.front())) return;
     civil.second = in.number(2, 0, 60);  // 60: a leap second reads as the next minute's first
     if (!in.accept('.') && !in.accept(',')) return;
     std::int64_t weight = 100;
@@ -158,6 +158,12 @@ std::optional<WrittenTime> parseMail(BytesView text)
     civil.year = in.number(4, 1, 9999);
     in.expect(' ');
     readClock(in, civil, true);
+    // RFC 2822, section 4.3. In other forms these names are those of other zones, too.
+    static constexpr std::pair<BytesView, int> kZones[] = {
+        {" UT", 0},   {" EDT", -4}, {" EST", -5}, {" CDT", -5}, {" CST", -6},
+        {" MDT", -6}, {" MST", -7}, {" PDT", -7}, {" PST", -8}};
+    for (const auto& [name, hours] : kZones)
+        if (in.ok && in.rest == name) return civil.toMillis(hours * 3'600'000);
     const std::optional<std::int64_t> zone = readZone(in);
     if (!in.ok || !in.rest.empty()) return std::nullopt;
     return civil.toMillis(zone);
@@ -188,6 +194,17 @@ std::optional<WrittenTime> parseIso(BytesView text)
     }
     if (!in.ok || !in.rest.empty()) return std::nullopt;
     return civil.toMillis(zone);
+}
+
+// As numbers these would lie in August 1970, in 1976, or around the year 2600.
+std::optional<WrittenTime> parseDigits(BytesView text)
+{
+    if (!text.starts_with("19") && !text.starts_with("20")) return std::nullopt;
+    const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
+    if (digits != 8 && digits != 12 && digits != 14 && digits != 17) return std::nullopt;
+    Bytes written(text);
+    if (digits == 17) written.insert(14, ".");
+    return parseIso(written.insert(8, digits == 8 ? "T0000" : "T"));
 }
 
 std::optional<WrittenTime> parseApache(BytesView text)
@@ -368,19 +385,34 @@ std::optional<WrittenTime> readTime(BytesView text)
     const bool parted = text.size() > 4 && (text[4] == '-' || text[4] == '/');
     const bool basic = text.size() > 8 && (text[8] == 'T' || text[8] == 't');
     if ((parted || basic) && isDigit(text[0])) return parseIso(text);
-    // As numbers these would lie in August 1970, or around the year 2600.
-    if ((text.size() == 8 || text.size() == 14)
-        && (text.starts_with("19") || text.starts_with("20"))) {
-        const Bytes clock(text.size() == 8 ? "000000" : text.substr(8));
-        if (const auto time = parseIso(Bytes(text.substr(0, 8)) + 'T' + clock)) return time;
-    }
+    if (const std::optional<WrittenTime> time = parseDigits(text)) return time;
     const std::optional<double> number = parseNumber(text);
     if (!number) return std::nullopt;
     const double size = std::abs(*number);
     if (size >= kNanosMax) return std::nullopt;
-    if (size >= kNanosFrom) return WrittenTime{std::llround(*number / 1e6)};
-    if (size >= kMicrosFrom) return WrittenTime{std::llround(*number / 1e3)};
-    return WrittenTime{std::llround(size >= kMillisFrom ? *number : *number * 1e3)};
+    const std::int64_t nanosEach = size >= kNanosFrom    ? 1
+                                   : size >= kMicrosFrom ? 1000
+                                   : size >= kMillisFrom ? 1'000'000
+                                                         : 1'000'000'000;
+    return WrittenTime{*epochMillis(text, nanosEach)};
+}
+
+std::optional<std::int64_t> epochMillis(BytesView text, std::int64_t nanosEach)
+{
+    constexpr long double kMillisMax = 1e15L;
+    text = withoutPlus(text);
+    // A double has no room for nanoseconds, and holds .123 s as a little less than that.
+    std::int64_t whole = 0;
+    const auto [end, error] = std::from_chars(text.begin(), text.end(), whole);
+    long double nanos = static_cast<long double>(whole) * nanosEach;
+    if (error != std::errc{} || end != text.end()) {
+        const std::optional<double> number = parseNumber(text);
+        if (!number) return std::nullopt;
+        nanos = std::round(static_cast<long double>(*number) * nanosEach / 1000) * 1000;
+    }
+    const long double ms = std::floor(nanos / 1'000'000);
+    if (std::abs(ms) > kMillisMax) return std::nullopt;
+    return static_cast<std::int64_t>(ms);
 }
 
 }  // namespace foreshard

@@ -32,11 +32,15 @@ RejectReason readValue(BytesView text, double& value);
 //   YYYYMMDDTHHMMSS[.f...] with the same behind,
 //   dd/Mon/yyyy:HH:MM:SS +zzzz (the Apache log's),
 //   [Day, ]dd Mon yyyy HH:MM[:SS] and a zone (RFC 2822, HTTP).
-// Of ISO 8601 also YYYYMMDD[HHMMSS], YYYY-Www-D, YYYY-DDD and 24:00; [Zone/Name] behind an offset
-// is ignored.
+// Of ISO 8601 also YYYYMMDD[HHMM[SS[mmm]]], YYYY-Www-D, YYYY-DDD and 24:00; [Zone/Name] behind an
+// offset is ignored.
 std::optional<std::int64_t> parseEventTime(BytesView text);
 
-// The same, for who knows the zone of times that name none.
+// A number of units since 1970, of which `nanosEach` are in one. What is less than a millisecond is
+// cut off, as it is of a written time. Nothing: it is no number, or beyond 30,000 years.
+std::optional<std::int64_t> epochMillis(BytesView text, std::int64_t nanosEach);
+
+// The same as parseEventTime(), for who knows the zone of times that name none.
 struct WrittenTime {
     std::int64_t ms = 0;
     bool local = false;  // it names no zone, and was read as UTC
