@@ -63,6 +63,10 @@ RowEnd findItemEnd(BytesView pending, ScanState& state, Beyond beyond)
         if (state.quoted) {
             if (c == '\\') ++at;
             state.quoted = c != '"' && c != '\n';
+            // A quote is missing: the objects of an array that this line opens are no items.
+            if (c == '\n' && state.depth > 0
+                && pending[pending.find_last_not_of(" \t\r\n", at)] == '[')
+                nest('[', state);
         } else if (state.depth > 0) {
             state.quoted = c == '"';
             // An object where a name belongs is the next item: this one lacks its end.

@@ -52,7 +52,24 @@ class Dialects(CountingTest):
                   "--delimiter", ";", "--decimal", ",", "--thousands", ".", "--null", "N/A",
                   "--where", "k != 'z' OR v > 0.6")
         self.assertEqual(self.sums(), {"1.000": -1234.5, "b": 0, "c": 15, "d": 1234567})
-        self.assertEqual(self.reasons(), [(6, "value-not-a-number"), (7, "value-not-a-number")])
+        self.assertEqual(self.reasons(), [(6, "mixed-types"), (7, "mixed-types")])
+        self.anew("csv", "k;v\na;1\nb;1\nx;1.5\ny;0.500\n", "--delimiter", ";", "--decimal", ",",
+                  "--thousands", ".")
+        self.assertEqual(self.reasons(), [(4, "value-not-a-number"), (5, "value-not-a-number")])
+
+    def test_expressions_keep_to_the_numbers_of_the_dialect(self):
+        german = ("--delimiter", ";", "--decimal", ",")
+        self.anew("csv", "k;v\na;$1.000\nb;$2,50\nc;1,234\n", *german, "--thousands", ".",
+                  "--let", "v=ltrim(v,'$')")
+        self.assertEqual(self.sums(), {"a": 1000, "b": 2.5, "c": 1.234})
+        for let, factor in ("v=v*2", 2), ("v=v", 1):
+            self.anew("csv", "k;v\na;1.000\nb;1,5\nc;1,50\n", *german, "--let", let)
+            self.assertEqual(self.sums(), {"b": 1.5 * factor, "c": 1.5 * factor})
+
+    def test_objects_within_a_damaged_json_item_are_no_items(self):
+        self.anew("json", '[\n{"k":1,"v":1},\n{"k":"b,"items":[\n{"k":8,"v":1},\n{"k":9,"v":1}],'
+                          '"v":1},\n{"k":2,"v":1}\n]')
+        self.assertEqual(self.sums(), {"1": 1, "2": 1})
 
     def test_bytes_are_recognised_and_go_on_where_they_stood(self):
         forms = [(lambda text, name=name: text.encode(name), mark, ())
@@ -133,6 +150,10 @@ class Dialects(CountingTest):
                       "2024-05-01T14:30+02:00[Europe/Paris]": noon, "05/01/2024 12:30": None,
                       "2024-04-30T24:00:00-12:30": noon, "2024-05-01 14:30 UTC+02": noon,
                       "20240501123000": noon, "20240501": "2024-05-01T00:00:00.000Z",
+                      "202405011230": noon, "20240501123000000": noon, "20240501T1230Z": noon,
+                      "20240501123000Z": noon, "Wed, 01 May 2024 07:30:00 EST": noon,
+                      "2024-05-01 14:30:00 GMT+2": noon, "1714566600.0009": noon,
+                      "1714566600000999999": noon, "1714566600.123": "2024-05-01T12:30:00.123Z",
                       "2024-05-01 14:30:00 +0200 CEST": noon}),
                 (berlin, {"2024-05-01 14:30": noon, "2024-05-01 12:30Z": noon, "1714566600": noon,
                           "2024-10-27 02:30:00.5": "2024-10-27T00:30:00.500Z"}),
@@ -158,7 +179,8 @@ class Dialects(CountingTest):
         for flag, value in (("--delimiter", "ab"), ("--delimiter", '"'), ("--thousands", "."),
                             ("--encoding", "none"), ("--time-zone", "Mars"), ("--columns", "k"),
                             ("--time-format", "%b %e"), ("--time-format", "%F %Z"),
-                            ("--time-format", "%F%-"), ("--record-start", "a"),
+                            ("--time-format", "%Y %d"), ("--time-format", "%F%-"),
+                            ("--record-start", "a"),
                             ("--max-rejects", "few"), ("--file-order", "size")):
             self.assertIn(flag, self.anew("csv", TEXT, flag, value, code=2).stderr)
         self.assertIn("--delimiter ';'", self.anew("csv", "k;v\n", code=2).stderr)
