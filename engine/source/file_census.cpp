@@ -77,8 +77,10 @@ void FileCensus::findFamilies()
     for (auto& [id, one] : listed_) {
         if (!one.wanted) continue;
         one.family = unrotatedPath(one.file.path);
-        if (one.matches && !paths_.contains(one.family) && !known.contains(one.family))
-            one.family = uncompressedPath(one.file.path);
+        if (!one.matches) continue;
+        const std::string plain = uncompressedPath(one.file.path);
+        if (rules_.follow && one.family == plain) one.family = unnumberedPath(plain);
+        if (!paths_.contains(one.family) && !known.contains(one.family)) one.family = plain;
     }
 }
 
@@ -251,7 +253,9 @@ Result<bool> FileCensus::isCopy(const Listed& one, BytesView text) const
             && one.file.modifiedNs < original.file.id.bornNs)
             continue;
         FS_TRY(const Bytes theirs, shelf_.peek(original.file));
-        if (theirs.starts_with(text)) return true;
+        if (!theirs.starts_with(text)) continue;
+        FS_TRY(const bool alike, shelf_.mayEndIn(one.file, original.file));
+        if (alike) return true;
     }
     return false;
 }

@@ -37,4 +37,12 @@ std::string unrotatedPath(const std::string& path)
     return plain;
 }
 
+std::string unnumberedPath(std::string path)
+{
+    static const re2::RE2 kEnding(R"([-_]\d{1,3}(\.[A-Za-z]+)?$|\.~\d+~$|\.bak$)",
+                                  re2::RE2::Latin1);
+    re2::RE2::Replace(&path, kEnding, "\\1");
+    return path;
+}
+
 }  // namespace foreshard

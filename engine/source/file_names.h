@@ -23,5 +23,7 @@ std::string uncompressedPath(const std::string& path);
 // The same, and without ".1", "-20260301", ".2026-03-01_10" or ".old", also in front of an
 // extension.
 std::string unrotatedPath(const std::string& path);
+// Without "-1", "_1", ".~1~" or ".bak". Other programs' files have such names, too.
+std::string unnumberedPath(std::string path);
 
 }  // namespace foreshard

@@ -84,6 +84,20 @@ Result<Bytes> FileShelf::peek(const FileFacts& file) const
     return readExactly(*text, 0, kPeekBytes).during(file.path);
 }
 
+Result<bool> FileShelf::mayEndIn(const FileFacts& file, const FileFacts& other) const
+{
+    if (file.size <= kPeekBytes) return true;
+    std::vector<Bytes> ends;
+    for (const FileFacts* one : {&file, &other}) {
+        FS_TRY(const auto text, textOf(*one));
+        FS_TRY_STATUS(readExactly(*text, 0, kPeekBytes).during(one->path));
+        if (!text->isPlain()) return true;
+        FS_TRY(ends.emplace_back(),
+               readExactly(*text, file.size - kPeekBytes, kPeekBytes).during(one->path));
+    }
+    return ends.front() == ends.back();
+}
+
 FileHead FileShelf::headOf(BytesView text) const { return headWith(*headers_, text); }
 
 Result<FileReader*> FileShelf::open(FileLedger::Number number, const FileMark& mark)

@@ -39,6 +39,8 @@ public:
 
     // The beginning of its text. kNotFound: the path leads to another file by now.
     Result<Bytes> peek(const FileFacts& file) const;
+    // False: both are plain text, and `other` does not have the end of `file` at the same place.
+    Result<bool> mayEndIn(const FileFacts& file, const FileFacts& other) const;
     FileHead headOf(BytesView text) const;
     // Compares all in front of the mark; only then it replaces the reader that was there.
     // kStale, kGap: the file holds something else, or less. kNotFound as above.
