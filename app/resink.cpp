@@ -230,7 +230,7 @@ Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const 
 {
     const DataDirectory data = options.data;
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
-    if (isOnDisk(uri)) FS_TRY_STATUS(refuseTheSource(schema, uri.target, "sink"));
+    FS_TRY_STATUS(refuseTheSource(schema, uri));
     FS_TRY(const Job job, jobOf(schema));
     FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(schema));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));

@@ -22,8 +22,7 @@ Status checkSink(Disk& disk, const EngineHostOptions& options, std::uint64_t str
             Errc::kGap,
             "sink " + options.sink.uri
                 + " lacks outputs: `foreshard resink` did not come to its end: run it again"};
-    if (isOnDisk(options.sink))
-        FS_TRY_STATUS(refuseTheSource(options.edge.schema, options.sink.target, "sink"));
+    FS_TRY_STATUS(refuseTheSource(options.edge.schema, options.sink));
     if (options.sink.kind != SinkUri::Kind::kFile) return {};
     FS_TRY(const std::uint64_t owner, sinkStreamOf(disk, options.sink.target));
     if (owner == 0 || owner == stream) return {};

@@ -1,6 +1,8 @@
 #include "app/source_guard.h"
 
 #include "engine/env/real/posix_file_tree.h"
+#include "engine/sink/closed_files.h"
+#include "engine/sink/real/targets.h"
 #include "engine/source/file_names.h"
 #include "engine/source/source_uri.h"
 
@@ -45,6 +47,18 @@ Status refuseTheSource(const StreamSchema& schema, const std::string& path, cons
     for (const NamedSource& source : schema.sources)
         FS_TRY_STATUS(refuseTheSource(source.uri, path, what));
     return refuseTheSource(schema.source, path, what);
+}
+
+Status refuseTheSource(const StreamSchema& schema, const SinkUri& sink)
+{
+    if (!isOnDisk(sink)) return {};
+    FS_TRY_STATUS(refuseTheSource(schema, sink.target, "sink"));
+    if (!sink.parameters.contains("rotate")) return {};
+    const auto compress = sink.parameters.find("compress");
+    const char* const suffix = compress == sink.parameters.end() ? ""
+                               : compress->second == "gzip"      ? ".gz"
+                                                                 : ".zst";
+    return refuseTheSource(schema, ClosedFiles(sink.target).pathOf({1, false, suffix}), "sink");
 }
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 // What is written must not be what is read.
 #include "engine/base/result.h"
 #include "engine/model/record.h"
+#include "engine/sink/sink_uri.h"
 
 #include <string>
 
@@ -13,5 +14,7 @@ Status refuseTheSource(const std::string& source, const std::string& path, const
 // The same for every source of a stream.
 Status refuseTheSource(const StreamSchema& schema, const std::string& path,
                        const std::string& what);
+// And for the files of a sink, those that rotation closes among them.
+Status refuseTheSource(const StreamSchema& schema, const SinkUri& sink);
 
 }  // namespace foreshard

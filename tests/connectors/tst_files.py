@@ -45,6 +45,26 @@ class Files(CountingTest):
         self.count("csv:in", "--file-order", "time")
         self.assertEqual(re.findall("old|new", self.rebuilt()), ["old", "old", "new"])
 
+    def test_file_that_only_begins_like_the_one_beside_it_is_no_copy(self):
+        self.write("in/stock.csv", "k,v\n" + rows("item", 5000) + "now,1\n")
+        self.write("in/stock-2026-03-01.csv", "k,v\n" + rows("item", 5000) + rows("old", 5000))
+        self.count("csv:in/*.csv")
+        self.assertEqual(sum(self.sums().values()), 15_001)
+
+    def test_numbered_copy_that_the_pattern_matches_is_gone_on_in(self):
+        self.table("in/app.log", "a", 2)
+        self.count("csv:in", "--follow")
+        self.write("in/app-1.log.gz", gzip.compress(b"k,v\n" + rows("a", 3).encode()))
+        os.remove(self.folder / "in/app.log")
+        self.table("in/app.log", "b", 1)
+        self.count("csv:in", "--follow")
+        self.assert_once(4)
+
+    def test_closed_files_of_the_sink_are_not_among_the_source(self):
+        self.write("in/a.gz", gzip.compress(b"k,v\na,1\n"))
+        done = self.count("csv:in/*.gz", "--sink", "csv:in/o.csv?rotate=1kB&compress=gzip", code=2)
+        self.assertIn("among the files of the source", done.stderr)
+
     def test_pattern_that_matches_nothing_or_the_sink_is_refused(self):
         self.assertIn("no file matches", self.count("csv:*.csv", code=1).stderr)
         self.count("csv:*.csv", "--sink", "csv:out.csv", code=2)
