@@ -4,8 +4,10 @@
 #include "app/cli/commands.h"
 #include "app/producer.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/source/decompressor.h"
 #include "engine/source/pacer.h"
 #include "engine/source/source_uri.h"
+#include "engine/source/text_check.h"
 
 #include <chrono>
 #include <cmath>
@@ -95,6 +97,11 @@ Status forEachLine(Input& input, const std::function<Status(BytesView)>& take)
     std::uint64_t position = 0;
     for (bool end = false; !end;) {
         FS_TRY(const Input::Chunk chunk, input.read(position, kReadBytes));
+        const BytesView head = BytesView(chunk.data).substr(0, position == 0 ? kTextHeadBytes : 0);
+        if (!head.empty() && (Decompressor::of(head) || !wideEncodingOf(head).empty()))
+            return Error{Errc::kInvalid,
+                         "the input is compressed, or UTF-16 or UTF-32: lines are sent as they "
+                         "are: pipe it in through gzip -d, zstd -d or iconv"};
         position += chunk.data.size();
         end = chunk.end;
         held += chunk.data;

@@ -126,6 +126,13 @@ class Producers(ProgramTest):
         for name in "producer.cpp", "producer.py":
             self.assertLessEqual((EXAMPLES / name).read_text().count("\n"), 200)
 
+    def test_a_compressed_file_is_not_sent_as_lines(self):
+        self.append("lines.jsonl", "{}")
+        subprocess.run(["gzip", "lines.jsonl"], cwd=self.folder, check=True)
+        done = self.call("produce", "--to", f"zmq:ipc://{self.folder}/nobody", "lines.jsonl.gz",
+                         code=2)
+        self.assertIn("gzip", done.stderr)
+
     def test_a_slow_producer_gives_up_too(self):
         self.append("slow.jsonl", *["{}"] * 10_000)
         done = self.call("produce", "--to", f"zmq:ipc://{self.folder}/nobody", "--rate", 20,
