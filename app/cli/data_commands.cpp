@@ -2,8 +2,8 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/reply_output.h"
-#include "app/cli/whole_file.h"
 #include "app/operator_report.h"
+#include "app/rebuilt_stream.h"
 #include "app/stream_words.h"
 #include "engine/archive/archive.h"
 #include "engine/archive/locate.h"
@@ -122,8 +122,12 @@ int results(const ResultFlags& flags)
     }
     if (query.key && table->size() == 0) {
         const std::string what = (*keyed)->members() == 0 ? "record" : "row";
+        const bool ranks = std::ranges::any_of(table->operators(), [](const OperatorSnapshot& one) {
+            return one.text.starts_with("topk");
+        });
+        const std::string more = ranks ? "; a top list has only the first k" : "";
         return reportError({Errc::kNotFound, "results: no " + what + " has the key " + *query.key
-                                                 + ": check how it is written"});
+                                                 + ": check how it is written" + more});
     }
     if (const Status chosen = chooseRows(*table, flags); !chosen.ok())
         return reportError(chosen.error());
@@ -185,45 +189,22 @@ int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
     const Offset to = givenTo.value_or(std::numeric_limits<Offset>::max());
     const auto source = sourceNamed(disk, data, sourceName);
     if (!source.ok()) return reportError(source.error());
-    std::optional<WholeFile> file;
-    std::optional<ProofWriter> proof;
-    if (!proofPath.empty()) {
-        const Result<StreamSchema> schema = schemaOf(disk, data);
-        if (!schema.ok()) return reportError(schema.error());
-        file.emplace("proof", proofPath);
-        proof.emplace(*schema, from, [&file](BytesView bytes) { return file->write(bytes); });
-    }
-    std::string out;
-    const auto flush = [&out]() -> Status {
-        if (!writeOut(out)) {
-            return Error{Errc::kIo,
-                         "write the rebuilt stream: standard output is closed or full: "
-                         "give it a reader or room"};
-        }
-        out.clear();
-        return {};
-    };
-    Offset end = from;
-    const auto write = [&](const RecordView& record) -> Status {
-        end = record.offset + 1;
-        if (proof) FS_TRY_STATUS(proof->add(record));
-        if (source->value_or(record.source) == record.source) out.append(record.raw);
-        return out.size() >= (1U << 20U) ? flush() : Status{};
+    std::optional<WholeFile> proof;
+    if (!proofPath.empty()) proof.emplace("proof", proofPath);
+    const auto out = [](BytesView bytes) -> Status {
+        if (writeOut(Bytes(bytes))) return {};
+        return Error{Errc::kIo,
+                     "write the rebuilt stream: standard output is closed or full: "
+                     "give it a reader or room"};
     };
     // On a terminal the stream itself shows how far it is.
     ProgressLine progress("rebuild", "bytes",
                           onTerminal() ? ProgressLine::Screen{} : errorScreen());
-    WorkCount work(progress.watch());
-    Status status = archive->rebuild(from, to, write, &work);
-    if (const Status flushed = flush(); status.ok()) status = flushed;
+    const Result<Offset> end =
+        writeRebuilt(disk, data, *archive, {from, to, *source, proof ? &*proof : nullptr}, out,
+                     progress.watch());
     progress.clear();
-    if (!status.ok()) return reportError(status.error());
-    if (!proof) return 0;
-    const auto shards = shardsIn(*archive, from, end);
-    if (!shards.ok()) return reportError(shards.error());
-    status = proof->finish(*shards);
-    if (status.ok()) status = file->finish();
-    return status.ok() ? 0 : reportError(status.error());
+    return end.ok() ? 0 : reportError(end.error());
 }
 
 int locateRecords(const std::string& data, const LocateCommand& what, bool json)

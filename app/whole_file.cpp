@@ -1,4 +1,4 @@
-#include "app/cli/whole_file.h"
+#include "app/whole_file.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -17,8 +17,9 @@ bool isPlain(const std::string& path)
 
 }  // namespace
 
-WholeFile::WholeFile(std::string flag, std::string path)
-    : flag_(std::move(flag)),
+WholeFile::WholeFile(std::string what, std::string path, const std::string& choice)
+    : what_(std::move(what)),
+      choice_(choice.empty() ? "--" + what_ : choice),
       path_(std::move(path)),
       unfinished_(isPlain(path_) ? path_ + ".unfinished" : path_)
 {
@@ -34,9 +35,9 @@ WholeFile::~WholeFile()
 
 Error WholeFile::failed() const
 {
-    return {Errc::kIo, "write the " + flag_ + " " + path_
-                           + ": the folder is missing, full or read-only: choose another --"
-                           + flag_};
+    return {Errc::kIo, "write the " + what_ + " " + path_
+                           + ": the folder is missing, full or read-only: choose another "
+                           + choice_};
 }
 
 Status WholeFile::write(BytesView bytes)

@@ -10,8 +10,8 @@ namespace foreshard {
 
 class WholeFile {
 public:
-    // `flag`: that named the file, without its dashes; it also says what is written.
-    WholeFile(std::string flag, std::string path);
+    // `what` is written. `choice`: what people change when that fails; empty: the flag --`what`.
+    WholeFile(std::string what, std::string path, const std::string& choice = {});
     ~WholeFile();
     WholeFile(const WholeFile&) = delete;
     WholeFile& operator=(const WholeFile&) = delete;
@@ -24,7 +24,8 @@ public:
 private:
     Error failed() const;
 
-    std::string flag_;
+    std::string what_;
+    std::string choice_;
     std::string path_;
     std::string unfinished_;
     std::FILE* file_ = nullptr;
