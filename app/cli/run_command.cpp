@@ -35,6 +35,8 @@ struct RunFlags {
     std::string report;
     std::string maxRejects;
     RejectLimit rejectLimit;
+    std::string maxLate;
+    RowLimit lateLimit;
     std::string metrics;
     std::vector<std::string> drills;
     bool summary = false;
@@ -294,8 +296,9 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
         say("what the sink has not taken is kept for the next start: " + last.sink.problem,
             Tone::kWarning);
     if (!outcome.ok()) return reportError(outcome.error());
-    const Status rejects = flags.rejectLimit.check(last.source, true);
-    return rejects.ok() ? 0 : reportError(rejects.error());
+    Status verdict = flags.rejectLimit.check(last.source, true);
+    if (verdict.ok()) verdict = checkOperators(last, flags.lateLimit);
+    return verdict.ok() ? 0 : reportError(verdict.error());
 }
 
 // A file can be opened again from its start; a pipe, a terminal or a socket cannot.
@@ -319,6 +322,7 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
         sources.erase(sources.begin());
     }
     FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.maxRejects));
+    FS_TRY(flags.lateLimit, RowLimit::parse("--max-late", flags.maxLate));
     FS_TRY_STATUS(useScenario(flags.words));
     return engineOptions(flags.words);
 }
@@ -423,6 +427,17 @@ void addStreamOptions(CLI::App& command, RunWords& words)
                      "the source of this --data was moved or renamed: go on in it");
 }
 
+// How many of them may not count.
+void addLimitOptions(CLI::App& command, RunFlags& flags)
+{
+    addOption(command, "--max-rejects N|P%", flags.maxRejects,
+              "stop with exit code 1 when more rows are rejected; without it a run goes on, and "
+              "fails at its end above 50%");
+    addOption(command, "--max-late N|P%", flags.maxLate,
+              "at the end, exit code 1 when more records have come late for an operator; without "
+              "it they are only said");
+}
+
 // What is done with them.
 void addOperatorOptions(CLI::App& command, RunWords& words)
 {
@@ -521,9 +536,7 @@ void addRunCommand(CLI::App& app, int& exitCode)
     CLI::App* command =
         app.add_subcommand("run", "run an engine on a stream; resumes an existing --data");
     addStreamOptions(*command, words);
-    addOption(*command, "--max-rejects N|P%", flags->maxRejects,
-              "stop with exit code 1 when more rows are rejected; without it a run goes on, and "
-              "fails at its end above 50%");
+    addLimitOptions(*command, *flags);
     addOption(*command, "--data DIR", words.data, "data directory")->required();
     addOperatorOptions(*command, words);
     addOption(*command, "--on-poison skip|stop", words.onPoison,

@@ -8,6 +8,8 @@
 namespace foreshard {
 namespace {
 
+constexpr std::uint64_t kFew = 10;
+
 std::uint64_t rejectsFor(const SourceSnapshot& source, RejectReason reason)
 {
     const auto i = static_cast<std::size_t>(reason);
@@ -18,7 +20,6 @@ std::uint64_t rejectsFor(const SourceSnapshot& source, RejectReason reason)
 // start took rows, a few bad ones that come alone say nothing of the flags.
 bool mostRejected(const SourceSnapshot& source)
 {
-    constexpr std::uint64_t kFew = 10;
     const std::uint64_t rejected = source.recordsRejected
                                    - rejectsFor(source, RejectReason::kGrownLine)
                                    - rejectsFor(source, RejectReason::kLostInput);
@@ -41,23 +42,35 @@ Error mostRejectedError(const SourceSnapshot& source)
 
 }  // namespace
 
+Result<RowLimit> RowLimit::parse(const std::string& flag, const std::string& text)
+{
+    RowLimit limit{text};
+    const bool share = limit.isShare();
+    limit.most = parseNumber(text.substr(0, text.size() - (share ? 1 : 0))).value_or(-1);
+    if (text.empty() || (limit.most >= 0 && (!share || limit.most <= 100))) return limit;
+    return Error{
+        Errc::kInvalid,
+        flag + " " + text
+            + ": this value is not understood: give a number of rows, or a share such as 1%"};
+}
+
+bool RowLimit::isPassed(std::uint64_t rows, std::uint64_t of) const
+{
+    const double allowed = isShare() ? most * static_cast<double>(of) / 100 : most;
+    return given() && static_cast<double>(rows) > allowed;
+}
+
 Result<RejectLimit> RejectLimit::parse(const std::string& text)
 {
     RejectLimit limit;
-    limit.text_ = text;
-    const bool share = text.ends_with('%');
-    limit.most_ = parseNumber(text.substr(0, text.size() - (share ? 1 : 0))).value_or(-1);
-    if (text.empty() || (limit.most_ >= 0 && (!share || limit.most_ <= 100))) return limit;
-    return Error{
-        Errc::kInvalid,
-        "--max-rejects " + text
-            + ": this value is not understood: give a number of rows, or a share such as 1%"};
+    FS_TRY(limit.limit_, RowLimit::parse("--max-rejects", text));
+    return limit;
 }
 
 Status RejectLimit::check(const SourceSnapshot& source, bool end)
 {
     constexpr std::uint64_t kTellingRows = 1000;
-    if (text_.empty()) return end && mostRejected(source) ? mostRejectedError(source) : Status{};
+    if (!limit_.given()) return end && mostRejected(source) ? mostRejectedError(source) : Status{};
     // Rejected rows are counted when they are read, the others once they are durable.
     const Offset read =
         std::max(source.nextOffset,
@@ -65,15 +78,32 @@ Status RejectLimit::check(const SourceSnapshot& source, bool end)
     const std::uint64_t rows =
         end ? source.recordsRejected + source.recordsIn + source.recordsFiltered
             : read - source.startOffset;
-    const bool share = text_.ends_with('%');
-    const double most = share ? most_ * static_cast<double>(rows) / 100 : most_;
-    if (verdict_.ok() && static_cast<double>(source.recordsRejected) > most
-        && (end || !share || rows >= kTellingRows))
+    if (verdict_.ok() && limit_.isPassed(source.recordsRejected, rows)
+        && (end || !limit_.isShare() || rows >= kTellingRows))
         verdict_ = Error{
             Errc::kIo, std::to_string(source.recordsRejected) + " of " + std::to_string(rows)
-                           + " rows were rejected, more than --max-rejects " + text_
+                           + " rows were rejected, more than --max-rejects " + limit_.text
                            + ": see why with `foreshard rejects`; a new start goes on behind them"};
     return verdict_;
+}
+
+Status checkOperators(const ClusterSnapshot& last, const RowLimit& late)
+{
+    using std::to_string;
+    if (last.deadLetters > std::max(kFew, last.recordsApplied))
+        return Error{Errc::kIo, "the operator failed on most records, "
+                                    + to_string(last.deadLetters) + " of "
+                                    + to_string(last.deadLetters + last.recordsApplied)
+                                    + ": it does not fit the stream: correct it, and start with a "
+                                      "new data directory"};
+    for (const OperatorSnapshot& one : last.operators) {
+        if (!late.isPassed(one.figures.late, last.recordsApplied)) continue;
+        return Error{Errc::kIo, "operator " + one.name + ": " + to_string(one.figures.late) + " of "
+                                    + to_string(last.recordsApplied)
+                                    + " records came late, more than --max-late " + late.text
+                                    + ": give it more &lateness=, with another --data"};
+    }
+    return {};
 }
 
 void sayOfSource(const SourceSnapshot& source, const std::string& data)

@@ -33,8 +33,14 @@ class OperatorAnswers(ProgramTest):
                 ("--where", "max(v) > 1", "two arguments"),
                 ("--where", "t < date('now')", "clock"),
                 ("--where", "substr(zip, 1, 2) > 10", "gives a text"),
+                ("--where", "substr(zip, 1, 2) IN (9, 10)", "gives a text"),
+                ("--where", "10 = substr(zip, 1, 2)", "gives a text"),
+                ("--where", "(substr(zip, 1, 2)) > -1", "gives a text"),
+                ("--where", "substr(zip, 1, 2) NOT BETWEEN 9 AND 17", "gives a text"),
                 ("--let", "w=v + 'a'", "is a text"),
                 ("--let", "v * 2", "NAME=EXPRESSION"),
+                ("--agg", "avg(v) as mean", "takes no alias"),
+                ("--max-late", "many", "not understood"),
                 ("--set", "b.key=k", "NAME.OPTION=VALUE"),
                 ("--source", "csv:a.csv", "a name of its own"),
                 ("--operator", "window:tumbling", "size is missing"),
@@ -70,7 +76,10 @@ class OperatorAnswers(ProgramTest):
                  "(a) > 100": "0", "nullif(a, 'n/a') > 100": "0", "nullif(none, 'n/a') > 1": "",
                  "nullif(z, '12345')": "", "coalesce(z, a) = '12345'": "1", "lower(z) = z": "1",
                  "iif(b > 0, z, a) = '12345'": "1", "coalesce(version, k)": "1.10", "yes": "true",
-                 "CASE WHEN yes THEN version WHEN 1 THEN a END": "1.10", "7 / 2.0": "3.5"}
+                 "CASE WHEN yes THEN version WHEN 1 THEN a END": "1.10", "7 / 2.0": "3.5",
+                 "z IS NOT DISTINCT FROM '12345'": "1", "'12345' IS DISTINCT FROM z": "0",
+                 "z IN (a, '12345')": "1", "b IN (b, 'x')": "1", "'095' BETWEEN a AND b": "1",
+                 "10 = substr(b, 1, 2) + 0": "1", "length(substr(z, 2)) IN (4)": "1"}
         self.finish("--source", "csv:b.csv", "--key", "k", "--where", "yes",
                     *(f"--let=x{i}={text}" for i, text in enumerate(cases)),
                     "--agg", ",".join(f"last(x{i})" for i in range(len(cases))))
@@ -81,7 +90,7 @@ class OperatorAnswers(ProgramTest):
 
     def test_results_compare_times_and_know_who_is_in_a_top_list(self):
         self.finish(*FLAGS, "--operator", "topk?k=1&size=2s")
-        self.call("results", "--data", "data", "--key", "z", code=1)
+        self.assertIn("top list", self.call("results", "--data", "data", "--key", "z", code=1).stderr)
         for where in ("= '1970-01-01 00:00:02'",
                       "BETWEEN '1970-01-01T01:00:01+01' AND '1970-01-01T00:00:02Z'"):
             rows = self.results("--where", "window_start " + where)[1:]
@@ -112,6 +121,19 @@ class OperatorAnswers(ProgramTest):
         self.append("a.csv", "x,600,1,", "x,30,1,")
         self.assertIn("&lateness=10m", self.finish(*FLAGS, *MINUTES).stderr)
         self.assertIn("1 records came late", self.call("results", "--data", "data").stderr)
+
+    def test_more_late_records_than_allowed_fail_the_run(self):
+        self.append("a.csv", "x,600,1,", "x,30,1,")
+        for most, code in ("1", 0), ("0", 1), ("20%", 0), ("10%", 1):
+            said = self.finish(*FLAGS, *MINUTES, "--max-late", most, code=code).stderr
+        self.assertIn("1 of 6 records came late, more than --max-late 10%", said)
+
+    def test_script_that_fails_on_most_records_fails_the_run(self):
+        self.append("a.csv", *(f"k{i},5,1," for i in range(20)))
+        self.append("typo.lua", "columns = {{n = 0}} function apply(state, record)",
+                    "if record.key ~= 'x' then state.n = record.missing + 1 end end")
+        said = self.finish(*FLAGS, "--operator", "lua:typo.lua", code=1).stderr
+        self.assertIn("failed on most records, 22 of 24", said)
 
     def test_closing_of_windows_is_forecast_before_it_begins(self):
         self.append("a.csv", *(f"k{i},{50 + i / 10_000},1," for i in range(98_000)),
@@ -151,6 +173,28 @@ class OperatorAnswers(ProgramTest):
         done = self.finish(*FLAGS, "--operator", "window:tumbling?size=1s&keep=0")
         figures = json.loads(done.stdout)["operators"][0]
         self.assertEqual((figures["closed"], figures["state_bytes"]), (49_999, 0))
+
+    def test_end_of_the_source_makes_no_row_too_old(self):
+        self.append("a.csv", "x,700,1,")
+        self.finish(*FLAGS, "--operator", "w=window:tumbling?size=1s&keep=10m",
+                    "--operator", "s=window:session?gap=30m")
+        self.assertEqual([row[1] for row in self.results("--operator", "w")[1:]],
+                         ["1970-01-01T00:11:40.000Z"])
+
+    def test_blank_key_is_not_the_empty_one_whatever_the_flags(self):
+        self.append("b.csv", "k,v", " ,1", ",1")
+        for flags in [], ["--where", "1"]:
+            shutil.rmtree(self.folder / "data", ignore_errors=True)
+            self.finish("--source", "csv:b.csv", "--key", "k", "--agg", "count", *flags)
+            self.assertEqual(self.results()[1:], [["", "1"], [" ", "1"]])
+
+    def test_memory_of_a_script_does_not_depend_on_the_record_before(self):
+        self.append("b.csv", "k,v", "a,50", "a,80")
+        self.append("m.lua", "columns = {{n = 0}} numbers = {'v'} function apply(state, record)",
+                    "local all = {} for i = 1, record.v do all[i] = string.rep('x', 1e6) .. i end",
+                    "end")
+        said = self.finish("--source", "csv:b.csv", "--key", "k", "--operator", "lua:m.lua").stderr
+        self.assertIn("1 records are in the dead-letter log", said)
 
     def test_silent_source_holds_the_time_back(self):
         self.append("a.csv", "x,1000,9,")
