@@ -90,6 +90,15 @@ std::vector<HistoryRow> tellingOf(const std::vector<HistoryRow>& decisions)
     return {earlier ? *change : decisions[decisions.size() - 2], decisions.back()};
 }
 
+std::string groundsOf(const HistoryRow& decision)
+{
+    const Json from = detailOf(decision);
+    return line(
+        "    decided from: forecast %.3g %% (%.3g to %.3g), had %.3g %%, %.3f s of work waited\n",
+        percentOf(from, "p50"), percentOf(from, "p10"), percentOf(from, "p90"),
+        percentOf(from, "actual"), percentOf(from, "backlog") / 100);
+}
+
 std::string lastChangeOf(const ShardMoment& moment)
 {
     const auto change =
@@ -170,20 +179,16 @@ std::string textOf(const ShardMoment& answer,
     out += lastChangeOf(answer);
     if (!answer.decisions.empty()) {
         const HistoryRow& decision = answer.decisions.back();
-        const Json from = detailOf(decision);
         out += "  interval: " + shown(decision.event.text) + " ("
                + ago(decision.event.wallMs, answer.at) + ")\n";
-        out += line(
-            "    decided from: forecast %.3g %% (%.3g to %.3g), had %.3g %%, %.3g s of work "
-            "waited\n",
-            percentOf(from, "p50"), percentOf(from, "p10"), percentOf(from, "p90"),
-            percentOf(from, "actual"), percentOf(from, "backlog") / 100);
+        out += groundsOf(decision);
     }
     if (answer.decisions.size() > 1 && !keepsTheInterval(answer.decisions.back())) {
         const HistoryEvent& before = answer.decisions.front().event;
         // Its reason is mostly that of the line above, with other figures.
         const std::string what = before.text.substr(0, before.text.find(", "));
         out += "    instead of: " + shown(what) + " (" + ago(before.wallMs, answer.at) + ")\n";
+        out += groundsOf(answer.decisions.front());
     }
     const std::pair<const char*, const std::optional<HistoryRow>*> last[] = {
         {"moved", &answer.move}, {"saved", &answer.checkpoint}, {"restored", &answer.recovery}};

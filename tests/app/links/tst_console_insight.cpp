@@ -70,7 +70,8 @@ private Q_SLOTS:
         QVERIFY(answer.ok());
         for (const char* part :
              {"shard 1 at ", "load: 70 %", "checkpoint every 100 ms, was 500: high: predicted 70 %",
-              "decided from: forecast 65 %", "instead of: shard 1: checkpoint every 500 ms ("})
+              "decided from: forecast 65 %", "instead of: shard 1: checkpoint every 500 ms (",
+              "s before)\n    decided from: forecast 65 %"})
             QVERIFY2(answer->find(part) != std::string::npos, answer->c_str());
         const auto before = why(minute.history, ShardId{1}, minute.now.wallMs - 4000)({});
         QVERIFY(before.ok());
