@@ -1,6 +1,7 @@
 #include "app/console_insight.h"
 
 #include "app/kept_history.h"
+#include "app/rebuilt_stream.h"
 #include "app/recording.h"
 #include "app/remembered_rows.h"
 #include "app/result_rows.h"
@@ -121,6 +122,9 @@ ui::Insight consoleInsight(const std::string& data)
                 FS_TRY_STATUS(checkHistory(DataDirectory(data).history()));
                 return sound;
             };
+        };
+        insight.rebuild = [data](const std::string& path) -> ui::Work<std::string> {
+            return [data, path](const WorkWatch& watch) { return rebuildInto(data, path, watch); };
         };
         insight.kept = [data](ui::WallRange range) -> ui::Work<ui::KeptHistory> {
             return [data, range](const WorkWatch&) {

@@ -110,7 +110,9 @@ void NetworkLink::onMessage(const Bytes& message)
         if (auto* snapshot = std::get_if<ClusterSnapshot>(&*decoded)) {
             if (!hasSoundTimes(*snapshot)) return;
             // Started again: its files tell of the time before.
-            if (latest_ && snapshot->seq < latest_->seq) {
+            if (latest_
+                && (snapshot->seq < latest_->seq
+                    || snapshot->dataDirectory != latest_->dataDirectory)) {
                 askedPast_ = false;
                 directoryHere_.clear();
             }
@@ -136,7 +138,12 @@ void NetworkLink::readPast(const std::string& directory)
     if (!holder.ok() || !*holder || lockNote(data.lock()) != description_) return;
     std::vector<std::shared_ptr<const ClusterSnapshot>> past;
     HistoryPicture told = readHistoryPicture(data.history(), 0);
-    if (!told.samples.empty()) told.samples.front().events = std::move(told.events);
+    if (!told.samples.empty()) {
+        ClusterSnapshot& oldest = told.samples.front();
+        oldest.events = std::move(told.events);
+        oldest.recoveries = std::move(told.recoveries);
+        oldest.checkpoints = std::move(told.checkpoints);
+    }
     for (ClusterSnapshot& sample : told.samples)
         past.push_back(std::make_shared<const ClusterSnapshot>(std::move(sample)));
     const std::lock_guard<std::mutex> lock(mutex_);

@@ -29,6 +29,10 @@ std::vector<std::size_t> fitting(const ResultTable& table, const std::string& as
     const std::vector<std::string> words(std::istream_iterator<std::string>{stream}, {});
     std::vector<std::size_t> rows;
     for (std::size_t row = 0; row < table.size(); ++row) {
+        if (asked.starts_with('=')) {
+            if (table.key(row) == BytesView(asked).substr(1)) rows.push_back(row);
+            continue;
+        }
         const std::string key =
             words.empty() ? std::string() : lowered(std::string(table.key(row)));
         if (std::all_of(words.begin(), words.end(),

@@ -71,6 +71,7 @@ std::string textOf(const CommandBody& body)
                        return "rescale to " + std::to_string(m.shards) + " shards";
                    },
                    [](const PlanCommand& m) {
+                       if (m.steps.size() == 1) return std::string("a plan of one step");
                        return "a plan of " + std::to_string(m.steps.size()) + " steps";
                    },
                    [](const CancelCommand& m) { return "cancel " + planOf(m.plan); },

@@ -25,6 +25,8 @@
     <message><source>%1 events</source><translation>%1 Ereignisse</translation></message>
     <message><source>%1   (not possible now)</source><translation>%1   (jetzt nicht möglich)</translation></message>
     <message><source>%1 fell out; shards were back after %2</source><translation>%1 fiel aus; Shards waren nach %2 zurück</translation></message>
+    <message><source>no engine ran for %1</source><translation>%1 lang lief keine Engine</translation></message>
+    <message><source>nothing was heard of the engine for %1</source><translation>%1 lang war von der Engine nichts zu hören</translation></message>
     <message><source>%1 fell out</source><translation>%1 fiel aus</translation></message>
     <message><source>%1 frames LOST</source><translation>%1 Frames VERLOREN</translation></message>
     <message><source>%1 from %2</source><translation>%1 ab %2</translation></message>
@@ -98,6 +100,7 @@
     <message><source>17, high, node 2, moving, pinned, a key: all words must fit</source><translation>17, hoch, Knoten 2, zieht um, fixiert, ein Schlüssel: alle Wörter müssen passen</translation></message>
     <message><source>%1: %2 has its state</source><translation>%1: %2 hat seinen Zustand</translation></message>
     <message><source>%1: %2 on %3</source><translation>%1: %2 auf %3</translation></message>
+    <message><source>%1, in frames: %2 verified, %3 maybe</source><translation>%1, in Frames: %2 geprüft, %3 vielleicht</translation></message>
     <message><source>%1: %2 verified, %3 maybe</source><translation>%1: %2 geprüft, %3 vielleicht</translation></message>
     <message><source>%1: asking the filters and reading what they name…</source><translation>%1: Filter werden gefragt, Treffer gelesen…</translation></message>
     <message><source>%1: drop on a node to move</source><translation>%1: zum Verschieben auf einem Knoten ablegen</translation></message>
@@ -193,7 +196,7 @@
     <message><source>An output leaves</source><translation>Ausgabe geht hinaus</translation></message>
     <message><source>and %1 more</source><translation>und %1 weitere</translation></message>
     <message><source>and %1 more shards, see the table</source><translation>und %1 weitere Shards, siehe Tabelle</translation></message>
-    <message><source>Another cluster…</source><translation>Anderer Cluster…</translation></message>
+    <message><source>Another cluster, or a file…</source><translation>Anderer Cluster oder eine Datei…</translation></message>
     <message><source>Another plan in the place of proposal %1</source><translation>Anderer Plan statt Vorschlag %1</translation></message>
     <message><source>any time is fine</source><translation>egal wie lange</translation></message>
     <message><source>Applied</source><translation>Angewendet</translation></message>
@@ -245,7 +248,6 @@
     <message><source>Buffered bytes</source><translation>Gepufferte Bytes</translation></message>
     <message><source>Busiest node</source><translation>Vollster Knoten</translation></message>
     <message><source>Busiest node, mean</source><translation>Vollster Knoten, Mittel</translation></message>
-    <message><source>Busy keys</source><translation>Häufige Schlüssel</translation></message>
     <message><source>by class</source><translation>nach Klasse</translation></message>
     <message><source>By filter</source><translation>Laut Filter</translation></message>
     <message><source>By node</source><translation>Nach Knoten</translation></message>
@@ -469,7 +471,7 @@
     <message><source>ipc:///tmp/orders.sock or tcp://127.0.0.1:7000</source><translation>ipc:///tmp/orders.sock oder tcp://127.0.0.1:7000</translation></message>
     <message><source>it has ended</source><translation>sie ist zu Ende</translation></message>
     <message><source>it is not done yet</source><translation>noch nicht fertig</translation></message>
-    <message><source>it is read</source><translation>sie wird gelesen</translation></message>
+    <message><source>an engine reads it</source><translation>eine Engine liest sie</translation></message>
     <message><source>it takes rows</source><translation>sie nimmt Zeilen an</translation></message>
     <message><source>Its busiest key is %1, with %2 of its records.</source><translation>Sein häufigster Schlüssel ist %1, mit %2 seiner Records.</translation></message>
     <message><source>Its name; one of the same name is replaced:</source><translation>Ihr Name; eine gleichnamige wird ersetzt:</translation></message>
@@ -524,7 +526,6 @@
     <message><source>Let %1 in</source><translation>%1 freigeben</translation></message>
     <message><source>Light theme</source><translation>Helle Farben</translation></message>
     <message><source>line %1: %2</source><translation>Zeile %1: %2</translation></message>
-    <message><source>Lines</source><translation>Zeilen</translation></message>
     <message><source>Lines that are no records</source><translation>Zeilen, die keine Records sind</translation></message>
     <message><source>lines up to %1</source><translation>Linien bis %1</translation></message>
     <message><source>Link</source><translation>Verbindung</translation></message>
@@ -551,7 +552,7 @@
     <message><source>Looking it up…</source><translation>Wird nachgesehen…</translation></message>
     <message><source>Lose a shard's newest checkpoint</source><translation>Neuesten Checkpoint eines Shards verlieren</translation></message>
     <message><source>M, then ← →</source><translation>M, dann ← →</translation></message>
-    <message><source>Made of it</source><translation>Anmerkung</translation></message>
+    <message><source>Remark</source><translation>Anmerkung</translation></message>
     <message><source>Mark</source><translation>Markierung</translation></message>
     <message><source>Markdown (*.md);;Picture (*.png)</source><translation>Markdown (*.md);;Bild (*.png)</translation></message>
     <message><source>Marked area</source><translation>Markierter Bereich</translation></message>
@@ -630,7 +631,7 @@
     <message><source>Note at the moment shown</source><translation>Notiz zum gezeigten Moment</translation></message>
     <message><source>Note this moment…</source><translation>Notiz zu diesem Moment…</translation></message>
     <message><source>Nothing can be changed while the link is lost.</source><translation>Ohne Verbindung lässt sich nichts ändern.</translation></message>
-    <message><source>Nothing has happened yet.</source><translation>Noch ist nichts geschehen.</translation></message>
+    <message><source>No move, failure or warning so far.</source><translation>Bisher kein Umzug, Ausfall oder Warnhinweis.</translation></message>
     <message><source>Nothing here.</source><translation>Hier ist nichts.</translation></message>
     <message><source>nothing lost</source><translation>nichts verloren</translation></message>
     <message><source>Nothing selected.&#xa;&#xa;Click a card or the head of a node on the board to see its loads, interval and recovery here.</source><translation>Nichts gewählt.&#xa;&#xa;Ein Klick auf eine Karte oder den Kopf eines Knotens auf dem Board zeigt hier Last, Intervall und Wiederherstellung.</translation></message>
@@ -707,7 +708,6 @@
     <message><source>Read-only</source><translation>Nur lesen</translation></message>
     <message><source>read-only</source><translation>nur lesen</translation></message>
     <message><source>Read-only. Arrows: walk   T: table</source><translation>Nur lesen. Pfeile: bewegen   T: Tabelle</translation></message>
-    <message><source>Reading every file, checksum and link…</source><translation>Jede Datei, Prüfsumme und Verknüpfung wird gelesen…</translation></message>
     <message><source>Reading the checkpoints and what lies behind them…</source><translation>Die Checkpoints und was danach kam werden gelesen…</translation></message>
     <message><source>Reason</source><translation>Grund</translation></message>
     <message><source>Received</source><translation>Empfangen</translation></message>
@@ -937,6 +937,22 @@
     <message><source>Why was the shard so then?</source><translation>Warum war der Shard damals so?</translation></message>
     <message><source>with the checkpoint that contains it</source><translation>mit dem Checkpoint, der sie enthält</translation></message>
     <message><source>with the plan</source><translation>mit dem Plan</translation></message>
+    <message><source>Words in the key, or =key</source><translation>Wörter im Schlüssel oder =Schlüssel</translation></message>
+    <message><source>Rebuild the stream…</source><translation>Stream wiederherstellen…</translation></message>
+    <message><source>Rebuild the stream</source><translation>Stream wiederherstellen</translation></message>
+    <message><source>Writes it into a file as it came, with a proof beside it</source><translation>Schreibt ihn in eine Datei, wie er kam, mit einem Nachweis daneben</translation></message>
+    <message><source>Rebuilding: %1 % of the bytes</source><translation>Wiederherstellung: %1 % der Bytes</translation></message>
+    <message><source>looked for</source><translation>gesucht</translation></message>
+    <message><source>Recent and busy keys</source><translation>Gesuchte und aktive Schlüssel</translation></message>
+    <message><source>Another cluster answers here now: its data directory is %1.</source><translation>Hier antwortet jetzt ein anderer Cluster: Sein Datenverzeichnis ist %1.</translation></message>
+    <message><source>Nothing of this cluster has been read yet.</source><translation>Von diesem Cluster wurde noch nichts gelesen.</translation></message>
+    <message><source>The engine ended in order at %1. The console goes on when it is started again.</source><translation>Die Engine endete ordentlich um %1. Die Konsole macht weiter, sobald sie wieder gestartet wird.</translation></message>
+    <message><source>No engine ran at %1 UTC.</source><translation>Um %1 UTC lief keine Engine.</translation></message>
+    <message><source>This is the log of member 0. Those of other members are not read.</source><translation>Dies ist das Log von Mitglied 0. Die anderer Mitglieder werden nicht gelesen.</translation></message>
+    <message><source>not there</source><translation>nicht da</translation></message>
+    <message><source>By class</source><translation>Nach Klasse</translation></message>
+    <message><source>%1 (%2 checkpoints/s, a death at most %3)</source><translation>%1 (%2 Checkpoints/s, ein Ausfall höchstens %3)</translation></message>
+    <message><source>; before: </source><translation>; zuvor: </translation></message>
     <message><source>Words in the key</source><translation>Wörter im Schlüssel</translation></message>
     <message><source>working off the rest</source><translation>der Rest wird abgearbeitet</translation></message>
     <message><source>Zoom and pan; Ctrl and the wheel zoom at the pointer</source><translation>Zoomen und verschieben; Strg und Mausrad zoomen am Zeiger</translation></message>
@@ -1051,7 +1067,7 @@
     <message><source>The same as a command</source><translation>Dasselbe als Befehl</translation></message>
     <message><source>Copy the command</source><translation>Befehl kopieren</translation></message>
     <message><source>How fast the file is read</source><translation>Wie schnell die Datei gelesen wird</translation></message>
-    <message><source>Wait %1 for late ones</source><translation>%1 auf Nachzügler warten</translation></message>
+    <message><source>Wait %1, as these rows need</source><translation>%1 warten, wie diese Zeilen es brauchen</translation></message>
     <message><source>as they were before the fault</source><translation>wie sie vor dem Fehler waren</translation></message>
     <message><source>none, until what is marked at the left is mended</source><translation>keine, bis der links genannte Fehler behoben ist</translation></message>
     <message><source>%1 of %2 rows</source><translation>%1 von %2 Zeilen</translation></message>
@@ -1166,6 +1182,8 @@
     <message><source>a Kafka broker does not answer: %1: it is waited for</source><translation>ein Kafka-Broker antwortet nicht: %1: es wird gewartet</translation></message>
     <message><source>a field that is asked for stands twice</source><translation>ein verlangtes Feld steht zweimal da</translation></message>
     <message><source>a longer one would keep too many bytes in the box</source><translation>ein längeres ließe zu viele Bytes in der Box</translation></message>
+    <message><source>a plan of one step</source><translation>ein Plan mit einem Schritt</translation></message>
+    <message><source>%1 rows from offset %2 on are in %3, their proof in %4</source><translation>%1 Zeilen ab Offset %2 stehen in %3, ihr Nachweis in %4</translation></message>
     <message><source>a plan of %1 steps</source><translation>ein Plan mit %1 Schritten</translation></message>
     <message><source>a shorter one would take too much of the node's time</source><translation>ein kürzeres nähme zu viel von der Zeit des Knotens</translation></message>
     <message><source>a step of it was made already</source><translation>ein Schritt davon war schon getan</translation></message>
@@ -1529,6 +1547,7 @@
     <message><source>--agg %1: %2: known are %3</source><translation>--agg %1: %2: bekannt sind %3</translation></message>
     <message><source>there is no such function</source><translation>diese Funktion gibt es nicht</translation></message>
     <message><source>count takes no field, it counts the records of the key</source><translation>count nimmt kein Feld, es zählt die Records des Schlüssels</translation></message>
+    <message><source>a column is named as its function is written, and takes no alias</source><translation>eine Spalte heißt, wie ihre Funktion geschrieben ist, und nimmt keinen Aliasnamen</translation></message>
     <message><source>it needs a field</source><translation>ein Feld fehlt</translation></message>
     <message><source>behind the field it needs a number from 0 to 1</source><translation>hinter dem Feld fehlt eine Zahl von 0 bis 1</translation></message>
     <message><source>text stands behind the field</source><translation>hinter dem Feld steht Text</translation></message>

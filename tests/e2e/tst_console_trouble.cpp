@@ -2,6 +2,7 @@
 // says so, answers the pointer all the while, and goes on when the engine does. With PICTURES set
 // to a folder it leaves a picture of each.
 #include "app/network_link.h"
+#include "engine/env/real/process_stats.h"
 #include "tests/e2e/late_socket.h"
 #include "tests/e2e/program.h"
 #include "ui/bridge/engine_bridge.h"
@@ -99,6 +100,17 @@ private Q_SLOTS:
         QVERIFY2(seen.longestPause() < kNoticed, "the window stood still");
     }
 
+    void stoppedEngine_isStopped_alsoWhenItIsGone()
+    {
+        RunningProgram engine(this->engine("stopped", u"synth:mixed?rate=5000"_s));
+        Watched seen(endpoint("e"));
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
+        engine.terminate();
+        QTRY_COMPARE_WITH_TIMEOUT(seen.bridge().linkState(), ui::LinkState::kLost, 20'000);
+        QCOMPARE(seen.condition(), ui::Condition::kStopped);
+        seen.picture(u"stopped"_s);
+    }
+
     void slowAndCutLink_isNoNewsOfTheEngine()
     {
         RunningProgram engine(this->engine("slow", u"synth:mixed?rate=5000"_s));
@@ -130,6 +142,30 @@ private Q_SLOTS:
         QTest::qWait(4000);
         seen.picture(u"flood"_s);
         QVERIFY2(seen.longestPause() < kNoticed, "the window stood still");
+    }
+
+    // FORESHARD_MINUTES=30, and QTEST_FUNCTION_TIMEOUT beyond that.
+    void largeEngine_keepsTheLinkSteady_andMemoryFlat()
+    {
+        const int minutes = qEnvironmentVariableIntValue("FORESHARD_MINUTES");
+        if (minutes == 0) QSKIP("it takes as long as FORESHARD_MINUTES says");
+        RunningProgram engine(this->engine("large", u"synth:mixed?rate=200"_s)
+                              + QStringList{u"--nodes=50"_s, u"--shards=1000"_s});
+        Watched seen(endpoint("e"));
+        QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 60'000);
+        int losses = 0;
+        connect(&seen.bridge(), &ui::EngineBridge::linkChanged, this, [&losses] { ++losses; });
+        std::uint64_t full = 0;  // when it remembers as much as it ever will
+        for (int minute = 1; minute <= minutes; ++minute) {
+            QTest::qWait(60'000);
+            const std::uint64_t bytes = readProcessStats().rssBytes;
+            qInfo("minute %d: %.0f MB", minute, static_cast<double>(bytes) / 1e6);
+            const auto& samples = seen.bridge().history().cluster();
+            if (full == 0 && samples.size() == ui::SnapshotHistory::kSamples) full = bytes;
+            QVERIFY(full == 0 || bytes < full + full / 10);
+        }
+        seen.picture(u"large"_s);
+        QCOMPARE(losses, 0);
     }
 
     void hostileTexts_areShownAsTheyAre()

@@ -234,6 +234,17 @@ void DirectoryViewTest::history_isReadOfAnyTime_andItsDamageIsSaid()
     QVERIFY2(run.exitCode == 0, qPrintable(described(run)));
     const ui::Insight insight = consoleInsight(data().toStdString());
     QVERIFY(insight.verify()({}).ok());
+    const QString copy = folder_->filePath(QStringLiteral("copy.csv"));
+    const QString source = folder_->filePath(QStringLiteral("rows.csv"));
+    QVERIFY(!insight.rebuild(source.toStdString())({}).ok());
+    QVERIFY(insight.rebuild(copy.toStdString())({}).ok());
+    QCOMPARE(runOther(QStringLiteral("cmp"), {source, copy}).exitCode, 0);
+    QCOMPARE(runProgram({QStringLiteral("verify"), QStringLiteral("--data"), data(),
+                         QStringLiteral("--proof"), copy + QStringLiteral(".proof.json")})
+                 .exitCode,
+             0);
+    QCOMPARE(insight.results({.words = "k1"})({})->fitting, std::size_t{11});
+    QCOMPARE(insight.results({.words = "=k1"})({})->fitting, std::size_t{1});
     const auto all = insight.kept({0, QDateTime::currentMSecsSinceEpoch()})({});
     QVERIFY(all.ok() && all->samples.size() > 1 && !all->recoveries.empty());
     QCOMPARE(insight.kept({0, all->samples.front().wallMs})({})->samples.size(), std::size_t{1});

@@ -2,6 +2,7 @@
 // What a view stands on, without a window: the scripted engine, a bridge on it and a theme.
 #include "tests/support/scripted_link.h"
 #include "ui/bridge/engine_bridge.h"
+#include "ui/bridge/shard_commands.h"
 #include "ui/theme/theme.h"
 
 #include <QCoreApplication>
@@ -27,7 +28,7 @@ struct ConsoleBench {
         run(100);
         bridge.moveShards({ShardId{3}}, NodeId{2});
         run(20);
-        bridge.killNode(NodeId{1});
+        killNode(bridge, NodeId{1});
         run(60);
     }
 };

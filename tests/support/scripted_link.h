@@ -22,7 +22,7 @@ public:
         std::uint64_t seed = 7;
         WallMillis startWallMs = 1'767'258'664'000;  // a fixed moment
         std::int64_t moveMs = 300;                   // from a move's commit to the live target
-        bool windows = false;  // it has operators that go by event time
+        bool windows = false;                        // it has operators that go by event time
     };
     explicit ScriptedLink(Options options);
     ScriptedLink() : ScriptedLink(Options{}) {}

@@ -115,7 +115,7 @@ private:
                 QTest::mouseMove(board.viewport(), from + (to - from) * i / 8);
         });
         shot(QStringLiteral("moving"), [](MainWindow&, ScriptedLink& link, EngineBridge& bridge) {
-            bridge.killNode({1});
+            killNode(bridge, {1});
             bridge.moveShards({{4}, {8}}, {3});
             link.advance(200);
             bridge.moveShards({{6}}, {0});
@@ -255,7 +255,7 @@ private:
         const auto eventful = [](ScriptedLink& link, EngineBridge& bridge) {
             bridge.moveShards({{4}, {8}}, {3});
             link.advance(6000);
-            bridge.killNode({1});
+            killNode(bridge, {1});
             link.elect();
             for (int i = 0; i < 100; ++i) {
                 link.advance(100);
@@ -297,7 +297,7 @@ private:
         });
         shot(QStringLiteral("alerts"),
              [](MainWindow& window, ScriptedLink& link, EngineBridge& bridge) {
-                 bridge.killNode({1});
+                 killNode(bridge, {1});
                  for (int i = 0; i < 40; ++i) {
                      link.advance(100);
                      QCoreApplication::processEvents();
@@ -315,7 +315,7 @@ private:
         };
         shot(QStringLiteral("timeline-nodes"),
              [&](MainWindow& window, ScriptedLink& link, EngineBridge& bridge) {
-                 bridge.killNode({1});
+                 killNode(bridge, {1});
                  link.advance(8000);
                  timelineOf(window);
                  for (QComboBox* order : window.findChildren<QComboBox*>())

@@ -31,7 +31,7 @@ BoardBar::BoardBar(const Theme& theme, QWidget* parent) : QWidget(parent)
     for (const ShardMetric metric : kShardMetrics)
         metrics.append(metricTitle(metric));
     metric_ = box(tr("What the cards show"), metrics);
-    order_ = box(tr("Order of the shards"), {tr("By number"), tr("Highest first")});
+    order_ = box(tr("Order of the shards"), {tr("By number"), tr("Highest first"), tr("By class")});
     density_ = box(tr("Size of the cards"), {tr("What fits"), tr("Cards"), tr("Rows")});
     filter_ = new QLineEdit(this);
     filter_->setPlaceholderText(tr("Filter (/)"));
@@ -61,6 +61,7 @@ BoardChoice BoardBar::choice() const
     BoardChoice choice;
     choice.metric = kShardMetrics[static_cast<std::size_t>(metric_->currentIndex())];
     choice.highestFirst = order_->currentIndex() == 1;
+    choice.byClass = order_->currentIndex() == 2;
     choice.density = static_cast<BoardDensity>(density_->currentIndex());
     choice.words = filter_->text().simplified().split(u' ', Qt::SkipEmptyParts);
     return choice;

@@ -62,4 +62,13 @@ std::map<ShardId, std::size_t> ranksOf(const ClusterSnapshot& snapshot,
     return ranks;
 }
 
+std::map<ShardId, std::size_t> ranksByClass(const ClusterSnapshot& snapshot)
+{
+    std::map<ShardId, std::size_t> ranks;
+    for (const LoadClass group : {LoadClass::kHigh, LoadClass::kMedium, LoadClass::kLow})
+        for (const ShardSnapshot& shard : snapshot.shards)
+            if (shard.loadClass == group) ranks.emplace(shard.id, ranks.size());
+    return ranks;
+}
+
 }  // namespace foreshard::ui

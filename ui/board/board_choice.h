@@ -22,7 +22,8 @@ struct BoardChoice {
     ShardMetric metric = ShardMetric::kLoad;
     BoardDensity density = BoardDensity::kFit;
     bool highestFirst = false;
-    QStringList words;  // all of them are in what is said of a shard
+    bool byClass = false;  // within its node's column: the high ones, the medium, the low
+    QStringList words;     // all of them are in what is said of a shard
     friend bool operator==(const BoardChoice&, const BoardChoice&) = default;
 };
 
@@ -32,6 +33,9 @@ bool fits(const ShardSnapshot& shard, const QStringList& words);
 // The place of each shard in the order; the newest sample decides.
 std::map<ShardId, std::size_t> ranksOf(const ClusterSnapshot& snapshot,
                                        const SnapshotHistory& history, ShardMetric metric);
+
+// The same with the shards of a class together, the high ones first.
+std::map<ShardId, std::size_t> ranksByClass(const ClusterSnapshot& snapshot);
 
 // Its checkpoint interval was set by hand.
 bool isPinned(const ShardSnapshot& shard);

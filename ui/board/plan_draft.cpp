@@ -129,6 +129,7 @@ PlanDraft::PlanDraft(EngineBridge& bridge, QWidget* parent) : QFrame(parent), br
     connect(carryOut_, &QPushButton::clicked, this, &PlanDraft::carryOut);
     connect(discard_, &QPushButton::clicked, this, &PlanDraft::discard);
     connect(&bridge_, &EngineBridge::replyArrived, this, &PlanDraft::take);
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, &PlanDraft::discard);
     connect(&timer_, &QTimer::timeout, this, &PlanDraft::ask);
     timer_.setInterval(kAskEvery);
     hide();
@@ -291,14 +292,16 @@ void PlanDraft::take(const CommandReply& reply)
 void PlanDraft::carryOut()
 {
     if (!open() || !carryOut_->isEnabled()) return;
+    std::uint64_t sent = 0;
     if (edited_.id != 0 && steps() == edited_.steps) {
-        bridge_.send(DecideCommand{edited_.id, true}, tr("Accept proposal %1").arg(edited_.id));
+        sent =
+            bridge_.send(DecideCommand{edited_.id, true}, tr("Accept proposal %1").arg(edited_.id));
     } else {
-        const std::uint64_t sent = bridge_.send(body_, what_, {.expectVersion = version_});
+        sent = bridge_.send(body_, what_, {.expectVersion = version_});
         carriedOut_ = edited_.id == 0 ? 0 : sent;
         replaced_ = edited_.id;
     }
-    discard();
+    if (sent != 0) discard();
 }
 
 void PlanDraft::discard()

@@ -148,6 +148,7 @@ void ShardBoard::choose(const BoardChoice& choice)
     ranks_.clear();
     if (!snapshot) return;
     if (choice.highestFirst) ranks_ = ranksOf(*snapshot, bridge_.history(), choice.metric);
+    if (choice.byClass) ranks_ = ranksByClass(*snapshot);
     style_.fitScale(*snapshot);
     layOut(false);
     viewport()->update();
@@ -164,6 +165,8 @@ void ShardBoard::showSnapshot()
     style_.fitScale(*snapshot);
     forgetSettled(*snapshot);
     syncItems(*snapshot);
+    // No card slides away under the pointer.
+    if (choice_.byClass && !underMouse()) ranks_ = ranksByClass(*snapshot);
     // Cards skip pictures, and no other one follows that of a past moment.
     if (bridge_.paused())
         for (QGraphicsItem* item : items())

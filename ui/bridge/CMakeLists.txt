@@ -1,4 +1,4 @@
 # The way to an engine, and what was seen of it.
 fs_add_module(ui_bridge
-    SOURCES alert_book.cpp alert_watch.cpp command_ledger.cpp condition.cpp console_settings.cpp engine_bridge.cpp happenings.cpp health.cpp past_picture.cpp saved_clusters.cpp shard_commands.cpp snapshot_history.cpp
+    SOURCES alert_book.cpp alert_watch.cpp command_ledger.cpp condition.cpp console_settings.cpp engine_bridge.cpp happenings.cpp health.cpp past_picture.cpp policy_scores.cpp saved_clusters.cpp shard_commands.cpp snapshot_history.cpp
     DEPENDS fs_ui_theme)

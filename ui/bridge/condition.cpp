@@ -40,10 +40,17 @@ Condition conditionOfFiles(EngineSight sight, const ClusterSnapshot* newest)
 
 }  // namespace
 
+bool hasSaidFarewell(EngineSight sight, const ClusterSnapshot* newest)
+{
+    return sight == EngineSight::kLive && newest != nullptr
+           && (newest->state == EngineState::kDone || newest->state == EngineState::kFailed);
+}
+
 Condition conditionOf(const Sighting& seen, const ClusterSnapshot* newest,
                       const SnapshotHistory& history)
 {
-    if (seen.link == LinkState::kLost) return Condition::kLost;
+    if (seen.link == LinkState::kLost && !hasSaidFarewell(seen.sight, newest))
+        return Condition::kLost;
     if (newest == nullptr) return Condition::kConnecting;
     if (seen.sight != EngineSight::kLive) return conditionOfFiles(seen.sight, newest);
     if (newest->state == EngineState::kFailed) return Condition::kFailed;

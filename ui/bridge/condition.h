@@ -41,6 +41,8 @@ Condition conditionOf(const Sighting& seen, const ClusterSnapshot* newest,
                       const SnapshotHistory& history);
 
 // Is something wrong that somebody should look at?
+// The last that a live engine said was that it has ended: its silence is no lost link.
+bool hasSaidFarewell(EngineSight sight, const ClusterSnapshot* newest);
 bool isTrouble(Condition condition);
 // Glyph and word: "● running". None is told from another by its colour alone.
 QString conditionText(Condition condition);

@@ -70,6 +70,8 @@ void EngineBridge::takeSnapshot()
 {
     SnapshotPtr latest = link_.latest();
     if (!latest || latest == newest_) return;
+    const bool replaced = newest_ && newest_->dataDirectory != latest->dataDirectory;
+    if (replaced) history_.clear();
     newest_ = std::move(latest);
     sinceNewest_.start();
     ++snapshotsSeen_;
@@ -87,6 +89,10 @@ void EngineBridge::takeSnapshot()
     history_.addBefore(before);
     if (sight_ != EngineSight::kLive) history_.addWithoutSamples(*newest_);
     if (!paused_) showNow(newest_);
+    if (!replaced) return;
+    clearSelection();
+    setPaused(false);
+    Q_EMIT clusterReplaced();
 }
 
 void EngineBridge::showNow(SnapshotPtr snapshot)
@@ -222,12 +228,6 @@ std::uint64_t EngineBridge::moveShards(std::vector<ShardId> shards, NodeId to)
 {
     const QString text = tr("Move %1 to %2").arg(shardList(shards), nodeName(to));
     return send(MoveCommand{std::move(shards), to}, text);
-}
-
-std::uint64_t EngineBridge::killNode(NodeId node)
-{
-    return send(DrillCommand{DrillKind::kKillNode, node},
-                tr("Kill %1 (drill)").arg(nodeName(node)));
 }
 
 Condition conditionOf(const EngineBridge& bridge)

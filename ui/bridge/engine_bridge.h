@@ -90,7 +90,6 @@ public:
     // none came in time, which a late one may still correct. What cannot be sent has the id 0, and
     // its refusal comes at once. Sending ends a pause: nobody should act on an old picture.
     std::uint64_t moveShards(std::vector<ShardId> shards, NodeId to);
-    std::uint64_t killNode(NodeId node);
     // Any other command; `text` says what it asks for. See shard_commands.h.
     std::uint64_t send(CommandBody body, const QString& text, Sending how = {});
     // All that were sent, with what they asked for and what became of them.
@@ -108,6 +107,8 @@ Q_SIGNALS:
     void figuresChanged();
     void replyArrived(const foreshard::CommandReply& reply);
     void linkChanged();
+    // An engine with another data directory has answered: nothing that was asked or found holds.
+    void clusterReplaced();
     void selectionChanged();
     void pausedChanged(bool paused);
 

@@ -119,6 +119,30 @@ void addOutcome(const SnapshotHistory& history, const ClusterSnapshot& newest, H
     }
 }
 
+// A frozen engine, or a cut link; and the time between two engines.
+void addSilences(const SnapshotHistory& history, std::vector<Happening>& all)
+{
+    constexpr WallMillis kSilenceMs = 6000;
+    const ClusterSample* last = nullptr;  // of an engine that ran
+    bool none = false;
+    for (const ClusterSample& sample : history.cluster()) {
+        if (sample.state == EngineState::kDone) {
+            none = true;
+            continue;
+        }
+        if (last != nullptr && sample.wallMs - last->wallMs >= kSilenceMs) {
+            const QString text =
+                none ? tr("no engine ran for %1") : tr("nothing was heard of the engine for %1");
+            all.push_back({last->wallMs,
+                           HappeningKind::kAlert,
+                           text.arg(formatAge(sample.wallMs - last->wallMs)),
+                           {}});
+        }
+        last = &sample;
+        none = false;
+    }
+}
+
 void addElections(const SnapshotHistory& history, std::vector<Happening>& all)
 {
     std::uint64_t term = 0;
@@ -147,6 +171,7 @@ std::vector<Happening> happeningsOf(const SnapshotHistory& history, const Cluste
     addRecoveries(history, all);
     for (Happening& one : all)
         if (one.kind == HappeningKind::kFailure) addOutcome(history, newest, one);
+    addSilences(history, all);
     addElections(history, all);
     std::stable_sort(all.begin(), all.end(),
                      [](const Happening& a, const Happening& b) { return a.wallMs < b.wallMs; });

@@ -67,6 +67,8 @@ struct Insight {
     // Reads all that is stored and checks it: a sentence on what was found sound, or the first
     // problem as an error.
     std::function<Work<std::string>()> verify;
+    // Writes the stream as it came into a file, and its proof beside it: a sentence on both.
+    std::function<Work<std::string>(const std::string& path)> rebuild;
     std::function<Work<KeptHistory>(WallRange range)> kept;
 };
 

@@ -84,6 +84,12 @@ std::uint64_t cancelMove(EngineBridge& bridge, ShardId shard)
                        QObject::tr("Cancel the move of %1").arg(shardName(shard)));
 }
 
+std::uint64_t killNode(EngineBridge& bridge, NodeId node)
+{
+    return bridge.send(DrillCommand{DrillKind::kKillNode, node},
+                       QObject::tr("Kill %1 (drill)").arg(nodeName(node)));
+}
+
 std::uint64_t undoPlan(EngineBridge& bridge, LogIndex plan)
 {
     return bridge.send(UndoCommand{plan}, plan == 0 ? QObject::tr("Undo the newest plan")

@@ -14,6 +14,7 @@ std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& polic
 std::uint64_t setStandby(EngineBridge& bridge, ShardId shard, StandbyWish standby);
 // Back to a checkpoint: its state is loaded, and the records behind it are applied again.
 std::uint64_t restoreShard(EngineBridge& bridge, ShardId shard, CheckpointId checkpoint);
+std::uint64_t killNode(EngineBridge& bridge, NodeId node);
 // As the newest snapshot has it.
 bool isCordoned(const EngineBridge& bridge, NodeId node);
 std::uint64_t cordonNode(EngineBridge& bridge, NodeId node, bool lift);

@@ -34,6 +34,18 @@ std::uint64_t keepNewer(std::deque<T>& all, const Source& fresh, Key key, std::s
     return dropped;
 }
 
+// Puts those of `earlier` in front that are older than all that is known; returns how many.
+template <class T>
+std::size_t putBefore(std::deque<T>& all, const std::vector<T>& earlier, WallMillis watchedSince,
+                      std::size_t max)
+{
+    const WallMillis known = all.empty() ? watchedSince : all.front().wallMs;
+    const std::size_t had = all.size();
+    for (auto one = earlier.rbegin(); one != earlier.rend() && all.size() < max; ++one)
+        if (one->wallMs < known) all.push_front(*one);
+    return all.size() - had;
+}
+
 LoadSample sampleOf(WallMillis wallMs, const ShardSnapshot& shard, bool whole)
 {
     LoadSample sample{wallMs,
@@ -70,8 +82,11 @@ ClusterSample totalOf(const ClusterSnapshot& snapshot)
         snapshot.latency, snapshot.raft.term,        snapshot.raft.commit,    snapshot.raft.leader};
     // Of a moment in a file nobody tells the state: an engine ran.
     if (snapshot.state != EngineState::kStarting) total.state = snapshot.state;
-    for (const auto& shard : snapshot.shards)
+    for (const auto& shard : snapshot.shards) {
         total.bufferedBytes += shard.bufferedBytes;
+        total.awayMs = std::max(total.awayMs, shard.recoveryEstimateMs);
+    }
+    total.checkpoints = snapshot.checkpointCount;
     total.nextOffset = snapshot.source.nextOffset;
     total.recordsFiltered = snapshot.source.recordsFiltered;
     total.streamTimeMs = snapshot.source.streamTimeMs;
@@ -145,6 +160,7 @@ void SnapshotHistory::addSamples(const ClusterSnapshot& snapshot, bool whole)
         for (const ClusterSample& still : outage(cluster_.back().wallMs, snapshot.wallMs))
             keep(cluster_, still, kSamples);
     keep(cluster_, totalOf(snapshot), kSamples);
+    if (whole) cluster_.back().policy = snapshot.policy;
 }
 
 // An engine keeps a sample of every second: where its files have none for long, none has run.
@@ -165,9 +181,11 @@ std::vector<ClusterSample> SnapshotHistory::outage(WallMillis from, WallMillis t
 
 void SnapshotHistory::addBefore(const std::vector<std::shared_ptr<const ClusterSnapshot>>& past)
 {
+    const WallMillis watchedSince =
+        cluster_.empty() ? std::numeric_limits<WallMillis>::max() : cluster_.front().wallMs;
     for (auto one = past.rbegin(); one != past.rend() && cluster_.size() < kSamples; ++one) {
         const ClusterSnapshot& then = **one;
-        addEventsBefore(then.events);
+        addHappenedBefore(then, watchedSince);
         if (!cluster_.empty() && then.wallMs >= cluster_.front().wallMs) continue;
         for (const auto& shard : then.shards)
             shards_[shard.id].push_front(sampleOf(then.wallMs, shard, false));
@@ -182,19 +200,23 @@ void SnapshotHistory::addBefore(const std::vector<std::shared_ptr<const ClusterS
 }
 
 // Another engine has counted them: here they come before all numbers.
-void SnapshotHistory::addEventsBefore(const std::vector<EventSnapshot>& events)
+void SnapshotHistory::addHappenedBefore(const ClusterSnapshot& then, WallMillis watchedSince)
 {
-    const WallMillis known =
-        events_.empty() ? std::numeric_limits<WallMillis>::max() : events_.front().wallMs;
-    bool any = false;
-    for (auto event = events.rbegin(); event != events.rend() && events_.size() < kEvents;
-         ++event) {
-        if (event->wallMs >= known) continue;
-        events_.push_front(*event);
-        events_.front().seq = 0;
-        any = true;
+    const std::size_t events = putBefore(events_, then.events, watchedSince, kEvents);
+    for (std::size_t i = 0; i < events; ++i)
+        events_[i].seq = 0;
+    const std::size_t recoveries =
+        putBefore(recoveries_, then.recoveries, watchedSince, kRecoveries);
+    for (std::size_t i = 0; i < recoveries; ++i)
+        recoveries_[i].seq = 0;
+    // Their ids go on from one engine to the next.
+    const std::size_t known = checkpoints_.size();
+    for (auto one = then.checkpoints.rbegin(); one != then.checkpoints.rend(); ++one) {
+        const bool older =
+            checkpoints_.empty() ? one->wallMs < watchedSince : one->id < checkpoints_.front().id;
+        if (older && checkpoints_.size() < kCheckpoints) checkpoints_.push_front(*one);
     }
-    if (any) ++generation_;
+    if (events + recoveries > 0 || checkpoints_.size() > known) ++generation_;
 }
 
 void SnapshotHistory::addDecisions(const ClusterSnapshot& snapshot)

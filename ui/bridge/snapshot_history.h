@@ -64,6 +64,9 @@ struct ClusterSample {
     std::uint64_t recordsFiltered = 0;
     std::int64_t streamTimeMs = kNoTime;
     std::vector<OperatorSample> operators = {};
+    std::optional<IntervalPolicySetting> policy = {};
+    std::uint64_t checkpoints = 0;  // so far
+    std::int64_t awayMs = 0;        // the slowest shard, had its node died
 };
 
 // What was under way, and how far: each time that it changed.
@@ -116,7 +119,7 @@ public:
     // A past moment's samples, as a file keeps them; call with growing times.
     void addPast(const ClusterSnapshot& snapshot) { addSamples(snapshot, false); }
     // The same of moments before all that is remembered, oldest first, as far as there is room; and
-    // the events of that time.
+    // the events, recoveries and checkpoints of that time.
     void addBefore(const std::vector<std::shared_ptr<const ClusterSnapshot>>& past);
     // What happened, as add(), of a snapshot that measured nothing.
     void addWithoutSamples(const ClusterSnapshot& snapshot);
@@ -127,7 +130,7 @@ private:
     void addSamples(const ClusterSnapshot& snapshot, bool whole);
     void addMoves(const ClusterSnapshot& snapshot);
     static std::vector<ClusterSample> outage(WallMillis from, WallMillis to);
-    void addEventsBefore(const std::vector<EventSnapshot>& events);
+    void addHappenedBefore(const ClusterSnapshot& then, WallMillis watchedSince);
     void addPlans(const ClusterSnapshot& snapshot);
     void addDecisions(const ClusterSnapshot& snapshot);
 

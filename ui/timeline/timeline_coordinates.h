@@ -31,9 +31,10 @@ public:
     void setWidth(double pixels)
     {
         const double wanted = std::max(1.0, pixels);
-        if (hasWidth_) spanMs_ = clampSpan(spanMs_ * wanted / width_);
+        // A page that was never shown has next to no width, and its scale means nothing.
+        constexpr double kShownFrom = 100;
+        if (std::min(width_, wanted) >= kShownFrom) spanMs_ = clampSpan(spanMs_ * wanted / width_);
         width_ = wanted;
-        hasWidth_ = true;
     }
     // What exists; a pan never leaves it wholly. REQUIRES: first <= last.
     void setBounds(double firstMs, double lastMs)
@@ -103,7 +104,6 @@ private:
     double startMs_ = 0;
     double spanMs_ = 60'000;
     double width_ = 1;
-    bool hasWidth_ = false;
     double firstMs_ = 0;
     double lastMs_ = 0;
 };

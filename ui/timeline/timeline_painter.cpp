@@ -157,11 +157,15 @@ void TimelinePainter::paintLabel(QPainter& painter, const TimelineLane& lane, co
     if (state_.sight != EngineSight::kLive) {
         painter.setPen(tokens_.textSoft);
         painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter, sightShardText(state_.sight));
+    } else if (!lane.state) {
+        painter.setPen(tokens_.textSoft);
+        painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter, QObject::tr("not there"));
+        return;
     } else {
         const bool live = lane.state == ShardState::kLive;
         painter.setPen(live ? tokens_.load(lane.loadClass) : tokens_.accent);
         painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter,
-                         live ? loadClassText(lane.loadClass) : shardStateText(lane.state));
+                         live ? loadClassText(lane.loadClass) : shardStateText(*lane.state));
     }
     painter.setPen(tokens_.textSoft);
     painter.drawText(QRectF{box.left() + 132, box.top(), box.width() - 140, box.height()},

@@ -85,6 +85,8 @@ void TimelineScene::observe(const SnapshotHistory& history, const ClusterSnapsho
 
 void TimelineScene::observeShards(const SnapshotHistory& history, const ClusterSnapshot& snapshot)
 {
+    for (TimelineLane& own : lanes_)
+        own.state.reset();
     for (const ShardSnapshot& shard : snapshot.shards) {
         TimelineLane& own = lane(shard.id);
         own.node = shard.node;
@@ -149,9 +151,10 @@ void TimelineScene::observeMoves(const SnapshotHistory& history)
         trimFront(known, kMovesPerLaneMax);
     }
     const auto& recoveries = history.recoveries();  // seqs grow
-    for (auto recovery = std::upper_bound(
-             recoveries.begin(), recoveries.end(), recoverySeq_,
-             [](std::uint64_t seq, const RecoverySnapshot&known) { return seq < known.seq; });
+    const auto news =
+        std::ranges::upper_bound(recoveries, recoverySeq_, {}, &RecoverySnapshot::seq);
+    // Those of an earlier engine have no number, and are there from the beginning.
+    for (auto recovery = samplesUntilMs_ == 0 ? recoveries.begin() : news;
          recovery != recoveries.end(); ++recovery) {
         recoverySeq_ = recovery->seq;
         auto& known = lane(recovery->shard).recoveries;

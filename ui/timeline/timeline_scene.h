@@ -36,7 +36,7 @@ struct TimelineLane {
     ShardId shard;
     NodeId node;
     LoadClass loadClass = LoadClass::kLow;
-    ShardState state = ShardState::kUnowned;
+    std::optional<ShardState> state;           // nothing: there is no such shard at that moment
     std::uint32_t intervalMs = 0;              // in force now
     std::vector<CheckpointInfo> bars;          // by time
     std::vector<IntervalStep> steps;           // by time; only changes, of interval or class

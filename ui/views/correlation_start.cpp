@@ -7,6 +7,8 @@
 #include "ui/widgets/shard_lanes.h"
 
 #include <QBoxLayout>
+#include <QDir>
+#include <QFileDialog>
 #include <QLabel>
 #include <QPushButton>
 
@@ -67,7 +69,7 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
     text->setWordWrap(true);
     text->setProperty("role", QStringLiteral("soft"));
     tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
-    tables_->addWidget(buildPanel(tr("Busy keys"), keys_, {110, 96}), 1);
+    tables_->addWidget(buildPanel(tr("Recent and busy keys"), keys_, {110, 96}), 1);
     tables_->addWidget(buildPanel(tr("What the buffer boxes keep"), boxes_, {52, 84, 92, 80}), 1);
     lanes_ = new ShardLanes(ShardLanes::Kind::kReplay, bridge_, theme_, this);
     auto* panels = new QHBoxLayout;
@@ -98,7 +100,7 @@ QWidget* CorrelationStart::buildPanel(const QString& title, TextRowsModel* rows,
     if (rows == keys_) {
         const auto pick = [this](const QModelIndex& row) {
             const auto at = static_cast<std::size_t>(row.row());
-            if (at < busy_.size()) Q_EMIT keyPicked(busy_[at]);
+            if (at < busy_.size()) Q_EMIT keyPicked(Bytes(busy_[at]));
         };
         connect(table, &QTableView::activated, this, pick);
         table->setToolTip(tr("Enter or a double click finds the records of the key"));
@@ -114,14 +116,26 @@ QWidget* CorrelationStart::buildCheck()
 {
     auto* row = new QWidget(this);
     check_ = new QPushButton(tr("Check all that is stored"), row);
+    rebuild_ = new QPushButton(tr("Rebuild the stream\u2026"), row);
+    rebuild_->setToolTip(tr("Writes it into a file as it came, with a proof beside it"));
     checked_ = new QLabel(row);
     checked_->setTextFormat(Qt::PlainText);
     checked_->setWordWrap(true);
     checked_->setTextInteractionFlags(Qt::TextSelectableByMouse);
-    connect(check_, &QPushButton::clicked, this, &CorrelationStart::check);
+    connect(check_, &QPushButton::clicked, this, [this] {
+        if (bridge_.insight().verify)
+            work(bridge_.insight().verify(),
+                 tr("Reading every file, checksum and link: %1 % of the bytes"));
+    });
+    connect(rebuild_, &QPushButton::clicked, this, [this] {
+        const QString path = QFileDialog::getSaveFileName(
+            this, tr("Rebuild the stream"), QDir::home().filePath(QStringLiteral("stream.txt")));
+        if (!path.isEmpty()) rebuildInto(path);
+    });
     auto* line = new QHBoxLayout(row);
     line->setContentsMargins(0, 0, 0, 0);
     line->addWidget(check_);
+    line->addWidget(rebuild_);
     line->addWidget(checked_, 1);
     return row;
 }
@@ -149,10 +163,13 @@ void CorrelationStart::refresh()
     const bool can = static_cast<bool>(bridge_.insight().verify);
     if (can != check_->isVisibleTo(this)) {
         check_->setVisible(can);
+        rebuild_->setVisible(can);
         checked_->setText(can ? QString() : tr("The data directory is not on this machine."));
     }
     std::vector<QStringList> rows;
-    busy_.clear();
+    busy_ = recent_;
+    for (const Bytes& key : recent_)
+        rows.push_back({plainText(key), {}, tr("looked for")});
     for (const ShardSnapshot* shard : busiest(*snapshot)) {
         rows.push_back(busyRow(*shard));
         busy_.push_back(shard->hottestKey);
@@ -161,21 +178,36 @@ void CorrelationStart::refresh()
     boxes_->setRows(keptByBoxes(*snapshot));
 }
 
-void CorrelationStart::check()
+void CorrelationStart::remember(const Bytes& key)
 {
-    if (!bridge_.insight().verify) return;
-    check_->setEnabled(false);
-    checked_->setText(tr("Reading every file, checksum and link\u2026"));
+    constexpr std::size_t kRecentMax = 3;
+    std::erase(recent_, key);
+    recent_.insert(recent_.begin(), key);
+    recent_.resize(std::min(recent_.size(), kRecentMax));
+}
+
+void CorrelationStart::rebuildInto(const QString& path)
+{
+    if (bridge_.insight().rebuild)
+        work(bridge_.insight().rebuild(path.toStdString()), tr("Rebuilding: %1 % of the bytes"));
+}
+
+void CorrelationStart::work(Work<std::string> work, const QString& doing)
+{
+    const auto allow = [this](bool allowed) {
+        check_->setEnabled(allowed);
+        rebuild_->setEnabled(allowed);
+    };
+    const auto tell = [this, doing](int percent) { checked_->setText(doing.arg(percent)); };
+    allow(false);
+    tell(0);
     workAside(
-        this, bridge_.insight().verify(),
-        [this](const Result<std::string>& answer) {
-            check_->setEnabled(true);
+        this, std::move(work),
+        [this, allow](const Result<std::string>& answer) {
+            allow(true);
             checked_->setText(engineText(answer.ok() ? *answer : answer.error().message));
         },
-        [this](int percent) {
-            checked_->setText(
-                tr("Reading every file, checksum and link: %1 % of the bytes").arg(percent));
-        });
+        tell);
 }
 
 }  // namespace foreshard::ui

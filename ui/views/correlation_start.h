@@ -1,6 +1,6 @@
 #pragma once
-// What the Correlation page shows before a search: the keys that are busy now, to pick one, what
-// each buffer box keeps, and a check of all that is stored.
+// What the Correlation page shows before a search: the keys that are busy now or were looked for,
+// to pick one, what each buffer box keeps, and a check and a rebuild of all that is stored.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
@@ -22,6 +22,10 @@ class CorrelationStart final : public QWidget {
 public:
     CorrelationStart(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
 
+    // Keys that were looked for are offered again, the newest first.
+    void remember(const Bytes& key);
+    void rebuildInto(const QString& path);
+
 Q_SIGNALS:
     void keyPicked(const foreshard::Bytes& key);
 
@@ -33,16 +37,19 @@ private:
     QWidget* buildPanel(const QString& title, TextRowsModel* rows, const std::vector<int>& widths);
     QWidget* buildCheck();
     void refresh();
-    void check();
+    // `doing`: says how far it is, with %1 for the percentage.
+    void work(Work<std::string> work, const QString& doing);
 
     EngineBridge& bridge_;
     std::vector<Bytes> busy_;  // the keys of the rows
+    std::vector<Bytes> recent_;
     const Theme& theme_;
     TextRowsModel* keys_;
     TextRowsModel* boxes_;
     QBoxLayout* tables_ = nullptr;
     QWidget* lanes_ = nullptr;
     QPushButton* check_ = nullptr;
+    QPushButton* rebuild_ = nullptr;
     QLabel* checked_ = nullptr;
 };
 

@@ -76,6 +76,11 @@ CorrelationView::CorrelationView(EngineBridge& bridge, const Theme& theme, QWidg
             fail(tr("%1: the link to the engine was lost: search again once it is back.")
                      .arg(what_));
     });
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
+        pending_ = 0;
+        patience_.stop();
+        pages_->setCurrentIndex(kIdle);
+    });
     connect(&theme_, &Theme::changed, this, [this] { applyTheme(); });
     applyTheme();
     modeChanged();
@@ -149,6 +154,7 @@ QWidget* CorrelationView::buildResult()
     found_.summary->setTextFormat(Qt::PlainText);
     found_.counts = new QLabel{page};
     found_.counts->setTextFormat(Qt::PlainText);
+    found_.counts->setWordWrap(true);
     found_.counts->setProperty("role", QStringLiteral("soft"));
     auto* copy = new QPushButton{tr("Copy rows"), page};
     connect(copy, &QPushButton::clicked, this, [this] { copyRows(); });
@@ -250,6 +256,7 @@ void CorrelationView::searchKey(const Bytes& key)
 {
     mode_->setCurrentIndex(kKeyMode);
     picked_ = key;
+    findChild<CorrelationStart*>()->remember(key);
     input_->setText(plainText(key));
     what_ = tr("Key %1").arg(plainText(key));
     pending_ = 0;
@@ -311,7 +318,7 @@ void CorrelationView::take(const CommandReply& reply)
     const auto verified = std::count_if(reply.hits.begin(), reply.hits.end(),
                                         [](const LocateHit& hit) { return hit.verified; });
     const auto maybe = static_cast<std::ptrdiff_t>(reply.hits.size()) - verified;
-    found_.summary->setText(tr("%1: %2 verified, %3 maybe")
+    found_.summary->setText(tr("%1, in frames: %2 verified, %3 maybe")
                                 .arg(what_, QString::number(verified), QString::number(maybe)));
     std::uint64_t records = 0;
     for (const LocateHit& hit : reply.hits)

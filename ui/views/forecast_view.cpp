@@ -1,6 +1,7 @@
 #include "ui/views/forecast_view.h"
 
 #include "engine/model/plan_score.h"
+#include "ui/bridge/policy_scores.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/forecast_band.h"
@@ -16,6 +17,7 @@
 #include <QStyledItemDelegate>
 
 #include <algorithm>
+#include <cmath>
 
 namespace foreshard::ui {
 namespace {
@@ -101,6 +103,24 @@ QString drillOutcome(const DrillSnapshot& drill)
     return QObject::tr("%1 shards back, %2%3")
         .arg(drill.shards)
         .arg(lost, broken ? QObject::tr(", later than promised") : QString());
+}
+
+// The one in force, and the one before it to compare.
+QString policiesText(const ClusterSnapshot& snapshot, const SnapshotHistory& history)
+{
+    constexpr qsizetype kNamed = 2;
+    const std::vector<PolicyScore> scores = policyScores(history, snapshot.wallMs);
+    QStringList said;
+    if (scores.empty() || scores.front().policy != snapshot.policy)
+        said << policyText(snapshot.policy);
+    for (auto one = scores.begin(); one != scores.end() && said.size() < kNamed; ++one) {
+        const double rate =
+            1000 * static_cast<double>(one->checkpoints) / static_cast<double>(one->spanMs);
+        said << QObject::tr("%1 (%2 checkpoints/s, a death at most %3)")
+                    .arg(policyText(one->policy), formatNumber(std::round(10 * rate) / 10),
+                         formatMillis(static_cast<double>(one->awayMs)));
+    }
+    return said.join(QObject::tr("; before: "));
 }
 
 }  // namespace
@@ -336,15 +356,16 @@ void ForecastView::refresh()
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!isVisible() || !snapshot) return;
     const PredictorStatus& predictor = snapshot->predictor;
+    const QString policies = policiesText(*snapshot, bridge_.history());
     const QString text =
         predictor.errorRatio <= 0
-            ? tr("No forecast was scored yet. Intervals: %1.").arg(policyText(snapshot->policy))
+            ? tr("No forecast was scored yet. Intervals: %1.").arg(policies)
             : tr("The error of the forecasts is %1 of that of a simple mean, and %2 of the loads "
                  "came "
                  "below p90. Experts: %3. Intervals: %4.")
                   .arg(formatRatio(predictor.errorRatio),
                        formatPercent(clampPpm(predictor.coverageP90 * kOneNode)),
-                       engineText(predictor.experts), policyText(snapshot->policy));
+                       engineText(predictor.experts), policies);
     const std::string plans = describe(scoreOf(snapshot->proposals));
     score_->setText(plans.empty() ? text : text + u' ' + engineText(plans) + u'.');
     if (planner_ != nullptr && !planner_->view()->isVisible())

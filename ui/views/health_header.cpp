@@ -166,8 +166,9 @@ void HealthHeader::showState()
         });
     };
     // Never a calm word over a cluster that is not well.
-    const bool stood = bridge_.rewound() && bridge_.snapshot()->state == EngineState::kDone;
-    const bool runs = !stood && (condition == Condition::kRunning || bridge_.rewound());
+    const bool past = bridge_.rewound() && condition != Condition::kLost;
+    const bool stood = past && bridge_.snapshot()->state == EngineState::kDone;
+    const bool runs = !stood && (condition == Condition::kRunning || past);
     const bool burns = runs && any(HealthTone::kFailed);
     const bool full = runs && !burns && any(HealthTone::kHigh);
     // Late records come last of what is wrong, and say nothing of load.
@@ -176,10 +177,10 @@ void HealthHeader::showState()
                     : late  ? tr("\u25B3 records late")
                     : full  ? tr("\u25B3 near its limit")
                     : stood ? conditionText(Condition::kStopped)
-                            : conditionText(bridge_.rewound() ? Condition::kRunning : condition));
-    setRole(state_, burns || (!bridge_.rewound() && isTrouble(condition)) ? QStringLiteral("failed")
-                    : full                                                ? QStringLiteral("high")
-                                                                          : QString());
+                            : conditionText(past ? Condition::kRunning : condition));
+    setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")
+                    : full                                   ? QStringLiteral("high")
+                                                             : QString());
     time_->setText(timeText());
     setRole(time_, bridge_.paused() ? QStringLiteral("accent") : QStringLiteral("soft"));
 }

@@ -304,6 +304,12 @@ void MainWindow::connectBridge()
 {
     connect(&bridge_, &EngineBridge::replyArrived, this, &MainWindow::handleReply);
     connect(&bridge_, &EngineBridge::linkChanged, this, &MainWindow::handleLink);
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
+        const QString text = tr("Another cluster answers here now: its data directory is %1.")
+                                 .arg(plainText(bridge_.newest()->dataDirectory));
+        messages_->forget();
+        messages_->showError(text, text);
+    });
     connect(&bridge_, &EngineBridge::pausedChanged, this, [this] {
         refreshPauseAction();
         refresh();
@@ -472,7 +478,8 @@ void MainWindow::killNode(NodeId node)
 {
     if (!bridge_.takesCommands() || !bridge_.snapshot()) return;
     messages_->ask([this, node] { return killQuestion(*bridge_.snapshot(), node); },
-                   tr("Kill %1").arg(nodeName(node)), [this, node] { bridge_.killNode(node); });
+                   tr("Kill %1").arg(nodeName(node)),
+                   [this, node] { ui::killNode(bridge_, node); });
 }
 
 void MainWindow::drainNode(NodeId node)

@@ -84,7 +84,7 @@ void MainWindow::buildFileMenu()
         actions_.append(action);
         connect(action, &QAction::triggered, keeping_, act);
     };
-    auto* other = addTo(file, tr("Another cluster\u2026"), QKeySequence::Open);
+    auto* other = addTo(file, tr("Another cluster, or a file\u2026"), QKeySequence::Open);
     connect(other, &QAction::triggered, this, &MainWindow::startRequested);
     connect(empty_, &StatusEmptyPage::startRequested, other, &QAction::trigger);
     file->insertAction(quit, other);

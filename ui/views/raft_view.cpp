@@ -45,6 +45,9 @@ QString membershipText(const RaftSnapshot& raft)
     const auto members = raft.members.size();
     if (members == 0)
         return QObject::tr("The engine has not named the members of its assignment log.");
+    const RaftRole first = raft.members.front().role;
+    if (members == 1 && (first == RaftRole::kNotRunning || first == RaftRole::kNotAsked))
+        return QObject::tr("This is the log of member 0. Those of other members are not read.");
     if (members == 1)
         return QObject::tr(
             "1 member: every commit is durable on this machine, and lost with it. "

@@ -64,6 +64,12 @@ ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     connect(&bridge_, &EngineBridge::figuresChanged, this, [this] {
         if (isVisible()) followInsight();
     });
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
+        ++asked_;
+        by_ = 0;
+        showRows({});
+        say(tr("Nothing of this cluster has been read yet."));
+    });
 }
 
 QWidget* ResultsView::buildQuestion()
@@ -76,7 +82,7 @@ QWidget* ResultsView::buildQuestion()
     connect(operators_, &QComboBox::activated, this,
             [this] { showOperator(operators_->currentData().toString().toStdString()); });
     words_ = new QLineEdit(question);
-    words_->setPlaceholderText(tr("Words in the key"));
+    words_->setPlaceholderText(tr("Words in the key, or =key"));
     words_->setAccessibleName(tr("Words in the key"));
     words_->setClearButtonEnabled(true);
     words_->setMaximumWidth(480);

@@ -6,6 +6,7 @@
 #include <QAbstractItemModel>
 #include <QBuffer>
 #include <QPainter>
+#include <QRegularExpression>
 #include <QSaveFile>
 #include <QSvgGenerator>
 #include <QTableView>
@@ -16,7 +17,9 @@ namespace {
 
 QString csvField(const QString& text)
 {
-    QString quoted = text;
+    // A key comes from outside, and a spreadsheet would run it as a formula.
+    static const QRegularExpression kFormula(QStringLiteral("^([=@]|[+-].*[|(!])"));
+    QString quoted = text.contains(kFormula) ? u'\'' + text : text;
     quoted.replace(u'"', QStringLiteral("\"\""));
     return u'"' + quoted + u'"';
 }

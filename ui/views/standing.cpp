@@ -39,12 +39,24 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
                                       const std::vector<Happening>& marks)
 {
     if (!bridge.snapshot()) return {};
-    if (bridge.linkState() == LinkState::kLost)
+    const bool lost = bridge.linkState() == LinkState::kLost;
+    if (lost && hasSaidFarewell(bridge.newestSight(), bridge.newest().get())) {
+        if (bridge.newest()->state == EngineState::kFailed)
+            return {engineText(bridge.newest()->failure), true};
+        return {QObject::tr("The engine ended in order at %1. The console goes on when it is "
+                            "started again.")
+                    .arg(formatDateTime(bridge.newest()->wallMs))};
+    }
+    if (lost)
         return {
             QObject::tr("\u2715 Link lost since %1: %2. The last state is shown, and no command "
                         "is taken; the console goes on trying.")
                 .arg(formatDateTime(bridge.newest()->wallMs), bridge.linkDescription()),
             true};
+    if (bridge.rewound() && bridge.snapshot()->shards.empty())
+        return {QObject::tr("No engine ran at %1 UTC.")
+                    .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
+                false, QObject::tr("Back to live")};
     if (bridge.rewound())
         return {pastText(bridge.snapshot()->wallMs, marks), false, QObject::tr("Back to live")};
     if (bridge.paused())
@@ -84,7 +96,7 @@ QString quietTextOf(const SnapshotHistory& history)
     const auto newest = std::find_if(events.rbegin(), events.rend(), [](const EventSnapshot& one) {
         return one.text.find("`accept` proposal") == std::string::npos;
     });
-    if (newest == events.rend()) return QObject::tr("Nothing has happened yet.");
+    if (newest == events.rend()) return QObject::tr("No move, failure or warning so far.");
     return QObject::tr("%1 UTC  %2")
         .arg(formatTime(newest->wallMs).left(8), engineText(newest->text));
 }

@@ -126,13 +126,11 @@ void StatusMessageBar::resizeEvent(QResizeEvent* event)
 
 void StatusMessageBar::say(Message message)
 {
-    // Old news gives way; an error stays until it was seen.
-    if (!messages_.empty() && messages_.front().details.isEmpty()) {
-        messages_.pop_front();
-        timer_.stop();
-    }
-    messages_.push_back(std::move(message));
-    if (messages_.size() > kWaitingMax) messages_.pop_front();
+    // Old news gives way; an error comes back until it is dismissed.
+    if (!messages_.empty() && messages_.front().details.isEmpty()) messages_.pop_front();
+    timer_.stop();
+    messages_.push_front(std::move(message));
+    if (messages_.size() > kWaitingMax) messages_.pop_back();
     showNext();
 }
 
@@ -144,8 +142,7 @@ void StatusMessageBar::showError(const QString& what, const QString& details)
 void StatusMessageBar::forget()
 {
     messages_.clear();
-    timer_.stop();
-    showNext();
+    dismiss();
 }
 
 void StatusMessageBar::showNews(const QString& text) { say({text, {}}); }

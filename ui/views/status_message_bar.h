@@ -37,7 +37,7 @@ public:
     void showError(const QString& what, const QString& details);
     // Goes by itself after a few seconds.
     void showNews(const QString& text);
-    // What was said of a state that is over.
+    // What was said or asked of a state that is over.
     void forget();
     // Stays until answered: Enter does it, Esc leaves all as it is. `question` is asked again at
     // each refresh(), so that its figures are those of now.

@@ -69,6 +69,7 @@ QString gateText(const EngineBridge& bridge, const PredictorStatus& predictor)
 
 QString raftText(const EngineBridge& bridge, const RaftSnapshot& raft)
 {
+    if (raft.term == 0) return {};  // files do not keep it of a past moment
     const QString log =
         QObject::tr("term %1   commit %2").arg(raft.term).arg(formatCount(raft.commit));
     return bridge.live() ? QObject::tr("leader %1   ").arg(raft.leader) + log : log;

@@ -229,7 +229,7 @@ void StreamDialog::showTrial(const StreamTrial& trial)
 {
     start_->setEnabled(!trial.fault);
     lateness_ = spanAbove(trial.disorderMs);
-    wait_->setText(tr("Wait %1 for late ones").arg(lateness_));
+    wait_->setText(tr("Wait %1, as these rows need").arg(lateness_));
     wait_->setVisible(std::any_of(trial.rows.begin(), trial.rows.end(),
                                   [](const TriedRow& row) { return row.late; }));
     ResultTexts texts = textsOf(trial.results);

@@ -25,7 +25,7 @@ QString stateOf(const ClusterSnapshot& snapshot, bool live)
     const SourceSnapshot& source = snapshot.source;
     if (!source.problem.empty()) return engineText(source.problem);
     if (source.end) return QObject::tr("it has ended");
-    return live ? QObject::tr("it is read") : QObject::tr("no engine reads it");
+    return live ? QObject::tr("an engine reads it") : QObject::tr("no engine reads it");
 }
 
 QString amountOf(const SourceSight& sight, std::uint64_t amount)
@@ -63,11 +63,11 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     : QWidget(parent), bridge_(bridge)
 {
     auto* page = new QWidget(this);
-    source_ = new FigureList(
-        theme, tr("Source"),
-        {tr("Comes from"), tr("State"), tr("Still to read"), tr("Records/s"), tr("Read"),
-         tr("Records"), tr("Offsets"), tr("Made of it"), tr("Dead letters")},
-        page);
+    source_ =
+        new FigureList(theme, tr("Source"),
+                       {tr("Comes from"), tr("State"), tr("Still to read"), tr("Records/s"),
+                        tr("Read"), tr("Records"), tr("Offsets"), tr("Remark"), tr("Dead letters")},
+                       page);
     sink_ = new FigureList(theme, tr("Sink"),
                            {tr("Goes to"), tr("State"), tr("Rows taken"), tr("Bytes taken"),
                             tr("Not confirmed"), tr("An output leaves"), tr("Until it was there")},
@@ -79,8 +79,7 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     rejectsHead_ = new QLabel(page);
     rejectsHead_->setTextFormat(Qt::PlainText);
     rejectsHead_->setWordWrap(true);
-    rejects_ =
-        new TextRowsModel({tr("Why"), tr("Lines"), tr("First and newest"), tr("Text")}, this);
+    rejects_ = new TextRowsModel({tr("Why"), tr("Rows"), tr("First and newest"), tr("Text")}, this);
     rejects_->setNumberColumns({1});
     table_ = makePlainTable(rejects_, tr("Lines that are no records"), page);
     table_->setColumnWidth(0, 300);

@@ -115,7 +115,9 @@ const Happening* TimeStrip::markAt(double x) const
     };
     const Happening* best = nullptr;
     for (const Happening& mark : marks_) {
-        if (rank(mark).second <= kReach && (best == nullptr || rank(mark) < rank(*best)))
+        // The line moves while the pointer is on its way, and failures are what is looked for.
+        const double reach = mark.kind == HappeningKind::kFailure ? 2 * kReach : kReach;
+        if (rank(mark).second <= reach && (best == nullptr || rank(mark) < rank(*best)))
             best = &mark;
     }
     return best;

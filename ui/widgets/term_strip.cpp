@@ -52,7 +52,9 @@ void TermStrip::observe(const SnapshotHistory& history, const RaftSnapshot& raft
     const auto& samples = history.cluster();
     startMs_ = std::max(nowMs - kWindowMs, samples.empty() ? nowMs : samples.front().wallMs);
     // What was before anybody watched stands in the log.
-    const WallMillis watched = startMs_;
+    const auto first =
+        std::ranges::find_if(samples, [](const ClusterSample& one) { return one.term != 0; });
+    const WallMillis watched = std::min(nowMs, first == samples.end() ? nowMs : first->wallMs);
     for (const AssignmentEntry& entry : history.logEntries()) {
         if (entry.wallMs < nowMs - kWindowMs || entry.wallMs >= watched) continue;
         if (segments_.empty() || segments_.back().term != entry.term)

@@ -218,7 +218,7 @@ private Q_SLOTS:
         bridge.moveShards({{3}}, {2});
         run(10);
         link.elect();
-        bridge.killNode({1});
+        killNode(bridge, {1});
         run(10);
         std::vector<HappeningKind> kinds;
         for (const Happening& one : happeningsOf(bridge.history(), *bridge.snapshot()))

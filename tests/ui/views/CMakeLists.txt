@@ -6,6 +6,7 @@ if(TARGET fs_scripted_link)
     fs_add_test(tst_spine SOURCES tst_spine.cpp DEPENDS fs_scripted_link fs_ui_views)
     fs_add_test(tst_translation SOURCES tst_translation.cpp source_texts.cpp
         DEPENDS fs_scripted_link fs_ui_views)
+    fs_add_test(tst_truth SOURCES tst_truth.cpp DEPENDS fs_scripted_link fs_ui_views)
     fs_add_test(tst_views SOURCES tst_views.cpp DEPENDS fs_scripted_link fs_ui_views)
     fs_add_test(tst_still_pictures SOURCES tst_still_pictures.cpp DEPENDS fs_ui_views)
 endif()

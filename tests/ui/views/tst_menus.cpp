@@ -54,7 +54,7 @@ constexpr const char* kLanguageTest = "language_isKeptForTheNextStart";
 constexpr const char* kLayoutTest = "eachLayout_arrangesPageAndPanels";
 
 constexpr Tested kTested[] = {
-    {"Another cluster\u2026", "anotherCluster_isAskedFor"},
+    {"Another cluster, or a file\u2026", "anotherCluster_isAskedFor"},
     {"Save this page\u2026", "page_isSavedWhereTheDialogSays"},
     {"Report of a time range\u2026", "report_isWrittenWhereTheDialogSays"},
     {"Recording of the last ten minutes\u2026", "recording_isWrittenWhereTheDialogSays"},

@@ -104,7 +104,7 @@ private Q_SLOTS:
         stage.settle();
         QVERIFY(stage.header.sentence().contains(QStringLiteral("4 nodes up")));
         QVERIFY(showsText(stage.header, QStringLiteral("running")));
-        stage.bench.bridge.killNode({1});
+        killNode(stage.bench.bridge, {1});
         stage.bench.run(3);
         stage.settle();
         QVERIFY(stage.header.sentence().startsWith(QStringLiteral("node 1 is dead")));
@@ -124,7 +124,7 @@ private Q_SLOTS:
     void sentence_inANarrowWindow_leavesOutWholeParts_notWhatIsWrong()
     {
         Stage stage;
-        stage.bench.bridge.killNode({1});
+        killNode(stage.bench.bridge, {1});
         stage.bench.run(3);
         stage.header.setFixedWidth(420);
         stage.settle();
@@ -363,7 +363,7 @@ private Q_SLOTS:
         int x = 0;
         for (const Happening& mark : stage.strip.marks())
             if (mark.kind == HappeningKind::kFailure) x = qRound(stage.strip.xOf(mark.wallMs));
-        QTest::mouseClick(&stage.strip, Qt::LeftButton, {}, {x - 4, 8});
+        QTest::mouseClick(&stage.strip, Qt::LeftButton, {}, {x - 9, 8});
         QTRY_VERIFY_WITH_TIMEOUT(
             stage.window.messages().text().contains(QStringLiteral("back after")), 10'000);
         stage.drawer.open(Drawer::kEvents);
@@ -507,7 +507,7 @@ private Q_SLOTS:
         const auto first = [table] { return table->model()->index(0, 1).data().toString(); };
         QCOMPARE(first(), QStringLiteral("Nothing here."));
         table->viewport()->setAttribute(Qt::WA_UnderMouse);
-        stage.bench.bridge.killNode({1});
+        killNode(stage.bench.bridge, {1});
         stage.bench.run(3);
         QTRY_VERIFY(first() != u"Nothing here.");
     }

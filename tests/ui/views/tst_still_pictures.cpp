@@ -187,7 +187,7 @@ void StillPicturesTest::raft_ofADirectory_showsItsLog()
     const auto* strip = view.findChild<QWidget*>(QStringLiteral("terms"));
     QVERIFY(strip != nullptr);
     QVERIFY(strip->accessibleDescription().startsWith(QStringLiteral("2 commits from ")));
-    QVERIFY(showsText(view, QStringLiteral("with --members 3 for more copies")));
+    QVERIFY(showsText(view, QStringLiteral("Those of other members are not read")));
 }
 
 void StillPicturesTest::recoveries_tab_countsNoMoves()

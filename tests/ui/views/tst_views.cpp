@@ -248,7 +248,7 @@ void ViewsTest::search_byKey_showsItsHits()
     view.show();
     view.searchKey("sensor-42");
     bench.run(5);
-    QVERIFY(showsText(view, QStringLiteral("Key sensor-42: 2 verified, 1 maybe")));
+    QVERIFY(showsText(view, QStringLiteral("Key sensor-42, in frames: 2 verified, 1 maybe")));
     QVERIFY(showsText(view, QStringLiteral("24 segments asked, 3 said maybe")));
 }
 
