@@ -1,9 +1,61 @@
 #include "engine/control/assign_message.h"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 
 namespace foreshard {
 namespace {
+
+void forEachEver(const AssignmentState& assignment,
+                 const std::function<void(const ShardAssignment&)>& visit)
+{
+    for (const auto* all : {&assignment.shards, &assignment.ended})
+        for (const auto& [id, shard] : *all)
+            visit(shard);
+}
+
+void mark(std::vector<bool>& slots, const std::vector<SlotRange>& ranges, bool has)
+{
+    for (const SlotRange& range : ranges)
+        std::fill(slots.begin() + range.first, slots.begin() + range.last, has);
+}
+
+// Its last slots, with its splits and merges taken back from the newest on.
+std::vector<SlotRange> firstSlots(const AssignmentState& assignment, const ShardAssignment& shard)
+{
+    std::multimap<Epoch, std::pair<std::vector<SlotRange>, bool>, std::greater<>> changes;
+    forEachEver(assignment, [&](const ShardAssignment& other) {
+        if (other.parent.shard == shard.shard)
+            changes.insert({other.parent.since, {firstSlots(assignment, other), true}});
+        if (other.into.shard == shard.shard)
+            changes.insert({other.into.since, {other.shared, false}});
+    });
+    std::vector<bool> slots(kSlotCount);
+    mark(slots, shard.into.there() ? shard.shared : shard.slots, true);
+    for (const auto& [since, change] : changes)
+        mark(slots, change.first, change.second);
+    std::vector<SlotRange> ranges;
+    for (std::uint32_t slot = 0; slot < kSlotCount; ++slot) {
+        if (!slots[slot]) continue;
+        if (ranges.empty() || ranges.back().last != slot) ranges.push_back({slot, slot});
+        ++ranges.back().last;
+    }
+    return ranges;
+}
+
+// Damage can send a shard back in front of more than its newest seam; see ShardSeam::passEarlier().
+void addEarlierBirths(const ControlView& view, const ShardAssignment& owner, Seam& seam)
+{
+    const CheckpointInfo* newest = view.checkpoints.newest(owner.shard);
+    const Epoch restored = newest == nullptr ? Epoch{} : newest->slotsSince;
+    forEachEver(view.assignment, [&](const ShardAssignment& other) {
+        const Kin& parent = other.parent;
+        if (parent.shard != owner.shard || parent.since <= restored || parent.since >= seam.since)
+            return;
+        seam.births.emplace_back(other).slots = firstSlots(view.assignment, other);
+    });
+}
 
 Seam seamOf(const ControlView& view, const ShardAssignment& owner)
 {
@@ -21,6 +73,7 @@ Seam seamOf(const ControlView& view, const ShardAssignment& owner)
         // It gets no records any more: what it has saved behind its own seam is all of it.
         if (isThroughSeam(view.state, other)) seam.taken = view.checkpoints.chain(id);
     }
+    addEarlierBirths(view, owner, seam);
     return seam;
 }
 

@@ -291,6 +291,7 @@ bool ShardRunner::passSeam()
     if (follows()) return false;  // the owner does what is due there
     while (seam_->takes() && packed_ && !gone())
         packSome();
+    if (seam_->passEarlier(*state_, assigned_.seam.since)) core_.reshaped();
     CheckpointId bad;
     const Result<bool> passed = seam_->pass(*state_, appliedOffset_, bad);
     if (passed.ok() && *passed) core_.reshaped();
@@ -367,6 +368,7 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
     if (verdict == ShardCore::Verdict::kApply) {
         if (poisoned_) return;
         crashPoint("frame.apply.before");
+        if (seam_->passEarlier(*state_, frame.header.epoch)) core_.reshaped();
         const bool live = core_.state() == ShardState::kLive && !follows();
         if (!applyInTurn(frame)) return;
         // With what it took to receive the frame.

@@ -18,6 +18,21 @@ ShardSeam::ShardSeam(Context context, const Assign& assign)
       open_(before_ < seam_.since),
       unborn_(!assign.chain.empty() && assign.chain.back().id == CheckpointId{})
 {
+    std::erase_if(seam_.births, [this](const ShardAssignment& child) {
+        const bool earlier = child.parent.since < seam_.since;
+        if (earlier && child.parent.since > before_) earlier_.push_back(child);
+        return earlier;
+    });
+}
+
+bool ShardSeam::passEarlier(KeyedState& state, Epoch epoch)
+{
+    const auto cut = [&](const ShardAssignment& child) {
+        if (child.parent.since > epoch) return false;
+        static_cast<void>(cutOut(state, inSlots(child.slots)));
+        return true;
+    };
+    return !earlier_.empty() && std::erase_if(earlier_, cut) > 0;
 }
 
 void ShardSeam::onSubscribed(const Subscribed& subscribed)
@@ -64,7 +79,7 @@ Result<bool> ShardSeam::pass(KeyedState& state, Offset offset, CheckpointId& bad
         birth.info.reason = CheckpointReason::kReshard;
         parts.push_back(inSlots(child.slots));
     }
-    // Shards that were born the last time this was done, or at an earlier seam, have their keys.
+    // Shards that were born the last time this was done have their keys.
     KeyFilter gone;
     const bool given = seam_.takesFrom == kNoShard;
     if (!seam_.slots.empty() && !clean_)

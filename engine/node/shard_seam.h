@@ -68,6 +68,10 @@ public:
     bool onAnswer(const CheckpointAnswer& answer);
     void tick(Instant now);
 
+    // Before a frame of `epoch`: `state` loses the keys of those of `births` that were born at an
+    // earlier seam, in front of that frame. Else their windows would be closed here once more.
+    // True: it has been worked on.
+    bool passEarlier(KeyedState& state, Epoch epoch);
     // `state` loses what others have from there on bit by bit, and must outlive the seam.
     // False: what is to be taken over is not there yet. An error names a damaged checkpoint, which
     // then is `bad`. REQUIRES: everything in front of the seam is applied, `offset` is behind that.
@@ -102,6 +106,7 @@ private:
     bool subscribed_ = false;
     FrameNo end_ = 0;  // the seam lies in front of the frame behind it, or earlier
     std::vector<Birth> births_;
+    std::vector<ShardAssignment> earlier_;  // taken out of `seam_.births`
 };
 
 }  // namespace foreshard

@@ -11,6 +11,8 @@ add_test(NAME seed_as_of_between_a_split_and_the_end_of_its_parent
     COMMAND foreshard simulate --seed 711248 --faults all,operators)
 add_test(NAME seed_kill_with_a_slow_append_to_a_file_that_was_opened_again
     COMMAND foreshard simulate --seed 712989 --faults all,operators,pieces,plans,standby,members)
+add_test(NAME seed_windows_closed_again_by_a_shard_that_went_back_across_two_splits
+    COMMAND foreshard simulate --seed 813489 --faults all,operators)
 
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)
