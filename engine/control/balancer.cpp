@@ -1,6 +1,7 @@
 #include "engine/control/balancer.h"
 
 #include "engine/control/log/assignment_core.h"
+#include "engine/control/log/unsettled.h"
 #include "engine/control/plan_commands.h"
 #include "engine/model/hottest_key.h"
 #include "engine/model/plain_text.h"
@@ -308,11 +309,11 @@ bool Balancer::isCalm(Instant now) const
         if (node.state != NodeState::kUp || node.restarting || now - node.lastHeard > kFresh)
             return false;
     }
+    if (!unsettledShards(view_.state).empty()) return false;
     return std::all_of(view_.assignment.shards.begin(), view_.assignment.shards.end(),
                        [this](const auto& one) {
                            const NodeShardReport* entry = view_.reported(one.first);
-                           return isSettled(view_.state, one.second) && entry != nullptr
-                                  && entry->state == ShardState::kLive;
+                           return entry != nullptr && entry->state == ShardState::kLive;
                        });
 }
 

@@ -1,6 +1,7 @@
 #include "engine/control/ownership_core.h"
 
 #include "engine/control/assign_message.h"
+#include "engine/control/log/unsettled.h"
 #include "engine/model/addresses.h"
 
 #include <algorithm>
@@ -138,9 +139,10 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
 void OwnershipCore::letStandbysOwn(Instant now, const NodeTable::Return& gone, Effects& effects)
 {
     std::vector<ShardAssignment> followed;
+    const std::set<ShardId> unsettled = unsettledShards(view_.state);
     for (const auto& [id, owner] : view_.assignment.shards) {
         if (owner.node != gone.node) continue;
-        const bool ready = moveOf(moves_, id) == nullptr && isSettled(view_.state, owner)
+        const bool ready = moveOf(moves_, id) == nullptr && !unsettled.contains(id)
                            && !view_.settingBack.contains(id) && standbys_.isReady(id);
         if (!ready || shards_[id].phase == Phase::kTakingOver) continue;
         followed.push_back(owner);

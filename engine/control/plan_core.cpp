@@ -1,5 +1,7 @@
 #include "engine/control/plan_core.h"
 
+#include "engine/control/log/unsettled.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -47,8 +49,9 @@ void PlanCore::step(Instant now, Nanos latency, Effects& effects)
 std::size_t PlanCore::busy() const
 {
     const auto& all = view_.assignment.shards;
-    return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [this](const auto& one) {
-        return !isSettled(view_.state, one.second) || ownership_.activeMove(one.first) != nullptr;
+    const std::set<ShardId> unsettled = unsettledShards(view_.state);
+    return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [&](const auto& one) {
+        return unsettled.contains(one.first) || ownership_.activeMove(one.first) != nullptr;
     }));
 }
 

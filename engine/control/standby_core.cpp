@@ -1,6 +1,7 @@
 #include "engine/control/standby_core.h"
 
 #include "engine/control/assign_message.h"
+#include "engine/control/log/unsettled.h"
 #include "engine/model/addresses.h"
 
 #include <algorithm>
@@ -101,10 +102,12 @@ bool StandbyCore::isReady(ShardId shard) const
 void StandbyCore::reconcile(Instant now, const NodeReport& report,
                             const std::function<bool(ShardId)>& moving, Effects& effects)
 {
+    if (standbys_.empty()) return;
+    const std::set<ShardId> unsettled = unsettledShards(view_.state);
     for (auto& [id, standby] : standbys_) {
         if (standby.node != report.node || moving(id)) continue;
         const ShardAssignment* owner = view_.owner(id);
-        if (owner == nullptr || !isSettled(view_.state, *owner) || view_.pending.any(id)) continue;
+        if (owner == nullptr || unsettled.contains(id) || view_.pending.any(id)) continue;
         const NodeShardReport* entry = entryOf(id, standby.node);
         const bool moves =
             entry != nullptr

@@ -1,0 +1,12 @@
+#pragma once
+// For whoever asks isSettled() of many shards: that looks at all of them for each. Pure.
+#include "engine/control/log/control_state.h"
+
+#include <set>
+
+namespace foreshard {
+
+// Those of which isSettled() is false, by one look at all.
+std::set<ShardId> unsettledShards(const ControlState& state);
+
+}  // namespace foreshard
