@@ -96,6 +96,7 @@ QString quietTextOf(const SnapshotHistory& history)
     const auto newest = std::find_if(events.rbegin(), events.rend(), [](const EventSnapshot& one) {
         return one.text.find("`accept` proposal") == std::string::npos;
     });
+    if (history.cluster().empty() && events.empty()) return {};
     if (newest == events.rend()) return QObject::tr("No move, failure or warning so far.");
     return QObject::tr("%1 UTC  %2")
         .arg(formatTime(newest->wallMs).left(8), engineText(newest->text));

@@ -119,6 +119,7 @@ void StatusStrip::refresh()
 {
     const QString shown = whereText(bridge_, link_, kLinkWidthMax);
     link_->setToolTip(tipCell(bridge_.linkDescription()));
+    const bool lost = conditionOf(bridge_) == Condition::kLost;
     switch (bridge_.linkState()) {
         case LinkState::kConnecting:
             link_->setText(tr("\u25CC connecting to %1").arg(shown));
@@ -127,10 +128,11 @@ void StatusStrip::refresh()
             link_->setText(tr("\u25CF %1").arg(shown));
             break;
         case LinkState::kLost:
-            link_->setText(tr("\u2715 link lost"));
+            link_->setText(lost ? tr("\u2715 link lost")
+                                : tr("\u25CC connecting to %1").arg(shown));
             break;
     }
-    setRole(link_, bridge_.linkState() == LinkState::kLost ? QStringLiteral("failed") : QString());
+    setRole(link_, lost ? QStringLiteral("failed") : QString());
     if (const auto snapshot = bridge_.snapshot()) {
         raft_->setText(raftText(bridge_, snapshot->raft));
         setElided(gate_, gateText(bridge_, snapshot->predictor));

@@ -100,6 +100,7 @@ private Q_SLOTS:
         stage.loseLink();
         QCOMPARE(conditionOf(stage.bridge), Condition::kStopped);
         QVERIFY(stage.window.messages().text().contains(u"ended in order"));
+        QVERIFY(!showsText(stage.window, u"link lost"_s));
     }
 
     void lostLink_isSaidInAPastMomentToo()
