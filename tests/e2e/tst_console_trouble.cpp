@@ -160,8 +160,9 @@ private Q_SLOTS:
             QTest::qWait(60'000);
             const std::uint64_t bytes = readProcessStats().rssBytes;
             qInfo("minute %d: %.0f MB", minute, static_cast<double>(bytes) / 1e6);
-            const auto& samples = seen.bridge().history().cluster();
-            if (full == 0 && samples.size() == ui::SnapshotHistory::kSamples) full = bytes;
+            const ui::SnapshotHistory& history = seen.bridge().history();
+            const bool forgets = history.samples(ShardId{0}).size() < history.cluster().size();
+            if (full == 0 && forgets) full = bytes;
             QVERIFY(full == 0 || bytes < full + full / 10);
         }
         seen.picture(u"large"_s);

@@ -8,6 +8,14 @@
 namespace foreshard::ui {
 namespace {
 
+// Many shards share about 100 MB; each keeps what its sparkline shows at least.
+std::size_t samplesPerShard(std::size_t shards)
+{
+    constexpr std::size_t kOfAll = 1'000'000;
+    constexpr std::size_t kLeast = 300;
+    return std::clamp(kOfAll / std::max<std::size_t>(shards, 1), kLeast, SnapshotHistory::kSamples);
+}
+
 // Appends one and drops the oldest above `max`; returns how many were dropped.
 template <class T>
 std::uint64_t keep(std::deque<T>& all, T one, std::size_t max)
@@ -152,8 +160,13 @@ void SnapshotHistory::addHappened(const ClusterSnapshot& snapshot)
 
 void SnapshotHistory::addSamples(const ClusterSnapshot& snapshot, bool whole)
 {
-    for (const auto& shard : snapshot.shards)
-        keep(shards_[shard.id], sampleOf(snapshot.wallMs, shard, whole), kSamples);
+    const std::size_t most = samplesPerShard(snapshot.shards.size());
+    for (const auto& shard : snapshot.shards) {
+        auto& samples = shards_[shard.id];
+        samples.push_back(sampleOf(snapshot.wallMs, shard, whole));
+        while (samples.size() > most)
+            samples.pop_front();
+    }
     for (const auto& node : snapshot.nodes)
         keep(nodes_[node.id], sampleOf(snapshot.wallMs, node, whole), kSamples);
     if (!whole && !cluster_.empty())
@@ -187,8 +200,11 @@ void SnapshotHistory::addBefore(const std::vector<std::shared_ptr<const ClusterS
         const ClusterSnapshot& then = **one;
         addHappenedBefore(then, watchedSince);
         if (!cluster_.empty() && then.wallMs >= cluster_.front().wallMs) continue;
-        for (const auto& shard : then.shards)
-            shards_[shard.id].push_front(sampleOf(then.wallMs, shard, false));
+        for (const auto& shard : then.shards) {
+            auto& samples = shards_[shard.id];
+            if (samples.size() < samplesPerShard(then.shards.size()))
+                samples.push_front(sampleOf(then.wallMs, shard, false));
+        }
         for (const auto& node : then.nodes)
             nodes_[node.id].push_front(sampleOf(then.wallMs, node, false));
         if (!cluster_.empty()) {

@@ -332,6 +332,20 @@ private Q_SLOTS:
         QCOMPARE(history.generation(), generation + 1);
     }
 
+    void historyOfManyShards_isBoundedInAll()
+    {
+        SnapshotHistory history;
+        ClusterSnapshot snapshot;
+        snapshot.shards.resize(2000);
+        for (std::uint32_t i = 0; i < snapshot.shards.size(); ++i)
+            snapshot.shards[i].id = ShardId{i};
+        for (snapshot.seq = 1; snapshot.seq <= 600; ++snapshot.seq, snapshot.wallMs += 100)
+            history.add(snapshot);
+        QCOMPARE(history.samples(ShardId{1999}).size(), std::size_t{500});
+        QCOMPARE(history.samples(ShardId{1999}).back().wallMs, history.cluster().back().wallMs);
+        QCOMPARE(history.cluster().size(), std::size_t{600});
+    }
+
     void nodeThatIsBackAtOnce_stillCountsAsAFailure_andOnce()
     {
         SnapshotHistory history;
