@@ -4,6 +4,7 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "engine/env/real/strand_thread.h"
+#include "engine/simulation/scale_run.h"
 
 #include <charconv>
 #include <iostream>
@@ -28,7 +29,28 @@ bool parseSeeds(std::string_view text, sim::SimulateCommand& command)
     return parseNumber(text.substr(dots + 2), command.last) && command.last >= command.first;
 }
 
-int simulate(const std::string& seeds, sim::SimulateCommand& command)
+int simulateLarge(const sim::SimulateCommand& command, sim::ScaleOptions scale)
+{
+    scale.realNow = command.realNow;
+    for (scale.seed = command.first;; ++scale.seed) {
+        const Result<sim::ScaleReport> report = sim::simulateAtScale(scale);
+        if (!report.ok()) {
+            const Errc code = report.error().code;
+            const int usual =
+                reportError(report.error().during("seed " + std::to_string(scale.seed)));
+            return code == Errc::kInvalid   ? usual
+                   : code == Errc::kTimeout ? sim::kExitNoProgress
+                                            : sim::kExitInvariant;
+        }
+        const int code = printOut(command.json ? sim::scaleJson(scale, *report)
+                                               : sim::scaleText(scale, *report));
+        if (code != 0 || scale.seed == command.last) return code;
+    }
+}
+
+// `scale`: null for small clusters, as the seeds draw them.
+int simulate(const std::string& seeds, sim::SimulateCommand& command,
+             const sim::ScaleOptions* scale)
 {
     if (!parseSeeds(seeds, command)) {
         return reportError(Error{Errc::kInvalid, "--seed " + seeds
@@ -39,6 +61,7 @@ int simulate(const std::string& seeds, sim::SimulateCommand& command)
         return reportError(status.error());
     const StrandThread clock("fs-clock");
     command.realNow = [&clock] { return clock.now(); };
+    if (scale != nullptr) return simulateLarge(command, *scale);
     return sim::runSimulateCommand(command, std::cout);
 }
 
@@ -49,6 +72,7 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
     struct Flags {
         std::string seeds;
         sim::SimulateCommand command;
+        sim::ScaleOptions scale;
     };
     const auto flags = std::make_shared<Flags>();
     CLI::App* command =
@@ -62,7 +86,20 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--mutant NAME", flags->command.mutant,
               "carry a planted bug, or `all` in turn (build preset `mutants`)");
     command->add_flag("--json", flags->command.json, "JSON");
-    command->callback([flags, &exitCode] { exitCode = simulate(flags->seeds, flags->command); });
+    sim::ScaleOptions& scale = flags->scale;
+    CLI::Option* const nodes =
+        command->add_option("--nodes", scale.nodes,
+                            "one large cluster instead: a rack fails, nodes are slow and are "
+                            "restarted, plans are made; says what each costs");
+    for (const char* other : {"--minutes", "--faults", "--explain", "--mutant"})
+        nodes->excludes(other);
+    nodes->needs(command->add_option("--shards", scale.shards, "of that cluster")->needs(nodes));
+    command->add_option("--racks", scale.racks, "that its nodes stand in (10)")->needs(nodes);
+    command->add_option("--plans", scale.plans, "moves, splits and merges (2000)")->needs(nodes);
+    command->callback([flags, nodes, &exitCode] {
+        exitCode =
+            simulate(flags->seeds, flags->command, nodes->count() > 0 ? &flags->scale : nullptr);
+    });
 }
 
 }  // namespace foreshard

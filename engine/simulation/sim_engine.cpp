@@ -193,6 +193,13 @@ void SimEngine::freeze(std::uint32_t number, Nanos span)
     world_.pause(*strands_[number % strands_.size()], span);
 }
 
+void SimEngine::freeze(NodeId node, Nanos span)
+{
+    const Strand* const own = &nodeEnvs_.at(node.value)->strand;
+    for (SimStrand* strand : strands_)
+        if (strand == own) world_.pause(*strand, span);
+}
+
 void SimEngine::losePredictor(Nanos span)
 {
     if (!parts_->predicts()) return;

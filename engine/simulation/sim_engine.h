@@ -55,6 +55,7 @@ public:
     void killNode(NodeId node);
     // Freezes strand `number` modulo those there are: of control, edge, a node, the predictor...
     void freeze(std::uint32_t number, Nanos span);
+    void freeze(NodeId node, Nanos span);
     // No predictor answers for `span`. Nothing when there is none.
     void losePredictor(Nanos span);
 

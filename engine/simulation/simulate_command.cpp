@@ -13,8 +13,6 @@ namespace foreshard::sim {
 namespace {
 
 constexpr int kExitSurvived = 1;
-constexpr int kExitNoProgress = 128;
-constexpr int kExitInvariant = 129;
 constexpr const char* kLogAlone = "raft";
 
 struct Totals {

@@ -54,6 +54,7 @@ World::World(std::uint64_t seed, const WorldOptions& options)
       seeds_(seed),
       traceEvents_(options.traceEvents),
       onLine_(options.onLine),
+      runTask_(options.runTask),
       hash_(hashText("foreshard world") ^ seed),
       disk_(*this, seeds_.next(), options.disk),
       network_(*this, seeds_.next(), options.network)
@@ -290,7 +291,10 @@ void World::runTask(SimStrand& strand, Strand::Task task, EventKind kind)
     trace(kind, strand.label_, 0);
     running_ = &strand;
     strand.running_ = true;
-    task();
+    if (runTask_)
+        runTask_(strand, task);
+    else
+        task();
     // Destroys what the task captured while the strand still counts as running.
     task = nullptr;
     strand.running_ = false;

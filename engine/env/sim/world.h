@@ -37,6 +37,8 @@ struct WorldOptions {
     bool traceEvents = false;
     // Is given every line of recent() as it is made; may be empty.
     std::function<void(const std::string& line)> onLine = {};
+    // Runs each task of a strand, for whoever measures them; may be empty.
+    std::function<void(const SimStrand& strand, const Strand::Task& task)> runTask = {};
 };
 
 class World {
@@ -135,6 +137,7 @@ private:
     SplitMix64 seeds_;  // of the parts of the world
     bool traceEvents_;
     std::function<void(const std::string&)> onLine_;
+    std::function<void(const SimStrand&, const Strand::Task&)> runTask_;
     Instant now_ = kStart;
     std::chrono::milliseconds wallJump_{0};
     std::uint64_t events_ = 0;

@@ -13,6 +13,8 @@ add_test(NAME seed_kill_with_a_slow_append_to_a_file_that_was_opened_again
     COMMAND foreshard simulate --seed 712989 --faults all,operators,pieces,plans,standby,members)
 add_test(NAME seed_windows_closed_again_by_a_shard_that_went_back_across_two_splits
     COMMAND foreshard simulate --seed 813489 --faults all,operators)
+add_test(NAME seed_of_a_large_cluster
+    COMMAND foreshard simulate --seed 1 --nodes 10 --shards 200 --plans 100)
 
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)
