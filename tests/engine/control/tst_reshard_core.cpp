@@ -125,6 +125,30 @@ private Q_SLOTS:
         QVERIFY(sent<Assign>(rig.effects).back().seam.births.empty());
     }
 
+    void parent_thatGoesBackAcrossTwoSplits_isToldWhatItGaveAtTheEarlierOne()
+    {
+        Rig rig;
+        std::uint64_t id = 0;
+        const auto split = [&](ShardId parent, ShardId child) {
+            rig.commit(rig.core.split({parent, kNode}));
+            rig.firstState(child, ++id);
+            rig.firstState(child, ++id);
+            ++id;
+            rig.listThrough(parent, id, id);
+        };
+        split(kShard, kNew);
+        const std::vector<SlotRange> given = rig.assignment.shards.at(kNew).slots;
+        split(kNew, ShardId{3});  // it has only half of them by now
+        split(kShard, ShardId{4});
+        rig.checkpoints.forget(kShard);
+        rig.ownership.assignNow(kNow, kShard, rig.effects);
+        const Seam seam = sent<Assign>(rig.effects).back().seam;
+        QCOMPARE(seam.births.size(), std::size_t{1});
+        QCOMPARE(seam.births.front().shard, kNew);
+        QVERIFY(seam.births.front().slots == given);
+        QVERIFY(seam.births.front().parent.since < seam.since);
+    }
+
     void shard_changesOnceAtATime()
     {
         Rig rig;
