@@ -1,5 +1,7 @@
 #include "engine/control/assign_message.h"
 
+#include "engine/model/slot_cover.h"
+
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -35,13 +37,7 @@ std::vector<SlotRange> firstSlots(const AssignmentState& assignment, const Shard
     mark(slots, shard.into.there() ? shard.shared : shard.slots, true);
     for (const auto& [since, change] : changes)
         mark(slots, change.first, change.second);
-    std::vector<SlotRange> ranges;
-    for (std::uint32_t slot = 0; slot < kSlotCount; ++slot) {
-        if (!slots[slot]) continue;
-        if (ranges.empty() || ranges.back().last != slot) ranges.push_back({slot, slot});
-        ++ranges.back().last;
-    }
-    return ranges;
+    return rangesOf(slots);
 }
 
 // Damage can send a shard back in front of more than its newest seam; see ShardSeam::passEarlier().

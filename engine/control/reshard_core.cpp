@@ -2,6 +2,7 @@
 
 #include "engine/control/log/assignment_core.h"
 #include "engine/model/addresses.h"
+#include "engine/model/slot_cover.h"
 
 #include <algorithm>
 #include <optional>
@@ -36,17 +37,6 @@ std::vector<SlotRange> takeHalf(std::vector<SlotRange>& slots, std::uint32_t mid
     }
     slots = std::move(kept);
     return taken;
-}
-
-std::vector<SlotRange> rangesOf(const std::vector<bool>& slots)
-{
-    std::vector<SlotRange> ranges;
-    for (std::uint32_t slot = 0; slot < kSlotCount; ++slot) {
-        if (!slots[slot]) continue;
-        if (ranges.empty() || ranges.back().last != slot) ranges.push_back({slot, slot});
-        ++ranges.back().last;
-    }
-    return ranges;
 }
 
 // `slots` without `taken`; nothing when they do not lie in it.

@@ -32,4 +32,15 @@ std::optional<SlotFault> slotFault(const std::vector<const ShardAssignment*>& sh
     return std::nullopt;
 }
 
+std::vector<SlotRange> rangesOf(const std::vector<bool>& slots)
+{
+    std::vector<SlotRange> ranges;
+    for (std::uint32_t slot = 0; slot < kSlotCount; ++slot) {
+        if (!slots[slot]) continue;
+        if (ranges.empty() || ranges.back().last != slot) ranges.push_back({slot, slot});
+        ++ranges.back().last;
+    }
+    return ranges;
+}
+
 }  // namespace foreshard

@@ -18,4 +18,7 @@ struct SlotFault {
 // The first slot for which that does not hold. REQUIRES: no range ends beyond kSlotCount.
 std::optional<SlotFault> slotFault(const std::vector<const ShardAssignment*>& shards);
 
+// The slots that are set, of kSlotCount; this one costs by the slots.
+std::vector<SlotRange> rangesOf(const std::vector<bool>& slots);
+
 }  // namespace foreshard
