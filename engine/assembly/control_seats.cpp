@@ -215,7 +215,7 @@ void ControlSeats::leaveSeat(std::uint32_t number)
 Status ControlSeats::startDriver(Seat& seat)
 {
     ControlOptions options = options_;
-    options.member = seat.member.get();
+    if (seat.member) options.member = seat.member.get();  // else the owner's, if any
     options.members = members_;
     if (began_.exchange(true)) {
         // Counted once: a later control of this process finds them in the list of suspects.

@@ -7,9 +7,9 @@
 namespace foreshard {
 
 EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
-    : options_(std::move(options)), seats_(std::move(seats)), nodes_(options_.control.nodes)
+    : options_(std::move(options)), seats_(std::move(seats)), nodes_(seats_.nodes.size())
 {
-    FS_CHECK(seats_.nodes.size() == nodes_.size());
+    FS_CHECK(nodes_.size() == (seats_.nodesElsewhere != nullptr ? 0 : options_.control.nodes));
     options_.control.recordPatience = options_.operatorTimeout;
 }
 
@@ -49,8 +49,9 @@ Status EngineParts::start()
         return started.ok() ? edge_->checkLog() : started;
     }));
     began_ = true;
-    control_ =
-        std::make_unique<ControlSeats>(seats_.control, *this, options_.control, seats_.nodeFailed);
+    NodeSupervisor& supervisor = seats_.nodesElsewhere != nullptr ? *seats_.nodesElsewhere : *this;
+    control_ = std::make_unique<ControlSeats>(seats_.control, supervisor, options_.control,
+                                              seats_.nodeFailed);
     FS_TRY_STATUS(control_->start(seats_.run));
     if (seats_.controlRuns) seats_.controlRuns();
     FS_TRY_STATUS(seats_.run(*seats_.query, [this] {
@@ -58,7 +59,7 @@ Status EngineParts::start()
                                                options_.control.dataDirectory);
         return query_->start();
     }));
-    for (std::uint32_t i = 0; i < options_.control.nodes; ++i) {
+    for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
         FS_TRY_STATUS(seats_.run(*seats_.nodes[i], [this, i] { return tryStartNode(NodeId{i}); }));
     }
     return {};

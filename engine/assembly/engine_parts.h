@@ -35,6 +35,8 @@ struct EngineSeats {
     Env* edge = nullptr;
     Env* query = nullptr;
     std::vector<Env*> nodes;
+    // In place of `nodes` and all below that is about them: they are processes of their own.
+    NodeSupervisor* nodesElsewhere = nullptr;
     // Does `work` on the strand of `env` and returns its outcome once it is done.
     std::function<Status(Env& env, const std::function<Status()>& work)> run;
     // How a node is seen from outside; see NodeSupervisor.

@@ -83,7 +83,8 @@ Status ControlDriver::start()
 {
     FS_TRY_STATUS(open());
     reserve_.start();
-    FS_TRY_STATUS(countTries());
+    FS_TRY_STATUS(countTries(options_.marks));
+    if (options_.marksTaken) options_.marksTaken();
     FS_TRY_STATUS(listen());
     Effects effects;
     core_->begin(began_, effects);
@@ -120,10 +121,10 @@ Status ControlDriver::open()
     return {};
 }
 
-Status ControlDriver::countTries()
+Status ControlDriver::countTries(const std::vector<OperatorMark>& marks)
 {
     SuspectStore& suspects = log_->suspects();
-    FS_TRY(const std::vector<Suspect> tried, suspects.note(options_.marks, core_->view().letters));
+    FS_TRY(const std::vector<Suspect> tried, suspects.note(marks, core_->view().letters));
     // Records that a checkpoint contains were applied in the end: they are no suspects.
     for (const CheckpointInfo& info : core_->view().checkpoints.all())
         FS_TRY_STATUS(suspects.saved(info.shard, info.n));
@@ -132,7 +133,6 @@ Status ControlDriver::countTries()
              describe(suspect.place) + ": " + suspect.reason + ", try "
                  + std::to_string(suspect.tries) + " of " + std::to_string(kOperatorTriesMax));
     }
-    if (options_.marksTaken) options_.marksTaken();
     return {};
 }
 
@@ -372,7 +372,10 @@ ClusterSnapshot ControlDriver::snapshot()
     engine.refusedMessages = gate_->refused();
     engine.firstLife = core_->firstLife();
     engine.balance = core_->balancer().mode();
-    return core_->snapshots().build(now, env_.strand.wallNow(), engine, log_->log().view());
+    ClusterSnapshot built =
+        core_->snapshots().build(now, env_.strand.wallNow(), engine, log_->log().view());
+    if (options_.machines) built.machines = options_.machines();
+    return built;
 }
 
 void ControlDriver::publish(Instant now)

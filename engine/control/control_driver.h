@@ -33,6 +33,8 @@ public:
     void stop();
     // Its supervisor has seen the node end.
     void nodeGone(NodeId node);
+    // Counts a try for every record on which the operator has ended a process.
+    Status countTries(const std::vector<OperatorMark>& marks);
     // The network has not let somebody in: counted, and an event.
     void turnedAway(const std::string& text);
     // Empty before start() has opened the log.
@@ -49,8 +51,6 @@ public:
 
 private:
     Status open();
-    // Counts a try for every record on which the operator ended an earlier process.
-    Status countTries();
     Status listen();
     Status reinstateRepaired();
     void take(const std::string& from, const std::string& to, const Bytes& message);

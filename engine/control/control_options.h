@@ -15,12 +15,13 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace foreshard {
 
-class ControlMember;
+class ReplicatedLog;
 
 // Starts and kills nodes; in the engine it owns strands of this process, in the simulation virtual
 // ones. Called on the control strand; acts later.
@@ -43,7 +44,7 @@ public:
 struct ControlOptions {
     std::string dataDirectory;
     // Of a control log with others, which outlives control; null: there is one member, opened here.
-    ControlMember* member = nullptr;
+    ReplicatedLog* member = nullptr;
     std::uint32_t members = 1;
     bool membersElsewhere = false;  // those beside the first are processes of their own
     std::function<void(std::uint32_t member)> memberRemoved = {};  // of them; on control's strand
@@ -51,6 +52,11 @@ struct ControlOptions {
     std::vector<OperatorSnapshot> operators = {};  // without figures
     bool mergesKeys = true;                        // see Job
     std::uint32_t nodes = 4;
+    std::vector<NodePlace> places = {};  // of each node; empty: all are in this process
+    // The shards of a node that is not back so long after it went go to the others. None: they wait
+    // for it, as a node of this process always comes back.
+    std::optional<Nanos> spreadAfter = {};
+    std::function<std::vector<MachineSnapshot>()> machines = {};  // on control's strand
     std::uint32_t shards = 16;
     // With which a new data directory begins; empty: all alike, over the nodes in turn.
     std::vector<ShardAssignment> firstShards = {};

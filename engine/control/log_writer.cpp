@@ -1,6 +1,6 @@
 #include "engine/control/log_writer.h"
 
-#include "engine/control/log/control_member.h"
+#include "engine/control/log/replicated_log.h"
 
 namespace foreshard {
 

@@ -87,6 +87,8 @@ enum class OpenMode : std::uint8_t {
     kCreate
 };
 
+class Repository;
+
 // Paths are plain strings below a root the caller chose. All calls are synchronous; none is made on
 // a record's path except through File::append.
 class Disk {
@@ -135,6 +137,8 @@ public:
     // Asks that a file which nobody writes to any more takes less room. Reads see the same bytes
     // and the same size, now and later; it may take a while, or not happen at all.
     virtual void shrink(const std::string& path) = 0;
+    // Where checkpoints have a copy for other machines (repository.h); null: nowhere.
+    virtual Repository* repository() { return nullptr; }
 };
 
 // Datagrams between named places ("control", "edge", "node/3", "predictor", "peer:..."). A message

@@ -8,6 +8,7 @@
 #include "engine/model/balance_mode.h"
 #include "engine/model/drill.h"
 #include "engine/model/plan_forecast.h"
+#include "engine/model/protocol.h"
 
 #include <cstdint>
 #include <string>
@@ -143,6 +144,7 @@ struct Command {
     LogIndex expectVersion = 0;  // 0: any; else refused with kStale when the log has moved on
     std::string actor = "operator";
     CommandBody body;
+    std::uint32_t protocol = kProtocol;  // of the sender: with another one it may only ask
 };
 
 // Where one record (or the records of one key) may be or is.

@@ -33,9 +33,13 @@ struct CheckpointsReinstated {
 struct FenceRaised {
     ShardId shard;
 };
+// Who belongs to the cluster from now on: a sealed Roster (cluster.h), which the log only keeps.
+struct RosterChanged {
+    Bytes roster;
+};
 
 using ControlChange = std::variant<AssignmentEntry, CheckpointListed, CheckpointsJudged,
-                                   CheckpointsReinstated, DeadLetter, FenceRaised>;
+                                   CheckpointsReinstated, DeadLetter, FenceRaised, RosterChanged>;
 
 struct ControlEntry {
     LogIndex index = 0;  // of the control log: 1, 2, 3... over all kinds of changes
@@ -72,6 +76,7 @@ struct ControlSnapshot {
     BalanceMode balance = BalanceMode::kPropose;
     // Another member made it: what was here before need not lead to it.
     bool replaces = false;
+    Bytes roster;
 };
 
 }  // namespace foreshard

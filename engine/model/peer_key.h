@@ -17,11 +17,14 @@ enum class PeerRole : std::uint8_t {
     kControl,   // an engine, or a member of its control log
     kProducer,
     kSink,
-    kPredictor
+    kPredictor,
+    kEdge,   // a machine of a cluster that may lead it
+    kNode,   // one that has no copy of the control log
+    kJoiner  // the holder of a token
 };
 template <>
-inline constexpr std::array kNames<PeerRole> = {"viewer",   "operator", "control",
-                                                "producer", "sink",     "predictor"};
+inline constexpr std::array kNames<PeerRole> = {
+    "viewer", "operator", "control", "producer", "sink", "predictor", "edge", "node", "joiner"};
 
 inline constexpr std::size_t kCurveKeyBytes = 32;
 

@@ -10,9 +10,11 @@
 #include "engine/model/drill.h"
 #include "engine/model/event.h"
 #include "engine/model/load.h"
+#include "engine/model/machine_snapshot.h"
 #include "engine/model/operator_figures.h"
 #include "engine/model/output.h"
 #include "engine/model/proposal.h"
+#include "engine/model/protocol.h"
 #include "engine/model/raft_role.h"
 #include "engine/model/record.h"
 #include "engine/model/source_snapshot.h"
@@ -113,6 +115,8 @@ struct NodeSnapshot {
     std::uint32_t shards = 0;
     std::int64_t lastHeardMs = 0;
     bool cordoned = false;  // gets no shard unless somebody names it
+    NodePlace place = {};
+    Ppm speed = 0;  // measured; kOneNode: it takes for a record what nodes usually do; 0: unknown
 };
 
 struct RaftMemberSnapshot {
@@ -243,6 +247,8 @@ struct ClusterSnapshot {
     std::vector<ProposalSnapshot> proposals;  // newest last, at most 32
     std::vector<DrillSnapshot> drills;        // newest last, at most 32
     std::vector<OperatorSnapshot> operators;
+    std::vector<MachineSnapshot> machines;  // empty: the engine is one process
+    std::uint32_t protocol = kProtocol;
 };
 
 }  // namespace foreshard

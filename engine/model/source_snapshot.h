@@ -40,6 +40,12 @@ struct RejectNote {
     RejectReason reason = RejectReason::kNone;
 };
 
+// A gap in a copy of the buffer boxes, and what was done about it.
+struct ReplicaNews {
+    std::uint64_t seq = 0;  // 1, 2, 3... of this edge
+    std::string text;
+};
+
 // All counts are since this start.
 struct SourceSnapshot {
     std::string uri;
@@ -63,6 +69,9 @@ struct SourceSnapshot {
     std::int64_t streamTimeMs = kNoTime;  // where an operator goes by event time
     SourceSight sight;
     std::vector<RejectSample> rejectSamples;  // the first and the newest of each reason, by offset
+    // What it means that a record is acknowledged, in words; empty: the boxes have one copy.
+    std::string acknowledgement;
+    std::vector<ReplicaNews> replicaNews;  // the newest few
 };
 
 }  // namespace foreshard

@@ -140,8 +140,9 @@ void NodeDriver::onAnswer(const CheckpointAnswer& answer)
 
 void NodeDriver::applyNextFrame()
 {
-    const Result<SharedFrame> frame = openFrame(inbox_.front());
+    Result<SharedFrame> frame = openFrame(inbox_.front());
     if (frame.ok()) {  // a frame that was damaged on its way is sent again by the edge
+        if (options_.edgeAhead != nullptr) frame->header.dueAt.nanos -= *options_.edgeAhead;
         const auto it = shards_.find(frame->header.shard);
         const bool wanted = it != shards_.end() && !it->second->fenced() && !it->second->gaveUp();
         if (wanted) it->second->onFrame(*frame);

@@ -29,6 +29,8 @@ struct NodeOptions {
     // The state of a shard is packed in pieces of about so many bytes, with frames between them,
     // and loaded on another thread when there is more of it.
     std::size_t piecesOfBytes = 256U << 10U;
+    // Nanoseconds by which the edge's clock is ahead of this one; null: they are the same.
+    const std::atomic<std::int64_t>* edgeAhead = nullptr;
 };
 
 class NodeDriver {

@@ -57,6 +57,7 @@ enum class WireType : std::uint16_t {
     kProduced = 81,
     kSnapshotChange = 82,
     kRaftMessage = 90,
+    kMachineMessage = 91,
     // Disk records.
     kFrame = 100,
     kAssignmentEntry = 101,
@@ -72,11 +73,13 @@ enum class WireType : std::uint16_t {
     kRaftVote = 130,
     kRaftEntry = 131,
     kRaftBase = 132,
+    kRoster = 140,
     // Payloads that another folder packs itself; 200 to 299 are kept for them.
     kSegmentIndex = 200,   // engine/correlation/FORMAT.md
     kSegmentHeader = 201,  // engine/journal/FORMAT.md
     kSegmentMark = 202,    // engine/journal/FORMAT.md
     kCleanSeal = 203,      // engine/journal/FORMAT.md
+    kReplicaMark = 210,    // engine/replica/FORMAT.md
 };
 
 Bytes encode(const Message& message);

@@ -1,4 +1,5 @@
 // The half of codec.h that decodes.
+#include "engine/wire/cluster_codec.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_reader.h"
@@ -204,5 +205,12 @@ Result<RaftVote> decodeRaftVote(BytesView envelope) { return decodeAs<RaftVote>(
 Result<RaftEntry> decodeRaftEntry(BytesView envelope) { return decodeAs<RaftEntry>(envelope); }
 
 Result<RaftBase> decodeRaftBase(BytesView envelope) { return decodeAs<RaftBase>(envelope); }
+
+Result<Roster> decodeRoster(BytesView envelope) { return decodeAs<Roster>(envelope); }
+
+Result<MachineMessage> decodeMachineMessage(BytesView envelope)
+{
+    return decodeAs<MachineMessage>(envelope);
+}
 
 }  // namespace foreshard

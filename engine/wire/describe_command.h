@@ -133,6 +133,7 @@ FS_MESSAGE(Command)
     FS_DETAIL(expectVersion, ExpectVersion);
     FS_DETAIL(actor, Actor);
     FS_FIELD(body, Body);
+    FS_DETAIL(protocol, Protocol);
 }
 
 FS_DESCRIBE(LocateHit)

@@ -147,6 +147,7 @@ FS_DESCRIBE(ControlChange)
     FS_CHOICE(CheckpointsReinstated, Reinstated, one);
     FS_CHOICE(DeadLetter, Letter, one);
     FS_CHOICE(FenceRaised, FenceRaised, one.shard);
+    FS_CHOICE(RosterChanged, Roster, one.roster);
 }
 
 FS_MESSAGE(ControlEntry)
@@ -184,6 +185,7 @@ FS_MESSAGE(ControlSnapshot)
     FS_DETAIL(open, Open);
     FS_DETAIL(cordoned, Cordoned);
     FS_DETAIL(balance, Balance);
+    FS_DETAIL(roster, Roster);
 }
 
 FS_DESCRIBE(Suspect)

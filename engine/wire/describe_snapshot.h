@@ -44,6 +44,24 @@ FS_DESCRIBE(ShardSnapshot)
     FS_DETAIL(closing, Closing);
 }
 
+FS_DESCRIBE(NodePlace)
+{
+    FS_DETAIL(host, Host);
+    FS_DETAIL(zone, Zone);
+}
+
+FS_DESCRIBE(MachineSnapshot)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(address, Address);
+    FS_DETAIL(place, Place);
+    FS_DETAIL(roles, Roles);
+    FS_DETAIL(version, Version);
+    FS_DETAIL(protocol, Protocol);
+    FS_DETAIL(lastHeardMs, LastHeardMs);
+    FS_DETAIL(leads, Leads);
+}
+
 FS_DESCRIBE(NodeSnapshot)
 {
     FS_DETAIL(id, Id);
@@ -57,6 +75,8 @@ FS_DESCRIBE(NodeSnapshot)
     FS_DETAIL(shards, Shards);
     FS_DETAIL(lastHeardMs, LastHeardMs);
     FS_DETAIL(cordoned, Cordoned);
+    FS_DETAIL(place, Place);
+    FS_DETAIL(speed, Speed);
 }
 
 FS_DESCRIBE(RaftMemberSnapshot)
@@ -237,6 +257,8 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(proposals, Proposals);
     FS_DETAIL(drills, Drills);
     FS_DETAIL(operators, Operators);
+    FS_DETAIL(machines, Machines);
+    FS_DETAIL(protocol, Protocol);
 }
 
 FS_DESCRIBE(ListChange)

@@ -31,6 +31,12 @@ FS_DESCRIBE(RejectSample)
     FS_DETAIL(text, Text);
 }
 
+FS_DESCRIBE(ReplicaNews)
+{
+    FS_DETAIL(seq, Seq);
+    FS_DETAIL(text, Text);
+}
+
 FS_DESCRIBE(SourceSnapshot)
 {
     FS_DETAIL(uri, Uri);
@@ -56,6 +62,8 @@ FS_DESCRIBE(SourceSnapshot)
     FS_DETAIL(streamTimeMs, StreamTimeMs);
     FS_DETAIL(sight, Sight);
     FS_DETAIL(rejectSamples, RejectSamples);
+    FS_DETAIL(acknowledgement, Acknowledgement);
+    FS_DETAIL(replicaNews, ReplicaNews);
 }
 
 }  // namespace foreshard

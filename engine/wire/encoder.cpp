@@ -1,5 +1,6 @@
 // The half of codec.h that encodes.
 #include "engine/base/made_bytes.h"
+#include "engine/wire/cluster_codec.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_writer.h"
@@ -102,5 +103,14 @@ Bytes encodeRaftVote(const RaftVote& vote) { return encodeAs(vote); }
 Bytes encodeRaftEntry(const RaftEntry& entry) { return encodeAs(entry); }
 
 Bytes encodeRaftBase(const RaftBase& base) { return encodeAs(base); }
+
+Bytes encodeRoster(const Roster& roster) { return encodeAs(roster); }
+
+Bytes encodeMachineMessage(const MachineMessage& message)
+{
+    const auto* carried = std::get_if<Carried>(&message.body);
+    if (carried == nullptr) return encodeAs(message);
+    return encodeAs(message, carried->message.size() / sizeof(capnp::word) + 64);
+}
 
 }  // namespace foreshard

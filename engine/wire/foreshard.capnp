@@ -288,6 +288,7 @@ struct Command {
     decide @27 :DecideCommand;
     standby @28 :StandbyCommand;
   }
+  protocol @29 :UInt32 = 1;
 }
 
 struct CordonCommand {
@@ -695,6 +696,7 @@ struct ControlEntry {
     reinstated @6 :CheckpointsReinstated;
     letter @7 :DeadLetter;
     fenceRaised @8 :UInt32;
+    roster @9 :Data;
   }
 }
 
@@ -723,6 +725,7 @@ struct ControlSnapshot {
   open @16 :List(OpenPlan);
   cordoned @17 :List(UInt32);
   balance @18 :UInt8 = 1;
+  roster @19 :Data;
 }
 
 # model/snapshot.h
@@ -777,6 +780,8 @@ struct NodeSnapshot {
   shards @8 :UInt32;
   lastHeardMs @9 :Int64;
   cordoned @10 :Bool;
+  place @11 :NodePlace;
+  speed @12 :Int32;
 }
 
 struct RaftMemberSnapshot {
@@ -857,6 +862,11 @@ struct RejectSample {
   text @4 :Text;
 }
 
+struct ReplicaNews {
+  seq @0 :UInt64;
+  text @1 :Text;
+}
+
 struct SourceSnapshot {
   uri @0 :Text;
   bytesIn @1 :UInt64;
@@ -881,6 +891,8 @@ struct SourceSnapshot {
   streamTimeMs @20 :Int64;
   sight @21 :SourceSight;
   rejectSamples @22 :List(RejectSample);
+  acknowledgement @23 :Text;
+  replicaNews @24 :List(ReplicaNews);
 }
 
 struct SinkSnapshot {
@@ -994,6 +1006,8 @@ struct ClusterSnapshot {
   proposals @38 :List(ProposalSnapshot);
   drills @39 :List(DrillSnapshot);
   operators @40 :List(OperatorSnapshot);
+  machines @41 :List(MachineSnapshot);
+  protocol @42 :UInt32;
 }
 
 # model/snapshot_change.h
@@ -1170,4 +1184,149 @@ struct RaftVote {
 struct RaftBase {
   last @0 :LogPlace;
   members @1 :RaftMembers;
+}
+
+# model/cluster.h, machine_snapshot.h
+
+struct NodePlace {
+  host @0 :Text;
+  zone @1 :Text;
+}
+
+struct MachineSnapshot {
+  name @0 :Text;
+  address @1 :Text;
+  place @2 :NodePlace;
+  roles @3 :Text;
+  version @4 :Text;
+  protocol @5 :UInt32;
+  lastHeardMs @6 :Int64;
+  leads @7 :Bool;
+}
+
+struct Machine {
+  name @0 :Text;
+  key @1 :Text;
+  address @2 :Text;
+  place @3 :NodePlace;
+  roles @4 :UInt32;
+  member @5 :UInt32;
+  node @6 :UInt32;
+}
+
+struct Invitation {
+  key @0 :Text;
+  roles @1 :UInt32;
+  untilMs @2 :Int64;
+}
+
+struct Roster {
+  cluster @0 :UInt64;
+  version @1 :UInt64;
+  machines @2 :List(Machine);
+  invitations @3 :List(Invitation);
+  nextMember @4 :UInt32;
+  etcd @5 :Text;
+  settings @6 :Data;
+}
+
+struct NodeLife {
+  term @0 :UInt64;
+  incarnation @1 :UInt32;
+}
+
+struct PoisonDrill {
+  kind @0 :UInt8;
+  key @1 :Data;
+}
+
+struct OperatorSpec {
+  name @0 :Text;
+  work @1 :Bool;
+  workScale @2 :Float64;
+  workBusy @3 :Bool;
+  workByValue @4 :Bool;
+  largeState @5 :Bool;
+  poison @6 :List(PoisonDrill);
+}
+
+struct OperatorMark {
+  place @0 :RecordPlace;
+  life @1 :UInt64;
+  reason @2 :Text;
+}
+
+struct NodeJob {
+  schema @0 :StreamSchema;
+  operatorSpec @1 :OperatorSpec;
+  operatorTimeoutNanos @2 :Int64;
+  stream @3 :UInt64;
+  sinkMode @4 :UInt8;
+  outputBytesMax @5 :UInt64;
+  repository @6 :Text;
+}
+
+struct Hello {
+  process @0 :UInt64;
+  version @1 :Text;
+  roster @2 :UInt64;
+  sentAt @3 :Int64;
+  life @4 :NodeLife;
+  beat @5 :UInt64;
+  behind @6 :Bool;
+  ends @7 :Bool;
+  marks @8 :List(OperatorMark);
+}
+
+struct Welcome {
+  sentAt @0 :Int64;
+  now @1 :Int64;
+  term @2 :UInt64;
+  process @3 :UInt64;
+  life @4 :NodeLife;
+  job @5 :List(NodeJob);
+  roster @6 :List(Roster);
+  marksCounted @7 :Bool;
+}
+
+struct Carried {
+  from @0 :Text;
+  to @1 :Text;
+  life @2 :NodeLife;
+  message @3 :Data;
+}
+
+struct InviteAsked {
+  key @0 :Text;
+  roles @1 :UInt32;
+  validMs @2 :Int64;
+}
+
+struct RosterAsked {
+  id @0 :UInt64;
+  wish :union {
+    join @1 :Machine;
+    leave @2 :Text;
+    invite @3 :InviteAsked;
+    settings @4 :Data;
+  }
+}
+
+struct RosterAnswered {
+  id @0 :UInt64;
+  failure @1 :Text;
+  failureCode @2 :UInt8;
+  roster @3 :Roster;
+}
+
+struct MachineMessage {
+  protocol @0 :UInt32;
+  cluster @1 :UInt64;
+  body :union {
+    hello @2 :Hello;
+    welcome @3 :Welcome;
+    carried @4 :Carried;
+    asked @5 :RosterAsked;
+    answered @6 :RosterAnswered;
+  }
 }

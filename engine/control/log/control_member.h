@@ -3,8 +3,7 @@
 // written to the journal of each when a majority holds it, so every member could go on as control
 // at any moment. Lives on a strand of its own.
 #include "engine/consensus/raft_member.h"
-#include "engine/control/log/control_log.h"
-#include "engine/control/log/single_control_log.h"
+#include "engine/control/log/replicated_log.h"
 #include "engine/env/env.h"
 
 #include <cstdint>
@@ -13,7 +12,7 @@
 
 namespace foreshard {
 
-class ControlMember final : public ControlLog, private RaftMachine {
+class ControlMember final : public ReplicatedLog, private RaftMachine {
 public:
     struct Options {
         DataDirectory dataDirectory;  // of this member alone: its `control` and `raft` are there
@@ -38,7 +37,8 @@ public:
     }
     RaftSnapshot view() const override;
 
-    SingleControlLog& journal() { return *journal_; }
+    SingleControlLog& journal() override { return *journal_; }
+    std::uint64_t term() const override { return raft_->core().term(); }
     RaftMember& raft() { return *raft_; }
 
 private:

@@ -195,6 +195,7 @@ Status check(const ControlState& state, const ControlChange& change)
                           [&](const CheckpointsReinstated& c) { return checkReinstated(state, c); },
                           [&](const DeadLetter& c) { return checkLetter(state, c); },
                           [&](const FenceRaised& c) { return checkShard(state, c.shard); },
+                          [](const RosterChanged&) { return Status{}; },
                       },
                       change);
 }
@@ -236,6 +237,7 @@ void apply(ControlState& state, const ControlEntry& entry)
                    },
                    [&](const DeadLetter& c) { state.letters.add(c); },
                    [&](const FenceRaised& c) { ++state.fences[c.shard]; },
+                   [&](const RosterChanged& c) { state.roster = c.roster; },
                },
                entry.change);
 }
@@ -262,6 +264,7 @@ ControlSnapshot headOf(const ControlState& state)
         head.fences.push_back({id, fence});
     head.lastCheckpoint = state.checkpoints.lastId();
     head.keepMin = state.checkpoints.keepMin();
+    head.roster = state.roster;
     return head;
 }
 
@@ -285,6 +288,7 @@ void takeHead(ControlState& state, const ControlSnapshot& head)
     for (const ShardFence& one : head.fences)
         state.fences[one.shard] = one.fence;
     state.checkpoints.setKeepMin(head.keepMin);
+    state.roster = head.roster;
 }
 
 }  // namespace foreshard

@@ -1,0 +1,19 @@
+#pragma once
+// A control log of which several members have a copy, and one of them leads. It outlives every
+// control that works on it.
+#include "engine/control/log/control_log.h"
+#include "engine/control/log/single_control_log.h"
+
+#include <cstdint>
+
+namespace foreshard {
+
+class ReplicatedLog : public ControlLog {
+public:
+    // The copy of this member.
+    virtual SingleControlLog& journal() = 0;
+    // While it leads: a number above that of every leader before it.
+    virtual std::uint64_t term() const = 0;
+};
+
+}  // namespace foreshard
