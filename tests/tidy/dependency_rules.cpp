@@ -41,6 +41,7 @@ const FolderTable& allowedFolders()
             {"predict/training", {"base", "model", "env", "predict"}},
             {"consensus", {"base", "model", "env", "wire", "journal"}},
             {"control/log", {"base", "model", "env", "wire", "journal", "checkpoint", "consensus"}},
+            {"etcd", {"base", "model", "env", "env/real", "wire", "control/log"}},
             {"checkpoint", {"base", "model", "env", "wire", "journal"}},
             {"box", {"base", "model", "env", "wire", "journal", "correlation"}},
             // The edge asks the control log where each box begins.
@@ -149,7 +150,8 @@ const std::vector<LibraryHome>& libraryHomes()
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},
-         {"engine/env/real/", "engine/broker/", "engine/sink/real/", "app/", "tests/"}},
+         {"engine/env/real/", "engine/broker/", "engine/etcd/", "engine/sink/real/", "app/",
+          "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",

@@ -1,0 +1,22 @@
+#pragma once
+// Where an etcd is: "http://a:2379,http://b:2379", or with TLS
+// "https://a:2379,https://b:2379?cacert=FILE&cert=FILE&key=FILE". Pure.
+#include "engine/base/result.h"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace foreshard {
+
+struct EtcdUri {
+    std::vector<std::string> endpoints;  // "http://a:2379"; 1 to 16, all of one etcd
+    std::string cacert;                  // empty: the authorities of the system
+    std::string cert;                    // of the client; with `key`, or both are empty
+    std::string key;
+};
+
+// kInvalid. No file is opened and no name is looked up.
+Result<EtcdUri> parseEtcdUri(std::string_view text);
+
+}  // namespace foreshard
