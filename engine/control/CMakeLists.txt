@@ -15,6 +15,7 @@ fs_add_module(engine_control_core
         load_core.cpp
         load_tracker.cpp
         message_gate.cpp
+        node_speeds.cpp
         node_table.cpp
         ownership_core.cpp
         plan_commands.cpp

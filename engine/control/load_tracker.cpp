@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -62,6 +63,7 @@ void LoadTracker::onNodeReport(const NodeReport& report)
     node.busyNanos = report.busyNanos;
     node.netBytes = report.netBytes;
     if (!report.costs.empty()) costs_[report.node] = report.costs;
+    newCosts_ = newCosts_ || !report.costs.empty();
     for (const NodeShardReport& entry : report.shards) {
         measure(shards_[entry.shard], entry);
         closings_.onReport(entry.shard, entry.timers);
@@ -150,6 +152,7 @@ PredictRequest LoadTracker::onEdgeReport(const EdgeReport& report,
     PredictRequest request;
     request.tick = ++number_;
     closings_.onStreamTime(report.source.streamTimeMs, now);
+    if (std::exchange(newCosts_, false) && options_.measuresSpeeds) speeds_.measure(costs_);
     ticksAReport_ = slowPace(owner.size());
     for (const EdgeShardReport& entry : report.shards) {
         const auto node = owner.find(entry.tick.shard);

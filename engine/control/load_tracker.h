@@ -5,6 +5,7 @@
 // says so. Pure: time arrives with each call.
 #include "engine/base/time.h"
 #include "engine/control/closing_forecast.h"
+#include "engine/control/node_speeds.h"
 #include "engine/model/message.h"
 #include "engine/model/record_cost.h"
 #include "engine/model/shard_table.h"
@@ -29,6 +30,7 @@ public:
         std::uint64_t memoryTotalBytes = 0;  // 0: unknown
         Nanos intervalMax = 10s;             // of the promise
         bool forecasts = true;               // see ControlOptions
+        bool measuresSpeeds = false;         // false: the nodes share a machine, and are alike
     };
     // Over the last second.
     struct Rate {
@@ -56,6 +58,7 @@ public:
                                 Instant now);
     // What records cost, by the newest word of each node.
     std::vector<RecordCost> costs() const { return mergeCosts(costs_); }
+    const NodeSpeeds& speeds() const { return speeds_; }
     void onPredictReply(const PredictReply& reply, Instant now);
     // Classes and intervals for all shards from what is known now.
     void decide(const AssignmentState& assignment, Instant now);
@@ -136,6 +139,8 @@ private:
     ShardTable<Shard> shards_;
     ShardTable<ShardLoad> loads_;
     std::map<NodeId, std::vector<RecordCost>> costs_;
+    bool newCosts_ = false;  // since the speeds were measured
+    NodeSpeeds speeds_;
     Fading measured_;                 // by all nodes
     std::uint64_t number_ = 0;        // of the tick
     std::uint32_t ticksAReport_ = 1;  // of 100 ms

@@ -4,15 +4,23 @@
 #include "engine/base/time.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 
 namespace foreshard {
 
 class MoveBudget {
 public:
-    // 0: no limit.
-    explicit MoveBudget(std::uint64_t bytesPerSecond) : bytesPerSecond_(bytesPerSecond) {}
+    static constexpr std::size_t kStepsAtOnce = 4;  // of all plans, on one machine
 
+    // `bytesPerSecond` 0: no limit. `machines`: nodes that have one of their own; one in four of
+    // them may be busy with a step.
+    explicit MoveBudget(std::uint64_t bytesPerSecond, std::size_t machines = 0)
+        : bytesPerSecond_(bytesPerSecond), stepsAtOnce_(std::max(kStepsAtOnce, machines / 4))
+    {
+    }
+
+    std::size_t stepsAtOnce() const { return stepsAtOnce_; }
     void pass(Instant now) { now_ = now; }
     bool allows() const { return now_ >= paidAt_; }
     void take(std::uint64_t bytes) { paidAt_ = std::max(paidAt_, now_) + timeFor(bytes); }
@@ -29,6 +37,7 @@ private:
     static constexpr double kSecondsMax = 1e9;
 
     std::uint64_t bytesPerSecond_;
+    std::size_t stepsAtOnce_;
     Instant now_;
     Instant paidAt_;
 };

@@ -60,13 +60,13 @@ std::vector<SlotRange> partOf(const std::vector<SlotRange>& slots, std::uint32_t
 
 Ppm toPpm(double load) { return clampPpm(load); }
 
-double roundsOf(std::size_t steps)
+double roundsOf(std::size_t steps, const MoveBudget& budget)
 {
-    return std::ceil(static_cast<double>(steps) / Planner::kStepsAtOnce);
+    return std::ceil(static_cast<double>(steps) / static_cast<double>(budget.stepsAtOnce()));
 }
 
 // How long so many splits and merges of these shards take.
-double reslotsMs(const std::map<ShardId, std::size_t>& chains)
+double reslotsMs(const std::map<ShardId, std::size_t>& chains, const MoveBudget& budget)
 {
     std::size_t all = 0;
     std::size_t longest = 0;
@@ -74,7 +74,7 @@ double reslotsMs(const std::map<ShardId, std::size_t>& chains)
         all += chain;
         longest = std::max(longest, chain);
     }
-    const double rounds = std::max(roundsOf(all), static_cast<double>(longest));
+    const double rounds = std::max(roundsOf(all, budget), static_cast<double>(longest));
     return all == 0 ? 0 : static_cast<double>(all) * kReslotMs + (rounds - 1) * kReslotSettlesMs;
 }
 
@@ -96,8 +96,22 @@ Planner::NodeLoads Planner::nodeLoads() const
     // They do all that the owner does.
     for (const auto& [id, shard] : view_.followed())
         if (const auto node = nodes.find(id); node != nodes.end())
-            node->second.add(loadOf(shard), 1);
+            node->second.add(loadOf(shard), costOn(shard, id));
     return nodes;
+}
+
+double Planner::costOn(ShardId shard, NodeId node) const
+{
+    return loads_.speeds().costRatio(view_.owner(shard)->node, node);
+}
+
+Planner::NodeLoads::iterator Planner::bestFor(NodeLoads& nodes, ShardId shard, double share) const
+{
+    const double load = loadOf(shard).p50 * share;
+    // Without what it is on any node.
+    return std::ranges::min_element(nodes, {}, [&](const auto& node) {
+        return node.second.p50 + load * (costOn(shard, node.first) - 1);
+    });
 }
 
 Planner::NodeLoads Planner::open(NodeLoads nodes) const
@@ -136,8 +150,8 @@ Result<std::vector<PlanStep>> Planner::drain(NodeId node) const
     });
     std::vector<PlanStep> steps;
     for (const auto& [load, id] : leaving) {
-        const auto to = idlest(others);
-        to->second.add(loadOf(id), 1);
+        const auto to = bestFor(others, id, 1);
+        to->second.add(loadOf(id), costOn(id, to->first));
         steps.push_back({PlanStepKind::kMove, id, to->first});
     }
     return steps;
@@ -155,18 +169,22 @@ std::vector<PlanStep> Planner::rebalance(const std::map<ShardId, Instant>& stay)
         const auto to = idlest(nodes);
         const double gap = from->second.p50 - to->second.p50;
         if (gap <= kEvenPpm + kEvenShare * from->second.p50) break;
-        // The one that brings the two closest: half of what lies between them.
+        // The one that brings the two closest: at one speed, half of what lies between them.
+        const double cost = loads_.speeds().costRatio(from->first, to->first);
+        const double ideal = gap / (1 + cost);
         std::optional<ShardId> best;
-        double bestOff = gap / 2;
+        double bestOff = ideal;
         for (const auto& [id, node] : places) {
-            const double off = std::abs(loadOf(id).p50 - gap / 2);
-            if (node != from->first || moved.contains(id) || off >= bestOff) continue;
+            if (node != from->first || moved.contains(id)) continue;
+            const double load = loadOf(id).p50;
+            const double off = std::abs(load - ideal);
+            if (off >= bestOff || load * cost >= gap) continue;
             best = id;
             bestOff = off;
         }
         if (!best) break;
         from->second.add(loadOf(*best), -1);
-        to->second.add(loadOf(*best), 1);
+        to->second.add(loadOf(*best), cost);
         moved[*best] = places[*best] = to->first;
     }
     std::vector<PlanStep> steps;
@@ -213,9 +231,9 @@ std::vector<PlanStep> Planner::splits(std::uint32_t more) const
             // Two halves are halves of the load, which the edge knows best when it comes to that.
             if (count > 2) step.slots = partOf(shard.slots, part, count);
             if (!nodes.empty()) {
-                const auto to = idlest(nodes);
+                const auto to = bestFor(nodes, id, 1.0 / count);
                 step.to = to->first;
-                to->second.add(loadOf(id), 1.0 / count);
+                to->second.add(loadOf(id), costOn(id, to->first) / count);
                 if (const auto own = nodes.find(shard.node); own != nodes.end())
                     own->second.add(loadOf(id), -1.0 / count);
             }
@@ -314,7 +332,7 @@ PlanForecast Planner::forecast(const std::vector<PlanStep>& steps, const StepFig
         if (step.kind != PlanStepKind::kMove) ++chains[step.shard];
         moves += from == to ? 0U : 1U;
         after[from].add(loadOf(state), -leaves);
-        after[to].add(loadOf(state), leaves);
+        after[to].add(loadOf(state), leaves * costOn(state, to));
         if (from != to) {
             waitsMs = std::max(waitsMs, waitingMs(to));
             lastBytes =
@@ -335,8 +353,8 @@ PlanForecast Planner::forecast(const std::vector<PlanStep>& steps, const StepFig
         moves == 0 ? Nanos{0} : budget_.owed() + budget_.timeFor(forecast.bytes - lastBytes);
     const double loadsMs =
         std::max(static_cast<double>(forecast.bytes) / kLoadBytesPerMs, toMillis(waits));
-    forecast.durationMs = static_cast<std::uint32_t>(
-        std::lround(roundsOf(moves) * usual.tookMs + reslotsMs(chains) + loadsMs + waitsMs));
+    forecast.durationMs = static_cast<std::uint32_t>(std::lround(
+        roundsOf(moves, budget_) * usual.tookMs + reslotsMs(chains, budget_) + loadsMs + waitsMs));
     return forecast;
 }
 

@@ -22,7 +22,7 @@ struct StepFigures {
 
 class Planner {
 public:
-    static constexpr std::size_t kStepsAtOnce = 4;  // of all plans
+    static constexpr std::size_t kStepsAtOnce = MoveBudget::kStepsAtOnce;
 
     Planner(const ControlView& view, const LoadTracker& loads, const MoveBudget& budget)
         : view_(view), loads_(loads), budget_(budget)
@@ -55,6 +55,10 @@ private:
 
     Load loadOf(ShardId shard) const;
     NodeLoads nodeLoads() const;
+    // What the shard's load is multiplied by on that node: see NodeSpeeds.
+    double costOn(ShardId shard, NodeId node) const;
+    // The one that has least with `share` of the shard. REQUIRES: there is one.
+    NodeLoads::iterator bestFor(NodeLoads& nodes, ShardId shard, double share) const;
     // Work that lies there undone.
     double waitingMs(NodeId node) const;
     // Those that may get shards.
