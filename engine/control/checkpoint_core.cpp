@@ -341,15 +341,19 @@ std::vector<CheckpointInfo> CheckpointCore::unverified()
 
 std::vector<CheckpointInfo> CheckpointCore::nextOfRound(Instant now)
 {
-    std::vector<CheckpointInfo> kept = view_.checkpoints.all();
-    std::erase_if(kept, [](const CheckpointInfo& info) {
-        return info.state == CheckpointState::kInvalidated;
-    });
-    if (kept.empty()) return {};
-    const auto behind = std::find_if(kept.begin(), kept.end(), [this](const CheckpointInfo& info) {
-        return info.id > scrub_.lastOfRound;
-    });
-    const CheckpointInfo& next = behind == kept.end() ? kept.front() : *behind;
+    // The first one behind the last of the round; when there is none, the first of all.
+    const auto turn = [this](const CheckpointInfo& info) {
+        return std::pair{info.id <= scrub_.lastOfRound, info.id};
+    };
+    const CheckpointInfo* first = nullptr;
+    for (const auto& [id, owner] : view_.assignment.shards) {
+        for (const CheckpointInfo& info : view_.checkpoints.of(id)) {
+            if (info.state == CheckpointState::kInvalidated) continue;
+            if (first == nullptr || turn(info) < turn(*first)) first = &info;
+        }
+    }
+    if (first == nullptr) return {};
+    const CheckpointInfo& next = *first;
     scrub_.lastOfRound = next.id;
     scrub_.nextRound = now + roundPause(next.bytes);
     return {next};
