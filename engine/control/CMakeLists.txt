@@ -18,6 +18,7 @@ fs_add_module(engine_control_core
         node_speeds.cpp
         node_table.cpp
         ownership_core.cpp
+        placement.cpp
         plan_commands.cpp
         plan_core.cpp
         plan_trust.cpp

@@ -96,6 +96,7 @@ std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effec
     const bool rests = quiet_ != Instant{} && now - quiet_ < trust_.rest();
     if (rests || open_) return std::nullopt;
     std::optional<Draft> plan = need ? relieve(now, nodes) : shrink(now, nodes);
+    if (!plan && !need) plan = refill(now, nodes);
     if (!plan && !need) plan = guard(now, nodes);
     if (!plan) return std::nullopt;
     propose(now, nodes, std::move(*plan), effects);
@@ -141,6 +142,36 @@ std::optional<Balancer::Draft> Balancer::shrink(Instant now, const std::map<Node
                  "no node has had more than " + percent(kIdle) + " to do for five minutes"};
 }
 
+std::optional<Balancer::Draft> Balancer::refill(Instant now, const std::map<NodeId, double>& nodes)
+{
+    const bool again =
+        mode_ == BalanceMode::kPropose && proposed_ && now - *proposed_ < kProposedAgain;
+    if (!placement_.spreads() || again) return std::nullopt;
+    std::map<NodeId, std::size_t> shards;
+    double sum = 0;
+    for (const auto& [id, shard] : view_.assignment.shards)
+        ++shards[shard.node];
+    for (const auto& [id, load] : nodes)
+        sum += load;
+    const auto isShort = [&](const auto& node) {  // of half of its part, by count and by load
+        return placement_.isOpen(node.first) && placement_.upFor(now, node.first) >= kBackFor
+               && 2 * shards[node.first] * nodes.size() < view_.assignment.shards.size()
+               && 2 * node.second * static_cast<double>(nodes.size()) <= sum;
+    };
+    const auto found = std::find_if(nodes.begin(), nodes.end(), isShort);
+    if (found == nodes.end()) return std::nullopt;
+    std::erase_if(moved_, [now](const auto& one) { return now - one.second >= kStays; });
+    std::vector<PlanStep> moves = planner_.rebalance(moved_);
+    std::erase_if(moves, [this](const PlanStep& step) { return !placement_.isOpen(step.to); });
+    if (std::ranges::find(moves, found->first, &PlanStep::to) == moves.end()) return std::nullopt;
+    const Ppm after = busiestBehind(moves, nodes);
+    return Draft{PlanCommand{std::move(moves)}, after, "rebalance",
+                 nameOf(found->first) + " has " + std::to_string(shards[found->first]) + " of "
+                     + std::to_string(view_.assignment.shards.size())
+                     + " shards, and the busiest node " + percent(busiest(nodes)->second)
+                     + " to do"};
+}
+
 std::optional<Balancer::Draft> Balancer::guard(Instant now, const std::map<NodeId, double>& nodes)
 {
     const std::optional<StandbyAdvice::Advice> advice = standbys_.look(now);
@@ -156,10 +187,13 @@ std::optional<Balancer::Draft> Balancer::guard(Instant now, const std::map<NodeI
                 advice->after};
     if (wish == StandbyWish::kOn) {
         // It does all that the owner does, and must not fill another node.
-        double least = 1e12;
-        for (const auto& [id, load] : nodes)
-            if (id != view_.owner(shard)->node) least = std::min(least, load);
-        const double has = least + loads_.planned(shard).p50;
+        const NodeId owner = view_.owner(shard)->node;
+        const double more = loads_.planned(shard).p50;
+        double has = 1e12;
+        for (const auto& [id, load] : nodes) {
+            if (placement_.between(id, owner) == Placement::Distance::kSameHost) continue;
+            has = std::min(has, load + more * loads_.speeds().costRatio(owner, id));
+        }
         if (has >= kFull) return std::nullopt;
         draft.after = std::max(draft.after, clampPpm(has));
     }
@@ -305,7 +339,7 @@ void Balancer::passOver(const std::map<NodeId, double>& nodes, const std::string
 bool Balancer::isCalm(Instant now) const
 {
     for (const auto& [id, node] : view_.nodes.all()) {
-        if (id.value >= view_.assignment.nodes) continue;
+        if (id.value >= view_.assignment.nodes || placement_.isAway(id)) continue;
         if (node.state != NodeState::kUp || node.restarting || now - node.lastHeard > kFresh)
             return false;
     }
@@ -313,7 +347,8 @@ bool Balancer::isCalm(Instant now) const
     return std::all_of(view_.assignment.shards.begin(), view_.assignment.shards.end(),
                        [this](const auto& one) {
                            const NodeShardReport* entry = view_.reported(one.first);
-                           return entry != nullptr && entry->state == ShardState::kLive;
+                           return entry != nullptr && entry->state == ShardState::kLive
+                                  && !placement_.isGone(one.second.node);
                        });
 }
 
@@ -329,7 +364,7 @@ std::map<NodeId, double> Balancer::loadsWith(const Owners& owners) const
 {
     std::map<NodeId, double> nodes;
     for (std::uint32_t node = 0; node < view_.assignment.nodes; ++node)
-        nodes[NodeId{node}] = 0;
+        if (!placement_.isAway(NodeId{node})) nodes[NodeId{node}] = 0;
     for (const auto& [id, shard] : view_.assignment.shards) {
         // What splits have made since counts for the shard that it was.
         ShardId origin = id;
@@ -338,7 +373,8 @@ std::map<NodeId, double> Balancer::loadsWith(const Owners& owners) const
             one = view_.owner(origin);
         }
         const auto owner = owners.find(origin);
-        nodes[owner == owners.end() ? shard.node : owner->second] += loads_.planned(id).p50;
+        const NodeId node = owner == owners.end() ? shard.node : owner->second;
+        nodes[node] += loads_.planned(id).p50 * loads_.speeds().costRatio(shard.node, node);
     }
     return nodes;
 }
@@ -381,6 +417,8 @@ std::optional<Balancer::Draft> Balancer::draft(const std::map<NodeId, double>& n
     const double most = busiest(nodes)->second;
     std::optional<Draft> best;
     std::vector<PlanStep> moves = planner_.rebalance(moved_);
+    if (placement_.spreads())  // nor to one that has failed a moment ago
+        std::erase_if(moves, [this](const PlanStep& step) { return !placement_.isOpen(step.to); });
     if (moves.size() > kStepsMax) moves.resize(kStepsMax);
     if (!moves.empty()) {
         const Ppm after = busiestBehind(moves, nodes);

@@ -6,7 +6,7 @@
 // long. Each gets a verdict: what the busiest node has to do a while later, beside what it would
 // have with the shards where they were. When the last plans together have brought nothing it only
 // proposes from then on. While no node has too much to do, a shard that would be away for longer
-// than promised gets a standby.
+// than promised gets a standby, and a node that is back without its shards gets its part again.
 //
 // It decides nothing while a figure is missing or old, or while nodes or shards come back; a need
 // must last, after a plan it rests, and a shard that it has moved stays for a while. How long each
@@ -44,12 +44,14 @@ public:
     static constexpr Nanos kProposedAgain = 60s;
     static constexpr std::size_t kStepsMax = 8;  // of one plan
     static constexpr Nanos kCatchesUp = 30s;     // a new standby, at the latest
+    static constexpr Nanos kBackFor = 5s;        // a node, before it gets its part again
 
     Balancer(const ControlView& view, const LoadTracker& loads, const Planner& planner,
              const OwnershipCore& ownership, BalanceMode mode)
         : view_(view),
           loads_(loads),
           planner_(planner),
+          placement_(ownership.placement()),
           standbys_(view, loads, ownership),
           mode_(mode)
     {
@@ -97,6 +99,8 @@ private:
     std::optional<Draft> relieve(Instant now, const std::map<NodeId, double>& nodes);
     // A merge, when there is more than enough room.
     std::optional<Draft> shrink(Instant now, const std::map<NodeId, double>& nodes);
+    // Moves, when a node has far less than its part, as behind an absence.
+    std::optional<Draft> refill(Instant now, const std::map<NodeId, double>& nodes);
     // A standby, when a shard would be away for too long; or one less.
     std::optional<Draft> guard(Instant now, const std::map<NodeId, double>& nodes);
     // Is everything known, and does every shard run?
@@ -126,6 +130,7 @@ private:
     const ControlView& view_;
     const LoadTracker& loads_;
     const Planner& planner_;
+    const Placement& placement_;
     StandbyAdvice standbys_;
     BalanceMode mode_;
     Instant looked_;

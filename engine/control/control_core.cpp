@@ -5,6 +5,7 @@
 #include "engine/control/log/assignment_core.h"
 #include "engine/model/addresses.h"
 #include "engine/model/end_words.h"
+#include "engine/model/plain_text.h"
 
 namespace foreshard {
 namespace {
@@ -13,8 +14,36 @@ LoadTracker::Options loadOptions(const ControlOptions& options)
 {
     // Outputs wait for a checkpoint: nobody is to wait long for them.
     const bool waits = !options.sinkUri.empty() && options.sinkMode == SinkMode::kCommitted;
-    return {options.nodes, options.shards, options.memoryTotalBytes, waits ? Nanos{1s} : Nanos{10s},
-            options.forecasts};
+    return {options.nodes,
+            options.shards,
+            options.memoryTotalBytes,
+            waits ? Nanos{1s} : Nanos{10s},
+            options.forecasts,
+            !options.places.empty()};
+}
+
+// Where shards do not come out even, the zones still do.
+void dealOverZones(const std::vector<NodePlace>& places, std::vector<ShardAssignment>& shards)
+{
+    const std::vector<NodeId> nodes = acrossZones(places);
+    for (ShardAssignment& shard : shards) {
+        if (shard.node.value >= nodes.size()) continue;
+        shard.node = nodes[shard.node.value];
+        shard.box = BoxId{shard.node.value};
+    }
+}
+
+// Those that get nothing when the number of nodes changes. One that has lost its shards to the
+// others may be away still; if it is back, the balancer sees to it.
+std::set<NodeId> closedNodes(const AssignmentState& assignment, bool spreads)
+{
+    std::set<NodeId> closed;
+    for (NodeId node{0}; spreads && node.value < assignment.nodes; ++node.value)
+        closed.insert(node);
+    for (const auto& [id, shard] : assignment.shards)
+        closed.erase(shard.node);
+    closed.insert(assignment.cordoned.begin(), assignment.cordoned.end());
+    return closed;
 }
 
 // CheckpointCore and RestoreCore both get a ScrubReply; this bit marks the ids of the latter.
@@ -34,7 +63,7 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
       checkpoints_(view_, options.dataDirectory, firstId),
       restores_(view_, ownership_, settingBack_, firstId | kReadsOfRestores),
       reshards_(view_, ownership_),
-      plans_{MoveBudget(options.moveBytesPerSecond),
+      plans_{MoveBudget(options.moveBytesPerSecond, options.places.size()),
              {view_, loads_.tracker(), plans_.budget},
              {view_, ownership_, reshards_, plans_.planner,
               !options.sinkUri.empty() || !options.mergesKeys},
@@ -55,6 +84,9 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
     life_.members = options.members;
     life_.membersElsewhere = options.membersElsewhere;
     ownership_.standbys().keep(options.standby, options.movesFollow);
+    FS_CHECK(options.places.empty() || options.places.size() == options.nodes);
+    ownership_.placement().set(options.places, options.spreadAfter);
+    if (!options.places.empty()) ownership_.routes().gather();
 }
 
 void ControlCore::begin(Instant now, Effects& effects)
@@ -63,6 +95,7 @@ void ControlCore::begin(Instant now, Effects& effects)
     if (firstLife_) {
         entry = makeBootstrap(options_.nodes, options_.shards, options_.routing, options_.policy);
         entry.balance = options_.balance;
+        dealOverZones(options_.places, entry.shards);
         if (!options_.firstShards.empty()) entry.shards = options_.firstShards;
     } else if (options_.goesOn) {
         entry.actor = "control";
@@ -80,7 +113,9 @@ void ControlCore::begin(Instant now, Effects& effects)
             entry.reason += " with " + std::to_string(options_.nodes) + " nodes, not "
                             + std::to_string(view_.assignment.nodes);
             entry.nodes = options_.nodes;
-            spreadOver(options_.nodes, view_.assignment.cordoned, entry.shards);
+            spreadOver(options_.nodes,
+                       closedNodes(view_.assignment, options_.spreadAfter.has_value()),
+                       entry.shards);
         }
     }
     if (!firstLife_) plans_.balancer.set(view_.assignment.balance);
@@ -132,6 +167,7 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
 
 void ControlCore::nodeHeard(Instant now, const NodeReport& report, Effects& effects)
 {
+    if (report.failure && !options_.places.empty()) return nodeFailed(now, report, effects);
     if (!nodes_.heard(report, now)) return;
     snapshots_.heard(report);
     loads_.tracker().onNodeReport(report);
@@ -141,6 +177,27 @@ void ControlCore::nodeHeard(Instant now, const NodeReport& report, Effects& effe
         ownership_.nodeReturned(now, *back, effects);
     nodes_.noteUp(report, supervisor_.newestIncarnation(report.node));
     ownership_.reconcile(now, report, effects);
+}
+
+void ControlCore::nodeFailed(Instant now, const NodeReport& report, Effects& effects)
+{
+    const NodeId node = report.node;
+    if (!life_.ready || life_.over || report.incarnation != supervisor_.newestIncarnation(node))
+        return;
+    Placement& placement = ownership_.placement();
+    const bool first = placement.noteFailed(now, node);
+    const bool wasDead = nodes_.of(node).restarting;
+    if (first || !wasDead) {
+        effects.say(EventSeverity::kError, EventKind::kRecovery,
+                    nameOf(node)
+                        + " has failed, and counts as gone: " + printable(report.failure->message));
+    }
+    // What fails again and again is not started as fast as it can.
+    if (first || (wasDead && placement.takeTry(now, node))) effects.add(RestartNode{node});
+    if (wasDead) return;
+    nodes_.noteKilled(node, now);
+    ownership_.nodeGone(now, node, RestoreCause::kNodeKilled, effects);
+    ownership_.spread(now, effects);
 }
 
 void ControlCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects)
@@ -173,6 +230,8 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     }
     watchNodes(now, ran, pulses, effects);
     ownership_.step(now, effects);
+    ownership_.spread(now, effects);
+    ownership_.routes().sendOwed(now, effects);
     asked_.drills.step(now, effects);
     // What follows looks at every shard.
     if (++ticks_.count % slowPace(view_.assignment.shards.size()) != 0) return;
@@ -199,7 +258,15 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
 void ControlCore::watchNodes(Instant now, Nanos ran, const std::vector<NodePulse>& pulses,
                              Effects& effects)
 {
+    Placement& placement = ownership_.placement();
+    std::set<NodeId> known;  // to be gone: that was said
+    for (const auto& [id, node] : nodes_.all())
+        if (placement.isGone(id)) known.insert(id);
     for (const NodeId silent : nodes_.tick(now, ran, pulses)) {
+        if (known.contains(silent)) {
+            if (placement.takeTry(now, silent)) effects.add(RestartNode{silent});
+            continue;
+        }
         effects.say(EventSeverity::kError, EventKind::kRecovery,
                     nameOf(silent) + " says nothing: starting it again");
         effects.add(RestartNode{silent});

@@ -111,6 +111,8 @@ private:
     };
 
     void nodeHeard(Instant now, const NodeReport& report, Effects& effects);
+    // A node on a machine of its own cannot go on: the engine can.
+    void nodeFailed(Instant now, const NodeReport& report, Effects& effects);
     void edgeHeard(Instant now, const EdgeReport& report, Effects& effects);
     void recovered(Instant now, const Recovered& recovered, Effects& effects);
     void watchNodes(Instant now, Nanos ran, const std::vector<NodePulse>& pulses, Effects& effects);

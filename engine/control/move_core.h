@@ -57,6 +57,7 @@ public:
     }
     // From when it was asked for.
     Nanos took(Instant now) const { return (finished_ ? *finished_ : now) - started_; }
+    bool hasLostSource() const { return sourceGone_; }
     bool over() const { return isOver(phase_); }
     // Nothing has changed yet, and nothing will. False: it is too late.
     bool cancel(Instant now)

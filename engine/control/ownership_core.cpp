@@ -5,6 +5,7 @@
 #include "engine/model/addresses.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace foreshard {
@@ -73,10 +74,51 @@ bool mayLeave(const ControlView& view, const MoveCore* move, const ShardAssignme
     return move != nullptr && move->fromEpoch() == owner.epoch && isSettled(view.state, owner);
 }
 
+// What the node has, is to have, or is about to get; in the order of the map.
+std::vector<const ShardAssignment*> concerning(const ControlView& view, const NodeReport& report,
+                                               std::vector<ShardId> shards,
+                                               const std::vector<MoveCore>& moves)
+{
+    for (const NodeShardReport& entry : report.shards)
+        shards.push_back(entry.shard);
+    for (const MoveCore& move : moves)
+        if (move.to() == report.node) shards.push_back(move.shard());
+    std::sort(shards.begin(), shards.end());
+    shards.erase(std::unique(shards.begin(), shards.end()), shards.end());
+    std::vector<const ShardAssignment*> owners;
+    for (const ShardId id : shards)
+        if (const ShardAssignment* owner = view.owner(id)) owners.push_back(owner);
+    return owners;
+}
+
+// "node 3 stays away", "node 3 and 19 more stay away".
+std::string stayAway(const std::set<NodeId>& nodes)
+{
+    return nameOf(*nodes.begin())
+           + (nodes.size() == 1 ? " stays away"
+                                : " and " + std::to_string(nodes.size() - 1) + " more stay away");
+}
+
 }  // namespace
 
+const std::vector<ShardId>& OwnershipCore::Owned::by(NodeId node, const AssignmentState& assignment)
+{
+    if (std::exchange(version, assignment.version) != assignment.version) {
+        for (auto& [id, shards] : byNode)
+            shards.clear();
+        for (const auto& [id, shard] : assignment.shards)
+            byNode[shard.node].push_back(id);
+    }
+    return byNode[node];
+}
+
 OwnershipCore::OwnershipCore(const ControlView& view, const LoadTracker& loads, bool endedWell)
-    : view_(view), loads_(loads), endedWell_(endedWell), standbys_(view, loads), routes_(view)
+    : view_(view),
+      loads_(loads),
+      endedWell_(endedWell),
+      placement_(view, loads),
+      standbys_(view, loads, placement_),
+      routes_(view)
 {
 }
 
@@ -94,7 +136,10 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
     std::map<ShardId, const NodeShardReport*> has;
     for (const NodeShardReport& shard : report.shards)
         has[shard.shard] = &shard;
-    for (const auto& [id, owner] : view_.assignment.shards) {
+    const std::vector<ShardId>& owned = owned_.by(report.node, view_.assignment);
+    for (const ShardAssignment* one : concerning(view_, report, owned, moves_)) {
+        const ShardAssignment& owner = *one;
+        const ShardId id = owner.shard;
         const auto it = has.find(id);
         const NodeShardReport* entry = it == has.end() ? nullptr : it->second;
         MoveCore* move = moveOf(moves_, id);
@@ -166,8 +211,45 @@ void OwnershipCore::nodeGone(Instant now, NodeId node, RestoreCause cause, Effec
         MoveCore* move = owner.node == node ? moveOf(moves_, id) : nullptr;
         if (mayLeave(view_, move, owner)) move->sourceGone(now);
     }
-    letStandbysOwn(now, {node, cause, now}, effects);
+    const Instant since = placement_.spreads() ? view_.nodes.of(node).downSince : now;
+    letStandbysOwn(now, {node, cause, since}, effects);
     step(now, effects);
+}
+
+void OwnershipCore::spread(Instant now, Effects& effects)
+{
+    std::vector<ShardId> stranded = placement_.stranded();
+    std::erase_if(stranded, [this](ShardId id) {  // another epoch is on its way: look again then
+        const MoveCore* move = activeMove(id);
+        return shards_[id].phase == Phase::kTakingOver
+               || (move != nullptr && move->phase() == MovePhase::kCommitting);
+    });
+    if (stranded.empty()) return;
+    std::vector<ShardAssignment> homes = placement_.homesFor(stranded);
+    if (homes.empty()) return;
+    std::set<NodeId> from;
+    std::set<NodeId> to;
+    for (const ShardAssignment& home : homes) {
+        const NodeId node = view_.owner(home.shard)->node;
+        const Placement::Absence& absence = placement_.absenceOf(node);
+        from.insert(node);
+        to.insert(home.node);
+        Shard& shard = shards_[home.shard];
+        shard.adopts = false;
+        shard.downSince = absence.since;
+        shard.detectMs = millis(absence.noticed - absence.since);
+        if (MoveCore* move = moveOf(moves_, home.shard)) {  // its plan begins it anew, if need be
+            move->failed(now);
+            noteMove(now, *move, effects);
+        }
+    }
+    const RestoreCause cause = placement_.absenceOf(*from.begin()).cause;
+    const std::string what =
+        stayAway(from) + " (" + nameOf(cause) + "): " + std::to_string(homes.size())
+        + " shards restore on "
+        + (to.size() == 1 ? nameOf(*to.begin()) : std::to_string(to.size()) + " other nodes");
+    effects.say(EventSeverity::kWarning, EventKind::kRecovery, what);
+    takeOver(std::move(homes), cause, what, effects);
 }
 
 void OwnershipCore::nodeReturned(Instant now, const NodeTable::Return& back, Effects& effects)
@@ -365,6 +447,7 @@ std::size_t OwnershipCore::cancelMoves(Instant now, LogIndex group, ShardId shar
 
 void OwnershipCore::step(Instant now, Effects& effects)
 {
+    placement_.watch(now);
     standbys_.choose(now);
     for (MoveCore& move : moves_) {
         // An epoch proposed before the move's is committed first: the move's would be stale, and
@@ -374,6 +457,15 @@ void OwnershipCore::step(Instant now, Effects& effects)
         if (owner == nullptr) {  // a merge has ended it
             move.failed(now);
             noteMove(now, move, effects);
+            continue;
+        }
+        if (placement_.isGone(move.to()) && move.cancel(now)) {
+            noteMove(now, move, effects);
+            const std::string why =
+                nameOf(move.shard()) + " stays: " + nameOf(move.to()) + " is gone";
+            effects.say(EventSeverity::kWarning, EventKind::kMove, why);
+            // A source that came back was given no new epoch: the shard was about to leave.
+            if (move.hasLostSource()) takeOver({*owner}, RestoreCause::kNodeSilent, why, effects);
             continue;
         }
         // Split or merged meanwhile: that is finished where the shard is.
@@ -438,6 +530,7 @@ void OwnershipCore::noteLive(Instant now, const NodeReport& report, Effects& eff
             RecoverySnapshot recovery;
             recovery.shard = entry.shard;
             recovery.cause = shard.cause;
+            if (placement_.spreads()) recovery.detectMs = shard.detectMs;
             recovery.totalMs = millis(now - shard.downSince);
             effects.add(NoteRecovery{std::move(recovery)});
         }

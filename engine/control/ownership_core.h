@@ -1,14 +1,15 @@
 #pragma once
 // OwnershipCore sees to it that every shard has the owner that the shard map names, and gives it
-// another one: its standby when its node dies, the same node again when that returns, and the
-// target of a move. It reconciles by level: every report of a node is compared with the map, and
-// what is missing is said again, so any message may be lost. Pure: effects say what is to be done;
-// see effects.h.
+// another one: its standby when its node dies, the same node again when that returns, other
+// nodes when it stays away (Placement), and the target of a move. It reconciles by level: every
+// report of a node is compared with the map, and what is missing is said again, so any message may
+// be lost. Pure: effects say what is to be done; see effects.h.
 #include "engine/base/time.h"
 #include "engine/control/control_view.h"
 #include "engine/control/effects.h"
 #include "engine/control/load_tracker.h"
 #include "engine/control/move_core.h"
+#include "engine/control/placement.h"
 #include "engine/control/planner.h"
 #include "engine/control/route_core.h"
 #include "engine/control/standby_core.h"
@@ -37,6 +38,8 @@ public:
     void nodeGone(Instant now, NodeId node, RestoreCause cause, Effects& effects);
     // A node lives again: its shards get a new epoch each.
     void nodeReturned(Instant now, const NodeTable::Return& back, Effects& effects);
+    // With every tick: the shards of nodes that stay away go to the others, in one entry.
+    void spread(Instant now, Effects& effects);
     // A shard is live again; nothing when that was its first owner, or followed a clean end.
     // REQUIRES: it was said in the epoch in force.
     std::optional<RecoverySnapshot> recovered(Instant now, const Recovered& recovered);
@@ -51,6 +54,10 @@ public:
     void step(Instant now, Effects& effects);
     const MoveCore* activeMove(ShardId shard) const;
     bool moving() const { return !moves_.empty(); }
+    // Among them those that have ended since the last step.
+    const std::vector<MoveCore>& moves() const { return moves_; }
+    Placement& placement() { return placement_; }
+    const Placement& placement() const { return placement_; }
     StandbyCore& standbys() { return standbys_; }
     const StandbyCore& standbys() const { return standbys_; }
     const StepFigures& usualMove() const { return usual_; }
@@ -97,6 +104,13 @@ private:
         bool isMove = false;
     };
 
+    // The shards of each node, at one version of the map: a report costs what its node has.
+    struct Owned {
+        LogIndex version = 0;
+        std::map<NodeId, std::vector<ShardId>> byNode;
+        const std::vector<ShardId>& by(NodeId node, const AssignmentState& assignment);
+    };
+
     void assign(Instant now, ShardId shard, Effects& effects);
     // The report comes from the node that the shard is on its way to.
     void watchTarget(Instant now, MoveCore& move, const NodeReport& report, Effects& effects);
@@ -116,6 +130,8 @@ private:
     bool endedWell_;
     std::map<ShardId, Shard> shards_;
     std::vector<MoveCore> moves_;
+    Owned owned_;
+    Placement placement_;
     StandbyCore standbys_;
     StepFigures usual_;  // what moves have taken lately
     std::map<std::uint64_t, Proposal> proposals_;

@@ -98,9 +98,18 @@ Status PlanCommands::knownNode(NodeId node) const
                                       + std::to_string(view_.assignment.nodes - 1)};
 }
 
+Status PlanCommands::mayGet(NodeId node) const
+{
+    FS_TRY_STATUS(knownNode(node));
+    if (!ownership_.placement().isGone(node)) return {};
+    return Error{Errc::kUnavailable, nameOf(node)
+                                         + " is dead: its machine is down or cannot be reached: "
+                                           "wait until it is back, or name another node"};
+}
+
 Status PlanCommands::movable(const MoveCommand& move) const
 {
-    FS_TRY_STATUS(knownNode(move.to));
+    FS_TRY_STATUS(mayGet(move.to));
     for (const ShardId id : move.shards) {
         const ShardAssignment* owner = view_.owner(id);
         if (owner == nullptr)
@@ -248,7 +257,7 @@ Result<NodeId> PlanCommands::nodeFor(NodeId wanted) const
     const std::optional<NodeId> idlest = planner_.idlestNode();
     if (wanted == kAnyNode && idlest) return *idlest;
     if (wanted == kAnyNode) wanted = NodeId{0};
-    FS_TRY_STATUS(knownNode(wanted));
+    FS_TRY_STATUS(mayGet(wanted));
     return wanted;
 }
 
@@ -258,7 +267,8 @@ NodeId PlanCommands::nodeBehind(NodeId node) const
     const std::uint32_t nodes = view_.assignment.nodes;
     for (std::uint32_t i = 1; i < nodes; ++i) {
         const NodeId next{(node.value + i) % nodes};
-        if (!view_.assignment.cordoned.contains(next)) return next;
+        if (!view_.assignment.cordoned.contains(next) && !ownership_.placement().isGone(next))
+            return next;
     }
     return node;
 }
@@ -381,7 +391,7 @@ Result<PlanCommands::Outcome> PlanCommands::rescale(std::uint32_t shards) const
 Result<PlanCommands::Outcome> PlanCommands::plan(const PlanCommand& plan) const
 {
     for (const PlanStep& step : plan.steps) {
-        if (step.kind != PlanStepKind::kMerge) FS_TRY_STATUS(knownNode(step.to));
+        if (step.kind != PlanStepKind::kMerge) FS_TRY_STATUS(mayGet(step.to));
         if (step.kind != PlanStepKind::kMove) FS_TRY_STATUS(mayReslot(view_.assignment));
         if (step.kind == PlanStepKind::kMerge && step.shard == step.ends)
             return Error{Errc::kInvalid,
@@ -446,6 +456,10 @@ Result<PlanCommands::Outcome> PlanCommands::undo(Instant now, const Command& com
         Result<Outcome> outcome = *take(now, back, effects);
         if (outcome.ok()) outcome->entry->undoes = undoing.plan;
         return outcome;
+    }
+    for (const PlanStep& step : steps) {
+        if (step.kind != PlanStepKind::kMerge && ownership_.placement().isGone(step.to))
+            return mayGet(step.to).error();
     }
     std::vector<NodeId> uncordons;
     for (const PlanRecord& record : view_.assignment.plans) {

@@ -59,6 +59,7 @@ private:
                            Effects& effects);
     Result<Outcome> undo(Instant now, const Command& command, LogIndex plan, Effects& effects);
     Status knownNode(NodeId node) const;
+    Status mayGet(NodeId node) const;             // known, and not gone
     Result<NodeId> nodeFor(NodeId wanted) const;  // one that is there
     NodeId nodeBehind(NodeId node) const;
     Status nothingComesTo(NodeId node) const;

@@ -37,22 +37,56 @@ void PlanCore::step(Instant now, Nanos latency, Effects& effects)
                          : std::string("plans go on as fast as they can"));
     }
     slow_ = slow;
+    const std::set<ShardId> unsettled = unsettledShards(view_.state);
     for (const auto& [number, plan] : view_.assignment.open) {
         const LogIndex index = number;
         const bool underWay =
             std::any_of(proposed_.begin(), proposed_.end(),
                         [index](const auto& one) { return one.second.plan == index; });
-        if (!underWay) carryOut(now, plan, effects);
+        if (!underWay && !avoidAbsent(plan, effects)) carryOut(now, plan, unsettled, effects);
     }
 }
 
-std::size_t PlanCore::busy() const
+std::size_t PlanCore::busy(const std::set<ShardId>& unsettled) const
 {
-    const auto& all = view_.assignment.shards;
-    const std::set<ShardId> unsettled = unsettledShards(view_.state);
-    return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [&](const auto& one) {
-        return unsettled.contains(one.first) || ownership_.activeMove(one.first) != nullptr;
-    }));
+    std::set<ShardId> shards = unsettled;
+    for (const MoveCore& move : ownership_.moves())
+        if (!move.over() && view_.owner(move.shard()) != nullptr) shards.insert(move.shard());
+    return shards.size();
+}
+
+bool PlanCore::avoidAbsent(const OpenPlan& plan, Effects& effects)
+{
+    const Placement& placement = ownership_.placement();
+    const auto isVoid = [&](const PlanStep& step) {
+        return step.kind == PlanStepKind::kMove && placement.isAway(step.to);
+    };
+    const auto first = std::find_if(plan.left.begin(), plan.left.end(), isVoid);
+    if (first == plan.left.end()) return false;
+    std::vector<ShardId> leaving;
+    for (const PlanStep& step : plan.left) {
+        const ShardAssignment* owner = view_.owner(step.shard);
+        if (isVoid(step) && owner != nullptr && view_.assignment.cordoned.contains(owner->node))
+            leaving.push_back(step.shard);
+    }
+    std::map<ShardId, NodeId> homes;
+    for (const ShardAssignment& home : placement.homesFor(leaving))
+        if (placement.isOpen(home.node)) homes[home.shard] = home.node;
+    std::vector<PlanStep> steps;
+    for (const PlanStep& step : plan.left) {
+        if (!isVoid(step))
+            steps.push_back(step);
+        else if (homes.contains(step.shard))
+            steps.push_back({PlanStepKind::kMove, step.shard, homes.at(step.shard)});
+    }
+    const std::string why = nameOf(first->to) + " stays away";
+    effects.say(EventSeverity::kWarning, EventKind::kMove,
+                "plan " + std::to_string(plan.index) + ": " + why + ": "
+                    + std::to_string(plan.left.size() - steps.size()) + " moves are left out, "
+                    + std::to_string(homes.size()) + " go to other nodes");
+    const std::string reason = steps.empty() ? "stopped: " + why : why;
+    change(plan, std::move(steps), reason, effects);
+    return true;
 }
 
 std::string PlanCore::actorOf(const OpenPlan& plan) const
@@ -64,9 +98,10 @@ std::string PlanCore::actorOf(const OpenPlan& plan) const
     return head == plans.end() ? "plan" : head->actor;
 }
 
-void PlanCore::carryOut(Instant now, const OpenPlan& plan, Effects& effects)
+void PlanCore::carryOut(Instant now, const OpenPlan& plan, const std::set<ShardId>& unsettled,
+                        Effects& effects)
 {
-    std::size_t running = busy();
+    std::size_t running = busy(unsettled);
     std::set<ShardId> before;  // shards of earlier steps: theirs come first
     for (std::size_t i = 0; i < plan.left.size(); ++i) {
         const PlanStep& step = plan.left[i];
@@ -74,7 +109,7 @@ void PlanCore::carryOut(Instant now, const OpenPlan& plan, Effects& effects)
         if (step.ends != kNoShard) first = before.insert(step.ends).second && first;
         if (!first || ownership_.activeMove(step.shard) != nullptr) continue;
         if (waitsForEarlier(plan, i)) continue;
-        if (running >= (slow_ ? 1 : Planner::kStepsAtOnce)) return;
+        if (running >= (slow_ ? 1 : budget_.stepsAtOnce())) return;
         const Begun begun = begin(now, plan, step, effects);
         if (begun == Begun::kNotYet) continue;
         if (begun == Begun::kNever) return change(plan, {}, obstacle_, effects);

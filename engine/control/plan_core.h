@@ -47,7 +47,11 @@ private:
         std::vector<ShardId> shards;  // whose owners are to be told
     };
 
-    void carryOut(Instant now, const OpenPlan& plan, Effects& effects);
+    void carryOut(Instant now, const OpenPlan& plan, const std::set<ShardId>& unsettled,
+                  Effects& effects);
+    // Moves to nodes that stay away are left out; what has to leave a cordoned node goes to
+    // another. False: there is no such move.
+    bool avoidAbsent(const OpenPlan& plan, Effects& effects);
     Begun begin(Instant now, const OpenPlan& plan, const PlanStep& step, Effects& effects);
     Begun beginMove(Instant now, const OpenPlan& plan, ShardId shard, NodeId to, Effects& effects);
     ShardId holderOf(const PlanStep& step) const;
@@ -59,7 +63,7 @@ private:
     void propose(AssignmentEntry entry, Proposed proposed, Effects& effects);
     std::string actorOf(const OpenPlan& plan) const;
     // Shards that are in the middle of a change.
-    std::size_t busy() const;
+    std::size_t busy(const std::set<ShardId>& unsettled) const;
 
     const ControlView& view_;
     OwnershipCore& ownership_;

@@ -156,13 +156,17 @@ void SnapshotBuilder::addNodes(ClusterSnapshot& snapshot, Instant now) const
         node.netBytes = known.report.netBytes;
         node.cordoned = view_.assignment.cordoned.contains(id);
         node.lastHeardMs = static_cast<std::int64_t>(toMillis(now - known.lastHeard));
-        for (const ShardSnapshot& shard : snapshot.shards) {
-            if (shard.node != node.id) continue;
-            ++node.shards;
-            node.load += shard.actual;
-            node.predicted += shard.predicted;
-        }
-        snapshot.nodes.push_back(node);
+        node.place = parts_.ownership.placement().placeOf(id);
+        node.speed = clampPpm(parts_.loads.speeds().of(id) * kOneNode);
+        if (parts_.ownership.placement().isGone(id)) node.cpu = 0;
+        snapshot.nodes.push_back(std::move(node));
+    }
+    for (const ShardSnapshot& shard : snapshot.shards) {
+        if (shard.node.value >= snapshot.nodes.size()) continue;  // of a start with more nodes
+        NodeSnapshot& node = snapshot.nodes[shard.node.value];
+        ++node.shards;
+        node.load += shard.actual;
+        node.predicted += shard.predicted;
     }
 }
 
@@ -275,6 +279,7 @@ SinkSnapshot SnapshotBuilder::sink() const
     snapshot.bytes = parts_.sink.status().bytes;
     snapshot.problem = parts_.sink.problem();
     for (const auto& [id, node] : view_.nodes.all()) {
+        if (parts_.ownership.placement().isAway(id)) continue;  // others owe that now
         for (const NodeShardReport& shard : node.report.shards)
             snapshot.pendingBytes += shard.outputBytes;
     }

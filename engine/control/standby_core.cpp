@@ -9,6 +9,8 @@
 namespace foreshard {
 namespace {
 
+using Distance = Placement::Distance;
+
 constexpr Nanos kChooseEvery = 500ms;
 constexpr Nanos kTellAgain = 200ms;
 constexpr Nanos kStuck = 1s;
@@ -27,11 +29,26 @@ bool StandbyCore::isWanted(const ShardAssignment& owner) const
            && (now == LoadClass::kHigh || (had && now == LoadClass::kMedium));
 }
 
+bool StandbyCore::mayStay(const ShardAssignment& owner, NodeId standby) const
+{
+    const Distance distance = placement_.between(owner.node, standby);
+    if (distance == Distance::kSameHost) return false;
+    if (view_.nodes.of(standby).state == NodeState::kDead) return false;
+    if (!placement_.hasPlaces()) return true;
+    // Whoever cordons a machine is about to switch it off.
+    if (view_.assignment.cordoned.contains(standby)) return false;
+    if (distance == Distance::kOtherZone || placement_.isGone(owner.node)) return true;
+    return std::ranges::none_of(view_.nodes.all(), [&](const auto& node) {
+        return placement_.between(owner.node, node.first) == Distance::kOtherZone
+               && placement_.isOpen(node.first);
+    });
+}
+
 std::map<NodeId, StandbyCore::Burden> StandbyCore::open() const
 {
     std::map<NodeId, Burden> nodes;
     for (const auto& [id, node] : view_.nodes.all())
-        if (node.state == NodeState::kUp && !view_.assignment.cordoned.contains(id)) nodes[id];
+        if (placement_.isOpen(id)) nodes[id];
     const auto add = [&nodes](NodeId id, double load, std::size_t standbys) {
         const auto node = nodes.find(id);
         if (node == nodes.end()) return;
@@ -40,8 +57,10 @@ std::map<NodeId, StandbyCore::Burden> StandbyCore::open() const
     };
     for (const auto& [id, owner] : view_.assignment.shards)
         add(owner.node, loads_.planned(id).p50, 0);
-    for (const auto& [id, standby] : standbys_)
-        add(standby.node, loads_.planned(id).p50, 1);
+    for (const auto& [id, standby] : standbys_) {
+        const double cost = loads_.speeds().costRatio(view_.owner(id)->node, standby.node);
+        add(standby.node, loads_.planned(id).p50 * cost, 1);
+    }
     return nodes;
 }
 
@@ -51,21 +70,25 @@ void StandbyCore::choose(Instant now)
     lastChoice_ = now;
     std::erase_if(standbys_, [this](const auto& one) {
         const ShardAssignment* owner = view_.owner(one.first);
-        return owner == nullptr || owner->node == one.second.node || !isWanted(*owner)
-               || view_.nodes.of(one.second.node).state == NodeState::kDead;
+        return owner == nullptr || !isWanted(*owner) || !mayStay(*owner, one.second.node);
     });
     std::optional<std::map<NodeId, Burden>> nodes;  // that may have more
     for (const auto& [id, owner] : view_.assignment.shards) {
         if (standbys_.contains(id) || owner.into.there() || !isWanted(owner)) continue;
         if (!nodes) nodes = open();
         auto best = nodes->end();
+        Distance farthest = Distance::kSameZone;
         for (auto node = nodes->begin(); node != nodes->end(); ++node) {
-            const bool better = best == nodes->end() || node->second < best->second;
-            if (node->first != owner.node && better) best = node;
+            const Distance distance = placement_.between(owner.node, node->first);
+            const bool idler = best == nodes->end() || node->second < best->second;
+            if (distance < farthest || (distance == farthest && !idler)) continue;
+            best = node;
+            farthest = distance;
         }
         if (best == nodes->end()) continue;
         // It does all that the owner does.
-        best->second.load += loads_.planned(id).p50;
+        best->second.load +=
+            loads_.planned(id).p50 * loads_.speeds().costRatio(owner.node, best->first);
         ++best->second.standbys;
         standbys_[id] = Standby{best->first, {}, 0, 0, {}};
     }
@@ -75,7 +98,12 @@ std::optional<NodeId> StandbyCore::of(ShardId shard) const
 {
     const auto found = standbys_.find(shard);
     if (found == standbys_.end()) return std::nullopt;
-    return found->second.node;
+    const NodeId node = found->second.node;
+    // The shard may have come to its host since the last choice.
+    const ShardAssignment* owner = placement_.hasPlaces() ? view_.owner(shard) : nullptr;
+    if (owner != nullptr && placement_.between(owner->node, node) == Distance::kSameHost)
+        return std::nullopt;
+    return node;
 }
 
 const NodeShardReport* StandbyCore::entryOf(ShardId shard, NodeId node) const
@@ -105,7 +133,7 @@ void StandbyCore::reconcile(Instant now, const NodeReport& report,
     if (standbys_.empty()) return;
     const std::set<ShardId> unsettled = unsettledShards(view_.state);
     for (auto& [id, standby] : standbys_) {
-        if (standby.node != report.node || moving(id)) continue;
+        if (standby.node != report.node || moving(id) || !of(id)) continue;
         const ShardAssignment* owner = view_.owner(id);
         if (owner == nullptr || unsettled.contains(id) || view_.pending.any(id)) continue;
         const NodeShardReport* entry = entryOf(id, standby.node);

@@ -2,11 +2,13 @@
 // StandbyCore keeps standbys: nodes that follow a shard all the time, so that one of them owns it
 // at once when its owner dies, without a restore. It chooses them, tells them what to follow, and
 // lets them forget the outputs that the sink has. A node that a shard is moving to follows it, too,
-// and goes first: the edge serves one follower of a shard. Pure: effects say what is to be done.
+// and goes first: the edge serves one follower of a shard. A standby is never on the host of its
+// owner, and in another zone where it can be. Pure: effects say what is to be done.
 #include "engine/base/time.h"
 #include "engine/control/control_view.h"
 #include "engine/control/effects.h"
 #include "engine/control/load_tracker.h"
+#include "engine/control/placement.h"
 #include "engine/model/standby.h"
 
 #include <compare>
@@ -19,7 +21,10 @@ namespace foreshard {
 
 class StandbyCore {
 public:
-    StandbyCore(const ControlView& view, const LoadTracker& loads) : view_(view), loads_(loads) {}
+    StandbyCore(const ControlView& view, const LoadTracker& loads, const Placement& placement)
+        : view_(view), loads_(loads), placement_(placement)
+    {
+    }
 
     // `movesFollow`: see ControlOptions.
     void keep(StandbyFor which, bool movesFollow = true)
@@ -56,12 +61,15 @@ private:
     };
 
     bool isWanted(const ShardAssignment& owner) const;
+    // Is it where it should be, or as near to that as it can?
+    bool mayStay(const ShardAssignment& owner, NodeId standby) const;
     // Of the nodes that may have more.
     std::map<NodeId, Burden> open() const;
     const NodeShardReport* entryOf(ShardId shard, NodeId node) const;
 
     const ControlView& view_;
     const LoadTracker& loads_;
+    const Placement& placement_;
     StandbyFor which_ = StandbyFor::kNone;
     bool movesFollow_ = true;
     std::map<ShardId, Standby> standbys_;

@@ -9,6 +9,7 @@ fs_add_test(tst_end_core SOURCES tst_end_core.cpp DEPENDS fs_engine_control_core
 fs_add_test(tst_history_watch SOURCES tst_history_watch.cpp DEPENDS fs_engine_control)
 fs_add_test(tst_load_tracker SOURCES tst_load_tracker.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_ownership_core SOURCES tst_ownership_core.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_placement SOURCES tst_placement.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_plans SOURCES tst_plans.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_reshard_core SOURCES tst_reshard_core.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_restore_core SOURCES tst_restore_core.cpp DEPENDS fs_engine_control_core)
