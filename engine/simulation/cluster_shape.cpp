@@ -107,6 +107,18 @@ void drawMembers(ClusterShape& shape, std::uint64_t seed)
     shape.members = random.chance(700) ? 3 : 5;
 }
 
+void drawPlaces(ClusterShape& shape, std::uint64_t seed)
+{
+    SplitMix64 random(seed ^ 0x706C616365ULL);
+    const std::uint64_t zones = 1 + random.below(3);
+    std::uint64_t host = 0;
+    for (std::uint32_t node = 0; node < shape.nodes; ++node) {
+        if (random.chance(750)) ++host;
+        shape.places.push_back({'h' + std::to_string(host), 'z' + std::to_string(host % zones)});
+    }
+    shape.spreadAfter = std::chrono::milliseconds(oneOf(random, {0, 100, 300, 1500}));
+}
+
 std::string describe(const ClusterShape& shape)
 {
     static constexpr const char* kPolicies[] = {"classes", "promise", "fixed"};
@@ -137,6 +149,9 @@ std::string describe(const ClusterShape& shape)
     if (shape.members > 1) all += " members=" + std::to_string(shape.members);
     if (shape.piecesOfBytes != 0) all += " pieces=" + std::to_string(shape.piecesOfBytes);
     if (shape.standby != StandbyFor::kNone) all += std::string(" standby=") + nameOf(shape.standby);
+    for (const NodePlace& place : shape.places)
+        all += (&place == shape.places.data() ? " places=" : ",") + place.host + '/' + place.zone;
+    if (shape.spreadAfter) all += " spread=" + std::to_string(*shape.spreadAfter / 1ms) + "ms";
     if (shape.keepCheckpoints > 0) all += " keep=" + std::to_string(shape.keepCheckpoints);
     if (shape.sink) {
         all += shape.sinkMode == SinkMode::kCommitted ? " sink=committed," : " sink=immediate,";

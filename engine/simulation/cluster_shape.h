@@ -4,12 +4,15 @@
 #include "engine/base/split_mix.h"
 #include "engine/base/time.h"
 #include "engine/model/assignment.h"
+#include "engine/model/machine_snapshot.h"
 #include "engine/model/operator_spec.h"
 #include "engine/model/output.h"
 #include "engine/model/standby.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace foreshard::sim {
 
@@ -39,6 +42,8 @@ struct ClusterShape {
     std::uint64_t outputBytesMax = 0;
     std::uint32_t members = 1;  // of the control log
     StandbyFor standby = StandbyFor::kNone;
+    std::vector<NodePlace> places = {};     // see ControlOptions
+    std::optional<Nanos> spreadAfter = {};  // likewise
     Nanos length{0};  // of the time with faults
 };
 
@@ -57,6 +62,7 @@ void drawLog(ClusterShape& shape, std::uint64_t seed);
 // Likewise; only where they were asked for.
 void drawStandby(ClusterShape& shape, std::uint64_t seed);
 void drawMembers(ClusterShape& shape, std::uint64_t seed);
+void drawPlaces(ClusterShape& shape, std::uint64_t seed);
 
 // "nodes=4 shards=16 keyed ...", for people.
 std::string describe(const ClusterShape& shape);

@@ -64,6 +64,8 @@ EngineOptions SimEngine::engineOptions() const
     control.dataDirectory = options_.dataDirectory;
     control.sourceUri = options_.schema.source;
     control.nodes = shape.nodes;
+    control.places = shape.places;
+    control.spreadAfter = shape.spreadAfter;
     control.shards = shape.shards;
     control.firstShards = options_.firstShards;
     control.forecasts = options_.forecasts;
@@ -124,6 +126,8 @@ Status SimEngine::start()
     FS_TRY_STATUS(disk.createDirectories(options_.dataDirectory));
     FS_TRY_STATUS(breakSeal(disk, options_.dataDirectory));
     FS_TRY_STATUS(parts_->start());
+    for (NodeId node{0}; options_.isOff && node.value < options_.shape.nodes; ++node.value)
+        if (options_.isOff(node)) killNode(node);
     if (options_.shape.predictor) {
         predictorEnv_ = &envOn("predictor");
         startPredictor();
@@ -178,6 +182,7 @@ void SimEngine::startNodeLater(NodeId id)
     const Nanos delay{static_cast<std::int64_t>(random_.below(longest))};
     world_.at(world_.now() + delay, lifetime_.guard([this, id, number] {
         if (starts_.at(id.value) != number || !world_.alive(process_)) return;
+        if (options_.isOff && options_.isOff(id)) return startNodeLater(id);
         parts_->startNode(id);
     }));
 }

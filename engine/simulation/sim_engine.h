@@ -35,6 +35,8 @@ public:
         // See EdgeOptions.
         std::function<std::unique_ptr<Source>(std::unique_ptr<Source>)> wrapSource = {};
         Nanos restartMax = 300ms;  // until a node that was ended starts again
+        // Its machine is off: it does not start before that is over. May be empty.
+        std::function<bool(NodeId)> isOff = {};
         // Of the engine as a whole; an error comes with kFailed only.
         std::function<void(EngineState, const Error*)> onState;
     };

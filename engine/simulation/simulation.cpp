@@ -5,6 +5,7 @@
 #include "engine/env/sim/faults.h"
 #include "engine/env/sim/world.h"
 #include "engine/model/job.h"
+#include "engine/simulation/absences.h"
 #include "engine/simulation/bit_rot.h"
 #include "engine/simulation/cluster_shape.h"
 #include "engine/simulation/cluster_watch.h"
@@ -101,6 +102,10 @@ public:
         if (faults_.contains("pieces")) shape_.piecesOfBytes = 1U + options.seed % 300;
         if (faults_.contains("standby")) drawStandby(shape_, options.seed);
         if (faults_.contains("members")) drawMembers(shape_, options.seed);
+        if (faults_.contains("machines")) {
+            drawPlaces(shape_, options.seed);
+            rare_.absences = drawAbsences(options.seed, plan_.duration, shape_.nodes);
+        }
         const bool oneControl = shape_.members == 1;  // several replace themselves
         if (oneControl && (faults_.contains("all") || faults_.contains("replace-control")))
             rare_.controls = drawReplacements(options.seed, plan_.duration);
@@ -139,6 +144,7 @@ public:
         planRemoval();
         planReplacement();
         planReplacedControl();
+        planAbsences();
         world_.runUntil(watch_.deadline(), [this] { return finished_ || watch_.failed(); });
         watch_.checkProgress(finished_);
         if (!watch_.failed()) checkEnd();
@@ -151,6 +157,7 @@ private:
         RemovedSegment segment;
         ReplacedSource source;
         std::vector<ControlReplacement> controls;
+        std::vector<Absence> absences = {};
     };
 
     void explain();
@@ -165,6 +172,7 @@ private:
     void removeSegment();
     void planReplacement();
     void planReplacedControl();
+    void planAbsences();
     void planCommands();
     void plan(const std::vector<PlannedCommand>& commands);
     void command(CommandBody body);
@@ -218,6 +226,9 @@ void Run::startEngine()
     options.seed = random_.next();
     options.doors = options_.doors;
     options.controlApart = !rare_.controls.empty();
+    options.isOff = [this](NodeId node) {
+        return isAbsent(rare_.absences, node, world_.now() - World::kStart);
+    };
     options.onState = [this](EngineState state, const Error* error) { stateChanged(state, error); };
     // A sound operator gets no watch, which keeps the history of its seed.
     if (!poisoned_.drills().empty()) options.poisoned = &poisoned_;
@@ -377,6 +388,18 @@ void Run::planReplacedControl()
     }
 }
 
+void Run::planAbsences()
+{
+    for (const Absence& one : rare_.absences) {
+        world_.at(World::kStart + one.at, [this, one] {
+            world_.note(
+                "the machine of " + nameOf(one.node) + " is off "
+                + (one.span ? "for " + std::to_string(*one.span / 1ms) + " ms" : "for good"));
+            if (engine_ && !finished_) engine_->killNode(one.node);
+        });
+    }
+}
+
 void Run::planCommands()
 {
     const auto span = static_cast<std::uint64_t>(plan_.duration.count());
@@ -505,11 +528,11 @@ SimulationReport Run::report()
 Status checkFaultSet(const std::string& faultSet)
 {
     std::set<std::string> known = {
-        "all",      "none",           "network",        "disk",
-        "commands", "poison",         "reshard",        "plans",
-        "standby",  "members",        "pieces",         "crash-sink",
-        "hostile",  "remove-segment", "replace-source", "replace-control",
-        "operators"};
+        "all",       "none",           "network",        "disk",
+        "commands",  "poison",         "reshard",        "plans",
+        "standby",   "members",        "pieces",         "crash-sink",
+        "hostile",   "remove-segment", "replace-source", "replace-control",
+        "operators", "machines"};
     for (const FaultKind kind : kFaultKinds)
         known.insert(faultName(kind));
     for (const std::string& word : words(faultSet)) {
