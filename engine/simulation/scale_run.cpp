@@ -1,6 +1,7 @@
 #include "engine/simulation/scale_run.h"
 
 #include "engine/archive/results.h"
+#include "engine/base/slow_pace.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/operator/operator_set.h"
 #include "engine/simulation/sim_engine.h"
@@ -10,6 +11,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace foreshard::sim {
@@ -26,6 +28,7 @@ constexpr Nanos kLookEvery = 100ms;
 constexpr Nanos kSteadyFor = 5s;
 constexpr std::uint32_t kRestartWaves = 25;
 constexpr std::uint32_t kPlansAtOnce = 16;
+constexpr Nanos kSpreadAfter = 300ms;
 
 // Those of the stream, in its order.
 class Keys {
@@ -106,6 +109,12 @@ private:
         ClusterShape& shape = engine.shape;
         shape.nodes = options_.nodes;
         shape.shards = options_.shards;
+        for (std::uint32_t node = 0; node < options_.nodes; ++node)
+            shape.places.push_back({"machine " + std::to_string(node),
+                                    "rack " + std::to_string(node % options_.racks)});
+        shape.spreadAfter = kSpreadAfter;
+        engine.restartMax = kSpreadAfter / 2;
+        engine.isOff = [this](NodeId node) { return off_.contains(node); };
         shape.policy.kind = PolicyKind::kPromise;
         shape.ratePerSecond = options_.nodes * kRecordsANode;
         shape.segmentBytesMax = shape.cacheBytesMax = 64U << 20U;
@@ -143,9 +152,15 @@ private:
 
     Status stayQuiet() { return pass(kSteadyFor); }
 
+    // It stays away, unless it is the only one.
     Status failRack()
     {
         const auto rack = static_cast<std::uint32_t>(random_.below(options_.racks));
+        for (NodeId node{rack % options_.nodes}; options_.racks > 1 && node.value < options_.nodes;
+             node.value += options_.racks) {
+            off_.insert(node);
+            engine_->killNode(node);
+        }
         return kill(rack % options_.nodes, options_.racks, false);
     }
 
@@ -173,6 +188,7 @@ private:
     {
         std::map<std::uint32_t, std::uint32_t> lives;
         for (std::uint32_t node = first; node < options_.nodes; node += step) {
+            if (off_.contains(NodeId{node})) continue;
             lives[node] = engine_->incarnation(NodeId{node});
             if (told)
                 give(DrillCommand{DrillKind::kKillNode, NodeId{node}});
@@ -195,7 +211,8 @@ private:
             FS_TRY_STATUS(waitUntil([&] {
                 const std::uint64_t open = commands_.sent - commands_.taken - commands_.refused;
                 const std::uint64_t left = options_.plans - commands_.taken - open;
-                for (std::uint64_t i = open; i < kPlansAtOnce && i - open < left; ++i)
+                for (std::uint64_t i = open;
+                     i < kPlansAtOnce * slowPace(options_.shards) && i - open < left; ++i)
                     give(drawPlan());
                 return commands_.taken > before;
             }));
@@ -263,7 +280,7 @@ private:
     Status waitUntil(const std::function<bool()>& holds)
     {
         for (const Instant end = world_.now() + kPatience; world_.now() < end;) {
-            FS_TRY_STATUS(pass(kLookEvery));
+            FS_TRY_STATUS(pass(kLookEvery * slowPace(options_.shards)));
             if (holds()) return {};
         }
         return Error{Errc::kTimeout, "it got no further in two virtual minutes"};
@@ -271,8 +288,12 @@ private:
 
     bool allLive() const
     {
-        const auto live = [](const ShardSnapshot& one) { return one.state == ShardState::kLive; };
-        const auto up = [](const NodeSnapshot& one) { return one.state == NodeState::kUp; };
+        const auto live = [this](const ShardSnapshot& one) {
+            return one.state == ShardState::kLive && !off_.contains(one.node);
+        };
+        const auto up = [this](const NodeSnapshot& one) {
+            return one.state == NodeState::kUp || off_.contains(one.id);
+        };
         return !seen_.shards.empty() && std::ranges::all_of(seen_.shards, live)
                && std::ranges::all_of(seen_.nodes, up);
     }
@@ -305,6 +326,7 @@ private:
     Env operator_{world_.env(world_.strand("operator"))};
     std::unique_ptr<SimEngine> engine_;
     ClusterSnapshot seen_;
+    std::set<NodeId> off_;  // for good
     struct Commands {
         std::uint64_t sent = 0;
         std::uint64_t taken = 0;

@@ -1,8 +1,9 @@
 #pragma once
 // A large cluster, the engine's own code on a virtual clock, through what happens to large ones: a
-// rack fails, a tenth of the nodes is slow, all are restarted, plan follows plan. It says what each
-// of these costs, and checks the results at the end. Messages and disks are fast and never full, so
-// the limit that it finds is that of a processor. Touches nothing outside; any thread.
+// rack fails for good, a tenth of the nodes is slow, all are restarted, plan follows plan. It says
+// what each of these costs, and checks the results at the end. Messages and disks are fast and
+// never full, so the limit that it finds is that of a processor. Touches nothing outside; any
+// thread.
 #include "engine/base/result.h"
 #include "engine/base/time.h"
 
