@@ -63,6 +63,54 @@ bool wasUndone(const std::vector<PlanRecord>& plans, LogIndex version, const std
     });
 }
 
+std::map<ShardId, NodeId> ownersIn(const AssignmentState& assignment)
+{
+    std::map<ShardId, NodeId> owners;
+    for (const auto& [id, shard] : assignment.shards)
+        owners[id] = shard.node;
+    return owners;
+}
+
+// One that has less than half of its part, by count and by load, and how many shards that is.
+std::optional<std::pair<NodeId, std::size_t>> shortNode(const AssignmentState& assignment,
+                                                        const Placement& placement, Instant now,
+                                                        const std::map<NodeId, double>& nodes)
+{
+    std::map<NodeId, std::size_t> shards;
+    double sum = 0;
+    for (const auto& [id, shard] : assignment.shards)
+        ++shards[shard.node];
+    for (const auto& [id, load] : nodes)
+        sum += load;
+    for (const auto& [id, load] : nodes) {
+        if (!placement.isOpen(id) || placement.upFor(now, id) < Balancer::kBackFor) continue;
+        const bool few = 2 * shards[id] * nodes.size() < assignment.shards.size();
+        if (few && 2 * load * static_cast<double>(nodes.size()) <= sum) return {{id, shards[id]}};
+    }
+    return std::nullopt;
+}
+
+std::string needOf(std::pair<NodeId, std::size_t> has, const ControlView& view,
+                   const std::map<NodeId, double>& nodes)
+{
+    return nameOf(has.first) + " has " + std::to_string(has.second) + " of "
+           + std::to_string(view.assignment.shards.size()) + " shards, and the busiest node "
+           + percent(busiest(nodes)->second) + " to do";
+}
+
+// What the best node for a standby of the shard would have with it.
+double leastWith(const ShardAssignment& owner, const LoadTracker& loads, const Placement& placement,
+                 const std::map<NodeId, double>& nodes)
+{
+    const double more = loads.planned(owner.shard).p50;
+    double least = 1e12;
+    for (const auto& [id, load] : nodes) {
+        if (placement.between(id, owner.node) == Placement::Distance::kSameHost) continue;
+        least = std::min(least, load + more * loads.speeds().costRatio(owner.node, id));
+    }
+    return least;
+}
+
 }  // namespace
 
 std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effects)
@@ -144,32 +192,16 @@ std::optional<Balancer::Draft> Balancer::shrink(Instant now, const std::map<Node
 
 std::optional<Balancer::Draft> Balancer::refill(Instant now, const std::map<NodeId, double>& nodes)
 {
-    const bool again =
-        mode_ == BalanceMode::kPropose && proposed_ && now - *proposed_ < kProposedAgain;
-    if (!placement_.spreads() || again) return std::nullopt;
-    std::map<NodeId, std::size_t> shards;
-    double sum = 0;
-    for (const auto& [id, shard] : view_.assignment.shards)
-        ++shards[shard.node];
-    for (const auto& [id, load] : nodes)
-        sum += load;
-    const auto isShort = [&](const auto& node) {  // of half of its part, by count and by load
-        return placement_.isOpen(node.first) && placement_.upFor(now, node.first) >= kBackFor
-               && 2 * shards[node.first] * nodes.size() < view_.assignment.shards.size()
-               && 2 * node.second * static_cast<double>(nodes.size()) <= sum;
-    };
-    const auto found = std::find_if(nodes.begin(), nodes.end(), isShort);
-    if (found == nodes.end()) return std::nullopt;
+    if (!placement_.spreads()) return std::nullopt;
+    const bool again = proposed_ && now - *proposed_ < kProposedAgain;
+    const auto found = shortNode(view_.assignment, placement_, now, nodes);
+    if (!found || (again && mode_ == BalanceMode::kPropose)) return std::nullopt;
     std::erase_if(moved_, [now](const auto& one) { return now - one.second >= kStays; });
     std::vector<PlanStep> moves = planner_.rebalance(moved_);
     std::erase_if(moves, [this](const PlanStep& step) { return !placement_.isOpen(step.to); });
     if (std::ranges::find(moves, found->first, &PlanStep::to) == moves.end()) return std::nullopt;
     const Ppm after = busiestBehind(moves, nodes);
-    return Draft{PlanCommand{std::move(moves)}, after, "rebalance",
-                 nameOf(found->first) + " has " + std::to_string(shards[found->first]) + " of "
-                     + std::to_string(view_.assignment.shards.size())
-                     + " shards, and the busiest node " + percent(busiest(nodes)->second)
-                     + " to do"};
+    return Draft{PlanCommand{std::move(moves)}, after, "rebalance", needOf(*found, view_, nodes)};
 }
 
 std::optional<Balancer::Draft> Balancer::guard(Instant now, const std::map<NodeId, double>& nodes)
@@ -187,13 +219,7 @@ std::optional<Balancer::Draft> Balancer::guard(Instant now, const std::map<NodeI
                 advice->after};
     if (wish == StandbyWish::kOn) {
         // It does all that the owner does, and must not fill another node.
-        const NodeId owner = view_.owner(shard)->node;
-        const double more = loads_.planned(shard).p50;
-        double has = 1e12;
-        for (const auto& [id, load] : nodes) {
-            if (placement_.between(id, owner) == Placement::Distance::kSameHost) continue;
-            has = std::min(has, load + more * loads_.speeds().costRatio(owner, id));
-        }
+        const double has = leastWith(*view_.owner(shard), loads_, placement_, nodes);
         if (has >= kFull) return std::nullopt;
         draft.after = std::max(draft.after, clampPpm(has));
     }
@@ -303,7 +329,7 @@ void Balancer::make(Instant now, const std::string& actor, Effects& effects)
 {
     Proposal& made = made_.emplace_back(*std::exchange(open_, std::nullopt));
     made.shown.state = ProposalState::kMade;
-    made.before = owners();
+    made.before = ownersIn(view_.assignment);
     if (const auto* plan = std::get_if<PlanCommand>(&made.body)) {
         std::set<ShardId> named;
         for (const PlanStep& step : plan->steps)
@@ -350,14 +376,6 @@ bool Balancer::isCalm(Instant now) const
                            return entry != nullptr && entry->state == ShardState::kLive
                                   && !placement_.isGone(one.second.node);
                        });
-}
-
-Balancer::Owners Balancer::owners() const
-{
-    Owners owners;
-    for (const auto& [id, shard] : view_.assignment.shards)
-        owners[id] = shard.node;
-    return owners;
 }
 
 std::map<NodeId, double> Balancer::loadsWith(const Owners& owners) const

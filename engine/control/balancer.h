@@ -105,7 +105,6 @@ private:
     std::optional<Draft> guard(Instant now, const std::map<NodeId, double>& nodes);
     // Is everything known, and does every shard run?
     bool isCalm(Instant now) const;
-    Owners owners() const;
     std::map<NodeId, double> loadsWith(const Owners& owners) const;
     std::optional<Draft> draft(const std::map<NodeId, double>& nodes) const;
     // Of the busiest node's heaviest shard; nothing when it cannot be taken apart.

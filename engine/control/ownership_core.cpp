@@ -91,17 +91,79 @@ std::vector<const ShardAssignment*> concerning(const ControlView& view, const No
     return owners;
 }
 
-// "node 3 stays away", "node 3 and 19 more stay away".
-std::string stayAway(const std::set<NodeId>& nodes)
+// What a merge has ended, and what the node follows in vain.
+void revokeUnwanted(const ControlView& view, const OwnershipCore& ownership,
+                    const NodeReport& report, Effects& effects)
 {
-    return nameOf(*nodes.begin())
-           + (nodes.size() == 1 ? " stays away"
-                                : " and " + std::to_string(nodes.size() - 1) + " more stay away");
+    for (const NodeShardReport& entry : report.shards) {
+        if (view.owner(entry.shard) == nullptr)
+            effects.send(nodeAddress(report.node), Revoke{entry.shard, entry.epoch});
+    }
+    for (const NodeShardReport& entry : report.followers) {
+        const MoveCore* move = ownership.activeMove(entry.shard);
+        const bool wanted = move != nullptr ? move->to() == report.node
+                                            : ownership.standbys().of(entry.shard) == report.node;
+        if (!wanted) effects.send(nodeAddress(report.node), Revoke{entry.shard, entry.epoch});
+    }
+}
+
+// `told`: when the target was told last.
+void letFollow(const ControlView& view, const LoadTracker& loads, Instant now, const MoveCore& move,
+               Instant& told, Effects& effects)
+{
+    const ShardId id = move.shard();
+    const ShardAssignment& owner = view.assignment.shards.at(id);
+    if (view.pending.any(id) || now - told < kAssignAgain || !isSettled(view.state, owner)) return;
+    told = now;
+    effects.send(nodeAddress(move.to()), followFor(view, owner, loads.of(id).interval.ms));
+}
+
+// `owner` becomes what the entry makes of it.
+AssignmentEntry entryOf(const MoveCore& move, ShardAssignment& owner)
+{
+    AssignmentEntry entry;
+    entry.plan = move.plan();
+    entry.group = move.group();
+    entry.actor = move.actor();
+    entry.reason =
+        nameOf(move.shard()) + " moves from " + nameOf(owner.node) + " to " + nameOf(move.to());
+    owner.node = move.to();
+    owner.box = BoxId{move.to().value};
+    owner.epoch = Epoch{owner.epoch.value + 1};
+    entry.shards = {owner};
+    return entry;
+}
+
+void sayLive(Instant now, const MoveCore& move, Effects& effects)
+{
+    effects.say(EventSeverity::kInfo, EventKind::kMove,
+                nameOf(move.shard()) + " is live on " + nameOf(move.to()) + " after a pause of "
+                    + std::to_string(millis(move.pause(now))) + " ms, committed at "
+                    + std::to_string(move.committedAt()));
+}
+
+// "node 3 and 19 more stay away (node silent): 2000 shards restore on 180 other nodes".
+std::pair<RestoreCause, std::string> whySpread(const ControlView& view, const Placement& placement,
+                                               const std::vector<ShardAssignment>& homes)
+{
+    std::set<NodeId> from;
+    std::set<NodeId> to;
+    for (const ShardAssignment& home : homes) {
+        from.insert(view.owner(home.shard)->node);
+        to.insert(home.node);
+    }
+    const RestoreCause cause = placement.absenceOf(*from.begin()).cause;
+    const std::string stay =
+        from.size() == 1 ? " stays" : " and " + std::to_string(from.size() - 1) + " more stay";
+    const std::string where =
+        to.size() == 1 ? nameOf(*to.begin()) : std::to_string(to.size()) + " other nodes";
+    return {cause, nameOf(*from.begin()) + stay + " away (" + nameOf(cause)
+                       + "): " + std::to_string(homes.size()) + " shards restore on " + where};
 }
 
 }  // namespace
 
-const std::vector<ShardId>& OwnershipCore::Owned::by(NodeId node, const AssignmentState& assignment)
+const std::vector<ShardId>& OwnedShards::by(NodeId node, const AssignmentState& assignment)
 {
     if (std::exchange(version, assignment.version) != assignment.version) {
         for (auto& [id, shards] : byNode)
@@ -166,16 +228,7 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
     }
     takeOver(std::move(unowned), RestoreCause::kStart,
              "control goes on, and " + nameOf(report.node) + " did not have them", effects);
-    for (const NodeShardReport& entry : report.shards) {  // a merge has ended it
-        if (view_.owner(entry.shard) == nullptr)
-            effects.send(nodeAddress(report.node), Revoke{entry.shard, entry.epoch});
-    }
-    for (const NodeShardReport& entry : report.followers) {
-        const MoveCore* move = activeMove(entry.shard);
-        const bool wanted =
-            move != nullptr ? move->to() == report.node : standbys_.of(entry.shard) == report.node;
-        if (!wanted) effects.send(nodeAddress(report.node), Revoke{entry.shard, entry.epoch});
-    }
+    revokeUnwanted(view_, *this, report, effects);
     standbys_.reconcile(
         now, report, [this](ShardId shard) { return activeMove(shard) != nullptr; }, effects);
     noteLive(now, report, effects);
@@ -227,13 +280,8 @@ void OwnershipCore::spread(Instant now, Effects& effects)
     if (stranded.empty()) return;
     std::vector<ShardAssignment> homes = placement_.homesFor(stranded);
     if (homes.empty()) return;
-    std::set<NodeId> from;
-    std::set<NodeId> to;
     for (const ShardAssignment& home : homes) {
-        const NodeId node = view_.owner(home.shard)->node;
-        const Placement::Absence& absence = placement_.absenceOf(node);
-        from.insert(node);
-        to.insert(home.node);
+        const Placement::Absence& absence = placement_.absenceOf(view_.owner(home.shard)->node);
         Shard& shard = shards_[home.shard];
         shard.adopts = false;
         shard.downSince = absence.since;
@@ -243,11 +291,7 @@ void OwnershipCore::spread(Instant now, Effects& effects)
             noteMove(now, *move, effects);
         }
     }
-    const RestoreCause cause = placement_.absenceOf(*from.begin()).cause;
-    const std::string what =
-        stayAway(from) + " (" + nameOf(cause) + "): " + std::to_string(homes.size())
-        + " shards restore on "
-        + (to.size() == 1 ? nameOf(*to.begin()) : std::to_string(to.size()) + " other nodes");
+    const auto [cause, what] = whySpread(view_, placement_, homes);
     effects.say(EventSeverity::kWarning, EventKind::kRecovery, what);
     takeOver(std::move(homes), cause, what, effects);
 }
@@ -348,18 +392,6 @@ void OwnershipCore::assign(Instant now, ShardId id, Effects& effects)
     effects.send(nodeAddress(owner.node), std::move(assign), "assign.sent");
 }
 
-void OwnershipCore::letFollow(Instant now, const MoveCore& move, Effects& effects)
-{
-    Shard& shard = shards_[move.shard()];
-    const bool settled = isSettled(view_.state, view_.assignment.shards.at(move.shard()));
-    if (!settled || view_.pending.any(move.shard()) || now - shard.lastFollow < kAssignAgain)
-        return;
-    shard.lastFollow = now;
-    const ShardId id = move.shard();
-    effects.send(nodeAddress(move.to()),
-                 followFor(view_, view_.assignment.shards.at(id), loads_.of(id).interval.ms));
-}
-
 void OwnershipCore::watchTarget(Instant now, MoveCore& move, const NodeReport& report,
                                 Effects& effects)
 {
@@ -369,7 +401,8 @@ void OwnershipCore::watchTarget(Instant now, MoveCore& move, const NodeReport& r
                                     [&](const NodeShardReport& entry) {
                                         return entry.shard == move.shard() && entry.epoch == epoch;
                                     });
-    if (found == report.followers.end()) return letFollow(now, move, effects);
+    if (found == report.followers.end())
+        return letFollow(view_, loads_, now, move, shards_[move.shard()].lastFollow, effects);
     if (found->state == ShardState::kRestoring) return move.loads(now);
     const NodeShardReport* source = view_.reported(move.shard());
     const std::int64_t behind = source == nullptr ? 0 : found->lagMicros - source->lagMicros;
@@ -428,7 +461,8 @@ void OwnershipCore::startMove(Instant now, PlanId plan, ShardId id, NodeId to,
     effects.say(
         EventSeverity::kInfo, EventKind::kMove,
         nameOf(id) + ": " + nameOf(owner.node) + " to " + nameOf(to) + ", asked by " + actor);
-    if (standbys_.movesFollow()) return letFollow(now, moves_.back(), effects);
+    if (standbys_.movesFollow())
+        return letFollow(view_, loads_, now, moves_.back(), shards_[id].lastFollow, effects);
     moves_.back().sourceGone(now);
     step(now, effects);
 }
@@ -471,30 +505,18 @@ void OwnershipCore::step(Instant now, Effects& effects)
         // Split or merged meanwhile: that is finished where the shard is.
         if (!isSettled(view_.state, *owner)) continue;
         move.follow(owner->epoch);
-        if (move.takeCommit(now)) commitMove(now, move, effects);
+        if (move.takeCommit(now)) {
+            ShardAssignment next = *owner;
+            AssignmentEntry entry = entryOf(move, next);
+            Shard& shard = shards_[move.shard()];
+            shard.cause = RestoreCause::kMove;
+            shard.detectMs = 0;
+            shard.downSince = now;
+            propose(std::move(entry), {{next}, RestoreCause::kMove, {}, true}, effects);
+        }
         noteMove(now, move, effects);
     }
     std::erase_if(moves_, [](const MoveCore& move) { return move.over(); });
-}
-
-void OwnershipCore::commitMove(Instant now, const MoveCore& move, Effects& effects)
-{
-    ShardAssignment owner = view_.assignment.shards.at(move.shard());
-    AssignmentEntry entry;
-    entry.plan = move.plan();
-    entry.group = move.group();
-    entry.actor = move.actor();
-    entry.reason =
-        nameOf(move.shard()) + " moves from " + nameOf(owner.node) + " to " + nameOf(move.to());
-    owner.node = move.to();
-    owner.box = BoxId{move.to().value};
-    owner.epoch = Epoch{owner.epoch.value + 1};
-    entry.shards = {owner};
-    Shard& shard = shards_[move.shard()];
-    shard.cause = RestoreCause::kMove;
-    shard.detectMs = 0;
-    shard.downSince = now;
-    propose(std::move(entry), {{owner}, RestoreCause::kMove, {}, true}, effects);
 }
 
 void OwnershipCore::moveCommitted(Instant now, ShardId id, const Result<LogIndex>& index,
@@ -545,10 +567,7 @@ void OwnershipCore::noteLive(Instant now, const NodeReport& report, Effects& eff
         usual_.pauseMs = 0.7 * usual_.pauseMs + 0.3 * toMillis(move->pause(now));
         usual_.tookMs = 0.7 * usual_.tookMs + 0.3 * toMillis(move->took(now));
         noteMove(now, *move, effects);
-        effects.say(EventSeverity::kInfo, EventKind::kMove,
-                    nameOf(entry.shard) + " is live on " + nameOf(report.node)
-                        + " after a pause of " + std::to_string(millis(move->pause(now)))
-                        + " ms, committed at " + std::to_string(move->committedAt()));
+        sayLive(now, *move, effects);
     }
 }
 

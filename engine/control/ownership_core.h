@@ -22,6 +22,13 @@
 
 namespace foreshard {
 
+// The shards of each node, at one version of the map: a report costs what its node has.
+struct OwnedShards {
+    LogIndex version = 0;
+    std::map<NodeId, std::vector<ShardId>> byNode;
+    const std::vector<ShardId>& by(NodeId node, const AssignmentState& assignment);
+};
+
 class OwnershipCore {
 public:
     // `endedWell`: the data directory is new, or the last engine in it ended well.
@@ -104,23 +111,14 @@ private:
         bool isMove = false;
     };
 
-    // The shards of each node, at one version of the map: a report costs what its node has.
-    struct Owned {
-        LogIndex version = 0;
-        std::map<NodeId, std::vector<ShardId>> byNode;
-        const std::vector<ShardId>& by(NodeId node, const AssignmentState& assignment);
-    };
-
     void assign(Instant now, ShardId shard, Effects& effects);
     // The report comes from the node that the shard is on its way to.
     void watchTarget(Instant now, MoveCore& move, const NodeReport& report, Effects& effects);
-    void letFollow(Instant now, const MoveCore& move, Effects& effects);
     // Shards of that node whose standby has come up with them.
     void letStandbysOwn(Instant now, const NodeTable::Return& gone, Effects& effects);
     // The next epoch of these owners, as they are given.
     void takeOver(std::vector<ShardAssignment> owners, RestoreCause cause,
                   const std::string& reason, Effects& effects);
-    void commitMove(Instant now, const MoveCore& move, Effects& effects);
     void moveCommitted(Instant now, ShardId shard, const Result<LogIndex>& index, Effects& effects);
     void noteLive(Instant now, const NodeReport& report, Effects& effects);
     void propose(AssignmentEntry entry, Proposal proposal, Effects& effects);
@@ -130,7 +128,7 @@ private:
     bool endedWell_;
     std::map<ShardId, Shard> shards_;
     std::vector<MoveCore> moves_;
-    Owned owned_;
+    OwnedShards owned_;
     Placement placement_;
     StandbyCore standbys_;
     StepFigures usual_;  // what moves have taken lately
