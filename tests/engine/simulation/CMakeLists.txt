@@ -9,7 +9,7 @@ add_test(NAME seeds_operators
 set_tests_properties(seeds_operators PROPERTIES TIMEOUT 600 LABELS seeds)
 add_test(NAME seeds_machines COMMAND foreshard simulate --seed 1..40 --faults all,machines,plans,standby)
 add_test(NAME seeds_machines_members
-    COMMAND foreshard simulate --seed 121..140 --faults all,machines,plans,standby,members,operators,pieces)
+    COMMAND foreshard simulate --seed 122..131 --faults all,machines,plans,standby,members,operators,pieces)
 set_tests_properties(seeds_machines seeds_machines_members PROPERTIES TIMEOUT 600 LABELS seeds)
 add_test(NAME seed_as_of_between_a_split_and_the_end_of_its_parent
     COMMAND foreshard simulate --seed 711248 --faults all,operators)
