@@ -1,2 +1,2 @@
-fs_add_module(engine_box SOURCES box_store.cpp box_core.cpp box_retention.cpp indexed_segment.cpp
+fs_add_module(engine_box SOURCES box_store.cpp box_opening.cpp box_core.cpp box_retention.cpp indexed_segment.cpp
     DEPENDS fs_engine_journal fs_engine_correlation)

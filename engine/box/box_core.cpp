@@ -134,6 +134,14 @@ std::uint64_t BoxCore::bufferedBytes() const
     return bytes;
 }
 
+std::uint64_t BoxCore::oldestBatch() const
+{
+    std::uint64_t oldest = UINT64_MAX;
+    for (const auto& [id, shard] : shards_)
+        if (!shard.frames.empty()) oldest = std::min(oldest, shard.frames.front().batch);
+    return oldest;
+}
+
 std::uint64_t BoxCore::retainedFrames(BoxId box, std::uint64_t segment) const
 {
     const auto it = retained_.find({box, segment});

@@ -47,6 +47,8 @@ public:
     // Frames behind the newest checkpoint: a recovery replays them.
     Buffered buffered(ShardId shard) const;
     std::uint64_t bufferedBytes() const;  // of all shards
+    // The oldest batch of which recovery may still need a frame; UINT64_MAX: there is none.
+    std::uint64_t oldestBatch() const;
     // How many frames of the segment recovery may still need.
     std::uint64_t retainedFrames(BoxId box, std::uint64_t segment) const;
 

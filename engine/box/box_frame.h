@@ -12,4 +12,11 @@ struct BoxFrame {
     IndexedRecords indexed = {};  // of all its records, or nothing: then they are unpacked
 };
 
+// The same as it lies there.
+struct SealedFrame {
+    BoxId box;
+    ShardId shard;
+    SharedBytes bytes;
+};
+
 }  // namespace foreshard

@@ -4,6 +4,8 @@
 #include "engine/box/whole_batches.h"
 #include "engine/wire/codec.h"
 
+#include <algorithm>
+
 namespace foreshard {
 namespace {
 
@@ -61,11 +63,23 @@ void BoxRetention::apply(std::uint64_t durableBatch)
     }
 }
 
+void BoxRetention::dropBefore(std::uint64_t batch)
+{
+    for (auto& [id, box] : boxes_) {
+        while (oldestOf(box) != box.journal->currentSegment()) {
+            const auto last = box.lastBatchOf.find(oldestOf(box));
+            if (last != box.lastBatchOf.end() && last->second >= batch) break;
+            if (!removeOldest(box)) return;
+        }
+    }
+}
+
 bool BoxRetention::removeOldest(Box& box)
 {
     const std::uint64_t oldest = oldestOf(box);
     const std::string index = indexPath(box.journal->directory(), oldest);
     if (!env_.disk.remove(index).ok() || !box.journal->remove(oldest).ok()) return false;
+    wholeFrom_ = std::max(wholeFrom_, box.lastBatchOf[oldest] + 1);
     box.lastBatchOf.erase(oldest);
     box.newestOf.erase(oldest);
     return true;

@@ -25,6 +25,11 @@ public:
 
     // Removes what the limits no longer cover. To be called now and then: age passes by itself.
     void apply(std::uint64_t durableBatch);
+    // Removes the sealed segments that hold nothing of `batch` or a later one, whatever the limits.
+    void dropBefore(std::uint64_t batch);
+    // No batch from this one on has lost a part.
+    std::uint64_t wholeFrom() const { return wholeFrom_; }
+    void beginAt(std::uint64_t batch) { wholeFrom_ = batch; }
 
 private:
     bool mayGo(BoxId id, std::uint64_t segment) const;
@@ -41,6 +46,7 @@ private:
     Boxes& boxes_;
     Limits limits_;
     std::uint64_t durableBatch_ = 0;
+    std::uint64_t wholeFrom_ = 1;
 };
 
 }  // namespace foreshard

@@ -55,12 +55,31 @@ public:
     bool empty() const { return lastBatch_ == 0; }
     const BoxCore& core() const { return core_; }
     std::uint64_t batchesInFlight() const { return lastBatch_ - durableBatch_; }
-    // Nothing of it is on its way to the disk.
-    bool atRest() const { return batchesInFlight() == 0 && indexesUnderWay_ == 0; }
+    // Nothing of it is on its way to the disk, or to a second copy.
+    bool atRest() const { return span().counted == lastBatch_ && indexesUnderWay_ == 0; }
+    struct Span {
+        std::uint64_t wholeFrom = 1;  // older batches have lost parts to retention
+        std::uint64_t counted = 0;    // the newest that is durable, in both copies if there are two
+        std::uint64_t last = 0;       // the newest that was appended
+    };
+    Span span() const;
+
+    // From now on each batch is also given to `send`, and is durable for core() and for `done` only
+    // when copied() has named it or a later one, too. REQUIRES: atRest().
+    using Send = std::function<void(std::uint64_t batch, std::vector<SealedFrame>)>;
+    void copyTo(Send send);
+    void copied(std::uint64_t batch);
+    // For boxes that are the copy of others; core() learns nothing of it. Empty boxes may begin
+    // with any batch. REQUIRES: as append(), and `batch` is the next one.
+    Status appendSealed(std::uint64_t batch, const std::vector<SealedFrame>& frames,
+                        File::Done done);
+    // Their retention: see BoxRetention::dropBefore().
+    void dropBefore(std::uint64_t batch) { retention_.dropBefore(batch); }
 
     // Appends a batch; `done` runs when it and every batch before it are durable, or have failed.
     // REQUIRES: frames is not empty, n of each follows lastAppended, batchesInFlight() < max.
-    Status append(std::vector<BoxFrame> frames, File::Done done);
+    // `onDisk`, with a second copy: runs before `done`, as soon as the disk here has them.
+    Status append(std::vector<BoxFrame> frames, File::Done done, std::function<void()> onDisk = {});
     // The sealed frame as appended, from memory or disk. REQUIRES: core().find() knows it.
     Result<SharedBytes> read(const FrameEntry& frame);
     // The frames of the newest whole batch that open() found, and of the newest with records.
@@ -82,7 +101,7 @@ public:
     std::uint64_t diskBytes() const;
     std::uint64_t cacheBytes() const { return cache_.bytes(); }
     // Removes what the retention no longer covers. To be called now and then: age passes by itself.
-    void applyRetention() { retention_.apply(durableBatch_); }
+    void applyRetention() { retention_.apply(span().counted); }
     // kCorrupt names a segment that was removed, moved or cut since it was written.
     Status filesThere() const;
     // The disk is full, and batches wait until there is room.
@@ -94,6 +113,12 @@ private:
         std::size_t missing = 0;
         File::Done done;
         Status status;
+        std::function<void()> onDisk = {};
+    };
+    struct SecondCopy {
+        Send send;
+        std::uint64_t batch = 0;            // the newest that it has
+        std::deque<PendingBatch> awaiting;  // on the disk here, and not there yet
     };
     struct PendingSeal {
         BoxId box;
@@ -106,15 +131,9 @@ private:
     };
 
     BoxStore(Env& env, Options options) : env_(env), options_(std::move(options)) {}
-    Status openBox(BoxId id, std::vector<FrameEntry>& found);
-    Status noteScanned(BoxId id, JournalPosition at, BytesView envelope,
-                       std::vector<FrameEntry>& found);
-    Status cutTornBatches(std::vector<FrameEntry>& found);
-    Status cutBox(BoxId id, JournalPosition at);
-    Status adopt(std::vector<FrameEntry> found);
-    // `kept` ends with the frames of the newest batch.
-    Status adoptNewest(const std::vector<const FrameEntry*>& kept);
-    Status sealIndex(BoxId id, std::uint64_t segment, const SegmentIndex& index);
+    // One box's part of a batch.
+    Result<JournalPosition> write(BoxId id, std::uint64_t batch, Pieces frames);
+    void finishCopied();
     void partDone(std::uint64_t batch, const Status& status);
     void finishBatches();
     void writeSeals();
@@ -133,6 +152,7 @@ private:
     std::uint64_t lastBatch_ = 0;
     std::uint64_t durableBatch_ = 0;
     std::deque<PendingBatch> pending_;
+    SecondCopy copy_;
     Status broken_;  // why the first batch failed; every later batch fails with it
     std::vector<PendingSeal> seals_;
     std::size_t indexesUnderWay_ = 0;
