@@ -21,6 +21,14 @@ std::string nameOfProducer(std::uint64_t id)
     return "producer " + std::string(digits.data(), end);
 }
 
+std::string nameOfChunks(std::uint64_t producer, std::uint64_t behind, std::uint32_t bytesThere,
+                         std::uint64_t last)
+{
+    return "chunks " + std::to_string(behind + 1)
+           + (bytesThere > 0 ? " (from its byte " + std::to_string(bytesThere) + " on)" : "")
+           + " to " + std::to_string(last) + " of " + nameOfProducer(producer);
+}
+
 }  // namespace
 
 Status PushQueue::beginAt(const SourcePosition& position)
@@ -68,6 +76,37 @@ PushQueue::Verdict PushQueue::offer(const std::string& from, Produce chunk)
     waiting_ += lines.size();
     chunks_.push_back(std::move(lines));
     return Verdict::kTaken;
+}
+
+std::string PushQueue::lostBefore(const Produce& chunk) const
+{
+    const auto found = producers_.find(chunk.producer);
+    const bool known = found != producers_.end();
+    const Producer producer = known ? found->second : Producer{};
+    if (chunk.oldest <= producer.taken + 1) return {};
+    const bool cut = producer.read == producer.taken && producer.readOfNext > 0;
+    return nameOfChunks(chunk.producer, producer.taken, cut ? producer.readOfNext : 0,
+                        chunk.oldest - 1)
+           + " were acknowledged and are not in the stream"
+           + (known ? "" : ", unless the producer was forgotten among too many")
+           + ": they were lost with the machine that led before: send their records again";
+}
+
+std::string PushQueue::chunksBetween(BytesView earlier, BytesView later)
+{
+    PushQueue kept;
+    PushQueue all;
+    if (!kept.beginAt({.cursor = Bytes(earlier)}).ok()
+        || !all.beginAt({.cursor = Bytes(later)}).ok())
+        return {};
+    std::string text;
+    for (const auto& [id, producer] : all.producers_) {
+        const Producer& before = kept.producers_[id];
+        if (producer.read <= before.read) continue;
+        text += (text.empty() ? "" : ", ")
+                + nameOfChunks(id, before.read, before.readOfNext, producer.read);
+    }
+    return text;
 }
 
 bool PushQueue::makeRoom()

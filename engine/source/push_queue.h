@@ -48,6 +48,11 @@ public:
     Status beginAt(const SourcePosition& position);
     // `from`: whom to tell. A producer may come back under another name. REQUIRES: chunk.n > 0.
     Verdict offer(const std::string& from, Produce chunk);
+    // In words, which of its chunks the producer takes for acknowledged though they never came here
+    // nor are in the cursor; empty: none. Before `chunk` is offered; it counts when that is taken.
+    std::string lostBefore(const Produce& chunk) const;
+    // In words, the chunks that cursor `later` has and `earlier` has not; empty: none.
+    static std::string chunksBetween(BytesView earlier, BytesView later);
     // It will send nothing again, so no cursor need name it.
     void leave(std::uint64_t producer);
     // The newest number of the producer that is durable; 0: none, or the producer is not known.
