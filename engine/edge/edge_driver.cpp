@@ -2,9 +2,11 @@
 
 #include "engine/base/overloaded.h"
 #include "engine/base/slow_pace.h"
+#include "engine/edge/box_replica.h"
 #include "engine/edge/box_start.h"
 #include "engine/edge/edge_probe.h"
 #include "engine/edge/intake.h"
+#include "engine/edge/replica_link.h"
 #include "engine/model/data_directory.h"
 #include "engine/source/source_uri.h"
 #include "engine/wire/codec.h"
@@ -38,10 +40,14 @@ Status EdgeDriver::start()
     backlog_ = std::move(started.backlog);
     const auto failed = [this](const Error& error) { fail(error); };
     delivery_.emplace(env_, *boxes_, backlog_, failed);
+    if (options_.replica) replica_ = std::make_unique<ReplicaLink>(env_, options_, *boxes_, failed);
     ingest_.emplace(
-        env_, options_, *boxes_, backlog_,
+        replica_ ? replica_->sourceEnv() : env_, options_, *boxes_, backlog_,
         Ingest::Heard{[this](std::uint64_t byte, const auto& shards) { onDurable(byte, shards); },
-                      failed});
+                      failed,
+                      [this](std::uint64_t byte) {
+                          if (intake_) intake_->durable(byte);
+                      }});
     for (const ShardId shard : started.shards)
         ingest_->know(shard);
     FS_TRY_STATUS(openIntake());
@@ -50,6 +56,7 @@ Status EdgeDriver::start()
         "edge", env_.strand,
         [this](const std::string& from, const Bytes& message) { onMessage(from, message); }));
     lastTick_ = env_.strand.now();
+    if (replica_) replica_->begin(intake_ != nullptr);
     tick();
     return {};
 }
@@ -59,13 +66,14 @@ Status EdgeDriver::openIntake()
     const Result<SourceUri> uri = parseSourceUri(options_.schema.source);
     if (!uri.ok() || uri->kind != SourceKind::kPushed) return {};  // the source says what is wrong
     intake_ = std::make_unique<Intake>(env_);
+    if (replica_) intake_->onLoss([this](const std::string& text) { options_.replica->say(text); });
     return intake_->open();
 }
 
 void EdgeDriver::onDurable(std::uint64_t byte, const std::vector<ShardId>& shards)
 {
     delivery_->deliver(shards);
-    if (intake_) intake_->durable(byte);
+    if (intake_ && !options_.acknowledgesEarly()) intake_->durable(byte);
 }
 
 Status EdgeDriver::checkLog() const
@@ -122,6 +130,7 @@ void EdgeDriver::tick()
     const Instant now = env_.strand.now();
     delivery_->serveSilentAgain(now);
     if (tick_ % std::max<std::uint64_t>(1, kRetentionTicks / pace_) == 0) boxes_->applyRetention();
+    if (replica_) replica_->passRetentionOn();
     ingest_->tick(now);
     watchFiles();
     sendReport(now);
@@ -142,6 +151,7 @@ void EdgeDriver::sendReport(Instant now)
     report.routeVersion = routeVersion_;
     report.tick = ++tick_;
     report.source = ingest_->report();
+    if (replica_) replica_->describe(report.source);
     report.boxBytes = boxes_->diskBytes();
     const Result<std::uint64_t> free = env_.disk.freeBytes(options_.dataDirectory);
     if (free.ok()) report.diskFreeBytes = *free;

@@ -19,6 +19,7 @@
 namespace foreshard {
 
 class Intake;
+class ReplicaLink;
 
 class EdgeDriver {
 public:
@@ -62,6 +63,7 @@ private:
     Lifetime lifetime_;
     std::unique_ptr<BoxStore> boxes_;
     BacklogCore backlog_;
+    std::unique_ptr<ReplicaLink> replica_;  // from start() on, with a second copy
     std::unique_ptr<Intake> intake_;    // from start() on, when producers push the records
     std::optional<Ingest> ingest_;      // from start() on
     std::optional<Delivery> delivery_;  // from start() on

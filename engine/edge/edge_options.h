@@ -11,6 +11,14 @@
 
 namespace foreshard {
 
+class BoxReplica;
+
+// When the source hears that a record is safe, where the boxes have a second copy.
+enum class AckMode {
+    kLocal,      // once the disk here has it
+    kReplicated  // once both have it
+};
+
 struct EdgeOptions {
     std::string dataDirectory;
     StreamSchema schema;
@@ -26,6 +34,11 @@ struct EdgeOptions {
     // Puts something between the source and the edge; may be empty.
     std::function<std::unique_ptr<Source>(std::unique_ptr<Source>)> wrapSource = {};
     std::shared_ptr<SourceDoors> doors = {};  // may be empty
+    // The second copy (box_replica.h), which has all that the boxes have; may be empty.
+    std::shared_ptr<BoxReplica> replica = {};
+    AckMode ack = AckMode::kReplicated;
+
+    bool acknowledgesEarly() const { return replica && ack == AckMode::kLocal; }
 };
 
 }  // namespace foreshard

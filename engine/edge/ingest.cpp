@@ -78,10 +78,8 @@ void Ingest::readSoon(Nanos delay)
 
 void Ingest::goOn()
 {
-    const ReadState state{routed_,         halted_,
-                          isOver(),        unwritten_.has_value(),
-                          pace_.keepsUp,   boxes_.batchesInFlight(),
-                          backlog_.bytes()};
+    const ReadState state{routed_,       halted_,           isOver(),        unwritten_.has_value(),
+                          pace_.keepsUp, batchesInFlight(), backlog_.bytes()};
     switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;
@@ -173,7 +171,7 @@ Status Ingest::append(Source::Batch batch)
 void Ingest::bringTime()
 {
     env_.strand.postAfter(kTimeEvery, lifetime_.guard([this] { bringTime(); }));
-    if (!routed_ || halted_ || stopped_ || boxes_.batchesInFlight() >= kBatchesInFlightMax) return;
+    if (!routed_ || halted_ || stopped_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();
     const std::vector<ShardId> shards = time_.waiting(now, backlog_.bytes() == 0);
     if (shards.empty() || backlog_.bytes() > options_.backlogBytesMax || spaceIsLow()) return;
@@ -200,7 +198,11 @@ Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
     auto durable = [this, appended = std::move(appended)](const Status& status) {
         onDurable(status, appended);
     };
-    FS_TRY_STATUS(boxes_.append(std::move(cut.frames), lifetime_.guard(std::move(durable))));
+    std::function<void()> early;
+    if (options_.acknowledgesEarly())
+        early = lifetime_.guard([this, after = position_] { onDisk(after); });
+    FS_TRY_STATUS(boxes_.append(std::move(cut.frames), lifetime_.guard(std::move(durable)),
+                                std::move(early)));
     crashPoint("batch.appended");
     for (std::size_t i = 0; i < frames.size(); ++i)
         backlog_.add(boxes_.core(), frames[i].first, frames[i].second, cut.nanos[i]);
@@ -212,10 +214,24 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
     if (!status.ok()) return heard_.fail(status.error().during("make a batch durable"));
     crashPoint("batch.durable");
     notes_.durable(batch.records, batch.after);
-    source_->durable(batch.after);
+    if (!options_.acknowledgesEarly()) source_->durable(batch.after);
     heard_.durable(batch.after.byte, batch.shards);
     crashPoint("batch.delivered");
     if (!readScheduled_) readSoon(Nanos{0});
+}
+
+void Ingest::onDisk(const SourcePosition& after)
+{
+    if (halted_) return;  // it will never reach the second copy
+    source_->durable(after);
+    heard_.onDisk(after.byte);
+    if (!readScheduled_) readSoon(Nanos{0});
+}
+
+std::uint64_t Ingest::batchesInFlight() const
+{
+    const BoxStore::Span span = boxes_.span();
+    return options_.acknowledgesEarly() ? boxes_.batchesInFlight() : span.last - span.counted;
 }
 
 void Ingest::tick(Instant now)

@@ -30,6 +30,8 @@ public:
         // One more batch is durable, up to this byte of the source, with frames of these shards.
         std::function<void(std::uint64_t, const std::vector<ShardId>&)> durable;
         std::function<void(const Error&)> fail;  // the edge cannot go on
+        // With EdgeOptions::acknowledgesEarly(), before `durable`: the disk has it up to this byte.
+        std::function<void(std::uint64_t)> onDisk = {};
     };
 
     // All of them outlive it.
@@ -79,6 +81,9 @@ private:
         std::vector<ShardId> shards;
     };
     void onDurable(const Status& status, const Appended& batch);
+    void onDisk(const SourcePosition& after);
+    // Those that reading waits for.
+    std::uint64_t batchesInFlight() const;
     // What was taken of the source, for a later run to compare.
     void rememberSource();
 

@@ -43,8 +43,10 @@ void Intake::onChunk(const std::string& from, Produce chunk)
         queue_.leave(producer);
         return say(from, {producer, queue_.durableOf(producer), {}});
     }
+    const std::string lost = sayLoss_ ? queue_.lostBefore(chunk) : std::string();
     switch (queue_.offer(from, std::move(chunk))) {
         case PushQueue::Verdict::kTaken:
+            if (!lost.empty()) sayLoss_(lost);
             return;
         case PushQueue::Verdict::kLater:
             return say(from, {producer, queue_.durableOf(producer), {}});

@@ -6,7 +6,9 @@
 #include "engine/source/push_queue.h"
 
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <utility>
 
 namespace foreshard {
 
@@ -21,6 +23,8 @@ public:
     PushQueue& queue() { return queue_; }
     // The stream is durable up to this byte.
     void durable(std::uint64_t byte);
+    // `say` is told of chunks that an earlier edge has acknowledged, and the stream does not have.
+    void onLoss(std::function<void(const std::string&)> say) { sayLoss_ = std::move(say); }
 
 private:
     void onMessage(const std::string& from, const Bytes& message);
@@ -29,6 +33,7 @@ private:
 
     Env& env_;
     PushQueue queue_;
+    std::function<void(const std::string&)> sayLoss_;
 };
 
 }  // namespace foreshard

@@ -1,0 +1,116 @@
+#include "engine/edge/replica_link.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+// Notes the files that a source saves.
+class NotingDisk final : public Disk {
+public:
+    NotingDisk(Disk& disk, std::vector<SourceAid>& saved) : disk_(disk), saved_(saved) {}
+
+    Status writeWhole(const std::string& path, BytesView data) override
+    {
+        FS_TRY_STATUS(disk_.writeWhole(path, data));
+        const std::string name = path.substr(path.rfind('/') + 1);
+        if (!SourceAid::isOne(name)) return {};
+        std::erase_if(saved_, [&name](const SourceAid& file) { return file.name == name; });
+        saved_.push_back({name, Bytes(data)});
+        return {};
+    }
+    Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override
+    {
+        return disk_.open(path, mode);
+    }
+    Result<std::unique_ptr<Input>> openInput(const std::string& path) override
+    {
+        return disk_.openInput(path);
+    }
+    Result<std::vector<std::string>> list(const std::string& directory) override
+    {
+        return disk_.list(directory);
+    }
+    Status createDirectories(const std::string& directory) override
+    {
+        return disk_.createDirectories(directory);
+    }
+    Status remove(const std::string& path) override { return disk_.remove(path); }
+    Result<Bytes> readWhole(const std::string& path) override { return disk_.readWhole(path); }
+    Status syncDirectory(const std::string& path) override { return disk_.syncDirectory(path); }
+    Result<std::shared_ptr<void>> lock(const std::string& path) override
+    {
+        return disk_.lock(path);
+    }
+    Result<std::uint64_t> freeBytes(const std::string& path) override
+    {
+        return disk_.freeBytes(path);
+    }
+    void shrink(const std::string& path) override { disk_.shrink(path); }
+
+private:
+    Disk& disk_;
+    std::vector<SourceAid>& saved_;
+};
+
+}  // namespace
+
+ReplicaLink::ReplicaLink(Env& env, const EdgeOptions& options, BoxStore& boxes,
+                         std::function<void(const Error&)> fail)
+    : options_(options),
+      boxes_(boxes),
+      fail_(std::move(fail)),
+      sourceDisk_(std::make_unique<NotingDisk>(env.disk, saved_)),
+      sourceEnv_{env.strand, *sourceDisk_, env.network, env.random}
+{
+}
+
+ReplicaLink::~ReplicaLink() { options_.replica->end(); }
+
+void ReplicaLink::begin(bool pushed)
+{
+    boxes_.copyTo([this](std::uint64_t batch, std::vector<SealedFrame> frames) {
+        options_.replica->publish({batch, std::move(frames), std::exchange(saved_, {})});
+    });
+    const auto onStrand = lifetime_.guard([this](const Result<std::uint64_t>& copied) {
+        if (!copied.ok()) return fail_(copied.error().during("copy the buffer boxes"));
+        boxes_.copied(*copied);
+    });
+    options_.replica->begin(
+        [&strand = sourceEnv_.strand, onStrand](const Result<std::uint64_t>& copied) {
+            strand.post([task = onStrand, copied]() mutable { task(copied); });
+        },
+        pushed);
+}
+
+void ReplicaLink::passRetentionOn()
+{
+    const std::uint64_t whole = boxes_.span().wholeFrom;
+    // One box may have lost a part of a batch whose part in another one recovery still needs.
+    if (whole > 1) options_.replica->retain({std::min(whole, boxes_.core().oldestBatch()), whole});
+}
+
+void ReplicaLink::describe(SourceSnapshot& source) const
+{
+    BoxReplica::Sight sight = options_.replica->sight();
+    const bool local = options_.ack == AckMode::kLocal;
+    const std::string here = options_.boxes.syncEvery.count() > 0
+                                 ? "written here, perhaps not synced,"
+                                 : "on the disk of the leading machine";
+    source.acknowledgement =
+        "An acknowledged record is " + here
+        + (local ? " and may be nowhere else: it is lost with that machine until " + sight.keeper
+                       + " has it, too, and no result shows it before. "
+                 : " and in " + sight.keeper + ": it outlives the loss of either. ")
+        + sight.caveat;
+    source.replicaNews = std::move(sight.news);
+    if (sight.trouble.empty() || !source.problem.empty()) return;
+    source.problem =
+        "the second copy of the buffer boxes cannot be written, so "
+        + std::string(local ? "records are taken as far as the backlog allows, but not applied: "
+                            : "no record is acknowledged or applied: ")
+        + sight.trouble;
+}
+
+}  // namespace foreshard
