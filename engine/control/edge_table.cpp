@@ -20,6 +20,20 @@ void sayReasons(const SourceSnapshot& before, const SourceSnapshot& now, bool en
     }
 }
 
+void sayOfReplica(const SourceSnapshot& before, const SourceSnapshot& now, Effects& effects)
+{
+    std::uint64_t said = before.replicaNews.empty() ? 0 : before.replicaNews.back().seq;
+    for (const ReplicaNews& news : now.replicaNews) {
+        if (news.seq <= said) continue;
+        if (news.seq > said + 1)
+            effects.say(EventSeverity::kWarning, EventKind::kDamage,
+                        std::to_string(news.seq - said - 1)
+                            + " more notes on the copies of the buffer boxes are in the log only");
+        effects.say(EventSeverity::kWarning, EventKind::kDamage, news.text);
+        said = news.seq;
+    }
+}
+
 }  // namespace
 
 bool EdgeTable::heard(const EdgeReport& report, Effects& effects)
@@ -54,7 +68,11 @@ void EdgeTable::sayNews(const EdgeReport& report, Effects& effects)
             && std::none_of(before.rejectSamples.begin(), before.rejectSamples.end(), same))
             effects.say(EventSeverity::kError, EventKind::kSource, sample.text);
     }
+    sayOfReplica(before, now, effects);
     if (now.problem.empty() == before.problem.empty()) return;
+    if (now.problem.empty() && before.problem.starts_with("the second copy"))
+        return effects.say(EventSeverity::kInfo, EventKind::kDisk,
+                           "the second copy of the buffer boxes is written again");
     const bool row = (now.problem + before.problem).starts_with("the row");
     const bool waits = !now.sight.waitingFor.empty() || !before.sight.waitingFor.empty();
     const EventKind kind = row || waits ? EventKind::kSource : EventKind::kDisk;

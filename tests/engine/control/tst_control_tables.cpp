@@ -130,6 +130,20 @@ private Q_SLOTS:
         QVERIFY(says(again, "there is room again"));
     }
 
+    void replicaNews_areSaidOnceEach_andThoseMissedAreCounted()
+    {
+        EdgeTable edge;
+        EdgeReport report = edgeAt(1, "the second copy of the buffer boxes cannot be written");
+        report.source.replicaNews = {{1, "batch 7 is refilled"}};
+        Effects first;
+        QVERIFY(edge.heard(report, first) && says(first, "batch 7"));
+        report = edgeAt(2);
+        report.source.replicaNews = {{1, "batch 7 is refilled"}, {4, "batch 9 is refilled"}};
+        Effects second;
+        QVERIFY(edge.heard(report, second) && !says(second, "batch 7"));
+        QVERIFY(says(second, "batch 9") && says(second, "2 more") && says(second, "written again"));
+    }
+
     void openRow_thatEnds_isNotCalledRoom()
     {
         EdgeTable edge;
