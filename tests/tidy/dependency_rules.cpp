@@ -33,6 +33,7 @@ const FolderTable& allowedFolders()
             {"expression", {"base", "model"}},
             {"source", {"base", "model", "env", "wire", "expression"}},
             {"broker", {"base", "model", "env", "env/real", "wire", "source"}},
+            {"repository", {"base", "model", "env", "env/real", "wire", "source", "broker"}},
             {"history", {"base", "model", "env"}},
             {"correlation", {"base", "model", "wire"}},
             {"journal", {"base", "model", "env", "wire"}},
@@ -48,6 +49,9 @@ const FolderTable& allowedFolders()
             {"edge",
              {"base", "model", "env", "wire", "journal", "source", "sharding", "delivery", "box",
               "correlation", "checkpoint", "control/log"}},
+            {"replica",
+             {"base", "model", "env", "env/real", "wire", "journal", "source", "broker", "box",
+              "correlation", "edge"}},
             {"operator", {"base", "model", "env", "wire"}},
             {"node",
              {"base", "model", "env", "wire", "journal", "delivery", "operator", "checkpoint"}},
@@ -56,6 +60,8 @@ const FolderTable& allowedFolders()
             {"control", kBelowControl},
             {"archive", kBelowArchive},
         };
+        table["cluster"] = kBelowControl;
+        table["cluster"].insert({"control", "consensus"});
         table["assembly"] = kBelowArchive;
         table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
         table["simulation"] = table["assembly"];
@@ -142,7 +148,8 @@ const std::vector<LibraryHome>& libraryHomes()
           "tests/e2e/"}},
         {"a broker's client",
          {"librdkafka/", "nats/"},
-         {"engine/broker/", "engine/sink/real/", "app/bench/", "tests/"}},
+         {"engine/broker/", "engine/replica/", "engine/repository/", "engine/sink/real/",
+          "app/bench/", "tests/"}},
         {"libpq", {"libpq"}, {"engine/sink/real/"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
@@ -150,13 +157,13 @@ const std::vector<LibraryHome>& libraryHomes()
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},
-         {"engine/env/real/", "engine/broker/", "engine/etcd/", "engine/sink/real/", "app/",
-          "tests/"}},
+         {"engine/env/real/", "engine/broker/", "engine/etcd/", "engine/replica/",
+          "engine/repository/", "engine/sink/real/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",
-          "engine/broker/broker_address.cpp", "engine/sink/real/file_publisher.cpp", "app/",
-          "tests/", "resources/examples/"}},
+          "engine/broker/broker_address.cpp", "engine/sink/real/file_publisher.cpp",
+          "engine/repository/folder_store.cpp", "app/", "tests/", "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;
@@ -298,7 +305,7 @@ void checkPurity(const Files& files, Found& found)
             }
         }
         if (inAny(file.path, {"engine/env/real/", "engine/predict/torch/", "engine/broker/",
-                              "engine/sink/real/"}))
+                              "engine/replica/", "engine/repository/", "engine/sink/real/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {

@@ -1,0 +1,403 @@
+#include "engine/replica/replica_streams.h"
+
+#include "engine/source/readable.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstdio>
+
+namespace foreshard::replica {
+namespace {
+
+constexpr std::size_t kPieceBytesMax = 256U << 10U;
+constexpr std::size_t kPieceHeadRoom = 256;
+// So much is sent before its answers are waited for.
+constexpr std::size_t kSliceMessages = 1024;
+constexpr std::size_t kSliceBytes = 4U << 20U;
+constexpr std::int64_t kMessagesKept = 1024;  // of marks, and of bundles
+constexpr std::uint64_t kMarksLookedAt = 16;
+constexpr std::int64_t kReplicas = 3;
+constexpr std::int64_t kProbePatienceMs = 500;
+
+BytesView dataOf(natsMsg* message)
+{
+    const int length = natsMsg_GetDataLength(message);
+    return length > 0 ? BytesView(natsMsg_GetData(message), static_cast<std::size_t>(length))
+                      : BytesView();
+}
+
+std::uint64_t numberAt(std::string_view text)
+{
+    std::uint64_t number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    return number;
+}
+
+// What stands behind the first `"name":` in one of the server's answers; empty: it is not there.
+std::string_view behind(std::string_view json, const std::string& name)
+{
+    const std::size_t at = json.find('"' + name + "\":");
+    if (at == std::string_view::npos) return {};
+    json.remove_prefix(at + name.size() + 3);
+    return json.substr(std::min(json.size(), json.find_first_not_of(" \"")));
+}
+
+// The sequence that an acknowledgement names; 0: it is none.
+std::uint64_t acknowledged(natsMsg* answer)
+{
+    if (answer == nullptr || !behind(dataOf(answer), "error").empty()) return 0;
+    return numberAt(behind(dataOf(answer), "seq"));
+}
+
+std::string refusalOf(natsMsg* answer)
+{
+    if (answer == nullptr) return "no answer";
+    const std::string_view text = behind(dataOf(answer), "description");
+    return text.empty() ? "the stream is gone or has no leader"
+                        : readable(text.substr(0, text.find('"')), 200);
+}
+
+std::optional<Stored> storedIn(natsMsg* answer)
+{
+    const char* sequence = nullptr;
+    if (answer == nullptr || natsMsgHeader_Get(answer, "Nats-Sequence", &sequence) != NATS_OK) {
+        return std::nullopt;
+    }
+    return Stored{numberAt(sequence), Bytes(dataOf(answer))};
+}
+
+bool isAbsent(jsErrCode code) { return code == JSStreamNotFoundErr || code == JSNoMessageFoundErr; }
+
+}  // namespace
+
+void addFrames(std::vector<Outgoing>& out, Piece of, const std::vector<SealedFrame>& frames,
+               std::size_t pieceBytes, bool refill)
+{
+    of.parts = static_cast<std::uint32_t>(frames.size());
+    for (of.part = 0; of.part < of.parts; ++of.part) {
+        const SealedFrame& frame = frames[of.part];
+        of.box = frame.box;
+        of.bytes = frame.bytes;
+        for (Bytes& message : encodePieces(of, pieceBytes))
+            out.push_back({refill ? kRefillStream : frame.shard.value % kStreams,
+                           refill ? of.batch : frame.shard.value, std::move(message)});
+    }
+}
+
+Streams::Streams(const Context& context) : context_(context)
+{
+    char hex[17];
+    std::snprintf(hex, sizeof hex, "%016llx",
+                  static_cast<unsigned long long>(context.options.cluster));
+    cluster_ = hex;
+}
+
+std::string Streams::nameOf(std::size_t stream) const
+{
+    return "FS_" + cluster_ + "_BOX_" + std::to_string(stream);
+}
+
+std::string Streams::subjectOf(std::size_t stream, const std::string& topic) const
+{
+    return "fs." + cluster_ + ".box." + std::to_string(stream) + "." + topic;
+}
+
+Status Streams::connect()
+{
+    if (client_.connection) return {};
+    FS_TRY(client_, connectNats(context_.address));
+    natsInbox* inbox = nullptr;
+    natsStatus status = natsInbox_Create(&inbox);
+    if (status == NATS_OK) {
+        inbox_ = std::string(inbox) + ".";
+        natsInbox_Destroy(inbox);
+        status = natsConnection_SubscribeSync(Into(answers_), client_.connection.get(),
+                                              (inbox_ + "*").c_str());
+    }
+    if (status != NATS_OK) return failed("listen", natsReason(status));
+    return {};
+}
+
+Error Streams::failed(const std::string& task, const std::string& reason)
+{
+    answers_.reset();
+    wants_.reset();
+    client_.jetStream.reset();
+    client_.connection.reset();
+    version_.reset();
+    ++failures_;
+    return {Errc::kUnavailable, "JetStream at " + serverList(context_.address) + " does not " + task
+                                    + ": " + reason
+                                    + ": see that most of its servers run and have room"};
+}
+
+Result<std::int64_t> Streams::createOne(std::size_t stream)
+{
+    const std::string name = nameOf(stream);
+    JetStreamInfo info;
+    jsErrCode code{};
+    // A stream that elects a leader is silent, and the end of that is to be seen soon. Now and then
+    // a slow server gets its time.
+    jsOptions options;
+    jsOptions_Init(&options);
+    options.Wait = failures_ % 8 == 7 ? kNatsPatience.count() : kProbePatienceMs;
+    natsStatus status =
+        js_GetStreamInfo(Into(info), client_.jetStream.get(), name.c_str(), &options, &code);
+    if (status != NATS_OK && code == JSStreamNotFoundErr) {
+        const std::string subjects = subjectOf(stream, "*");
+        const char* subject = subjects.c_str();
+        jsStreamConfig config;
+        jsStreamConfig_Init(&config);
+        config.Name = name.c_str();
+        config.Subjects = &subject;
+        config.SubjectsLen = 1;
+        config.Storage = js_FileStorage;
+        config.AllowDirect = true;
+        const bool newestOnly = stream == kAidStream || stream == kMarkStream;
+        config.Discard = newestOnly ? js_DiscardOld : js_DiscardNew;
+        if (newestOnly) config.MaxMsgs = kMessagesKept;
+        for (const std::int64_t replicas : {kReplicas, std::int64_t{1}}) {
+            config.Replicas = replicas;
+            status = js_AddStream(Into(info), client_.jetStream.get(), &config, nullptr, &code);
+            if (status == NATS_OK || code != JSStreamReplicasNotSupportedErr) break;
+        }
+    }
+    if (status != NATS_OK) return failed("give the stream " + name, natsReason(status));
+    return std::max<std::int64_t>(1, info->Config->Replicas);
+}
+
+// libnats keeps the server's greeting to itself; every account may ask this.
+std::string Streams::askVersion()
+{
+    NatsMessage answer;
+    const natsStatus status = natsConnection_RequestString(Into(answer), client_.connection.get(),
+                                                           "$SYS.REQ.ACCOUNT.PING.CONNZ",
+                                                           "{\"limit\":1}", kProbePatienceMs);
+    if (status != NATS_OK) return {};
+    const std::string_view text = behind(dataOf(answer.get()), "ver");
+    return readable(text.substr(0, text.find('"')), 32);
+}
+
+Result<Streams::Servers> Streams::create()
+{
+    FS_TRY_STATUS(connect());
+    Servers servers{{}, INT64_MAX};
+    for (std::size_t stream = 0; stream <= kMarkStream; ++stream) {
+        FS_TRY(const std::int64_t replicas, createOne(stream));
+        servers.replicas = std::min(servers.replicas, replicas);
+    }
+    if (!version_) version_ = askVersion();
+    servers.version = *version_;
+    return servers;
+}
+
+Result<std::size_t> Streams::pieceBytes()
+{
+    FS_TRY_STATUS(connect());
+    const auto most =
+        static_cast<std::size_t>(natsConnection_GetMaxPayload(client_.connection.get()));
+    return std::min(kPieceBytesMax, std::max(most, 2 * kPieceHeadRoom) - kPieceHeadRoom);
+}
+
+Result<std::vector<NatsMessage>> Streams::exchange(const std::vector<Request>& requests)
+{
+    FS_TRY_STATUS(connect());
+    natsConnection* const connection = client_.connection.get();
+    const std::uint64_t first = requests_;
+    for (const Request& request : requests) {
+        const std::string answerTo = inbox_ + std::to_string(requests_++);
+        NatsMessage message;
+        natsStatus status =
+            natsMsg_Create(Into(message), request.subject.c_str(), answerTo.c_str(),
+                           request.bytes.data(), static_cast<int>(request.bytes.size()));
+        if (status == NATS_OK && request.expected)
+            status = natsMsgHeader_Set(message.get(), "Nats-Expected-Last-Subject-Sequence",
+                                       std::to_string(*request.expected).c_str());
+        if (status == NATS_OK) status = natsConnection_PublishMsg(connection, message.get());
+        if (status != NATS_OK) return failed("take a message", natsReason(status));
+    }
+    // Else the library holds the last ones back for a millisecond.
+    natsStatus status = natsConnection_FlushTimeout(connection, kNatsPatience.count());
+    std::vector<NatsMessage> answers(requests.size());
+    for (std::size_t open = requests.size(); open > 0 && status == NATS_OK;) {
+        NatsMessage answer;
+        status = natsSubscription_NextMsg(Into(answer), answers_.get(), kNatsPatience.count());
+        if (status == NATS_TIMEOUT) return answers;
+        if (status == NATS_NO_RESPONDERS) {  // the library does not say to which
+            status = NATS_OK;
+            --open;
+            continue;
+        }
+        if (status != NATS_OK) break;
+        const std::string_view subject = natsMsg_GetSubject(answer.get());
+        const std::uint64_t i = numberAt(subject.substr(subject.rfind('.') + 1)) - first;
+        if (i >= answers.size() || answers[i]) continue;  // to an earlier request
+        answers[i] = std::move(answer);
+        --open;
+    }
+    if (status != NATS_OK) return failed("answer", natsReason(status));
+    return answers;
+}
+
+Status Streams::publish(std::vector<Outgoing>& messages, std::span<std::uint64_t> ends)
+{
+    std::fill(ends.begin(), ends.end(), 0);
+    Status status;
+    for (std::size_t next = 0; next < messages.size() && status.ok();) {
+        const std::size_t first = next;
+        std::vector<Request> slice;
+        for (std::size_t bytes = 0;
+             next < messages.size() && slice.size() < kSliceMessages && bytes < kSliceBytes;
+             ++next) {
+            const Outgoing& message = messages[next];
+            slice.push_back(
+                {subjectOf(message.stream, std::to_string(message.topic)), message.bytes});
+            bytes += message.bytes.size();
+        }
+        const Result<std::vector<NatsMessage>> answers = exchange(slice);
+        if (!answers.ok()) status = answers.error();
+        for (std::size_t i = 0; answers.ok() && i < slice.size(); ++i) {
+            Outgoing& message = messages[first + i];
+            const std::uint64_t sequence = acknowledged((*answers)[i].get());
+            if (sequence == 0 && status.ok())
+                status =
+                    failed("store in " + nameOf(message.stream), refusalOf((*answers)[i].get()));
+            if (sequence == 0) continue;
+            message.bytes = Bytes();
+            if (message.stream < ends.size())
+                ends[message.stream] = std::max(ends[message.stream], sequence);
+        }
+    }
+    std::erase_if(messages, [](const Outgoing& message) { return message.bytes.empty(); });
+    return status;
+}
+
+Result<StoredMark> Streams::lastMark()
+{
+    FS_TRY_STATUS(connect());
+    NatsMessage message;
+    jsErrCode code{};
+    const natsStatus status =
+        js_GetLastMsg(Into(message), client_.jetStream.get(), nameOf(kMarkStream).c_str(),
+                      subjectOf(kMarkStream, "0").c_str(), nullptr, &code);
+    if (status != NATS_OK && isAbsent(code)) return StoredMark{};
+    if (status != NATS_OK) return failed("give the commit mark", natsReason(status));
+    const std::uint64_t last = natsMsg_GetSequence(message.get());
+    Result<Mark> mark = decodeMark(dataOf(message.get()));
+    // What is no mark hides none.
+    for (std::uint64_t back = 1; !mark.ok() && mark.error().code == Errc::kCorrupt; ++back) {
+        if (back >= std::min(last, kMarksLookedAt)) return StoredMark{last, {}};
+        FS_TRY(const std::optional<Stored> earlier, read(kMarkStream, last - back));
+        if (earlier) mark = decodeMark(earlier->bytes);
+    }
+    if (!mark.ok()) return mark.error();
+    return StoredMark{last, std::move(*mark)};
+}
+
+Result<bool> Streams::swapMark(std::uint64_t sequence, const Mark& mark)
+{
+    const Bytes bytes = encodeMark(mark);
+    FS_TRY(const auto answers, exchange({{subjectOf(kMarkStream, "0"), bytes, sequence}}));
+    natsMsg* const answer = answers.front().get();
+    if (acknowledged(answer) != 0) return true;
+    if (answer != nullptr
+        && numberAt(behind(dataOf(answer), "err_code")) == JSStreamWrongLastSequenceErr)
+        return false;
+    return failed("store the commit mark", refusalOf(answer));
+}
+
+Result<std::vector<Stored>> Streams::readAny(std::size_t stream, std::uint64_t from,
+                                             std::size_t count)
+{
+    std::vector<std::string> questions;
+    std::vector<Request> requests;
+    questions.reserve(count);
+    for (std::size_t i = 0; i < count; ++i) {
+        questions.push_back("{\"seq\":" + std::to_string(from + i) + "}");
+        requests.push_back({"$JS.API.DIRECT.GET." + nameOf(stream), questions.back()});
+    }
+    FS_TRY(const std::vector<NatsMessage> answers, exchange(requests));
+    std::vector<Stored> found;
+    for (const NatsMessage& answer : answers) {
+        std::optional<Stored> stored = storedIn(answer.get());
+        if (!stored || stored->sequence != from + found.size()) break;
+        found.push_back(std::move(*stored));
+    }
+    return found;
+}
+
+Result<std::optional<Stored>> Streams::nextOf(std::size_t stream, std::uint64_t topic,
+                                              std::uint64_t from)
+{
+    const std::string question = "{\"seq\":" + std::to_string(from) + ",\"next_by_subj\":\""
+                                 + subjectOf(stream, std::to_string(topic)) + "\"}";
+    FS_TRY(const auto answers, exchange({{"$JS.API.DIRECT.GET." + nameOf(stream), question}}));
+    std::optional<Stored> stored = storedIn(answers.front().get());
+    if (stored && stored->sequence < from) stored.reset();
+    return stored;
+}
+
+Result<std::optional<Stored>> Streams::read(std::size_t stream, std::uint64_t sequence)
+{
+    FS_TRY_STATUS(connect());
+    NatsMessage message;
+    jsErrCode code{};
+    const natsStatus status = js_GetMsg(Into(message), client_.jetStream.get(),
+                                        nameOf(stream).c_str(), sequence, nullptr, &code);
+    if (status != NATS_OK && isAbsent(code)) return std::optional<Stored>();
+    if (status != NATS_OK) return failed("read " + nameOf(stream), natsReason(status));
+    return std::optional<Stored>({sequence, Bytes(dataOf(message.get()))});
+}
+
+Result<Streams::Bounds> Streams::bounds(std::size_t stream)
+{
+    FS_TRY_STATUS(connect());
+    JetStreamInfo info;
+    jsErrCode code{};
+    const natsStatus status = js_GetStreamInfo(Into(info), client_.jetStream.get(),
+                                               nameOf(stream).c_str(), nullptr, &code);
+    if (status != NATS_OK && isAbsent(code)) return Bounds{};
+    if (status != NATS_OK) return failed("describe " + nameOf(stream), natsReason(status));
+    return Bounds{std::max<std::uint64_t>(1, info->State.FirstSeq), info->State.LastSeq};
+}
+
+Status Streams::purgeBefore(std::size_t stream, std::uint64_t sequence)
+{
+    FS_CHECK(sequence > 1);  // to the server, 0 and 1 can mean all
+    FS_TRY_STATUS(connect());
+    jsOptions options;
+    jsOptions_Init(&options);
+    options.Wait = kNatsPatience.count();
+    options.Stream.Purge.Sequence = sequence;
+    const natsStatus status =
+        js_PurgeStream(client_.jetStream.get(), nameOf(stream).c_str(), &options, nullptr);
+    if (status != NATS_OK) return failed("purge " + nameOf(stream), natsReason(status));
+    return {};
+}
+
+Status Streams::want(std::uint64_t batch)
+{
+    FS_TRY_STATUS(connect());
+    const natsStatus status =
+        natsConnection_PublishString(client_.connection.get(), ("fs." + cluster_ + ".want").c_str(),
+                                     std::to_string(batch).c_str());
+    if (status != NATS_OK) return failed("take a message", natsReason(status));
+    return {};
+}
+
+Result<std::uint64_t> Streams::nextWanted(std::chrono::milliseconds wait)
+{
+    FS_TRY_STATUS(connect());
+    natsStatus status = NATS_OK;
+    if (!wants_)
+        status = natsConnection_SubscribeSync(Into(wants_), client_.connection.get(),
+                                              ("fs." + cluster_ + ".want").c_str());
+    NatsMessage message;
+    if (status == NATS_OK)
+        status = natsSubscription_NextMsg(Into(message), wants_.get(), wait.count());
+    if (status == NATS_TIMEOUT) return std::uint64_t{0};
+    if (status != NATS_OK) return failed("listen", natsReason(status));
+    return numberAt(dataOf(message.get()));
+}
+
+}  // namespace foreshard::replica
