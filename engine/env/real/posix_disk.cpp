@@ -80,6 +80,11 @@ std::string normal(const std::string& path)
 
 void PosixDisk::keepPrivate(std::string folder) { private_ = normal(folder + "/"); }
 
+void PosixDisk::useRepository(std::shared_ptr<Repository> repository)
+{
+    repository_ = std::move(repository);
+}
+
 bool PosixDisk::isPrivate(const std::string& path) const
 {
     return !private_.empty() && normal(path).starts_with(private_);
@@ -91,13 +96,6 @@ Result<UniqueFd> PosixDisk::openHere(const std::string& path, int flags,
     if (!isPrivate(path)) return openFile(path, flags, what);
     FS_TRY_STATUS(refuseLinks(private_, normal(path)));
     return openPrivate(path, flags, what);
-}
-
-Status PosixDisk::writeTemporary(const std::string& path, BytesView data) const
-{
-    FS_TRY(const UniqueFd fd, openHere(path, O_WRONLY | O_CREAT | O_TRUNC, "create"));
-    FS_TRY_STATUS(writeAt(fd.get(), data, 0, path));
-    return syncData(fd.get(), path);
 }
 
 PosixDisk::PosixDisk()
@@ -131,22 +129,20 @@ PosixDisk::~PosixDisk()
         helper->stop();
 }
 
-Result<UniqueFd> PosixDisk::openFor(const std::string& path, OpenMode mode) const
-{
-    return isPrivate(path) ? openHere(path, flagsFor(mode), "open")
-                           : openRegular(path, flagsFor(mode), "open");
-}
-
 Result<std::unique_ptr<File>> PosixDisk::open(const std::string& path, OpenMode mode)
 {
+    const auto openIt = [&] {
+        return isPrivate(path) ? openHere(path, flagsFor(mode), "open")
+                               : openRegular(path, flagsFor(mode), "open");
+    };
     if (mode != OpenMode::kRead) static_cast<void>(shrinker_->leave(path));
     if (mode == OpenMode::kCreate) crashPoint("create.before");
-    FS_TRY(UniqueFd fd, openFor(path, mode));
+    FS_TRY(UniqueFd fd, openIt());
     if (isCompressed(fd.get())) {
         if (mode == OpenMode::kRead) return CompressedFile::open(std::move(fd), path);
         FS_TRY(const Bytes content, readWhole(path));
         FS_TRY_STATUS(writeWhole(path, content));
-        FS_TRY(fd, openFor(path, mode));
+        FS_TRY(fd, openIt());
     }
     if (mode == OpenMode::kCreate) crashPoint("create.after");
     FS_TRY(const std::uint64_t size, sizeOf(fd.get(), path));
@@ -222,7 +218,12 @@ Status PosixDisk::remove(const std::string& path)
 Status PosixDisk::writeWhole(const std::string& path, BytesView data)
 {
     const std::string temporary = path + ".tmp";
-    Status status = writeTemporary(temporary, data);
+    const auto write = [&]() -> Status {
+        FS_TRY(const UniqueFd fd, openHere(temporary, O_WRONLY | O_CREAT | O_TRUNC, "create"));
+        FS_TRY_STATUS(writeAt(fd.get(), data, 0, temporary));
+        return syncData(fd.get(), temporary);
+    };
+    Status status = write();
     crashPoint("rename.before");
     if (status.ok()) {
         const std::unique_lock alone = shrinker_->leave(path);

@@ -35,6 +35,10 @@ public:
     // strand whose first append comes then would stand still for half a second.
     void startThreads();
 
+    // From now on checkpoints have a copy there. Before the first strand uses the disk.
+    void useRepository(std::shared_ptr<Repository> repository);
+    Repository* repository() override { return repository_.get(); }
+
     // kAppend wants the file to exist; kCreate makes it durably or opens the one that is there.
     Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override;
     // Also takes FIFOs and devices, which are read like pipes.
@@ -69,9 +73,7 @@ private:
 
     bool isPrivate(const std::string& path) const;
     Result<UniqueFd> openHere(const std::string& path, int flags, const std::string& what) const;
-    Result<UniqueFd> openFor(const std::string& path, OpenMode mode) const;
     void startLater();
-    Status writeTemporary(const std::string& path, BytesView data) const;
 
     std::array<std::shared_ptr<AppendHelper>, kHelpers> helpers_;
     std::atomic<std::size_t> filesOpened_{0};
@@ -80,6 +82,7 @@ private:
     std::once_flag laterStarted_;
     std::unique_ptr<StrandThread> later_;
     std::unique_ptr<StrandThread> work_;
+    std::shared_ptr<Repository> repository_;
 };
 
 }  // namespace foreshard

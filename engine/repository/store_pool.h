@@ -1,0 +1,15 @@
+#pragma once
+// The Repository on any ObjectStore: threads, kept connections, tries, bounds. Internal to this
+// folder.
+#include "engine/env/repository.h"
+#include "engine/repository/object_store.h"
+
+#include <memory>
+#include <string>
+
+namespace foreshard {
+
+// `place` stands in front of every error. kIo: no thread can be started.
+Result<std::shared_ptr<Repository>> poolOf(std::string place, MakeStore make);
+
+}  // namespace foreshard
