@@ -8,6 +8,12 @@
 #include "engine/wire/senders.h"
 
 namespace foreshard {
+namespace {
+
+// Control waits a little longer, and would then ask for the same again and again.
+constexpr Nanos kFetchingMax = 3s;
+
+}  // namespace
 
 Status QueryDriver::start()
 {
@@ -46,10 +52,18 @@ void QueryDriver::onScrub(const std::string& from, const ScrubRequest& request)
 {
     ScrubReply answer;
     answer.id = request.id;
+    const Instant began = env_.strand.now();
     for (const CheckpointInfo& info : request.chain) {
+        if (env_.disk.repository() != nullptr && env_.strand.now() - began > kFetchingMax) {
+            answer.bad = info.id;
+            answer.code = Errc::kUnavailable;
+            answer.text =
+                "not all checkpoints were read in time: the repository is slow: try again";
+            break;
+        }
         // Each checkpoint is loaded alone: whether its bytes are a state does not depend on its
         // base.
-        const Status status = CheckpointStore::read(
+        const Status status = CheckpointStore::readKept(
             env_.disk, dataDirectory_, info,
             [this](const CheckpointData& data) { return KeyedState(operator_).load(data.state); });
         if (status.ok()) continue;

@@ -164,9 +164,11 @@ Result<ShardReplay::Replayed> ShardReplay::at(Disk& disk, const DataDirectory& d
             if (gap == 0) gap = lost;  // of the newest start, which is nearest to `to`
             continue;
         }
+        // The repository is not asked for each older one: only frames alone may still do.
+        if (unreadable && unreadable->code == Errc::kUnavailable && start.id.value != 0) continue;
         Result<std::unique_ptr<KeyedState>> state = load(disk, dataDirectory, start);
         if (!state.ok()) {
-            if (!unreadable) unreadable = state.error();
+            if (!unreadable || state.error().code == Errc::kUnavailable) unreadable = state.error();
             continue;
         }
         const bool before = cut && start.slotsSince < cut->since;

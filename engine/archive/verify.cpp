@@ -36,7 +36,8 @@ public:
             problem(found.file, found.position, found.text);
         }
         FS_TRY_STATUS(scanFolder(data_.controlLog(), true));
-        FS_TRY_STATUS(scanChildren(data_.checkpoints(), false));
+        // Else they are a cache, on which nothing relies.
+        if (disk_.repository() == nullptr) FS_TRY_STATUS(scanChildren(data_.checkpoints(), false));
         FS_TRY_STATUS(scanChildren(data_.boxes(), true));
         if (report_.files == 0) {
             return Error{Errc::kNotFound,
@@ -212,10 +213,12 @@ private:
         report_.shards = known->assignment.shards.size();
         for (const CheckpointInfo& info : known->checkpoints.all()) {
             ++report_.checkpoints;
-            const Status status = CheckpointStore::read(
+            const Status status = CheckpointStore::readKept(
                 disk_, data_, info, [](const CheckpointData&) { return Status{}; });
             work_.did(info.bytes);
-            if (!status.ok()) problem(data_.at(info.file), info.position, status.error().message);
+            if (status.ok()) continue;
+            if (status.error().code == Errc::kUnavailable) return status.error();
+            problem(data_.at(info.file), info.position, status.error().message);
         }
         return {};
     }

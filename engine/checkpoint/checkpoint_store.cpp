@@ -1,6 +1,8 @@
 #include "engine/checkpoint/checkpoint_store.h"
 
 #include "engine/base/crc32c.h"
+#include "engine/checkpoint/checkpoint_object.h"
+#include "engine/env/repository.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/little_endian.h"
@@ -9,6 +11,8 @@
 
 namespace foreshard {
 namespace {
+
+using Take = std::function<Status(const CheckpointData&)>;
 
 constexpr std::uint64_t kReadAtOnce = kPayloadMax + kEnvelopeHeadBytes;
 
@@ -39,6 +43,65 @@ Pieces seal(const CheckpointInfo& info, const Pieces& state, const Bytes& output
             {info.shard, info.epoch, info.n, info.kind, part, sealed.empty() ? outputs : Bytes{}}));
     }
     return sealed;
+}
+
+Status give(BytesView record, const std::string& where, const CheckpointInfo& info,
+            const Take& take)
+{
+    FS_TRY(const CheckpointData data, decodeCheckpointData(record));
+    if (data.shard == info.shard && data.n == info.n) return take(data);
+    return Error{Errc::kCorrupt, where
+                                     + " holds another checkpoint than the control log says: the "
+                                       "log and the file do not belong together: restore both from "
+                                       "one copy"};
+}
+
+bool holds(BytesView sealed, const CheckpointInfo& info)
+{
+    if (sealed.size() != info.bytes) return false;
+    std::vector<std::uint32_t> records;
+    while (!sealed.empty()) {
+        const Result<EnvelopeView> envelope = openEnvelope(sealed);
+        if (!envelope.ok()) return false;
+        records.push_back(envelope->crc);
+        sealed.remove_prefix(envelope->size);
+    }
+    return !records.empty() && checksumOf(records) == info.crc;
+}
+
+// REQUIRES: it holds.
+Status giveAll(BytesView sealed, const std::string& where, const CheckpointInfo& info,
+               const Take& take)
+{
+    while (!sealed.empty()) {
+        FS_TRY(const EnvelopeView envelope, openEnvelope(sealed));
+        FS_TRY_STATUS(give(sealed.substr(0, envelope.size), where, info, take));
+        sealed.remove_prefix(envelope.size);
+    }
+    return {};
+}
+
+// What lies at its place, which may be anything.
+Result<Bytes> cachedCopy(Disk& disk, const std::string& path, const CheckpointInfo& info)
+{
+    FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
+    if (info.bytes > file->size()) return Bytes{};
+    return file->read(info.position, static_cast<std::size_t>(info.bytes));
+}
+
+Status fetch(Repository& repository, const CheckpointInfo& info, const Take& take)
+{
+    CheckpointObject object{storedAt(info), info.epoch};
+    Result<Bytes> sealed = repository.get(objectName(object));
+    // One that a shard was set back to is listed with the epoch of that, and written in one before.
+    while (info.setsBack && object.epoch.value > 0 && !sealed.ok()
+           && sealed.error().code == Errc::kNotFound) {
+        --object.epoch.value;
+        sealed = repository.get(objectName(object));
+    }
+    if (!sealed.ok()) return sealed.error();
+    const std::string where = "the repository's object " + objectName(object);
+    return holds(*sealed, info) ? giveAll(*sealed, where, info, take) : damaged(info, where);
 }
 
 }  // namespace
@@ -90,22 +153,52 @@ void CheckpointStore::append(CheckpointInfo info, Pieces sealed,
         records.push_back(head->crc);
     }
     info.crc = checksumOf(records);
-    const auto shared = std::make_shared<CheckpointInfo>(info);
-    const auto stored = lifetime_.guard([shared, done](const Status& status) {
+    struct Storing {
+        CheckpointInfo info;
+        int copiesLeft = 1;  // 0: it has been answered
+    };
+    Repository* const repository = env_.disk.repository();
+    const auto storing = std::make_shared<Storing>(Storing{info, repository == nullptr ? 1 : 2});
+    const auto stored = lifetime_.guard([storing, done](const Status& status) {
+        if (storing->copiesLeft == 0) return;
+        storing->copiesLeft = status.ok() ? storing->copiesLeft - 1 : 0;
         if (!status.ok()) return done(status.error());
-        done(*shared);
+        if (storing->copiesLeft == 0) done(storing->info);
     });
-    const Result<JournalPosition> at = journal_->append(std::move(sealed), stored);
+    const Result<JournalPosition> at = journal_->append(sealed, stored);
     if (!at.ok()) return done(at.error());
-    const std::string path = segmentPath(DataDirectory::names().checkpoints(node_), at->segment);
-    shared->file = path;
-    shared->position = at->position;
+    storing->info.file = segmentPath(DataDirectory::names().checkpoints(node_), at->segment);
+    storing->info.position = at->position;
+    if (repository == nullptr) return;
+    repository->put(objectName({storedAt(storing->info), info.epoch}), std::move(sealed),
+                    env_.strand, stored);
+    trimCache();
+}
+
+void CheckpointStore::trimCache()
+{
+    const auto& segments = journal_->segmentBytes();
+    while (segments.size() > 1 && journal_->totalBytes() > kCacheBytes) {
+        // The next checkpoint tries again; a disk that is at fault shows in appends.
+        if (!journal_->remove(segments.begin()->first).ok()) return;
+    }
 }
 
 Status CheckpointStore::read(Disk& disk, const DataDirectory& dataDirectory,
-                             const CheckpointInfo& info,
-                             const std::function<Status(const CheckpointData&)>& take)
+                             const CheckpointInfo& info, const Take& take)
 {
+    if (disk.repository() != nullptr) {
+        const std::string path = dataDirectory.at(info.file);
+        const Result<Bytes> cached = cachedCopy(disk, path, info);
+        if (cached.ok() && holds(*cached, info)) return giveAll(*cached, path, info, take);
+    }
+    return readKept(disk, dataDirectory, info, take);
+}
+
+Status CheckpointStore::readKept(Disk& disk, const DataDirectory& dataDirectory,
+                                 const CheckpointInfo& info, const Take& take)
+{
+    if (Repository* const repository = disk.repository()) return fetch(*repository, info, take);
     const std::string path = dataDirectory.at(info.file);
     const std::string where = path + " at offset " + std::to_string(info.position);
     FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
@@ -123,18 +216,11 @@ Status CheckpointStore::read(Disk& disk, const DataDirectory& dataDirectory,
         if (!envelope.ok()) return damaged(info, where);
         records.push_back(envelope->crc);
         done += envelope->size;
-        FS_TRY(const CheckpointData data, decodeCheckpointData(sealed.substr(0, envelope->size)));
+        FS_TRY_STATUS(give(sealed.substr(0, envelope->size), where, info, take));
         sealed.remove_prefix(envelope->size);
-        if (data.shard != info.shard || data.n != info.n) {
-            return Error{Errc::kCorrupt, where
-                                             + " holds another checkpoint than the control log "
-                                               "says: the log and the file do not belong "
-                                               "together: restore both from one copy"};
-        }
-        FS_TRY_STATUS(take(data));
     }
-    const bool holds = !records.empty() && checksumOf(records) == info.crc;
-    return holds ? Status{} : damaged(info, where);
+    const bool whole = !records.empty() && checksumOf(records) == info.crc;
+    return whole ? Status{} : damaged(info, where);
 }
 
 Result<std::vector<CheckpointStore::Part>> CheckpointStore::load(

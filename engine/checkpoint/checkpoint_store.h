@@ -2,6 +2,10 @@
 // CheckpointStore writes one node's checkpoints, all shards into one journal with group commit, and
 // reads anybody's back. A stored checkpoint counts only once the control log lists it. Lives on the
 // node's strand.
+//
+// Where the disk has a repository (env/repository.h), the copy there is the one that counts, and
+// the journal is a cache of the newest kCacheBytes. Reading may wait for seconds then, and end with
+// kUnavailable, which is no damage.
 #include "engine/env/env.h"
 #include "engine/journal/journal.h"
 #include "engine/model/checkpoint.h"
@@ -24,10 +28,12 @@ public:
 
     // Larger ones are sealed on another thread.
     static constexpr std::size_t kSealedHereMax = 256U << 10U;
+    static constexpr std::uint64_t kCacheBytes = 256U << 20U;
 
     // Stores `state` (packed states, see node/FORMAT.md, none longer than 32 MiB) under `info`,
     // whose place, size and checksum are filled in; `done` gets the whole info once the state is
-    // durable. `outputs` are the packed outputs that the sink has not confirmed.
+    // durable. `outputs` are the packed outputs that the sink has not confirmed. kUnavailable:
+    // the repository has not taken it, and a later one may fare better.
     void store(CheckpointInfo info, Pieces state, std::function<void(Result<CheckpointInfo>)> done,
                Bytes outputs = {});
 
@@ -35,6 +41,10 @@ public:
     // kNotFound names file and offset; what was given before counts for nothing then.
     static Status read(Disk& disk, const DataDirectory& dataDirectory, const CheckpointInfo& info,
                        const std::function<Status(const CheckpointData&)>& take);
+    // The same of the copy that counts, whatever a cache has.
+    static Status readKept(Disk& disk, const DataDirectory& dataDirectory,
+                           const CheckpointInfo& info,
+                           const std::function<Status(const CheckpointData&)>& take);
     // All that a chain holds, in its order; `bad` gets the id of the checkpoint that does not hold.
     struct Part {
         CheckpointId id;
@@ -51,6 +61,7 @@ private:
     CheckpointStore(Env& env, NodeId node) : env_(env), node_(node) {}
     void append(CheckpointInfo info, Pieces sealed,
                 std::function<void(Result<CheckpointInfo>)> done);
+    void trimCache();
 
     Env& env_;
     NodeId node_;

@@ -54,7 +54,8 @@ void noteRead(std::vector<CheckpointInfo>& list, const CheckpointInfo& back)
 {
     CheckpointId base = back.base;
     for (auto info = list.rbegin(); info != list.rend(); ++info) {
-        const bool same = info->file == back.file && info->position == back.position;
+        const bool same =
+            info->file == back.file && info->position == back.position && info->crc == back.crc;
         const bool below = base.value != 0 && info->id == base;
         if (below) base = info->base;
         if ((same || below) && info->state == CheckpointState::kListed)

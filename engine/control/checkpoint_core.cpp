@@ -62,7 +62,10 @@ void CheckpointCore::announced(const CheckpointDone& done, Effects& effects)
     const std::string to = nodeAddress(done.node);
     const Tenure tenure{info.shard, info.epoch};
     for (const CheckpointInfo& known : view_.checkpoints.of(info.shard)) {
-        if (known.file != info.file || known.position != info.position) continue;
+        // File and position come again when a node's number goes to an empty disk.
+        const bool same =
+            known.file == info.file && known.position == info.position && known.crc == info.crc;
+        if (!same) continue;
         // The answer was lost, with the control that gave it or on its way, or the announcement
         // came twice.
         const auto outcome = known.state == CheckpointState::kInvalidated
@@ -120,6 +123,9 @@ bool CheckpointCore::isOvertaken(const CheckpointInfo& info) const
 {
     // By frames it cannot be told: one asked for because of damage may be of the same frame. But an
     // owner writes its checkpoints one behind the other.
+    // Not so first states, which have no epoch: between two of them the node may have begun anew on
+    // an empty disk.
+    if (info.epoch == Epoch{}) return false;
     const std::vector<CheckpointInfo>& list = view_.checkpoints.of(info.shard);
     return std::any_of(list.begin(), list.end(), [&info](const CheckpointInfo& listed) {
         // A first state was stored by another node.
@@ -367,6 +373,8 @@ void CheckpointCore::read(const ScrubReply& reply, Effects& effects)
     for (const CheckpointInfo& info : scrub_.chain) {
         if (info.id == reply.bad) {
             if (isDamage(reply.code)) invalidate(info.shard, reply.bad, reply.text, effects);
+            // Time was up: the shards behind this one come first next time.
+            if (reply.code == Errc::kUnavailable) scrub_.shard = info.shard;
             break;
         }
         std::vector<CheckpointId>& ids = whole[info.shard];

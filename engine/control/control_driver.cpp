@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/base/slow_pace.h"
 #include "engine/checkpoint/checkpoint_store.h"
+#include "engine/control/repository_keeper.h"
 #include "engine/model/data_directory.h"
 #include "engine/model/end_words.h"
 #include "engine/wire/codec.h"
@@ -38,6 +39,14 @@ LogLevel levelOf(EventSeverity severity)
                                                  : LogLevel::kError;
 }
 
+Status checkKept(Disk& disk, const DataDirectory& data, const std::vector<CheckpointInfo>& chain)
+{
+    const auto nothing = [](const CheckpointData&) { return Status{}; };
+    for (const CheckpointInfo& info : chain)
+        FS_TRY_STATUS(CheckpointStore::readKept(disk, data, info, nothing));
+    return {};
+}
+
 Status filesThere(const LogWriter& log, Disk& disk, const ControlOptions& options)
 {
     FS_TRY_STATUS(log.filesThere());
@@ -63,7 +72,7 @@ ControlDriver::ControlDriver(Env& env, NodeSupervisor& supervisor, ControlOption
       running_(kTick),
       began_(env.strand.now()),
       // Garbage is collected at once: a process that dies again and again must not pile it up.
-      looked_{began_ - kGarbageEvery, {}}
+      looked_{began_ - kGarbageEvery, {}, {}}
 {
 }
 
@@ -118,6 +127,11 @@ Status ControlDriver::open()
         core_->balancer().goOn(core_->snapshots().lastProposal());
     }
     gate_ = std::make_unique<MessageGate>(options_, supervisor_, core_->view());
+    if (Repository* const repository = env_.disk.repository()) {
+        looked_.keeper = std::make_unique<RepositoryKeeper>(
+            env_.strand, *repository, log_->state().state,
+            [this](const Say& e) { note(e.severity, e.kind, e.text); });
+    }
     return {};
 }
 
@@ -157,11 +171,13 @@ Status ControlDriver::reinstateRepaired()
         // be behind the newest.
         if (options_.goesOn && !needed) continue;
         for (const std::vector<CheckpointInfo>& chain : core_->repairable(id)) {
-            const auto state = CheckpointStore::load(env_.disk, options_.dataDirectory, chain);
+            const Status state = checkKept(env_.disk, options_.dataDirectory, chain);
+            const bool away = !state.ok() && state.error().code == Errc::kUnavailable;
             // Without it the shard cannot go on, and a read that failed says nothing of the file.
-            if (!state.ok() && state.error().code == Errc::kIo && needed)
+            if (!state.ok() && (state.error().code == Errc::kIo || away) && needed)
                 return state.error().during("look whether " + nameOf(chain.back())
                                             + " is repaired");
+            if (away) break;
             if (!state.ok()) continue;
             Effects effects;
             core_->repaired(chain, effects);
@@ -319,7 +335,9 @@ void ControlDriver::endIfSettled()
 void ControlDriver::watchFiles(Instant now)
 {
     if (!core_->ready() || state_ == EngineState::kFailed) return;
-    if (now - looked_.garbage >= kGarbageEvery) {
+    if (looked_.keeper) {
+        looked_.keeper->tick();  // nodes look after their own files then
+    } else if (now - looked_.garbage >= kGarbageEvery) {
         looked_.garbage = now;
         if (const Status status = log_->collectGarbage(); !status.ok())
             note(EventSeverity::kWarning, EventKind::kDisk, status.error().message);
@@ -332,6 +350,8 @@ void ControlDriver::watchFiles(Instant now)
 
 bool ControlDriver::checkpointsThere()
 {
+    // None is listed before the repository has it, and the scrub looks after it there.
+    if (looked_.keeper) return true;
     std::map<std::string, std::vector<std::string>> folders;
     const ControlView& view = core_->view();
     for (const auto& [id, owner] : view.assignment.shards) {

@@ -20,6 +20,8 @@
 
 namespace foreshard {
 
+class RepositoryKeeper;
+
 class ControlDriver {
 public:
     ControlDriver(Env& env, NodeSupervisor& supervisor, ControlOptions options);
@@ -87,6 +89,7 @@ private:
     struct Looked {
         Instant garbage;
         Instant files;
+        std::unique_ptr<RepositoryKeeper> keeper;  // empty: checkpoints have no repository
     } looked_;
     struct Shown {
         Bytes sealed;  // a whole snapshot

@@ -1,6 +1,7 @@
 #include "engine/journal/clean_seal.h"
 
 #include "engine/base/crc32c.h"
+#include "engine/env/repository.h"
 #include "engine/journal/segment_reader.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -66,6 +67,13 @@ Status addFolder(Disk& disk, const DataDirectory& data, const std::string& folde
     return {};
 }
 
+// Checkpoint files are a cache then, which may change or go.
+bool hasRepository(Disk& disk, const DataDirectory& data)
+{
+    const Result<std::vector<std::string>> names = disk.list(data.path());
+    return names.ok() && std::binary_search(names->begin(), names->end(), kRepositoryNote);
+}
+
 // All journals, and what is known of the stream. No other file is sealed.
 Result<Entries> survey(Disk& disk, const DataDirectory& data)
 {
@@ -73,6 +81,7 @@ Result<Entries> survey(Disk& disk, const DataDirectory& data)
     Entries entries;
     FS_TRY_STATUS(addFolder(disk, data, names.controlLog(), entries));
     for (const std::string& above : {names.boxes(), names.checkpoints()}) {
+        if (above == names.checkpoints() && hasRepository(disk, data)) continue;
         FS_TRY(const std::vector<std::string> numbers, disk.list(data.at(above)));
         for (const std::string& number : numbers)
             FS_TRY_STATUS(addFolder(disk, data, above + "/" + number, entries));
@@ -187,8 +196,11 @@ std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirec
     const Result<Entries> now = survey(disk, dataDirectory);
     if (!now.ok()) return {{dataDirectory.path(), 0, now.error().code, now.error().message}};
     std::vector<SealProblem> problems;
-    for (const auto& [name, entry] : *sealed)
+    const bool cached = hasRepository(disk, dataDirectory);
+    for (const auto& [name, entry] : *sealed) {
+        if (cached && name.starts_with(DataDirectory::names().checkpoints())) continue;
         compare(disk, dataDirectory, name, entry, *now, problems);
+    }
     for (const auto& [name, entry] : *now) {
         if (!sealed->contains(name)) {
             problems.push_back({dataDirectory.at(name), 0, Errc::kCorrupt,

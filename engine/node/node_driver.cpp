@@ -203,7 +203,8 @@ void NodeDriver::onAssign(const Assign& assign)
         return restoreShard(disk, data, keyed, chain, outputs);
     };
     const Nanos pause = bytes > 0 ? options_.operatorSpec.declaredLoading() : Nanos{0};
-    if (bytes > options_.piecesOfBytes || pause.count() > 0)
+    const bool mayWait = bytes > 0 && env_.disk.repository() != nullptr;
+    if (bytes > options_.piecesOfBytes || pause.count() > 0 || mayWait)
         return loadLater(std::move(runner), std::move(load), pause);
     begin(std::move(runner), load());
 }
@@ -266,6 +267,8 @@ void NodeDriver::begin(std::unique_ptr<ShardRunner> runner, RestoredShard restor
     const CheckpointId bad = restored.bad;
     Status status = restored.status;
     if (status.ok()) status = runner->restore(std::move(restored));
+    // The repository is away. Control sees that the shard is not here, and assigns it again.
+    if (!status.ok() && status.error().code == Errc::kUnavailable) return;
     if (!status.ok()) {
         const Error error =
             status.error().during("restore shard " + std::to_string(assign.shard.value));

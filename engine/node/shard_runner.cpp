@@ -172,10 +172,15 @@ void ShardRunner::storePacked()
     storeStarted_ = context_.env.strand.now();
     packed->info.snapshotMicros = packed->took.count() / 1000;
     crashPoint("checkpoint.store.before");
-    context_.store.store(
-        std::move(packed->info), state_->takePacked(),
-        lifetime_.guard([this](const Result<CheckpointInfo>& done) { stored(done); }),
-        std::move(packed->outputs));
+    const auto back = [this, epoch = packed->info.epoch](const Result<CheckpointInfo>& done) {
+        if (done.ok() || done.error().code != Errc::kUnavailable) return stored(done);
+        if (epoch != assigned_.epoch) return;
+        // The repository has not taken it: a full one follows, after a pause that grows.
+        core_.failed();
+        core_.rebase(context_.env.strand.now());
+    };
+    context_.store.store(std::move(packed->info), state_->takePacked(), lifetime_.guard(back),
+                         std::move(packed->outputs));
     checkpointNanos_ += context_.clock.lap().count();
 }
 

@@ -7,6 +7,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kAnnounceAgain = 100ms;
+constexpr Nanos kRepositoryAgain = 500ms;
 constexpr std::size_t kBytesAnEntry = 32;  // about
 
 }  // namespace
@@ -41,6 +42,34 @@ void ShardSeam::onSubscribed(const Subscribed& subscribed)
     subscribed_ = true;
 }
 
+std::optional<ShardSeam::Taken> ShardSeam::loadTaken()
+{
+    if (fetched_ || fetching_) return std::exchange(fetched_, std::nullopt);
+    Env& env = context_.env;
+    auto load = [&disk = env.disk, data = context_.dataDirectory, chain = seam_.taken] {
+        CheckpointId bad;
+        auto parts = CheckpointStore::load(disk, data, chain, &bad);
+        return Taken{std::move(parts), bad};
+    };
+    if (env.disk.repository() == nullptr) return load();
+    fetching_ = true;
+    auto back = lifetime_.guard([this](const Taken& taken) {
+        if (taken.parts.ok() || taken.parts.error().code != Errc::kUnavailable) {
+            fetched_ = taken;
+            fetching_ = false;
+            return;
+        }
+        context_.env.strand.postAfter(kRepositoryAgain,
+                                      lifetime_.guard([this] { fetching_ = false; }));
+    });
+    env.disk.workLater(
+        [load = std::move(load), back]() mutable -> Disk::Then {
+            return [taken = load(), back]() mutable { back(taken); };
+        },
+        env.strand);
+    return std::nullopt;
+}
+
 Result<bool> ShardSeam::takeOver(KeyedState& state, CheckpointId& bad)
 {
     // Of a key that both shards have had, each knows a part.
@@ -51,10 +80,12 @@ Result<bool> ShardSeam::takeOver(KeyedState& state, CheckpointId& bad)
         return true;
     }
     if (seam_.taken.empty()) return false;
-    FS_TRY(const std::vector<CheckpointStore::Part> taken,
-           CheckpointStore::load(context_.env.disk, context_.dataDirectory, seam_.taken, &bad));
+    const std::optional<Taken> taken = loadTaken();
+    if (!taken) return false;
+    bad = taken->bad;
+    if (!taken->parts.ok()) return taken->parts.error();
     KeyedState parts(state.keyed());
-    for (const CheckpointStore::Part& part : taken) {
+    for (const CheckpointStore::Part& part : *taken->parts) {
         bad = part.id;
         FS_TRY_STATUS(parts.load(part.state));
     }
@@ -140,6 +171,12 @@ void ShardSeam::store(ShardId shard)
 
 void ShardSeam::stored(ShardId shard, const Result<CheckpointInfo>& info)
 {
+    if (!info.ok() && info.error().code == Errc::kUnavailable) {
+        const auto again = [this, shard] {
+            if (birthOf(shard) != nullptr) store(shard);
+        };
+        return context_.env.strand.postAfter(kRepositoryAgain, lifetime_.guard(again));
+    }
     if (!info.ok())
         return context_.fail(info.error().during("store the first state of " + nameOf(shard)));
     Birth* const birth = birthOf(shard);

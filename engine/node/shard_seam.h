@@ -11,6 +11,7 @@
 #include "engine/operator/keyed_state.h"
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -87,7 +88,15 @@ private:
         Instant lastAnnounce;
     };
 
-    // False: the state of the shard that ends is not stored yet.
+    // What the checkpoints of the shard that ends hold.
+    struct Taken {
+        Result<std::vector<CheckpointStore::Part>> parts;
+        CheckpointId bad;
+    };
+
+    // Nothing: they are being fetched.
+    std::optional<Taken> loadTaken();
+    // False: the state of the shard that ends is not stored or not here yet.
     Result<bool> takeOver(KeyedState& state, CheckpointId& bad);
     void cutSome(KeyedState& state, std::size_t entries);
     void store(ShardId shard);
@@ -107,6 +116,8 @@ private:
     FrameNo end_ = 0;  // the seam lies in front of the frame behind it, or earlier
     std::vector<Birth> births_;
     std::vector<ShardAssignment> earlier_;  // taken out of `seam_.births`
+    bool fetching_ = false;
+    std::optional<Taken> fetched_;
 };
 
 }  // namespace foreshard

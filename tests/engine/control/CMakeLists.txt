@@ -12,6 +12,7 @@ fs_add_test(tst_ownership_core SOURCES tst_ownership_core.cpp DEPENDS fs_engine_
 fs_add_test(tst_placement SOURCES tst_placement.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_plans SOURCES tst_plans.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_reshard_core SOURCES tst_reshard_core.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_repository SOURCES tst_repository.cpp DEPENDS fs_engine_control fs_engine_node fs_engine_env_sim)
 fs_add_test(tst_restore_core SOURCES tst_restore_core.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_latency_figures SOURCES tst_latency_figures.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_run_figures SOURCES tst_run_figures.cpp DEPENDS fs_engine_control_core)

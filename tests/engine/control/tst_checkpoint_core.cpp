@@ -94,6 +94,19 @@ private Q_SLOTS:
         QCOMPARE(rig.answer().id, CheckpointId{1});
     }
 
+    void otherCheckpoint_atTheSamePlaceOfAnEmptyDisk_isListed()
+    {
+        Rig rig;
+        rig.core.announced(rig.doneAt(5, 100), rig.effects);
+        rig.listAll();
+        static_cast<void>(rig.effects.take());
+        rig.setOwner(kShard, kNode, Epoch{2});
+        CheckpointDone other = rig.doneAt(6, 100);
+        other.info.crc = 7;
+        rig.core.announced(other, rig.effects);
+        QVERIFY(rig.lists());
+    }
+
     void checkpoint_whileAnotherOfTheShardIsBeingListed_waits()
     {
         Rig rig;
