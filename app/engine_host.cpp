@@ -6,6 +6,7 @@
 #include "app/predictor_model.h"
 #include "app/producer.h"
 #include "app/read_ahead.h"
+#include "app/repository_binding.h"
 #include "app/sink_binding.h"
 #include "app/source_binding.h"
 #include "app/source_guard.h"
@@ -15,6 +16,7 @@
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/posix_io.h"
 #include "engine/env/real/process_stats.h"
+#include "engine/env/repository.h"
 #include "engine/history/history_store.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/model/data_directory.h"
@@ -206,6 +208,7 @@ Status EngineHost::prepareDirectory()
     options_.control.endedWell = isSealed(*disk_, data);
     FS_TRY_STATUS(breakSeal(*disk_, data));
     sealed_ = options_.control.endedWell;
+    FS_TRY_STATUS(bindOwnRepository(*disk_, data, options_.repository, random_.next() | 1U));
     const Status bound = bindDirectory();
     // Binding wants other words than an earlier start's, but that start took nothing.
     const bool other = !bound.ok() && bound.error().code == Errc::kInvalid;
@@ -291,6 +294,7 @@ EngineOptions EngineHost::engineOptions()
     };
     const DataDirectory names = DataDirectory::names();
     control.keptFiles = {names.lock(), names.schema()};
+    if (disk_->repository() != nullptr) control.keptFiles.emplace_back(kRepositoryNote);
     if (stream_ != 0) control.keptFiles.push_back(names.sinkBinding());
     if (stream_ != 0) control.sinkUri = options_.sink.uri;
     control.sinkMode = options_.sink.mode;

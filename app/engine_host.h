@@ -34,6 +34,7 @@ struct EngineHostOptions {
     // When the operator ends the process: why it is not to be started again; empty: it is.
     std::string noRestart = "start it again";
     SinkUri sink;
+    std::string repository;         // of checkpoints; empty: none, or what the data directory has
     bool adoptSource = false;       // the source of the data directory has another name now
     std::uint32_t members = 0;      // of the control log; 0: 1, or as many as it has
     std::string membersEndpoint;    // where the others join, as processes of their own; empty: here

@@ -1,5 +1,6 @@
 #include "app/resink.h"
 
+#include "app/repository_binding.h"
 #include "app/sink_name.h"
 #include "app/source_guard.h"
 #include "engine/archive/output_replay.h"
@@ -263,6 +264,8 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     FS_TRY_STATUS(schemaOf(disk, data));
     FS_TRY(const std::shared_ptr<void> lock,
            disk.lock(data.lock()).during("use data directory " + options.data));
+    // Only then are checkpoints read.
+    if (options.fromCheckpoints) FS_TRY_STATUS(attachRepository(disk, options.data));
     FS_TRY(SinkBinding binding, bindingOf(disk, data));
     FS_TRY(const SinkUri uri, targetOf(options, binding));
     const bool apart = binding.uri.starts_with("zmq:");

@@ -1,5 +1,6 @@
 #include "app/result_rows.h"
 
+#include "app/repository_binding.h"
 #include "engine/archive/results.h"
 #include "engine/archive/verify.h"
 #include "engine/env/real/posix_disk.h"
@@ -216,6 +217,7 @@ ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
 Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQuestion& question)
 {
     PosixDisk disk;
+    FS_TRY_STATUS(attachRepository(disk, data));
     FS_TRY(const auto keyed, operatorOf(disk, data));
     const OperatorPlan plan = planOf(*keyed, question.name);
     ResultQuery query;
@@ -232,6 +234,7 @@ Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQ
 Result<std::string> checkStored(const std::string& data, const WorkWatch& watch)
 {
     PosixDisk disk;
+    FS_TRY_STATUS(attachRepository(disk, data));
     FS_TRY(const VerifyReport report, verifyDataDirectory(disk, data, watch));
     if (!report.problems.empty()) {
         const VerifyProblem& first = report.problems.front();

@@ -11,6 +11,7 @@
 #include "engine/model/policy_text.h"
 #include "engine/operator/user_operator.h"
 #include "engine/predict/torch_forecaster.h"
+#include "engine/repository/open_repository.h"
 #include "engine/sink/real/targets.h"
 #include "engine/source/row_shaper.h"
 #include "engine/source/shop_script.h"
@@ -348,6 +349,9 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     control.reserveBytes = words.diskReserve == 0 ? 0 : kReserveFileBytes;
     control.untilEnd = words.untilEnd;
     control.keepCheckpoints = words.keepCheckpoints;
+    if (!words.checkpoints.empty())
+        FS_TRY_STATUS(checkRepositoryUri(words.checkpoints).during("--checkpoints"));
+    options.repository = words.checkpoints;
     options.historyBytes = words.historyBytes;
     options.members = words.members;
     options.membersEndpoint = words.membersAt;

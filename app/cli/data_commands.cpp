@@ -4,6 +4,7 @@
 #include "app/cli/reply_output.h"
 #include "app/operator_report.h"
 #include "app/rebuilt_stream.h"
+#include "app/repository_binding.h"
 #include "app/stream_words.h"
 #include "engine/archive/archive.h"
 #include "engine/archive/locate.h"
@@ -107,6 +108,8 @@ int results(const ResultFlags& flags)
     if (const Status folder = checkDataFolder(data); !folder.ok())
         return reportError(folder.error());
     PosixDisk disk;
+    if (const Status attached = attachRepository(disk, data); !attached.ok())
+        return reportError(attached.error());
     const auto keyed = operatorOf(disk, data);
     if (!keyed.ok()) return reportError(keyed.error().during("read the results in " + data));
     ProgressLine progress("results", "bytes", errorScreen());
@@ -244,6 +247,8 @@ int verify(const std::string& data, bool json)
     if (const Status folder = checkDataFolder(data); !folder.ok())
         return reportError(folder.error());
     PosixDisk disk;
+    if (const Status attached = attachRepository(disk, data); !attached.ok())
+        return reportError(attached.error());
     ProgressLine progress("verify", "bytes", errorScreen());
     Result<VerifyReport> report = verifyDataDirectory(disk, data, progress.watch());
     progress.clear();

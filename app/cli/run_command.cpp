@@ -510,6 +510,8 @@ void addStorageOptions(CLI::App& command, RunWords& words)
         .add_option("--keep-checkpoints", words.keepCheckpoints,
                     "older checkpoints kept per shard, for `ctl restore`")
         ->check(CLI::Range(0U, 1000U));
+    addOption(command, "--checkpoints dir:PATH|jetstream:SERVERS|s3:URL", words.checkpoints,
+              "keep checkpoints there; those in --data are only a cache then");
     addOption(command, "--history-bytes BYTES", words.historyBytes,
               "size of the history of events and samples (64 MiB); 0: none");
     addOption(command, "--retain-age AGE", words.retainAge,
