@@ -44,6 +44,8 @@ std::string trouble(std::string_view endpoint)
     }
     if (!endpoint.starts_with(kTcp)) return "this is no endpoint";
     const std::string_view address = endpoint.substr(kTcp.size());
+    if (address.find(',') != std::string_view::npos)
+        return "this is not one endpoint (where a list is taken, each begins with tcp://)";
     if (address.find_first_of(";/ ") != std::string_view::npos) return "this is no address";
     const std::size_t colon = address.rfind(':');
     if (colon == std::string_view::npos || address.ends_with(']')) return "it has no port";

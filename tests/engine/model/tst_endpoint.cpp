@@ -1,4 +1,5 @@
 #include "engine/model/endpoint.h"
+#include "engine/model/endpoint_list.h"
 
 #include <QtTest>
 
@@ -56,6 +57,43 @@ private Q_SLOTS:
         QCOMPARE(status.error().code, Errc::kInvalid);
         const QString message = QString::fromStdString(status.error().message);
         QVERIFY2(message.contains(QStringLiteral(": ") + cause), qPrintable(message));
+    }
+
+    void list_isPartedWhereAnEndpointBegins_andEachIsChecked()
+    {
+        const std::vector<std::string> parts = {"tcp://a@h:1", "ipc:///a,b", "tcp://[::1]:2"};
+        QVERIFY(endpointsOf("tcp://a@h:1,ipc:///a,b, tcp://[::1]:2") == parts);
+        std::string most = "tcp://h:1";
+        for (std::size_t port = 2; port <= kEndpointsMax; ++port)
+            most += ",tcp://h:" + std::to_string(port);
+        QVERIFY(checkEndpointList("--connect", most).ok());
+        QVERIFY(!checkEndpointList("--connect", most + ",tcp://h:99").ok());
+        QVERIFY(!checkEndpoint("--listen", most).ok());
+        for (const char* text : {"", ",tcp://h:1", "tcp://h:1,", "tcp://h:1,g:2",
+                                 "tcp://h:1,tcp://g", "tcp://h:1,tcp://h:1"})
+            QVERIFY2(!checkEndpointList("--connect", text).ok(), text);
+    }
+
+    void choice_staysWhileItHears_andGoesOnAfterSilenceOrWithoutConnection()
+    {
+        EndpointChoice choice(3);
+        const auto sentTo = [&choice](Nanos at, std::size_t unconnected = 9) {
+            int taker = -1;
+            choice.offer(Instant{at.count()}, [&](std::size_t place) {
+                if (place != unconnected) taker = static_cast<int>(place);
+                return place != unconnected;
+            });
+            return taker;
+        };
+        QCOMPARE(sentTo(0s), 0);
+        choice.heard(0);
+        QCOMPARE(sentTo(60s), 0);  // nothing was asked meanwhile
+        QCOMPARE(sentTo(60'500ms), 0);
+        choice.heard(2);
+        QCOMPARE(sentTo(61s), 1);
+        QCOMPARE(sentTo(61'100ms, 1), 2);
+        QCOMPARE(sentTo(61'900ms), 2);
+        QCOMPARE(sentTo(62s), 0);
     }
 
     void path_tooLongForASocket_isRefused()
