@@ -49,7 +49,8 @@ Status CurveGuard::protectDialer(zmq::socket_t& socket, const std::string& name)
     const std::string role = nameOf(roles_.front());
     const std::string list = KeyFolder{security_.keys}.allowFile();
     for (const auto& [key, peer] : byKey_) {
-        if (peer.role != roles_.front() || (!name.empty() && peer.name != name)) continue;
+        const bool fits = std::ranges::count(roles_, peer.role) > 0;
+        if (!fits || (!name.empty() && peer.name != name)) continue;
         if (!std::exchange(dialed_, key).empty())
             return Error{Errc::kInvalid,
                          list + " has several keys of the role " + role

@@ -23,7 +23,7 @@ public:
     // `domain` comes back in each request of ZAP (rfc.zeromq.org/spec/27) for this socket.
     void protectListener(zmq::socket_t& socket, const std::string& domain) const;
     // Only the holder of the key of that name can answer; without a name, of the only one that has
-    // the role. kInvalid: there is no such key, or several.
+    // one of the roles. kInvalid: there is no such key, or several.
     Status protectDialer(zmq::socket_t& socket, const std::string& name);
 
     // `key` is in hex. Nothing: it is not allowed here now.

@@ -10,6 +10,7 @@ namespace foreshard {
 struct DoorTally {
     std::atomic<std::uint64_t> bytes{0};  // that have come since the last whole message
     std::atomic<std::size_t> keyHash{0};  // 0 before the first
+    std::atomic<bool> missed{false};  // a door that leads outwards has not reached its peer once
 };
 
 }  // namespace foreshard

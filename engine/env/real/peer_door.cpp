@@ -32,6 +32,10 @@ constexpr std::size_t kConnectionsLeast = 4;
 constexpr std::size_t kEndingMax = 4;  // that have made room, and wait for ZeroMQ to close
 constexpr int kAgainMillis = 100;
 constexpr std::chrono::milliseconds kHandshakeTime{200};
+constexpr std::chrono::milliseconds kMissedAfter{80};
+constexpr std::chrono::milliseconds kConnectAnew{250};
+constexpr std::uint32_t kCutMillis = 1'000;
+constexpr int kCutRetransmits = 2;
 // Greeting and WELCOME of CurveZMQ have 234 bytes, an ERROR 12 more: only READY gets beyond this.
 constexpr std::uint64_t kSentWhenProven = 260;
 constexpr std::uint64_t kHandshakeBytesMax = 4096;
@@ -100,6 +104,21 @@ UniqueFd connectTo(const std::string& endpoint)
     if (::connect(fd.get(), found->ai_addr, found->ai_addrlen) != 0 && errno != EINPROGRESS)
         return UniqueFd();
     return fd;
+}
+
+// All zero when the system does not tell.
+tcp_info infoOf(const UniqueFd& fd)
+{
+    tcp_info info = {};
+    socklen_t size = sizeof info;
+    ::getsockopt(fd.get(), IPPROTO_TCP, TCP_INFO, &info, &size);
+    return info;
+}
+
+void sendAtOnce(const UniqueFd& fd)
+{
+    constexpr int kOn = 1;
+    ::setsockopt(fd.get(), IPPROTO_TCP, TCP_NODELAY, &kOn, sizeof kOn);
 }
 
 bool isOfThisProcess(int fd)
@@ -208,6 +227,7 @@ void PeerDoor::stop()
 
 void PeerDoor::run()
 {
+    const bool outwards = !options_.outwards.empty();
     std::vector<pollfd> items;
     while (true) {
         items.assign({{wake_.get(), POLLIN, 0},
@@ -216,12 +236,15 @@ void PeerDoor::run()
             items.push_back({one->peer.get(), wanted(one->in.waiting, one->out.waiting), 0});
             items.push_back({one->inner.get(), wanted(one->out.waiting, one->in.waiting), 0});
         }
-        const int ready = ::poll(items.data(), items.size(), full_ ? kAgainMillis : -1);
+        const bool looksAgain = full_ || (outwards && !connections_.empty());
+        const int ready = ::poll(items.data(), items.size(), looksAgain ? kAgainMillis : -1);
         full_ = false;
         if (ready < 0) continue;  // interrupted
         if (items[0].revents != 0) return;
-        for (std::size_t i = 0; i < connections_.size(); ++i)
+        for (std::size_t i = 0; i < connections_.size(); ++i) {
             move(*connections_[i], items[2 + 2 * i].revents, items[3 + 2 * i].revents);
+            if (outwards) watchOutwards(*connections_[i]);
+        }
         dropEnded();
         if (items[1].revents != 0) acceptAll();
     }
@@ -233,6 +256,35 @@ void PeerDoor::dropEnded()
         if (one->over && options_.leaveSeat) options_.leaveSeat(one->seat);
         return one->over;
     });
+}
+
+void PeerDoor::watchOutwards(Connection& connection) const
+{
+    if (!connection.peer.valid()) {
+        connection.seat.tally->missed = true;
+        return;
+    }
+    const tcp_info info = infoOf(connection.peer);
+    if (info.tcpi_state != TCP_SYN_SENT) {
+        connection.spare = UniqueFd();
+        // The system of a program that is frozen or busy still takes what is sent.
+        if (info.tcpi_retransmits < kCutRetransmits || info.tcpi_last_data_recv < kCutMillis)
+            return;
+        // What is not sent yet must not arrive long after its sender has given it up.
+        constexpr linger kDiscard = {1, 0};
+        ::setsockopt(connection.peer.get(), SOL_SOCKET, SO_LINGER, &kDiscard, sizeof kDiscard);
+        return end(connection);
+    }
+    // The first try stays, for a peer that is far away. Nothing was written to it yet.
+    const auto now = std::chrono::steady_clock::now();
+    if (now - connection.since >= kMissedAfter) connection.seat.tally->missed = true;
+    if (infoOf(connection.spare).tcpi_state == TCP_ESTABLISHED) {
+        connection.peer = std::move(connection.spare);
+        sendAtOnce(connection.peer);
+    } else if (now - connection.tried >= kConnectAnew) {
+        connection.tried = now;
+        connection.spare = connectTo(options_.outwards);
+    }
 }
 
 bool PeerDoor::makeRoom(const std::string& origin)
@@ -286,13 +338,13 @@ void PeerDoor::add(UniqueFd accepted)
     if (!seat) return;
     UniqueFd other = outwards ? connectTo(options_.outwards) : connectInner(seat->inner);
     if (!other.valid()) {
+        if (outwards) seat->tally->missed = true;
         if (options_.leaveSeat) options_.leaveSeat(*seat);
         return;
     }
     UniqueFd& peer = outwards ? other : accepted;
     UniqueFd& inner = outwards ? accepted : other;
-    constexpr int kOn = 1;
-    ::setsockopt(peer.get(), IPPROTO_TCP, TCP_NODELAY, &kOn, sizeof kOn);
+    sendAtOnce(peer);
     if (seat->tally) seat->tally->bytes = 0;
     const std::string origin = options_.takeSeat ? originOf(peer.get()) : "";
     connections_.push_back(

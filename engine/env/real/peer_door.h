@@ -11,7 +11,9 @@
 // the place of a stranger from the address that has most, or else of one of the key that has most.
 //
 // A door may also lead outwards, for a socket that dials with CURVE: libzmq 4.3.4 takes a READY
-// that no WELCOME came before, and so would believe a listener that has no key at all.
+// that no WELCOME came before, and so would believe a listener that has no key at all. Such a
+// door does not wait for tcp, which tries ever more seldom while packets are lost: it ends a
+// connection that is cut for a second, and asks for a new one several times a second.
 #include "engine/base/result.h"
 #include "engine/env/real/door_tally.h"
 #include "engine/env/real/unique_fd.h"
@@ -78,6 +80,8 @@ private:
         std::uint64_t sent = 0;  // bytes to the peer
         Bytes opening = {};      // its first ones
         std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
+        UniqueFd spare = UniqueFd();  // outwards: a younger try, while `peer` is not answered
+        std::chrono::steady_clock::time_point tried = since;
     };
 
     void run();
@@ -88,6 +92,7 @@ private:
     void add(UniqueFd accepted);
     static void end(Connection& connection);
     void dropEnded();
+    void watchOutwards(Connection& connection) const;
     bool mayPass(Connection& connection, BytesView bytes) const;
     void move(Connection& connection, short peerEvents, short innerEvents) const;
 

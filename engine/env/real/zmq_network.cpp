@@ -4,6 +4,7 @@
 #include "engine/env/real/unique_fd.h"
 #include "engine/env/real/zmq_receiver.h"
 #include "engine/model/endpoint.h"
+#include "engine/model/endpoint_list.h"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -152,6 +153,40 @@ void proveThreads()
     all.set_value();
     threads.clear();
     if (failure) std::rethrow_exception(failure);
+}
+
+// Throws zmq::error_t, as the next one does.
+void connectDealer(ZmqReceiver::Dealer& dealer)
+{
+    constexpr int kRetryMillis = 50;
+    constexpr int kRetryMillisAtDoor = 200;  // that always answers, so ZeroMQ never slows down
+    constexpr int kRetryMillisMax = 1'000;
+    constexpr int kHeartbeatMillisAtDoor = 250;  // it knows a broken way by what is not taken
+    zmq::socket_t& socket = dealer.socket;
+    setPeerLimits(socket, PeerBounds{});
+    if (dealer.guard) socket.set(zmq::sockopt::heartbeat_ivl, kHeartbeatMillisAtDoor);
+    // Without a connection messages are dropped, not hoarded until they are out of date.
+    socket.set(zmq::sockopt::immediate, true);
+    socket.set(zmq::sockopt::reconnect_ivl, dealer.guard ? kRetryMillisAtDoor : kRetryMillis);
+    socket.set(zmq::sockopt::reconnect_ivl_max, kRetryMillisMax);
+    socket.connect(dealer.endpoint);
+}
+
+// So that a first message is not lost. Nobody waits for machines that are known to be down.
+void waitForAny(std::vector<ZmqReceiver::Dealer>& dealers)
+{
+    constexpr std::chrono::milliseconds kFirstWait{250};
+    constexpr std::chrono::milliseconds kLookAgain{5};
+    std::vector<zmq::pollitem_t> items;
+    items.reserve(dealers.size());
+    for (ZmqReceiver::Dealer& dealer : dealers)
+        items.push_back({dealer.socket.handle(), 0, ZMQ_POLLOUT, 0});
+    const auto isDown = [](const auto& dealer) { return dealer.tally && dealer.tally->missed; };
+    const auto until = std::chrono::steady_clock::now() + kFirstWait;
+    while (zmq::poll(items, kLookAgain) == 0) {
+        if (std::chrono::steady_clock::now() >= until || std::ranges::all_of(dealers, isDown))
+            return;
+    }
 }
 
 }  // namespace
@@ -356,7 +391,9 @@ Result<ZmqReceiver::Dealer> ZmqNetwork::Impl::dealerFor(const std::string& endpo
         dealer.socket.set(zmq::sockopt::ipv6, address.host.starts_with('['));
         return dealer;
     }
-    FS_TRY(dealer.guard, CurveGuard::open(security_, {role}).during(what));
+    std::vector<PeerRole> roles = {role};
+    if (role == PeerRole::kControl) roles.push_back(PeerRole::kEdge);  // it has control, too
+    FS_TRY(dealer.guard, CurveGuard::open(security_, roles).during(what));
     FS_TRY_STATUS(dealer.guard->protectDialer(dealer.socket, address.name).during(what));
     dealer.endpoint = "ipc://@" + innerName();
     dealer.tally = std::make_shared<DoorTally>();
@@ -370,27 +407,28 @@ Result<ZmqReceiver::Dealer> ZmqNetwork::Impl::dealerFor(const std::string& endpo
 Status ZmqNetwork::Impl::dial(const std::string& endpoint, const std::string& as,
                               const std::string& deliverTo, PeerRole role)
 {
-    constexpr int kRetryMillis = 50;
-    constexpr int kRetryMillisAtDoor = 200;  // that always answers, so ZeroMQ never slows down
-    constexpr int kRetryMillisMax = 1'000;
-    constexpr std::chrono::milliseconds kFirstWait{250};
-    FS_TRY_STATUS(checkEndpoint("dial", endpoint));
+    FS_TRY_STATUS(checkEndpointList("dial", endpoint));
+    const std::vector<std::string> endpoints = endpointsOf(endpoint);
     try {
-        FS_TRY(ZmqReceiver::Dealer dealer, dealerFor(endpoint, role));
-        zmq::socket_t& socket = dealer.socket;
-        setPeerLimits(socket, PeerBounds{});
-        // Without a connection messages are dropped, not hoarded until they are out of date.
-        socket.set(zmq::sockopt::immediate, true);
-        socket.set(zmq::sockopt::reconnect_ivl, dealer.guard ? kRetryMillisAtDoor : kRetryMillis);
-        socket.set(zmq::sockopt::reconnect_ivl_max, kRetryMillisMax);
-        socket.connect(dealer.endpoint);
-        zmq::pollitem_t writable{socket.handle(), 0, ZMQ_POLLOUT, 0};
-        zmq::poll(&writable, 1, kFirstWait);
-        if (const std::lock_guard lock(mutex_);
-            as.starts_with(kPeerPrefix) || names_.contains(as) || !dialed_.insert(as).second)
-            return Error{Errc::kBusy, "dial " + endpoint + ": the name " + as
-                                          + " is taken: choose another name"};
-        return receiver_->addDealer(std::move(dealer), as, deliverTo);
+        std::vector<ZmqReceiver::Dealer> dealers;
+        for (const std::string& one : endpoints) {
+            FS_TRY(ZmqReceiver::Dealer dealer, dealerFor(one, role));
+            dealer.name = as;
+            if (endpoints.size() > 1) dealer.name.append(" ").append(one);
+            dealers.push_back(std::move(dealer));
+        }
+        for (ZmqReceiver::Dealer& dealer : dealers)
+            connectDealer(dealer);
+        waitForAny(dealers);
+        {
+            const std::lock_guard lock(mutex_);
+            if (as.starts_with(kPeerPrefix) || names_.contains(as) || !dialed_.insert(as).second)
+                return Error{Errc::kBusy, "dial " + endpoint + ": the name " + as
+                                              + " is taken: choose another name"};
+            for (const ZmqReceiver::Dealer& dealer : dealers)
+                dialed_.insert(dealer.name);
+        }
+        return receiver_->addDealers(std::move(dealers), as, deliverTo);
     } catch (const zmq::error_t& error) {
         return zmqError(error, "dial", endpoint);
     }

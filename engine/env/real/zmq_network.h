@@ -64,7 +64,13 @@ public:
     // Messages to the name `as` go to whoever listens at `endpoint`; what comes back goes to
     // `deliverTo`, from `as`. Waits up to 250 ms for the peer, so that a first message is not
     // lost, and is ok without it: it is tried again every 50 ms to 1 s for ever. Messages sent
-    // while there is no connection are dropped. With keys, the peer must have one of `role`.
+    // while there is no connection are dropped. With keys, the peer must have one of `role`
+    // (kEdge counts as kControl), and one that is refused or silent is waited for 100 ms at most.
+    //
+    // `endpoint` may be a list (model/endpoint_list.h). All are connected, and the wait is for any.
+    // A message goes to one of them: to the next when that has no connection, or has left messages
+    // unanswered for a second. What comes back is from "`as` ENDPOINT", and what is sent to that
+    // name goes to this endpoint alone.
     Status dial(const std::string& endpoint, const std::string& as, const std::string& deliverTo,
                 PeerRole role = PeerRole::kControl);
 

@@ -204,11 +204,18 @@ void ZmqReceiver::removeSeat(const std::string& inner)
     });
 }
 
-Status ZmqReceiver::addDealer(Dealer dealer, const std::string& as, const std::string& deliverTo)
+Status ZmqReceiver::addDealers(std::vector<Dealer> dealers, const std::string& as,
+                               const std::string& deliverTo)
 {
-    return runOnThread([this, &dealer, &as, &deliverTo]() -> Status {
-        ports_.push_back({Kind::kDealer, as, deliverTo, std::move(dealer.socket), nullptr,
-                          std::move(dealer.guard), dealer.tally, dealer.endpoint});
+    return runOnThread([this, &dealers, &as, &deliverTo]() -> Status {
+        EndpointChoice* const list =
+            dealers.size() > 1 ? &lists_.try_emplace(as, dealers.size()).first->second : nullptr;
+        for (std::size_t place = 0; place < dealers.size(); ++place) {
+            Dealer& dealer = dealers[place];
+            ports_.push_back({Kind::kDealer, dealer.name, deliverTo, std::move(dealer.socket),
+                              nullptr, std::move(dealer.guard), dealer.tally, dealer.endpoint, list,
+                              place});
+        }
         return {};
     });
 }
@@ -326,6 +333,7 @@ bool ZmqReceiver::receiveOne(Port& port)
     }
     if (count != (port.kind == Kind::kRouter ? 2U : 1U)) return true;
     if (port.tally) port.tally->bytes = 0;
+    if (port.list != nullptr) port.list->heard(port.place);
     if (port.kind == Kind::kRouter)
         deliverFromPeer(port, bytesOf(parts[0]), parts[1]);
     else if (port.kind == Kind::kSeat)
@@ -400,20 +408,42 @@ void ZmqReceiver::giveMemoryBack()
         mallctl(what, nullptr, nullptr, nullptr, 0);
 }
 
-void ZmqReceiver::sendToDialed(Port& port, const Bytes& message)
+bool ZmqReceiver::sendToDialed(Port& port, const Bytes& message)
 {
-    if (port.guard && !port.guard->trustsDialed()) return;
+    if (port.guard && !port.guard->trustsDialed()) return false;
     const auto now = std::chrono::steady_clock::now();
-    if (port.socket.send(zmq::buffer(message), zmq::send_flags::dontwait)) port.sent = now;
-    if (!port.guard || now - port.sent < kDialAnew) return;
-    // After an error of its protocol, which anybody on the way can cause, ZeroMQ gives up for ever.
-    port.sent = now;
-    zmq_disconnect(port.socket.handle(), port.dialed.c_str());
-    port.socket.connect(port.dialed);
+    try {
+        if (port.socket.send(zmq::buffer(message), zmq::send_flags::dontwait)) {
+            port.sent = now;
+            return true;
+        }
+        if (!port.guard || now - port.sent < kDialAnew) return false;
+        // After an error of its protocol, which anybody on the way can cause, ZeroMQ gives up for
+        // ever.
+        port.sent = now;
+        zmq_disconnect(port.socket.handle(), port.dialed.c_str());
+        port.socket.connect(port.dialed);
+    } catch (const zmq::error_t&) {
+        return false;  // the same to the sender as a message lost on the way
+    }
+    return false;
+}
+
+void ZmqReceiver::sendToList(EndpointChoice& list, const Bytes& message)
+{
+    const Instant now{Nanos(std::chrono::steady_clock::now().time_since_epoch()).count()};
+    list.offer(now, [&](std::size_t place) {
+        const auto isIt = [&](const Port& port) {
+            return port.list == &list && port.place == place;
+        };
+        return sendToDialed(*std::ranges::find_if(ports_, isIt), message);
+    });
 }
 
 void ZmqReceiver::forwardNow(const std::string& to, const Bytes& message)
 {
+    if (const auto list = lists_.find(to); list != lists_.end())
+        return sendToList(list->second, message);
     const bool toPeer = to.starts_with(kPeerPrefix);
     const Bytes identity =
         toPeer ? fromHex(to.substr(0, to.find(' ')).substr(sizeof kPeerPrefix - 1)) : Bytes{};
@@ -426,8 +456,8 @@ void ZmqReceiver::forwardNow(const std::string& to, const Bytes& message)
     };
     for (Port& port : ports_) {
         if (!leadsThere(port)) continue;
+        if (!toPeer) return static_cast<void>(sendToDialed(port, message));
         try {
-            if (!toPeer) return sendToDialed(port, message);
             constexpr auto kDontWait = zmq::send_flags::dontwait;
             // Full: dropped. A router that does not know the peer throws, and the next is asked.
             if (port.guard

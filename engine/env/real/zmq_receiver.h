@@ -6,6 +6,7 @@
 #include "engine/env/real/door_tally.h"
 #include "engine/env/real/zmq_mailbox.h"
 #include "engine/env/real/zmq_network.h"
+#include "engine/model/endpoint_list.h"
 
 #include <zmq.hpp>
 
@@ -62,6 +63,7 @@ public:
         std::string endpoint;  // that it is connected to
         std::shared_ptr<CurveGuard> guard = nullptr;
         std::shared_ptr<DoorTally> tally = nullptr;
+        std::string name = {};  // of this one alone
     };
 
     ZmqReceiver(zmq::context_t& context, Lookup lookup);
@@ -77,7 +79,9 @@ public:
     Status addSeat(const KeyedDoor& door, const std::string& inner,
                    std::shared_ptr<DoorTally> tally);
     void removeSeat(const std::string& inner);
-    Status addDealer(Dealer dealer, const std::string& as, const std::string& deliverTo);
+    // Of several, one at a time gets what is sent to `as`.
+    Status addDealers(std::vector<Dealer> dealers, const std::string& as,
+                      const std::string& deliverTo);
     // Sends to a "peer:" or a dialed name; drops when 10000 or 256 MiB are already under
     // way to this thread.
     void forward(const std::string& to, SharedBytes message);
@@ -99,6 +103,8 @@ private:
         std::shared_ptr<CurveGuard> guard = nullptr;
         std::shared_ptr<DoorTally> tally = nullptr;  // with a guard
         std::string dialed = {};                     // endpoint of a dealer
+        EndpointChoice* list = nullptr;              // that a dealer belongs to,
+        std::size_t place = 0;                       // and where
         std::chrono::steady_clock::time_point sent = std::chrono::steady_clock::now();
     };
     using Work = std::function<void()>;
@@ -110,7 +116,9 @@ private:
     void drain(Port& port);
     bool receiveOne(Port& port);
     bool answerZap(zmq::socket_t& socket);
-    static void sendToDialed(Port& port, const Bytes& message);
+    // False: it was not taken.
+    static bool sendToDialed(Port& port, const Bytes& message);
+    void sendToList(EndpointChoice& list, const Bytes& message);
     void forwardNow(const std::string& to, const Bytes& message);
     void deliverToName(const std::string& name, std::string from, Bytes message);
     void deliverFromPeer(const Port& port, const Bytes& identity, zmq::message_t& body);
@@ -129,6 +137,7 @@ private:
 
     // Receiver thread only.
     zmq::socket_t wakeReceiver_;
+    std::map<std::string, EndpointChoice> lists_;  // by their dialed names
     std::vector<Port> ports_;
     bool portsChanged_ = true;
     bool running_ = true;

@@ -4,6 +4,7 @@
 #include <QTemporaryDir>
 #include <QtTest>
 
+#include <algorithm>
 #include <condition_variable>
 #include <fcntl.h>
 #include <future>
@@ -87,6 +88,7 @@ private Q_SLOTS:
     void peers_overIpc_talkBothWays();
     void peers_overTcp_carryMegabytes();
     void dialer_whenTheListenerRestarts_reconnects();
+    void list_goesOnToTheEndpointThatAnswers_andSendsNothingTwice();
     void listen_whenSomebodyAnswers_isBusyAndStaleFilesGo();
     void listen_toWhatIsNoSocket_leavesItAlone();
     void listen_withBadAddresses_saysWhy();
@@ -332,6 +334,38 @@ void ZmqNetworkTest::dialer_whenTheListenerRestarts_reconnects()
         serverStrand.stop();
     }
     strand.stop();
+}
+
+void ZmqNetworkTest::list_goesOnToTheEndpointThatAnswers_andSendsNothingTwice()
+{
+    const QTemporaryDir folder;
+    const std::string stem = "ipc://" + folder.path().toStdString() + "/";
+    StrandThread strand("test-net");
+    ZmqNetwork members;
+    ZmqNetwork client;
+    Post atMute;
+    Post atClient;
+    const auto echo = [&members](const std::string& from, Bytes message) {
+        members.send("", from, std::move(message));
+    };
+    QVERIFY(members.open("mute", strand, atMute.handler()).ok());
+    QVERIFY(members.open("echo", strand, echo).ok());
+    QVERIFY(client.open("console", strand, atClient.handler()).ok());
+    QVERIFY(members.listen(stem + "mute", "mute").ok());
+    QVERIFY(client.dial(stem + "dead," + stem + "mute," + stem + "echo", "engine", "console").ok());
+    QVERIFY(sendUntil(client, "engine", "first", atMute, 1));
+    QVERIFY(members.listen(stem + "echo", "echo").ok());
+    QVERIFY(sendUntil(client, "engine", "next", atClient, 1));
+    const std::string from = atClient.letters().front().first;
+    QCOMPARE(from, "engine " + stem + "echo");
+    client.send("", "engine", Bytes("once"));
+    client.send("", from, Bytes("last"));
+    QTRY_VERIFY(atClient.letters().back().second == "last");
+    strand.stop();
+    const auto count = [](Post& post) {
+        return std::ranges::count(post.letters(), Bytes("once"), &Letter::second);
+    };
+    QVERIFY(count(atClient) + count(atMute) == 1);
 }
 
 void ZmqNetworkTest::listen_whenSomebodyAnswers_isBusyAndStaleFilesGo()
