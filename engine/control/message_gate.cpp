@@ -6,6 +6,7 @@
 #include "engine/control/log/assignment_core.h"
 #include "engine/journal/segment_reader.h"
 #include "engine/model/peer_key.h"
+#include "engine/model/version_skew.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/senders.h"
@@ -54,8 +55,14 @@ std::optional<Message> MessageGate::admit(Instant now, const std::string& from,
     if (!speaksForItself(from, *decoded)) return refused("a message in another's name");
     if (!isPossible(now, *decoded)) return refused("a message that cannot be so");
     auto* const command = std::get_if<Command>(&*decoded);
-    if (command != nullptr && !authorize(now, from, *command, effects)) return std::nullopt;
-    return std::move(decoded).value();
+    if (command == nullptr) return std::move(decoded).value();
+    if (!authorize(now, from, *command, effects)) return std::nullopt;
+    if (command->protocol == kProtocol || onlyAsks(*command)) return std::move(decoded).value();
+    // It may mean something that this engine would miss, or miss something of what it does.
+    const Error skew{Errc::kReadOnly, skewText({.client = command->protocol})};
+    effects.send(from, foreshard::refused(view_.assignment, *command, skew));
+    return refused("a command of protocol " + std::to_string(command->protocol) + ", not "
+                   + std::to_string(kProtocol));
 }
 
 bool MessageGate::authorize(Instant now, const std::string& from, Command& command,

@@ -412,6 +412,29 @@ private Q_SLOTS:
         QCOMPARE(gate.refused(), std::uint64_t{8});
         QCOMPARE(all<Say>(rig.effects).size(), std::size_t{1});  // not one line each
     }
+
+    void gate_ofAnotherProtocol_answersQuestionsAndRefusesChanges()
+    {
+        for (const std::uint32_t protocol : {kProtocol - 1, kProtocol + 1}) {
+            Rig rig;
+            rig.startReady();
+            MessageGate gate(rig.options, rig.supervisor, rig.core->view());
+            const auto admitted = [&](CommandBody body) {
+                Command command;
+                command.id = 7;
+                command.protocol = protocol;
+                command.body = std::move(body);
+                return gate.admit(kNow, "peer:01", kOutsideDoor, encode(command), rig.effects)
+                    .has_value();
+            };
+            QVERIFY(admitted(StatusCommand{}) && admitted(LocateCommand{}));
+            QVERIFY(!admitted(StopCommand{}));
+            const auto reply = std::get<CommandReply>(all<Send>(rig.effects).back().message);
+            QVERIFY(reply.id == 7 && !reply.ok && reply.code == Errc::kReadOnly);
+            for (const std::uint32_t named : {protocol, kProtocol})
+                QVERIFY(reply.message.find("protocol " + std::to_string(named)) != Bytes::npos);
+        }
+    }
 };
 
 QTEST_GUILESS_MAIN(ControlCoreTest)
