@@ -6,6 +6,7 @@
 #include "engine/model/data_directory.h"
 #include "engine/wire/codec.h"
 
+#include <cmath>
 #include <utility>
 
 namespace foreshard {
@@ -16,6 +17,20 @@ constexpr Nanos kKeepAlive = 500ms;
 constexpr Nanos kLostAfter = 2s;
 constexpr Nanos kAskAnewEvery = 300ms;
 constexpr std::size_t kRepliesMax = 1024;
+constexpr Nanos kRecent = 1s;
+
+// A member of a cluster that was held up passes on what others have passed on long before.
+bool isBehind(const ClusterSnapshot& snapshot, const ClusterSnapshot& latest)
+{
+    constexpr double kInexactMs = 500;
+    if (snapshot.dataDirectory != latest.dataDirectory) return false;
+    if (snapshot.raft.term != latest.raft.term)
+        return !snapshot.machines.empty() && snapshot.raft.term < latest.raft.term;
+    const auto startOf = [](const ClusterSnapshot& one) {
+        return static_cast<double>(one.wallMs) - one.uptimeSeconds * 1000;
+    };
+    return snapshot.seq < latest.seq && std::abs(startOf(snapshot) - startOf(latest)) <= kInexactMs;
+}
 
 }  // namespace
 
@@ -82,14 +97,33 @@ void NetworkLink::ask(std::uint64_t has)
     network_->send(kName, to_, encode(follow));
 }
 
+bool NetworkLink::isRecent() const { return latest_ && strand_->now() - latestAt_ < kRecent; }
+
+void NetworkLink::takeWhole(ClusterSnapshot snapshot)
+{
+    if (!hasSoundTimes(snapshot) || (isRecent() && isBehind(snapshot, *latest_))) return;
+    // Started again: its files tell of the time before.
+    if (latest_
+        && (snapshot.seq < latest_->seq || snapshot.dataDirectory != latest_->dataDirectory)) {
+        askedPast_ = false;
+        directoryHere_.clear();
+    }
+    latest_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
+    latestAt_ = strand_->now();
+    // What a cluster calls its directory is no path.
+    if (own_ && latest_->machines.empty() && !std::exchange(askedPast_, true))
+        reader_.post([this, directory = latest_->dataDirectory] { readPast(directory); });
+}
+
 void NetworkLink::takeChange(SnapshotChange change)
 {
-    const std::uint64_t seq = change.now.seq;
-    if (latest_ && seq <= latest_->seq) return;  // late, or twice
+    // Late, or twice. When only such ones come, they are of another leader, which counts anew.
+    if (isRecent() && change.now.seq <= latest_->seq) return;
     auto next = latest_ ? changed(*latest_, std::move(change)) : std::nullopt;
     if (next) {
         if (!hasSoundTimes(*next)) return;
         latest_ = std::make_shared<const ClusterSnapshot>(*std::move(next));
+        latestAt_ = strand_->now();
         return;
     }
     // The one in between was lost.
@@ -108,17 +142,7 @@ void NetworkLink::onMessage(const Bytes& message)
         lastHeard_ = strand_->now();
         heard_ = true;
         if (auto* snapshot = std::get_if<ClusterSnapshot>(&*decoded)) {
-            if (!hasSoundTimes(*snapshot)) return;
-            // Started again: its files tell of the time before.
-            if (latest_
-                && (snapshot->seq < latest_->seq
-                    || snapshot->dataDirectory != latest_->dataDirectory)) {
-                askedPast_ = false;
-                directoryHere_.clear();
-            }
-            latest_ = std::make_shared<const ClusterSnapshot>(std::move(*snapshot));
-            if (own_ && !std::exchange(askedPast_, true))
-                reader_.post([this, directory = latest_->dataDirectory] { readPast(directory); });
+            takeWhole(std::move(*snapshot));
         } else if (auto* change = std::get_if<SnapshotChange>(&*decoded)) {
             takeChange(std::move(*change));
         } else if (auto* reply = std::get_if<CommandReply>(&*decoded)) {

@@ -19,7 +19,8 @@ class NetworkLink final : public ui::EngineLink {
 public:
     // Over the network of an engine in this process; `network` outlives the link.
     static Result<std::unique_ptr<NetworkLink>> embedded(ZmqNetwork& network);
-    // Over a socket of its own; the engine may come and go. `keys`: see WireSecurity.
+    // Over a socket of its own; the engine may come and go. `endpoint` may be a list
+    // (model/endpoint_list.h); a command goes to one of them, once. `keys`: see WireSecurity.
     static Result<std::unique_ptr<NetworkLink>> remote(const std::string& endpoint, bool readOnly,
                                                        const std::string& keys = {});
     ~NetworkLink() override;
@@ -40,7 +41,9 @@ private:
     NetworkLink(std::string description, std::string to, bool readOnly);
     Status open(ZmqNetwork& network);
     void onMessage(const Bytes& message);
-    // Both REQUIRE: mutex_ is locked.
+    // These four REQUIRE: mutex_ is locked.
+    bool isRecent() const;
+    void takeWhole(ClusterSnapshot snapshot);
     void takeChange(SnapshotChange change);
     void ask(std::uint64_t has);
     void keepAlive();
@@ -55,6 +58,7 @@ private:
     mutable std::mutex mutex_;  // guards all below but the strand
     std::function<void()> wake_;
     std::shared_ptr<const ClusterSnapshot> latest_;
+    Instant latestAt_;
     std::optional<Instant> askedAnew_;  // for a whole snapshot, because a change did not fit
     std::vector<CommandReply> replies_;
     std::uint64_t nextId_ = 1;

@@ -1,8 +1,10 @@
 #include "app/producer.h"
 
 #include "engine/env/real/system_random.h"
+#include "engine/model/endpoint_list.h"
 #include "engine/wire/codec.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -25,6 +27,7 @@ Result<std::unique_ptr<Producer>> Producer::dial(ZmqNetwork& network, const std:
 {
     std::unique_ptr<Producer> producer(new Producer(network));
     Producer* const self = producer.get();
+    self->severalWays_ = endpointsOf(endpoint).size() > 1;
     FS_TRY_STATUS(network.open(
         kProducer, self->strand_,
         [self](const std::string&, const Bytes& message) { self->onMessage(message); }));
@@ -88,8 +91,10 @@ void Producer::pump()
         {
             const std::lock_guard lock(mutex_);
             chunk = core_.next(strand_.now());
+            if (!chunk) return;
+            repeated_ = repeated_ || chunk->n <= newestSent_;
+            newestSent_ = std::max(newestSent_, chunk->n);
         }
-        if (!chunk) return;
         network_.send(kProducer, kEngine, encode(*std::move(chunk)));
     }
 }
@@ -126,9 +131,12 @@ Status Producer::waitUntilDurable(std::chrono::milliseconds patience)
 void Producer::leave()
 {
     std::unique_lock lock(mutex_);
+    const Produce farewell = core_.farewell();
+    // A member that was left behind may still pass a copy on, and an engine that had forgotten this
+    // producer would take it again.
+    if (severalWays_ && repeated_) return;
     // On the strand, so that no chunk follows it.
-    strand_.post(
-        [this, last = encode(core_.farewell())] { network_.send(kProducer, kEngine, last); });
+    strand_.post([this, last = encode(farewell)] { network_.send(kProducer, kEngine, last); });
     changed_.wait_for(lock, kFarewellPatience,
                       [this, before = answers_] { return answers_ > before; });
 }

@@ -21,8 +21,8 @@ public:
     // How long a record waits for others before it is sent.
     static constexpr Nanos kLinger = 1ms;
 
-    // `network` outlives it; one producer at a time. An engine need not be there yet. kInvalid: the
-    // endpoint.
+    // `network` outlives it; one producer at a time. An engine need not be there yet. `endpoint`
+    // may be a list (model/endpoint_list.h). kInvalid: the endpoint.
     static Result<std::unique_ptr<Producer>> dial(ZmqNetwork& network, const std::string& endpoint);
     ~Producer();
     Producer(const Producer&) = delete;
@@ -47,11 +47,14 @@ private:
     void onMessage(const Bytes& message);
 
     ZmqNetwork& network_;
-    mutable std::mutex mutex_;  // guards the four below
+    mutable std::mutex mutex_;  // guards the six below
     std::condition_variable changed_;
     ProducerCore core_;
     bool lingers_ = false;  // a pump() is to come for what was added last
     std::uint64_t answers_ = 0;
+    std::uint64_t newestSent_ = 0;  // of the chunks
+    bool repeated_ = false;         // one was sent twice
+    bool severalWays_ = false;      // to the engine; set before the strand has work
     StrandThread strand_;  // ends first
 };
 

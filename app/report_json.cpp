@@ -1,11 +1,13 @@
 #include "app/report_json.h"
 
+#include "app/machine_report.h"
 #include "app/operator_report.h"
 #include "app/plan_report.h"
 #include "app/source_report.h"
 #include "app/text_line.h"
 #include "engine/model/plain_text.h"
 #include "engine/model/policy_text.h"
+#include "engine/model/version_skew.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -137,6 +139,9 @@ Json nodeJson(const NodeSnapshot& node)
             {"net_bytes", node.netBytes},
             {"last_heard_ms", node.lastHeardMs},
             {"cordoned", node.cordoned},
+            {"host", node.place.host},
+            {"zone", node.place.zone},
+            {"speed", shareOf(node.speed)},
             {"shards", node.shards}};
 }
 
@@ -267,6 +272,8 @@ Json fullJson(const ClusterSnapshot& s)
     json["nodes"] = Json::array();
     for (const NodeSnapshot& node : s.nodes)
         json["nodes"].push_back(nodeJson(node));
+    json["machines"] = machinesJson(s);
+    json["protocol"] = protocolMeant(s.protocol);
     json["raft"] = raftJson(s.raft);
     json["plans"] = plansJson(s);
     json["planner"] = nameOf(s.balance);
@@ -354,10 +361,10 @@ std::string nodeLines(const ClusterSnapshot& s)
             waiting += shareOf(shard.waiting);
             backMs = std::max(backMs, shard.recoveryEstimateMs);
         }
-        out += line("%5u %-9s %6u %6.3g %% %6.3g %% %7.2f s %7lld ms %11u%s\n", node.id.value,
+        out += line("%5u %-9s %6u %6.3g %% %6.3g %% %7.2f s %7lld ms %11u%s%s\n", node.id.value,
                     nameOf(node.state), node.shards, percentOf(node.cpu), percentOf(node.load),
                     waiting, static_cast<long long>(backMs), node.incarnation,
-                    node.cordoned ? "  cordoned" : "");
+                    placeText(node).c_str(), node.cordoned ? "  cordoned" : "");
     }
     return out;
 }
@@ -504,7 +511,8 @@ std::string statusText(const ClusterSnapshot& s)
            + " (for --expect-version)\npredictor: " + s.predictor.gate + scoreText(s.predictor)
            + "\nintervals: " + textOf(s.policy) + promiseText(s) + "\nplanner: " + nameOf(s.balance)
            + openProposal(s) + sourceLines(s.source) + sinkLine(s.sink) + "\n" + operatorLines(s)
-           + "\n" + nodeLines(s) + "\n" + shardLines(s);
+           + (s.machines.empty() ? "" : "\n" + machinesTable(s)) + "\n" + nodeLines(s) + "\n"
+           + shardLines(s);
 }
 
 std::string statusPartText(const ClusterSnapshot& s, const std::string& part)

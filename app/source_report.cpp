@@ -62,6 +62,7 @@ Json sourceJson(const SourceSnapshot& source)
             {"rejects", rejectsJson(source)},
             {"problem", source.problem},
             {"note", source.note},
+            {"acknowledgement", source.acknowledgement},
             {"waiting_for", source.sight.waitingFor},
             {"unit", source.sight.unit},
             {"lag", source.sight.lag},
@@ -76,6 +77,7 @@ std::string sourceLines(const SourceSnapshot& source)
     std::string text = "\nsource: " + printable(source.uri);
     if (sight.partCount > 0)
         text += ", " + std::to_string(sight.lag) + ' ' + printable(sight.unit) + " behind";
+    if (!source.acknowledgement.empty()) text += "\n  " + printable(source.acknowledgement);
     std::vector<SourcePart> parts = sight.parts;
     std::stable_sort(parts.begin(), parts.end(),
                      [](const auto& a, const auto& b) { return lagOf(a) > lagOf(b); });

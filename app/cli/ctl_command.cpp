@@ -1,24 +1,17 @@
 // `foreshard ctl`: asks and tells a running engine.
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
+#include "app/cli/ctl_client.h"
 #include "app/cli/reply_output.h"
-#include "app/cli/silence_advice.h"
 #include "app/plan_report.h"
 #include "app/report_json.h"
 #include "app/run_options.h"
-#include "engine/env/real/strand_thread.h"
-#include "engine/env/real/zmq_network.h"
-#include "engine/model/endpoint.h"
 #include "engine/model/policy_text.h"
-#include "engine/wire/codec.h"
 
 #include <algorithm>
 #include <chrono>
-#include <cmath>
-#include <condition_variable>
 #include <cstdio>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <thread>
 #include <vector>
@@ -49,139 +42,15 @@ struct CtlFlags {
     LocateCommand locate;
 };
 
-// What a question costs at most. A command that changes something is sent once, when the engine has
-// been heard; while it is carried out the engine is asked for signs of life.
-constexpr auto kSilenceMax = std::chrono::seconds(5);
-constexpr auto kProbeEvery = std::chrono::milliseconds(500);
-constexpr auto kCommandMax = std::chrono::minutes(10);
-
-// One question over one connection.
-class CtlClient {
-public:
-    explicit CtlClient(const CtlFlags& flags) : endpoint_(flags.endpoint), network_(flags.security)
-    {
-    }
-    ~CtlClient()
-    {
-        network_.close("ctl");
-        strand_.stop();
-    }
-    CtlClient(const CtlClient&) = delete;
-    CtlClient& operator=(const CtlClient&) = delete;
-
-    Result<Message> ask(const Command& command)
-    {
-        FS_TRY_STATUS(network_.open("ctl", strand_,
-                                    [this](const std::string&, const Bytes& m) { onMessage(m); }));
-        FS_TRY_STATUS(network_.dial(endpoint_, "engine", "ctl"));
-        std::unique_lock<std::mutex> lock(mutex_);
-        heardAt_ = Clock::now();
-        while (!snapshot_) {
-            if (Clock::now() - heardAt_ > kSilenceMax) return silenceAt(endpoint_);
-            probe(lock, [this] { return snapshot_.has_value(); });
-        }
-        if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
-        const Asked asked{snapshot_->raft.term, startOf(*snapshot_)};
-        send(command);
-        return waitForReply(lock, asked);
-    }
-
-private:
-    using Clock = std::chrono::steady_clock;
-    // Whoever was sent the command.
-    struct Asked {
-        std::uint64_t term = 0;  // of the control log
-        double start = 0;        // of the engine, in ms since 1970
-    };
-
-    static double startOf(const ClusterSnapshot& snapshot)
-    {
-        return static_cast<double>(snapshot.wallMs) - snapshot.uptimeSeconds * 1000;
-    }
-    // Null: it is there, and will answer.
-    const char* whyGone(const Asked& asked) const
-    {
-        constexpr double kInexactMs = 500;
-        if (snapshot_->raft.term != asked.term) return "another member leads the control log";
-        const bool over = snapshot_->state == EngineState::kDone;
-        const bool another = std::abs(startOf(*snapshot_) - asked.start) > kInexactMs;
-        return another && !over ? "the engine was started again" : nullptr;
-    }
-
-    void send(const Command& command) { network_.send("ctl", "engine", encode(command)); }
-
-    template <class Done>
-    void probe(std::unique_lock<std::mutex>& lock, Done done)
-    {
-        waiting_.at(0, 0);
-        Command status;
-        status.body = StatusCommand{};
-        send(status);
-        heard_.wait_for(lock, kProbeEvery, done);
-    }
-
-    Result<Message> waitForReply(std::unique_lock<std::mutex>& lock, const Asked& asked)
-    {
-        const Clock::time_point sent = Clock::now();
-        const auto answered = [this] { return reply_.has_value(); };
-        heard_.wait_for(lock, kProbeEvery, answered);
-        while (!reply_) {
-            const bool silent = Clock::now() - heardAt_ > kSilenceMax;
-            if (silent || Clock::now() - sent > kCommandMax) {
-                return Error{Errc::kUnavailable,
-                             "ask " + endpoint_ + ": the command is not answered"
-                                 + (silent ? ": the engine ended or hangs" : " within 10 minutes")
-                                 + ": it may be carried out or not: look with `foreshard ctl "
-                                   "--connect " + endpoint_ + " status`"};
-            }
-            if (const char* const gone = whyGone(asked)) {
-                heard_.wait_for(lock, kProbeEvery, answered);
-                if (reply_) break;
-                return Error{Errc::kUnavailable,
-                             "ask " + endpoint_ + ": " + gone
-                                 + " since: the command may be carried out or not: look with "
-                                   "`foreshard ctl --connect "
-                                 + endpoint_ + " plans`"};
-            }
-            probe(lock, answered);
-        }
-        return Message{*reply_};
-    }
-
-    void onMessage(const Bytes& message)
-    {
-        Result<Message> decoded = decode(message);
-        if (!decoded.ok()) return;
-        const std::lock_guard<std::mutex> lock(mutex_);
-        heardAt_ = Clock::now();
-        if (auto* snapshot = std::get_if<ClusterSnapshot>(&*decoded))
-            snapshot_ = std::move(*snapshot);
-        if (auto* reply = std::get_if<CommandReply>(&*decoded)) reply_ = std::move(*reply);
-        heard_.notify_all();
-    }
-
-    std::string endpoint_;
-    ProgressLine waiting_{"ctl", "", errorScreen()};  // e.g. for a restore
-    std::mutex mutex_;                                // guards the next four
-    std::condition_variable heard_;
-    Clock::time_point heardAt_;
-    std::optional<ClusterSnapshot> snapshot_;
-    std::optional<CommandReply> reply_;
-    StrandThread strand_{"fs-ctl"};
-    ZmqNetwork network_;
-};
-
 Result<Message> ask(const CtlFlags& flags, CommandBody body)
 {
-    FS_TRY_STATUS(checkEndpoint("--connect", flags.endpoint));
     Command command;
     command.id = 1;
     command.dryRun = flags.dryRun;
     command.expectVersion = flags.expectVersion;
     command.actor = "ctl";
     command.body = std::move(body);
-    CtlClient client(flags);
-    return client.ask(command);
+    return askEngine(flags.endpoint, flags.security, command);
 }
 
 int show(const CtlFlags& flags, const std::string& part)
@@ -190,6 +59,7 @@ int show(const CtlFlags& flags, const std::string& part)
     if (!answer.ok()) return reportError(answer.error());
     auto* snapshot = std::get_if<ClusterSnapshot>(&*answer);
     if (snapshot == nullptr) return 1;
+    saySkew(*snapshot);
     if (!flags.json && onTerminal()) makePrintable(*snapshot);
     if (part.empty()) return printOut(flags.json ? statusJson(*snapshot) : statusText(*snapshot));
     return printOut(flags.json ? statusPartJson(*snapshot, part) : statusPartText(*snapshot, part));
@@ -540,7 +410,8 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     CLI::App* ctl = app.add_subcommand("ctl", "ask and tell a running engine");
     ctl->require_subcommand(1);
     ctl->fallthrough();
-    addOption(*ctl, "--connect ENDPOINT", flags->endpoint, "endpoint the engine listens at")
+    addOption(*ctl, "--connect ENDPOINT", flags->endpoint,
+              "endpoint the engine listens at; of a cluster several, with commas between them")
         ->required();
     addDialOptions(*ctl, flags->security);
     ctl->add_flag("--json", flags->json, "one JSON document");

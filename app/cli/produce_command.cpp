@@ -194,7 +194,8 @@ void addProduceCommand(CLI::App& app, int& exitCode)
     const auto flags = std::make_shared<ProduceFlags>();
     CLI::App* command =
         app.add_subcommand("produce", "push the lines of a file into `run --source zmq:ENDPOINT`");
-    addOption(*command, "--to zmq:ENDPOINT", flags->to, "where an engine has its --source")
+    addOption(*command, "--to zmq:ENDPOINT", flags->to,
+              "where an engine has its --source; of a cluster several, with commas between them")
         ->required();
     addDialOptions(*command, flags->security);
     command->add_option("--rate", flags->rate, "lines per second; 0: as fast as they are taken")

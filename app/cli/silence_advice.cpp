@@ -1,12 +1,50 @@
 #include "app/cli/silence_advice.h"
 
 #include "engine/env/real/endpoint_probe.h"
+#include "engine/model/endpoint_list.h"
+
+#include <future>
 
 namespace foreshard {
+namespace {
+
+const char* wordsOf(Listener listener)
+{
+    switch (listener) {
+        case Listener::kSilent:
+            return " is frozen or busy";
+        case Listener::kPeer:
+            return " listens and says nothing";
+        case Listener::kOther:
+            return " ends the connection";
+        case Listener::kNobody:
+            break;
+    }
+    return " is not reached";
+}
+
+Error silenceOfAll(const std::vector<std::string>& endpoints)
+{
+    std::vector<std::future<Listener>> listeners;
+    listeners.reserve(endpoints.size());
+    for (const std::string& endpoint : endpoints)
+        listeners.push_back(std::async(listenerAt, endpoint));
+    std::string seen;
+    for (std::size_t i = 0; i < endpoints.size(); ++i)
+        seen.append(i == 0 ? "" : ", ").append(endpoints[i]).append(wordsOf(listeners[i].get()));
+    return {Errc::kUnavailable,
+            "ask the cluster: no member answers (" + seen
+                + "): most members are down or cut off, so that none leads, or a key is not "
+                  "allowed on one side: start them again, and look at what they print"};
+}
+
+}  // namespace
 
 // A stopped program still has its socket: the system accepts connections for it.
 Error silenceAt(const std::string& endpoint)
 {
+    if (const auto endpoints = endpointsOf(endpoint); endpoints.size() > 1)
+        return silenceOfAll(endpoints);
     const std::string asked = "ask " + endpoint + ": ";
     switch (listenerAt(endpoint)) {
         case Listener::kSilent:

@@ -6,7 +6,7 @@
 
 namespace foreshard {
 
-// Looks who listens there, for two seconds at most.
+// Looks who listens there, for two seconds at most. `endpoint` may be a list.
 Error silenceAt(const std::string& endpoint);
 
 }  // namespace foreshard

@@ -12,7 +12,7 @@
 #include "app/stream_trial.h"
 #include "engine/base/check.h"
 #include "engine/env/real/last_words.h"
-#include "engine/model/endpoint.h"
+#include "engine/model/endpoint_list.h"
 #include "engine/model/plain_text.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/engine_bridge.h"
@@ -177,7 +177,7 @@ Status openBackend(const ui::SavedCluster& cluster, const QString& keys, Backend
     if (cluster.kind == ui::ClusterKind::kDemo || cluster.kind == ui::ClusterKind::kStream)
         return startInside(cluster, backend);
     if (cluster.kind == ui::ClusterKind::kConnect) {
-        FS_TRY_STATUS(checkEndpoint("--connect", where));
+        FS_TRY_STATUS(checkEndpointList("--connect", where));
         FS_TRY(backend.link, NetworkLink::remote(where, cluster.mode == ui::ClusterMode::kReadOnly,
                                                  keys.toStdString()));
         return {};

@@ -82,6 +82,36 @@ private Q_SLOTS:
         rig.send(changeOf(snapshotOf(4), snapshotOf(5)));
         QTRY_COMPARE(rig.seen(), std::uint64_t{5});
     }
+
+    void newLeader_whoseFirstSnapshotIsLost_isFollowed()
+    {
+        Rig rig;
+        rig.send(snapshotOf(5'000));
+        QTRY_COMPARE(rig.seen(), std::uint64_t{5'000});
+        const auto askedAgain = [&rig, before = rig.asked.load()] {
+            rig.send(changeOf(snapshotOf(1), snapshotOf(2)));
+            return rig.asked > before;
+        };
+        QTRY_VERIFY(askedAgain());
+        rig.send(snapshotOf(3));
+        QTRY_COMPARE(rig.seen(), std::uint64_t{3});
+    }
+
+    void snapshotOfAFormerLeader_thatComesLate_isNotShown()
+    {
+        Rig rig;
+        for (const auto& [term, seq] : {std::pair{2U, 3U}, {1U, 5'000U}, {2U, 2U}}) {
+            ClusterSnapshot snapshot = snapshotOf(seq);
+            snapshot.raft.term = term;
+            snapshot.machines.resize(3);
+            rig.send(std::move(snapshot));
+        }
+        rig.send(CommandReply{});
+        QVERIFY(QTest::qWaitFor([&rig, came = false]() mutable {
+            return came = came || !rig.link->takeReplies().empty();
+        }));
+        QCOMPARE(rig.seen(), std::uint64_t{3});
+    }
 };
 
 QTEST_GUILESS_MAIN(NetworkLinkTest)

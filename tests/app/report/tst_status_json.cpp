@@ -1,4 +1,6 @@
+#include "app/machine_report.h"
 #include "app/report_json.h"
+#include "tests/support/machines.h"
 
 #include <QJsonDocument>
 #include <QtTest>
@@ -28,6 +30,26 @@ private Q_SLOTS:
         QVERIFY(caughtUp(snapshot));
         snapshot.sink.pendingBytes = 1;
         QVERIFY(!caughtUp(snapshot));
+    }
+
+    void machines_areListed_andWhatTheySayIsEscaped()
+    {
+        ClusterSnapshot snapshot;
+        for (std::uint32_t i = 0; i < 2; ++i)
+            snapshot.nodes.push_back({.id = NodeId{i}, .speed = kOneNode / 2});
+        QVERIFY(machinesTable(snapshot).empty());
+        spreadOverMachines(snapshot);
+        snapshot.machines[0].version = "\x1b[2J";
+        const QString text = QString::fromStdString(statusText(snapshot));
+        for (const char* part :
+             {"NOT HEARD for 12.4 s", "on shop-2 (rack-2), speed 0.50", "2.9.10"})
+            QVERIFY2(text.contains(QLatin1String(part)), qPrintable(text));
+        QVERIFY(!text.contains(u'\x1b'));
+        const auto json = QJsonDocument::fromJson(QByteArray::fromStdString(statusJson(snapshot)));
+        QVERIFY(json[u"machines"][0][u"leads"].toBool());
+        QCOMPARE(json[u"machines"][1][u"last_heard_ms"].toInt(), 12'400);
+        QCOMPARE(json[u"nodes"][1][u"zone"].toString(), QStringLiteral("rack-2"));
+        QVERIFY(!json[u"source"][u"acknowledgement"].toString().isEmpty());
     }
 };
 

@@ -1,0 +1,199 @@
+#include "app/cli/ctl_client.h"
+
+#include "app/cli/commands.h"
+#include "app/cli/silence_advice.h"
+#include "engine/control/command_reply.h"
+#include "engine/env/real/strand_thread.h"
+#include "engine/model/endpoint_list.h"
+#include "engine/model/version_skew.h"
+#include "engine/wire/codec.h"
+
+#include <chrono>
+#include <cmath>
+#include <condition_variable>
+#include <mutex>
+#include <optional>
+
+namespace foreshard {
+namespace {
+
+// What a question costs at most. A command that changes something is sent once, when the engine has
+// been heard; while it is carried out the engine is asked for signs of life.
+constexpr auto kSilenceMax = std::chrono::seconds(5);
+constexpr auto kProbeEvery = std::chrono::milliseconds(500);
+constexpr auto kCommandMax = std::chrono::minutes(10);
+// A member that is cut off from the leader is asked for a second before the next one is.
+constexpr auto kSilenceOfMember = std::chrono::milliseconds(1'500);
+// Two signs of life are missing: an answer may have been lost with them.
+constexpr auto kGap = std::chrono::milliseconds(1'250);
+
+std::string skewOf(const ClusterSnapshot& snapshot)
+{
+    return skewText({.engine = protocolMeant(snapshot.protocol)});
+}
+
+// One question over one connection: of a list, that of the member that is heard first. Only its
+// signs of life say that the answer can still come.
+class CtlClient {
+public:
+    CtlClient(std::string endpoint, const WireSecurity& security)
+        : endpoint_(std::move(endpoint)),
+          others_(endpointsOf(endpoint_).size() - 1),
+          network_(security)
+    {
+    }
+    ~CtlClient()
+    {
+        network_.close("ctl");
+        strand_.stop();
+    }
+    CtlClient(const CtlClient&) = delete;
+    CtlClient& operator=(const CtlClient&) = delete;
+
+    Result<Message> ask(const Command& command)
+    {
+        FS_TRY_STATUS(
+            network_.open("ctl", strand_,
+                          [this](const std::string& from, const Bytes& m) { onMessage(from, m); }));
+        FS_TRY_STATUS(network_.dial(endpoint_, kEngine, "ctl"));
+        std::unique_lock<std::mutex> lock(mutex_);
+        heardAt_ = Clock::now();
+        const auto patience = kSilenceMax + static_cast<int>(others_) * kSilenceOfMember;
+        while (!snapshot_) {
+            if (Clock::now() - heardAt_ > patience) return silenceAt(endpoint_);
+            probe(lock, [this] { return snapshot_.has_value(); });
+        }
+        if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
+        // An older engine might not even know the command, and so could not refuse it.
+        if (isSkewed(snapshot_->protocol) && !onlyAsks(command)) return Message{refusal(command)};
+        saySkew(*snapshot_);
+        const Asked asked{snapshot_->raft.term, startOf(*snapshot_)};
+        send(command);
+        return waitForReply(lock, asked);
+    }
+
+private:
+    using Clock = std::chrono::steady_clock;
+    static constexpr const char* kEngine = "engine";
+    // Whoever was sent the command.
+    struct Asked {
+        std::uint64_t term = 0;  // of the control log
+        double start = 0;        // of the engine, in ms since 1970
+    };
+
+    static double startOf(const ClusterSnapshot& snapshot)
+    {
+        return static_cast<double>(snapshot.wallMs) - snapshot.uptimeSeconds * 1000;
+    }
+    // Null: it is there, and will answer.
+    const char* whyGone(const Asked& asked) const
+    {
+        constexpr double kInexactMs = 500;
+        if (snapshot_->raft.term != asked.term) return "another member leads the control log";
+        const bool over = snapshot_->state == EngineState::kDone;
+        const bool another = std::abs(startOf(*snapshot_) - asked.start) > kInexactMs;
+        if (another && !over) return "the engine was started again";
+        const bool passedOn = others_ > 0 || !snapshot_->machines.empty();
+        const bool lost = passedOn && gapEnded_ && Clock::now() - *gapEnded_ > kSilenceMax;
+        return lost ? "the way to the leader was broken" : nullptr;
+    }
+
+    CommandReply refusal(const Command& command) const
+    {
+        CommandReply reply;
+        reply.id = command.id;
+        reply.ok = false;
+        reply.code = Errc::kReadOnly;
+        reply.message = skewOf(*snapshot_);
+        reply.version = snapshot_->raft.commit;
+        return reply;
+    }
+
+    void send(const Command& command) { network_.send("ctl", member_, encode(command)); }
+
+    template <class Done>
+    void probe(std::unique_lock<std::mutex>& lock, Done done)
+    {
+        waiting_.at(0, 0);
+        Command status;
+        status.body = StatusCommand{};
+        send(status);
+        heard_.wait_for(lock, kProbeEvery, done);
+    }
+
+    Result<Message> waitForReply(std::unique_lock<std::mutex>& lock, const Asked& asked)
+    {
+        const Clock::time_point sent = Clock::now();
+        const auto answered = [this] { return reply_.has_value(); };
+        heard_.wait_for(lock, kProbeEvery, answered);
+        while (!reply_) {
+            const bool silent = Clock::now() - heardAt_ > kSilenceMax;
+            if (silent || Clock::now() - sent > kCommandMax) {
+                const char* const cause = others_ > 0
+                                              ? ": the member it was sent to has fallen silent"
+                                              : ": the engine ended or hangs";
+                return Error{Errc::kUnavailable,
+                             "ask " + endpoint_ + ": the command is not answered"
+                                 + (silent ? cause : " within 10 minutes")
+                                 + ": it may be carried out or not: look with `foreshard ctl "
+                                   "--connect " + endpoint_ + " status`"};
+            }
+            if (const char* const gone = whyGone(asked)) {
+                heard_.wait_for(lock, kProbeEvery, answered);
+                if (reply_) break;
+                return Error{Errc::kUnavailable,
+                             "ask " + endpoint_ + ": " + gone
+                                 + " since: the command may be carried out or not: look with "
+                                   "`foreshard ctl --connect "
+                                 + endpoint_ + " plans`"};
+            }
+            probe(lock, answered);
+        }
+        return Message{*reply_};
+    }
+
+    void onMessage(const std::string& from, const Bytes& message)
+    {
+        Result<Message> decoded = decode(message);
+        if (!decoded.ok()) return;
+        const std::lock_guard<std::mutex> lock(mutex_);
+        if (snapshot_ && from != member_) return;
+        if (snapshot_ && Clock::now() - heardAt_ > kGap) gapEnded_ = Clock::now();
+        heardAt_ = Clock::now();
+        if (auto* snapshot = std::get_if<ClusterSnapshot>(&*decoded)) {
+            snapshot_ = std::move(*snapshot);
+            member_ = from;
+        }
+        if (auto* reply = std::get_if<CommandReply>(&*decoded)) reply_ = std::move(*reply);
+        heard_.notify_all();
+    }
+
+    std::string endpoint_;
+    std::size_t others_;                              // in the list, beside the first
+    ProgressLine waiting_{"ctl", "", errorScreen()};  // e.g. for a restore
+    std::mutex mutex_;                                // guards the next six
+    std::condition_variable heard_;
+    std::string member_ = kEngine;
+    Clock::time_point heardAt_;
+    std::optional<Clock::time_point> gapEnded_;
+    std::optional<ClusterSnapshot> snapshot_;
+    std::optional<CommandReply> reply_;
+    StrandThread strand_{"fs-ctl"};
+    ZmqNetwork network_;
+};
+
+}  // namespace
+
+Result<Message> askEngine(const std::string& endpoint, const WireSecurity& security,
+                          const Command& command)
+{
+    FS_TRY_STATUS(checkEndpointList("--connect", endpoint));
+    return CtlClient(endpoint, security).ask(command);
+}
+
+void saySkew(const ClusterSnapshot& snapshot)
+{
+    if (isSkewed(snapshot.protocol)) say(skewOf(snapshot), Tone::kWarning);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,82 @@
+#include "app/machine_report.h"
+
+#include "app/text_line.h"
+#include "engine/model/machine_silence.h"
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <vector>
+
+namespace foreshard {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using Row = std::array<std::string, 8>;
+
+std::string cell(const std::string& text) { return text.empty() ? "-" : printable(text); }
+
+std::string stateOf(const MachineSnapshot& machine, double uptimeSeconds)
+{
+    if (machine.leads) return "leads";
+    const bool silent = isSilent(machine, uptimeSeconds);
+    if (machine.lastHeardMs < 0) return silent ? "NOT HEARD by this leader" : "not heard yet";
+    if (silent)
+        return line("NOT HEARD for %.1f s", static_cast<double>(machine.lastHeardMs) / 1000);
+    return "heard " + std::to_string(machine.lastHeardMs) + " ms ago";
+}
+
+}  // namespace
+
+Json machinesJson(const ClusterSnapshot& snapshot)
+{
+    Json machines = Json::array();
+    for (const MachineSnapshot& machine : snapshot.machines) {
+        machines.push_back({{"name", machine.name},
+                            {"address", machine.address},
+                            {"host", machine.place.host},
+                            {"zone", machine.place.zone},
+                            {"roles", machine.roles},
+                            {"version", machine.version},
+                            {"protocol", machine.protocol},
+                            {"last_heard_ms", machine.lastHeardMs},
+                            {"leads", machine.leads}});
+    }
+    return machines;
+}
+
+std::string machinesTable(const ClusterSnapshot& snapshot)
+{
+    if (snapshot.machines.empty()) return {};
+    std::vector<Row> rows = {
+        {"machine", "address", "host", "zone", "roles", "version", "protocol", "state"}};
+    for (const MachineSnapshot& one : snapshot.machines) {
+        rows.push_back({cell(one.name), cell(one.address), cell(one.place.host),
+                        cell(one.place.zone), cell(one.roles), cell(one.version),
+                        one.protocol == 0 ? "-" : std::to_string(one.protocol),
+                        stateOf(one, snapshot.uptimeSeconds)});
+    }
+    std::array<std::size_t, std::tuple_size_v<Row>> widths{};
+    for (const Row& row : rows)
+        for (std::size_t i = 0; i < row.size(); ++i)
+            widths[i] = std::max(widths[i], row[i].size());
+    std::string table;
+    for (const Row& row : rows) {
+        for (std::size_t i = 0; i + 1 < row.size(); ++i)
+            table.append(row[i]).append(widths[i] - row[i].size() + 2, ' ');
+        table.append(row.back()).append("\n");
+    }
+    return table;
+}
+
+std::string placeText(const NodeSnapshot& node)
+{
+    if (node.place.host.empty()) return {};
+    std::string text = "  on " + printable(node.place.host);
+    if (!node.place.zone.empty()) text += " (" + printable(node.place.zone) + ")";
+    if (node.speed > 0) text += line(", speed %.2f", static_cast<double>(node.speed) / kOneNode);
+    return text;
+}
+
+}  // namespace foreshard
