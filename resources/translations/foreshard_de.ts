@@ -301,6 +301,27 @@
     <message><source>◌ connecting to %1</source><translation>◌ verbindet mit %1</translation></message>
     <message><source>Answer</source><translation>Antwort</translation></message>
     <message><source>Copy</source><translation>Kopieren</translation></message>
+    <message><source>leads</source><translation>führt</translation></message>
+    <message><source>✕ not heard</source><translation>✕ nicht zu hören</translation></message>
+    <message><source>not heard yet</source><translation>noch nicht gehört</translation></message>
+    <message><source>✕ not heard for %1</source><translation>✕ seit %1 nicht zu hören</translation></message>
+    <message><source>is heard</source><translation>ist zu hören</translation></message>
+    <message><source>Machines</source><translation>Maschinen</translation></message>
+    <message><source>Machine</source><translation>Maschine</translation></message>
+    <message><source>Roles</source><translation>Rollen</translation></message>
+    <message><source>Address</source><translation>Adresse</translation></message>
+    <message><source>Host</source><translation>Host</translation></message>
+    <message><source>Zone</source><translation>Zone</translation></message>
+    <message><source>Version, protocol</source><translation>Version, Protokoll</translation></message>
+    <message><source>Machines of the cluster</source><translation>Maschinen des Clusters</translation></message>
+    <message><source>Acknowledgement: %1</source><translation>Bestätigung: %1</translation></message>
+    <message><source>machine %1 is not heard</source><translation>Maschine %1 ist nicht zu hören</translation></message>
+    <message><source>%1 machines are not heard</source><translation>%1 Maschinen sind nicht zu hören</translation></message>
+    <message><source>It is down or cut off from the leader. The cluster goes on while most members of its log are there: look at the machine and its network.</source><translation>Sie ist ausgefallen oder vom Leader abgeschnitten. Der Cluster läuft weiter, solange die meisten Mitglieder seines Logs da sind: die Maschine und ihr Netz prüfen.</translation></message>
+    <message><source>Upgrade the console.</source><translation>Bitte die Konsole aktualisieren.</translation></message>
+    <message><source>Use a console of the engine's version until it is upgraded.</source><translation>Bis die Engine aktualisiert ist, eine Konsole ihrer Version verwenden.</translation></message>
+    <message><source>Read-only: this console speaks protocol %1, the engine protocol %2. %3</source><translation>Nur lesen: diese Konsole spricht Protokoll %1, die Engine Protokoll %2. %3</translation></message>
+    <message><source>Of a cluster several members, with commas between them: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</source><translation>Bei einem Cluster mehrere Mitglieder, durch Kommas getrennt: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</translation></message>
     <message><source>Shard map</source><translation>Shard-Karte</translation></message>
     <message><source>Shard map, as the log makes it</source><translation>Shard-Karte, wie das Log sie ergibt</translation></message>
     <message><source>1 move done</source><translation>1 Umzug fertig</translation></message>
@@ -1361,6 +1382,7 @@
     <message><source>not over after %1: look at `shards`</source><translation>nach %1 nicht vorbei: die Shards ansehen</translation></message>
     <message><source>not sent: a past moment is shown: go back to live and look again</source><translation>nicht gesendet: gezeigt ist ein früherer Moment: zurück zu live und neu ansehen</translation></message>
     <message><source>not sent: the command queue is full: try again in a moment</source><translation>nicht gesendet: die Befehlsschlange ist voll: gleich wiederholen</translation></message>
+    <message><source>not sent: the engine speaks another protocol: use a console of its version</source><translation>nicht gesendet: die Engine spricht ein anderes Protokoll: eine Konsole ihrer Version verwenden</translation></message>
     <message><source>not sent: the engine does not answer: wait until the link is back</source><translation>nicht gesendet: die Engine antwortet nicht: warten, bis die Verbindung wieder da ist</translation></message>
     <message><source>nothing is lost</source><translation>nichts ging verloren</translation></message>
     <message><source>off</source><translation>aus</translation></message>

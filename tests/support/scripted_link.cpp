@@ -417,6 +417,7 @@ void ScriptedLink::publish()
                            seq_ / 450};
     snapshot->boxBytes = 3'000'000 + records_ * 4;
     snapshot->diskFreeBytes = 48'000'000'000;
+    if (edit_) edit_(*snapshot);
     latest_ = std::move(snapshot);
 }
 

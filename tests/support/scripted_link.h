@@ -45,6 +45,8 @@ public:
     }
     // Another member leads the control log.
     void elect() { ++term_; }
+    // Is applied to each of the following snapshots.
+    void setEdit(std::function<void(ClusterSnapshot&)> edit) { edit_ = std::move(edit); }
     // Wakes the listener without anything new.
     void wake();
 
@@ -127,6 +129,7 @@ private:
     LinkState state_ = LinkState::kConnected;
     std::string description_ = "embedded engine";
     std::function<void()> listener_;
+    std::function<void(ClusterSnapshot&)> edit_;
     std::shared_ptr<const ClusterSnapshot> latest_;
     std::vector<Command> sent_;
     std::vector<CommandReply> replies_;

@@ -4,6 +4,7 @@
 #include "app/stream_preview.h"
 #include "tests/support/console_bench.h"
 #include "tests/support/held_rehearsal.h"
+#include "tests/support/machines.h"
 #include "tests/support/scripted_link.h"
 #include "ui/board/board_view.h"
 #include "ui/bridge/alert_watch.h"
@@ -92,6 +93,7 @@ public:
         shootPages();
         shootActs();
         shootClusters();
+        shootMachines();
         shootOperators();
         shootStreamDialog();
     }
@@ -360,6 +362,22 @@ private:
             QTest::qWait(100);
         }
         window.grab().save(QDir(directory_).filePath(prefix_ + QStringLiteral("-clusters.png")));
+    }
+
+    void shootMachines()
+    {
+        for (const char* view : {"raft", "board", "streams"}) {
+            shot(QStringLiteral("machines-") + QLatin1String(view),
+                 [view](MainWindow& window, ScriptedLink& link, EngineBridge&) {
+                     link.setEdit(spreadOverMachines);
+                     window.showView(QLatin1String(view));
+                     link.advance(500);
+                 });
+        }
+        shot(QStringLiteral("skew"), [](MainWindow&, ScriptedLink& link, EngineBridge&) {
+            link.setEdit([](ClusterSnapshot& snapshot) { ++snapshot.protocol; });
+            link.advance(500);
+        });
     }
 
     void shootSheets()

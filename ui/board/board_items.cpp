@@ -96,6 +96,19 @@ double paintQuantity(QPainter& painter, const QRectF& rect, const QString& text,
 
 // ---------------------------------------------------------------------------------- column
 
+namespace {
+
+// "b, rack-2"; empty for a node of the engine's own process.
+QString placeText(const NodePlace& place)
+{
+    constexpr int kNameMax = 40;
+    const QString host = plainText(place.host, kNameMax);
+    if (host.isEmpty() || place.zone.empty()) return host;
+    return host + QStringLiteral(", ") + plainText(place.zone, kNameMax);
+}
+
+}  // namespace
+
 void NodeColumnItem::show(const NodeSnapshot& node)
 {
     const bool changes = node.state != node_.state || node.cordoned != node_.cordoned;
@@ -149,8 +162,17 @@ void NodeColumnItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, Q
     const double nameWidth = QFontMetricsF(style_.title).horizontalAdvance(name);
     painter->setFont(style_.label);
     painter->setPen(t.textSoft);
-    painter->drawText(line.adjusted(nameWidth + 8, 0, 0, 0), Qt::AlignLeft | Qt::AlignVCenter,
-                      node_.shards == 1 ? tr("1 shard") : tr("%1 shards").arg(node_.shards));
+    const QRectF beside = line.adjusted(nameWidth + 8, 0, 0, 0);
+    QString words = node_.shards == 1 ? tr("1 shard") : tr("%1 shards").arg(node_.shards);
+    if (const QString place = placeText(node_.place); !place.isEmpty()) {
+        // Where there is no room for both, the cards tell how many they are.
+        const QFontMetricsF metrics(style_.label);
+        const double room = beside.width() - metrics.horizontalAdvance(stateText()) - 8;
+        words = place + QStringLiteral(" \u00B7 ") + words;
+        if (metrics.horizontalAdvance(words) > room)
+            words = metrics.elidedText(place, Qt::ElideRight, room);
+    }
+    painter->drawText(beside, Qt::AlignLeft | Qt::AlignVCenter, words);
     painter->setPen(dead ? t.failed : t.textSoft);
     if (style_.live()) {
         painter->drawText(line, Qt::AlignRight | Qt::AlignVCenter, stateText());
@@ -181,7 +203,9 @@ QString NodeColumnItem::stateText() const
 
 QString NodeColumnItem::spokenText() const
 {
-    const QString head = nodeName(node_.id) + QStringLiteral(", ") + stateText();
+    QStringList words{nodeName(node_.id), placeText(node_.place), stateText()};
+    words.removeAll(QString());
+    const QString head = words.join(QStringLiteral(", "));
     if (!style_.live()) return head;
     return tr("%1, load %2, forecast %3, cpu %4")
         .arg(head, formatPercent(node_.load), formatPercent(node_.predicted),

@@ -375,7 +375,7 @@ void BoardView::showPreview(const QString& text, bool possible)
         line += tr("   Enter: move   Space: gather   Esc: leave");
     } else if (showsTable()) {
         line = tr("T: back to the board");
-    } else if (bridge_.readOnly()) {
+    } else if (bridge_.readOnly() || (bridge_.newest() && isSkewed(bridge_.newest()->protocol))) {
         line = tr("Read-only. Arrows: walk   T: table");
     } else if (!bridge_.takesCommands()) {
         line = bridge_.rewound() ? tr("A past moment: nothing can be changed in it.   Arrows: walk")

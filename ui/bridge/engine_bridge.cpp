@@ -72,6 +72,7 @@ void EngineBridge::takeSnapshot()
     if (!latest || latest == newest_) return;
     const bool replaced = newest_ && newest_->dataDirectory != latest->dataDirectory;
     if (replaced) history_.clear();
+    const bool wasSkewed = newest_ && isSkewed(newest_->protocol);
     newest_ = std::move(latest);
     sinceNewest_.start();
     ++snapshotsSeen_;
@@ -89,6 +90,7 @@ void EngineBridge::takeSnapshot()
     history_.addBefore(before);
     if (sight_ != EngineSight::kLive) history_.addWithoutSamples(*newest_);
     if (!paused_) showNow(newest_);
+    if (isSkewed(newest_->protocol) != wasSkewed) Q_EMIT linkChanged();
     if (!replaced) return;
     clearSelection();
     setPaused(false);
@@ -204,6 +206,11 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, Sending 
     if (failed && !asks)
         return refuse(Errc::kUnavailable,
                       "not sent: the engine has failed: start it again, and it goes on");
+    if (newest_ && isSkewed(newest_->protocol) && !asks) {
+        if (how.preview) return 0;
+        return refuse(Errc::kReadOnly,
+                      "not sent: the engine speaks another protocol: use a console of its version");
+    }
     if (rewound_ && !how.preview && !asks)
         return refuse(Errc::kStale,
                       "not sent: a past moment is shown: go back to live and look again");

@@ -5,6 +5,7 @@
 // Qt thread only, but for the link's wake-up. The link must outlive the bridge.
 #include "engine/model/command.h"
 #include "engine/model/snapshot.h"
+#include "engine/model/version_skew.h"
 #include "ui/bridge/command_ledger.h"
 #include "ui/bridge/condition.h"
 #include "ui/bridge/engine_link.h"
@@ -50,11 +51,13 @@ public:
 
     LinkState linkState() const { return linkState_; }
     QString linkDescription() const { return linkDescription_; }
-    // Can something be changed now? Not while nobody hears it, nor from a picture of the past.
+    // Can something be changed now? Not while nobody hears it, nor from a picture of the past,
+    // nor in an engine of another protocol.
     bool takesCommands() const
     {
         return !readOnly_ && !rewound_ && linkState_ != LinkState::kLost
-               && (!newest_ || newest_->state != EngineState::kFailed);
+               && (!newest_
+                   || (newest_->state != EngineState::kFailed && !isSkewed(newest_->protocol)));
     }
     bool readOnly() const { return readOnly_; }
     void setReadOnly(bool readOnly) { readOnly_ = readOnly; }

@@ -1,5 +1,6 @@
 #include "ui/bridge/health.h"
 
+#include "engine/model/machine_silence.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -50,6 +51,25 @@ void addFailures(const ClusterSnapshot& snapshot, const HealthLimits& limits,
             tr("%1 of disk left").arg(formatBytes(snapshot.diskFreeBytes)), {.page = eventsPage()},
             {"disk", tr("Buffer boxes and checkpoints need room; the engine stops before "
                         "the disk is full. Free some space, or keep less with --retain.")}));
+}
+
+void addMachines(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
+{
+    constexpr int kNameMax = 40;
+    const auto silent = [&snapshot](const MachineSnapshot& machine) {
+        return isSilent(machine, snapshot.uptimeSeconds);
+    };
+    const auto count = std::ranges::count_if(snapshot.machines, silent);
+    if (count == 0) return;
+    const QString first =
+        plainText(std::ranges::find_if(snapshot.machines, silent)->name, kNameMax);
+    parts.push_back(
+        failure(count == 1 ? tr("machine %1 is not heard").arg(first)
+                           : tr("%1 machines are not heard").arg(count),
+                {.page = QStringLiteral("raft")},
+                {"machine", tr("It is down or cut off from the leader. The cluster goes "
+                               "on while most members of its log are there: look at "
+                               "the machine and its network.")}));
 }
 
 // Those that are down, and up.
@@ -191,6 +211,7 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
 {
     std::vector<HealthPart> parts;
     addFailures(snapshot, limits, parts);
+    addMachines(snapshot, parts);
     addNodes(snapshot, limits, parts);
     addShards(snapshot, parts);
     addLate(snapshot, parts);

@@ -199,6 +199,7 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     };
     const auto moved = std::count_if(history.moves().begin(), history.moves().end(), later);
     then->movesDone -= std::min(then->movesDone, static_cast<std::uint64_t>(moved));
+    then->machines.clear();  // who led and who was heard is not remembered
     addPlans(history, *then);
     addRaft(*total, *then);
     addOperators(*total, *then);

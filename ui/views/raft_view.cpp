@@ -4,6 +4,7 @@
 #include "ui/models/raft_member_model.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/views/machine_panel.h"
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/plain_table.h"
 #include "ui/widgets/shard_lanes.h"
@@ -25,6 +26,7 @@ namespace {
 
 constexpr int kMapFrom = 1200;      // pixels of the page; below, the log needs them all
 constexpr int kOneLineFrom = 1080;  // pixels of the log
+constexpr int kStripFrom = 480;     // pixels of the page's height that the machines leave
 
 // The newest change of the log that names `shard`.
 QString changedBy(const std::deque<AssignmentEntry>& entries, ShardId shard, WallMillis until)
@@ -72,7 +74,8 @@ RaftView::RaftView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
       members_(new RaftMemberModel{this}),
       log_(new RaftLogModel{this}),
       map_(new TextRowsModel{{tr("Shard"), tr("Node"), tr("Epoch"), tr("Index")}, this}),
-      strip_(new TermStrip{theme, this})
+      strip_(new TermStrip{theme, this}),
+      machines_(new MachinePanel{theme, this})
 {
     auto* content = new QWidget{this};
     auto* column = new QVBoxLayout{content};
@@ -84,6 +87,7 @@ RaftView::RaftView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     top->addWidget(buildNumbers(), 6);
     top->addWidget(buildMembers(), 5);
     column->addLayout(top);
+    column->addWidget(machines_);
     column->addWidget(strip_);
     auto* below = new QHBoxLayout;
     below->setSpacing(space::kBetweenCards);
@@ -254,7 +258,13 @@ void RaftView::refresh()
                                                            : unknownText());
     numbers_[kCommit]->setText(formatCount(raft.commit));
     numbers_[kApplied]->setText(formatCount(raft.applied));
-    sentence_->setText(membershipText(raft));
+    // What is advised for one member is about one process.
+    const bool fits = snapshot->machines.empty() || raft.members.size() > 1;
+    sentence_->setText(fits ? membershipText(raft) : QString());
+    machines_->observe(*snapshot, bridge_.live());
+    const int taken = machines_->isHidden() ? 0 : machines_->sizeHint().height();
+    strip_->setVisible(taken == 0 || height() - taken >= kStripFrom);
+    owners_->setVisible(height() - taken >= ShardLanes::kPageHeightMin);
     showMap(*snapshot);
     const int waiting = log_->waiting();
     logTitle_->setText(waiting == 0

@@ -1,6 +1,7 @@
 #pragma once
 // The Raft page: who keeps the control log (term, leader, commit, applied, members), when terms
-// changed, its changes of the shard map in words, and the map that they make.
+// changed, its changes of the shard map in words, and the map that they make; of a
+// cluster also its machines.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
@@ -14,6 +15,7 @@ class QTableView;
 
 namespace foreshard::ui {
 
+class MachinePanel;
 class RaftLogModel;
 class RaftMemberModel;
 class TermStrip;
@@ -56,6 +58,7 @@ private:
     RaftLogModel* log_;
     TextRowsModel* map_;
     TermStrip* strip_;
+    MachinePanel* machines_;
     std::array<QLabel*, kNumbers> numbers_{};
     QLabel* sentence_ = nullptr;
     QLabel* membersTitle_ = nullptr;

@@ -33,6 +33,16 @@ StatusMessageBar::Standing proposalOf(const ClusterSnapshot& snapshot)
             false, QObject::tr("Show the proposal")};
 }
 
+QString skewSentence(std::uint32_t engine)
+{
+    const QString step =
+        kProtocol < engine
+            ? QObject::tr("Upgrade the console.")
+            : QObject::tr("Use a console of the engine's version until it is upgraded.");
+    return QObject::tr("Read-only: this console speaks protocol %1, the engine protocol %2. %3")
+        .arg(QString::number(kProtocol), QString::number(engine), step);
+}
+
 }  // namespace
 
 StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
@@ -70,6 +80,8 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
             // The header has room for its beginning only, and the next step is at its end.
             if (bridge.snapshot()->state == EngineState::kFailed)
                 return {engineText(bridge.snapshot()->failure), true};
+            if (isSkewed(bridge.snapshot()->protocol))
+                return {skewSentence(protocolMeant(bridge.snapshot()->protocol))};
             return proposalOf(*bridge.snapshot());
         case EngineSight::kEnded:
         case EngineSight::kRecorded:

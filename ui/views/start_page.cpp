@@ -88,6 +88,9 @@ void StartPage::buildForm(QLayout* column)
     auto* form = new QFormLayout;
     where_ = new QLineEdit(this);
     where_->setPlaceholderText(tr("ipc:///tmp/orders.sock or tcp://127.0.0.1:7000"));
+    where_->setToolTip(
+        tr("Of a cluster several members, with commas between them: "
+           "tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400"));
     name_ = new QLineEdit(this);
     name_->setPlaceholderText(tr("as you call it"));
     mode_ = new QComboBox(this);

@@ -57,6 +57,14 @@ QString lineOf(const RejectNote& note)
         .arg(formatCount(note.line), engineText(rejectReasonText(note.reason)));
 }
 
+QLabel* makeSentence(QWidget* parent)
+{
+    auto* label = new QLabel(parent);
+    label->setTextFormat(Qt::PlainText);
+    label->setWordWrap(true);
+    return label;
+}
+
 }  // namespace
 
 StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
@@ -76,9 +84,9 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     streams->setSpacing(space::kBetweenCards);
     streams->addWidget(source_, 1);
     streams->addWidget(sink_, 1);
-    rejectsHead_ = new QLabel(page);
-    rejectsHead_->setTextFormat(Qt::PlainText);
-    rejectsHead_->setWordWrap(true);
+    acknowledgement_ = makeSentence(page);
+    acknowledgement_->hide();
+    rejectsHead_ = makeSentence(page);
     rejects_ = new TextRowsModel({tr("Why"), tr("Rows"), tr("First and newest"), tr("Text")}, this);
     rejects_->setNumberColumns({1});
     table_ = makePlainTable(rejects_, tr("Lines that are no records"), page);
@@ -96,6 +104,7 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
                                space::kAroundPanel);
     column->setSpacing(space::kBetweenCards);
     column->addLayout(streams);
+    column->addWidget(acknowledgement_);
     progress_ = new QBoxLayout(QBoxLayout::LeftToRight);
     progress_->setSpacing(space::kBetweenCards);
     progress_->addWidget(partsTable_, 3);
@@ -163,6 +172,10 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
              .arg(formatOffset(source.startOffset), formatOffset(source.nextOffset)),
          source.note.empty() ? unknownText() : engineText(source.note),
          formatCount(snapshot.deadLetters)});
+    constexpr int kSentenceMax = 800;
+    acknowledgement_->setText(
+        tr("Acknowledgement: %1").arg(engineText(source.acknowledgement, kSentenceMax)));
+    acknowledgement_->setVisible(!source.acknowledgement.empty());
 }
 
 void StreamsView::showSink(const ClusterSnapshot& snapshot)

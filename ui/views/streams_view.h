@@ -41,6 +41,7 @@ private:
     QStackedWidget* pages_ = nullptr;
     FigureList* source_ = nullptr;
     FigureList* sink_ = nullptr;
+    QLabel* acknowledgement_ = nullptr;
     TextRowsModel* parts_ = nullptr;
     QBoxLayout* progress_ = nullptr;  // the parts and the rate
     QTableView* partsTable_ = nullptr;

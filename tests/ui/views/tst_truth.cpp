@@ -1,4 +1,5 @@
 // What the console says when an engine ends, falls silent, comes back, or is another one.
+#include "tests/support/machines.h"
 #include "tests/support/scripted_link.h"
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
@@ -247,6 +248,39 @@ private Q_SLOTS:
         QVERIFY(scores.back().checkpoints > 0 && scores.back().awayMs > 0);
         stage.window.showView(u"forecast"_s);
         QTRY_VERIFY(showsText(stage.window, u"; before: "_s));
+    }
+
+    void engineOfAnotherProtocol_isOnlyLookedAt_untilItIsUpgraded()
+    {
+        Stage stage;
+        stage.link.engine.setEdit([](ClusterSnapshot& snapshot) { ++snapshot.protocol; });
+        stage.run(5);
+        QVERIFY(!stage.bridge.takesCommands());
+        QCOMPARE(stage.bridge.send(StopCommand{}, {}), std::uint64_t{0});
+        QVERIFY(stage.link.engine.sent().empty());
+        stage.window.messages().forget();
+        QTRY_VERIFY(showsText(stage.window, u"the engine protocol %1"_s.arg(kProtocol + 1)));
+        stage.link.engine.setEdit({});
+        stage.run(5);
+        QVERIFY(stage.bridge.takesCommands());
+    }
+
+    void machinesOfACluster_areShown_andOneThatIsNotHeardIsNamed()
+    {
+        Stage stage;
+        const auto tables = stage.window.findChildren<QTableView*>();
+        const auto machines =
+            std::ranges::find(tables, u"Machines of the cluster"_s, &QTableView::accessibleName);
+        QVERIFY(machines != tables.end());
+        stage.window.showView(u"raft"_s);
+        QVERIFY(!(*machines)->isVisible());
+        stage.link.engine.setEdit(spreadOverMachines);
+        stage.run(5);
+        QVERIFY((*machines)->isVisible());
+        QCOMPARE((*machines)->model()->rowCount(), 4);
+        QCOMPARE(healthOf(*stage.bridge.newest()).front().text, u"machine m4 is not heard"_s);
+        stage.window.showView(u"streams"_s);
+        QVERIFY(showsText(stage.window, u"JetStream 2.9.10"_s));
     }
 
     void correlation_offersRecentKeys_andRebuilds()
