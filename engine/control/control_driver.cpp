@@ -6,7 +6,7 @@
 #include "engine/control/repository_keeper.h"
 #include "engine/model/data_directory.h"
 #include "engine/model/end_words.h"
-#include "engine/wire/codec.h"
+#include "engine/wire/cluster_codec.h"
 #include "engine/wire/senders.h"
 
 #include <algorithm>
@@ -206,7 +206,7 @@ void ControlDriver::nodeGone(NodeId node)
 void ControlDriver::turnedAway(const std::string& text)
 {
     if (gate_) gate_->turnedAway();
-    note(EventSeverity::kWarning, EventKind::kRefused, text);
+    if (!text.empty()) note(EventSeverity::kWarning, EventKind::kRefused, text);
 }
 
 void ControlDriver::take(const std::string& from, const std::string& to, const Bytes& bytes)
@@ -394,7 +394,11 @@ ClusterSnapshot ControlDriver::snapshot()
     engine.balance = core_->balancer().mode();
     ClusterSnapshot built =
         core_->snapshots().build(now, env_.strand.wallNow(), engine, log_->log().view());
-    if (options_.machines) built.machines = options_.machines();
+    if (!options_.machines) return built;
+    built.machines = options_.machines();
+    // By it a client knows the engine again, whichever machine leads.
+    const Result<Roster> roster = decodeRoster(core_->view().state.roster);
+    if (roster.ok()) built.dataDirectory = "cluster " + std::to_string(roster->cluster);
     return built;
 }
 

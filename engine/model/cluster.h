@@ -64,6 +64,10 @@ struct Roster {
     // The flags of the engine, as in a file for `run --config`. Machines with kControl alone get
     // it.
     Bytes settings;
+    std::string checkpoints;  // the repository
+    std::string replica;      // of the buffer boxes; empty: they have one copy
+    bool localAck = false;    // the source is acknowledged before the replica has a record
+    Bytes sinkSecret;         // by which a sink in another process knows every edge
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 
@@ -123,7 +127,7 @@ struct LeaveAsked {
     std::string name;
 };
 struct InviteAsked {
-    std::string key;
+    std::string key;  // empty: all invitations end
     MachineRoles roles = 0;
     std::int64_t validMs = 0;
 };

@@ -35,6 +35,10 @@ FS_MESSAGE(Roster)
     FS_DETAIL(nextMember, NextMember);
     FS_DETAIL(etcd, Etcd);
     FS_DETAIL(settings, Settings);
+    FS_DETAIL(checkpoints, Checkpoints);
+    FS_DETAIL(replica, Replica);
+    FS_DETAIL(localAck, LocalAck);
+    FS_DETAIL(sinkSecret, SinkSecret);
 }
 
 FS_DESCRIBE(NodeLife)

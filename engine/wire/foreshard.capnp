@@ -1228,6 +1228,10 @@ struct Roster {
   nextMember @4 :UInt32;
   etcd @5 :Text;
   settings @6 :Data;
+  checkpoints @7 :Text;
+  replica @8 :Text;
+  localAck @9 :Bool;
+  sinkSecret @10 :Data;
 }
 
 struct NodeLife {

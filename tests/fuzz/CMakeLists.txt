@@ -3,7 +3,7 @@ add_library(fs_fuzz_targets STATIC fuzz_target.cpp mutator.cpp store_targets.cpp
     wire_targets.cpp)
 target_link_libraries(fs_fuzz_targets
     PUBLIC fs_engine_wire
-    PRIVATE fs_common fs_engine_archive fs_engine_box fs_engine_checkpoint fs_engine_control_log fs_engine_correlation
+    PRIVATE fs_common fs_engine_archive fs_engine_box fs_engine_checkpoint fs_engine_cluster fs_engine_control_log fs_engine_correlation
         fs_engine_source fs_engine_node fs_engine_predict CLI11::CLI11)
 
 add_executable(fuzz_corpus fuzz_corpus.cpp)

@@ -4,8 +4,10 @@
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/record_codec.h"
+#include "engine/wire/senders.h"
 #include "tests/engine/wire/described.h"
 #include "tests/fuzz/fuzz_target.h"
+#include "tests/support/door_rig.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -166,6 +168,43 @@ std::vector<Bytes> diskRecordSeeds()
             opened(encodeControlSnapshot(controlSnapshot()))};
 }
 
+// Whatever a node's machine sends, it is heard under no other name than that node's or a viewer's.
+void runMachines(BytesView input)
+{
+    test::DoorRig rig;
+    rig.greet("one");
+    rig.assign(NodeId{0}, ShardId{0});
+    for (const char* sender : {"token", "one"}) {
+        rig.comes(sender, sealedFrom(input));
+        for (const test::DoorRig::Sent& sent : rig.sent) {
+            const std::optional<PeerKey> key = provenKey(sent.from);
+            FS_CHECK(sent.from == kMachinesDoor || sent.from == "node/0"
+                     || (key && key->role == PeerRole::kViewer && key->name == "one"));
+        }
+    }
+    rig.comes("voter", sealedFrom(input));
+    checkStable(sealedFrom(input), decodeMachineMessage, encodeMachineMessage);
+}
+
+std::vector<Bytes> machineSeeds()
+{
+    using test::DoorRig;
+    const NodeLife life{DoorRig::kTerm, 1};
+    const Roster roster = DoorRig::roster();
+    Hello hello;
+    hello.process = 1;
+    hello.marks.resize(1);
+    std::vector<Bytes> seeds;
+    for (const MachineBody& body :
+         std::vector<MachineBody>{hello, Welcome{{}, {}, 0, 1, life, {NodeJob{}}, {roster}},
+                                  Carried{"node/0", "edge", life, encode(Applied{})},
+                                  Carried{"peer:01", kOutsideDoor, {}, encode(Command{})},
+                                  Carried{"raft/1", "raft/0", {}, encodeRaftMessage({})},
+                                  RosterAsked{1, JoinAsked{roster.machines.back()}}})
+        seeds.push_back(opened(encodeMachineMessage({kProtocol, DoorRig::kCluster, body})));
+    return seeds;
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> wireTargets()
@@ -176,6 +215,7 @@ std::vector<FuzzTarget> wireTargets()
              return std::vector<Bytes>{seal(5, "payload"), Bytes()};
          }},
         {"message", runMessage, messageSeeds},
+        {"machines", runMachines, machineSeeds},
         {"frame", runFrame, frameSeeds},
         {"disk-record", runDiskRecord, diskRecordSeeds},
         {"records", walk, [] { return std::vector<Bytes>{packedRecords()}; }},

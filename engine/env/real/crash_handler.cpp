@@ -155,6 +155,15 @@ void CrashHandler::watchThisThread(WitnessSlot* slot)
 
 void CrashHandler::stopRestarting() { stopping = true; }
 
+void CrashHandler::startAnew()
+{
+    RestartPlan plan = *planInForce.load();
+    // The counter is of crashes in a row: it is the last variable.
+    plan.environment.erase(plan.environment.end() - 2);
+    startAgain(plan);
+    ::_exit(1);
+}
+
 void CrashHandler::endHung(WitnessSlot& slot)
 {
     slot.mark.store(WitnessSlot::kHung);

@@ -24,6 +24,9 @@ public:
     static void watchThisThread(WitnessSlot* slot);
     // Somebody has asked for the end: from now on a crash ends the program for good.
     static void stopRestarting();
+    // Starts the program again in place, however often; ends it with code 1 when that fails.
+    // REQUIRES: install().
+    [[noreturn]] static void startAnew();
     // The operator of `slot` does not come back: marks it, and starts the program again or ends it.
     [[noreturn]] static void endHung(WitnessSlot& slot);
 };

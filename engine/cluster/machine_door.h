@@ -1,0 +1,132 @@
+#pragma once
+// MachineDoor joins the parts of an engine that run on several machines. It is the Network of those
+// that are on this one, under the same names as in one process: what is for a part elsewhere it
+// carries there, and what comes it lets in if the sender's machine has the role for it. Clients and
+// producers may come to any machine; the door passes them on to the leader.
+//
+// Every machine dials every one with kControl, and says Hello ten times a second. Frames go back
+// the way that Hello came, Raft by the sender's own connection, so that it never waits behind them.
+//
+// Lives on the strand of its Env; Network and NodePort may be called on any.
+#include "engine/cluster/edge_clock.h"
+#include "engine/cluster/machine_table.h"
+#include "engine/cluster/node_seats.h"
+#include "engine/cluster/warden_core.h"
+#include "engine/env/env.h"
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace foreshard {
+
+// Where the network is to deliver what comes from other machines, from ctl and consoles, and from
+// producers.
+inline constexpr char kMachinesDoor[] = "door/machines";
+inline constexpr char kClientsDoor[] = "door/clients";
+inline constexpr char kProducersDoor[] = "door/producers";
+
+class MachineDoor final : public Network {
+public:
+    struct Options {
+        Machine self;
+        Roster roster;
+        std::string version;  // of the program
+        std::uint32_t protocol = kProtocol;
+        std::vector<OperatorMark> marks = {};  // that earlier processes have left here
+    };
+    // All are called on the door's strand.
+    struct Heard {
+        std::function<void(const Roster&)> roster;  // a newer one
+        // The node of this machine is to begin anew; the marks are counted.
+        std::function<void(NodeLife, const NodeJob&)> beginNode;
+        std::function<NodePulse()> pulse;  // of that node
+        std::function<void(const std::string& from, const std::string& key, RosterAsked)> asked;
+        std::function<void(std::vector<MachineSnapshot>)> machines;  // ten times a second
+        std::function<void(const std::string&)> refused;             // each time; who sent what
+    };
+    // An engine runs on this machine. All of it outlives the door.
+    struct Lead {
+        Term term = 0;
+        NodeJob job;
+        NodeSeats* seats = nullptr;
+        Network* engine = nullptr;  // as its parts have it
+        std::function<void(NodeId)> nodeEnded = {};
+        // Counts the tries, then calls `done` on any strand.
+        std::function<void(NodeId, std::vector<OperatorMark>, Strand::Task done)> countTries = {};
+    };
+    // The Network of this machine's node in one life.
+    class NodePort final : public Network {
+    public:
+        NodePort(MachineDoor& door, NodeLife life) : door_(door), life_(life) {}
+        Status open(const std::string& name, Strand& strand, Handler handler) override;
+        void close(const std::string& name) override;
+        void send(const std::string& from, const std::string& to, SharedBytes message) override;
+
+    private:
+        MachineDoor& door_;
+        NodeLife life_;
+    };
+
+    MachineDoor(Env& env, Options options, Heard heard);
+    ~MachineDoor() override;
+    MachineDoor(const MachineDoor&) = delete;
+    MachineDoor& operator=(const MachineDoor&) = delete;
+
+    Status start();
+    void lead(Lead lead) { lead_ = std::move(lead); }
+    void adopt(const Roster& roster);
+    void answer(const std::string& to, RosterAnswered answered);
+    // This machine is about to end: nobody has to wait for its silence.
+    void sayFarewell();
+    // See NodeOptions; any thread.
+    const std::atomic<std::int64_t>& edgeAhead() const { return edgeAhead_; }
+
+    Status open(const std::string& name, Strand& strand, Handler handler) override
+    {
+        return env_.network.open(name, strand, std::move(handler));
+    }
+    void close(const std::string& name) override { env_.network.close(name); }
+    void send(const std::string& from, const std::string& to, SharedBytes message) override;
+
+private:
+    void tick();
+    void take(const std::string& from, const SharedBytes& bytes);
+    void take(const Machine& sender, const std::string& from, MachineBody body);
+    void onHello(const Machine& sender, const std::string& from, const Hello& hello);
+    void seatNode(const Machine& sender, const Hello& hello, Welcome& welcome);
+    void onWelcome(const Machine& sender, const Welcome& welcome);
+    // False: no machine that keeps the rules sends that.
+    bool onCarried(const Machine& sender, Carried carried);
+    bool fromNode(const Machine& sender, Carried carried);
+    bool fromClient(const Machine& sender, Carried carried);
+    void carry(Carried carried);
+    void toNode(Carried carried);
+    void toLeader(Carried carried);
+    void say(const std::string& way, MachineBody body);
+
+    Env& env_;
+    Options options_;
+    Heard heard_;
+    MachineTable table_;
+    Hello hello_;  // the next one
+    struct Leader {
+        std::string key;  // empty: none was heard yet
+        Term term = 0;
+        EdgeClock clock = {};
+    } leader_;
+    std::atomic<std::int64_t> edgeAhead_{0};
+    std::atomic<bool> predictorElsewhere_{false};
+    std::optional<Lead> lead_;
+    WardenCore warden_;
+    struct Counted {
+        std::uint64_t process = 0;
+        Instant asked;
+    };
+    std::map<NodeId, Counted> counted_;  // whose marks
+    Lifetime lifetime_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,159 @@
+#include "engine/cluster/roster_keeper.h"
+
+#include "engine/base/overloaded.h"
+#include "engine/cluster/roster_core.h"
+#include "engine/wire/cluster_codec.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kTick = 100ms;
+constexpr Nanos kAskedAgain = 2s;  // by then, or whoever asked has given up
+constexpr std::int64_t kHeardMs = 500;
+
+std::string whoHas(const Roster& roster, const std::string& key)
+{
+    const std::vector<PeerKey> keys = keysOf(roster);
+    const auto found = std::ranges::find(keys, key, &PeerKey::key);
+    return found == keys.end() ? keyTitle(key) : describe(*found);
+}
+
+std::string wordsOf(const RosterWish& wish)
+{
+    return std::visit(Overloaded{[](const JoinAsked& m) {
+                                     return describe(PeerKey{{}, m.machine.name, m.machine.key})
+                                            + " joins as " + rolesText(m.machine.roles);
+                                 },
+                                 [](const LeaveAsked& m) { return m.name + " leaves"; },
+                                 [](const InviteAsked& m) {
+                                     return m.key.empty() ? "all tokens end"
+                                                          : "a token (" + keyTitle(m.key) + ") for "
+                                                                + rolesText(m.roles);
+                                 },
+                                 [](const SettingsAsked&) {
+                                     return std::string("the engine gets other settings");
+                                 }},
+                      wish);
+}
+
+}  // namespace
+
+RosterKeeper::RosterKeeper(Strand& strand, ReplicatedLog& log, Options options)
+    : strand_(strand), log_(log), options_(std::move(options))
+{
+    strand_.post(lifetime_.guard([this] { tick(); }));
+}
+
+bool RosterKeeper::isReady() const
+{
+    return leads_ && logged_ && sealed_ == log_.state().roster && log_.journal().isSettled();
+}
+
+void RosterKeeper::tick()
+{
+    strand_.postAfter(kTick, lifetime_.guard([this] { tick(); }));
+    readLog();
+    if (!leads_ || proposing_) return;
+    if (!options_.self.is(MachineRole::kEdge)) {
+        handOver();
+        return;
+    }
+    const bool first = log_.state().index == 0 && log_.journal().isSettled();
+    if (first) return propose(options_.roster, [] {});
+    if (isReady()) settleMembers();
+}
+
+// Looked at, not watched: a member that is far behind gets a snapshot in place of the entries.
+void RosterKeeper::readLog()
+{
+    if (log_.state().roster == sealed_) return;
+    Result<Roster> roster = decodeRoster(log_.state().roster);
+    if (!roster.ok()) return;
+    sealed_ = log_.state().roster;
+    logged_ = std::move(*roster);
+    options_.committed(*logged_);
+}
+
+void RosterKeeper::propose(const Roster& roster, std::function<void()> done)
+{
+    proposing_ = true;
+    log_.propose(RosterChanged{encodeRoster(roster)}, 0,
+                 lifetime_.guard([this, done = std::move(done)](const auto& applied) {
+                     proposing_ = false;
+                     if (!applied.ok()) return;
+                     // The answer first: who leaves is not heard any more under the new roster.
+                     done();
+                     readLog();
+                 }));
+}
+
+void RosterKeeper::ask(const std::string& from, const std::string& key, const RosterAsked& asked)
+{
+    if (!isReady() || proposing_ || !options_.self.is(MachineRole::kEdge)) return;
+    const std::string who = whoHas(*logged_, key);
+    const Result<Roster> next = changed(*logged_, key, asked.wish, strand_.wallNow());
+    if (!next.ok()) {
+        if (next.error().code == Errc::kReadOnly)
+            options_.refused(who + " may not change the cluster: " + next.error().message);
+        return options_.answer(from, {asked.id, next.error(), {}});
+    }
+    const auto* joins = std::get_if<JoinAsked>(&asked.wish);
+    const Machine* reader = machineWithKey(*next, joins != nullptr ? joins->machine.key : key);
+    const RosterAnswered answered{asked.id, {}, seenBy(*next, reader)};
+    if (next->version == logged_->version) return options_.answer(from, answered);
+    const auto* leaves = std::get_if<LeaveAsked>(&asked.wish);
+    if (leaves != nullptr && !letGo(*machineNamed(*logged_, leaves->name))) return;
+    propose(*next, [this, from, answered, text = wordsOf(asked.wish) + ", asked by " + who] {
+        options_.audit(text);
+        options_.answer(from, answered);
+    });
+}
+
+bool RosterKeeper::letGo(const Machine& machine)
+{
+    if (machine.key == options_.self.key) {
+        handOver();  // the next leader is asked again
+        return false;
+    }
+    if (options_.raft == nullptr || !machine.is(MachineRole::kControl)) return true;
+    lettingGoUntil_ = strand_.now() + kAskedAgain;
+    const RaftSelf& self = options_.raft->core().self();
+    RaftMembers members = self.log.members();
+    if (!members.has(machine.member)) return self.log.membersSince() <= self.commit;
+    std::erase(members.voters, machine.member);
+    std::erase(members.learners, machine.member);
+    static_cast<void>(options_.raft->changeMembers(std::move(members)));
+    return false;
+}
+
+void RosterKeeper::settleMembers()
+{
+    if (options_.raft == nullptr || strand_.now() < lettingGoUntil_) return;
+    for (const Machine& machine : logged_->machines) {
+        RaftMembers members = options_.raft->core().self().log.members();
+        if (!machine.is(MachineRole::kControl) || members.isVoter(machine.member)) continue;
+        const bool learns = std::erase(members.learners, machine.member) > 0;
+        (learns ? members.voters : members.learners).push_back(machine.member);
+        // Refused while it has not the whole log, or the change before is not committed.
+        if (options_.raft->changeMembers(std::move(members)).ok()) return;
+    }
+}
+
+bool RosterKeeper::handOver()
+{
+    if (!leads_ || !logged_) return false;
+    for (const MachineSnapshot& seen : machines_) {
+        const Machine* machine = machineNamed(*logged_, seen.name);
+        const bool there = seen.lastHeardMs >= 0 && seen.lastHeardMs < kHeardMs;
+        if (!there || machine == nullptr || machine->key == options_.self.key) continue;
+        if (!machine->is(MachineRole::kEdge)) continue;
+        if (options_.raft == nullptr) options_.resign();
+        if (options_.raft == nullptr || options_.raft->handOver(machine->member).ok()) return true;
+    }
+    return false;
+}
+
+}  // namespace foreshard
