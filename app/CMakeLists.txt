@@ -1,6 +1,6 @@
 # Composition roots: the only code that joins engine and console.
 fs_add_module(app_engine
-    SOURCES cost_trial.cpp engine_host.cpp engine_sink_door.cpp member_binding.cpp model_cage.cpp model_keys.cpp
+    SOURCES cost_trial.cpp engine_doors.cpp engine_host.cpp engine_sink_door.cpp member_binding.cpp model_cage.cpp model_keys.cpp
         machine_report.cpp operator_report.cpp parser_threads.cpp plan_report.cpp predictor_model.cpp private_file.cpp producer.cpp program_paths.cpp
         read_ahead.cpp rebuilt_stream.cpp report_json.cpp run_options.cpp scenario_player.cpp shard_moment.cpp source_guard.cpp stream_ticks.cpp
         repository_binding.cpp
@@ -23,6 +23,7 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/bench/CMakeLists.txt)
 endif()
 add_subdirectory(manual)
 add_subdirectory(monitor)
+add_subdirectory(machine)
 add_subdirectory(cli)
 if(FORESHARD_WITH_CONSOLE)
     fs_add_module(app_links SOURCES archive_link.cpp console_insight.cpp network_link.cpp recording.cpp remembered_rows.cpp sound_times.cpp

@@ -4,7 +4,6 @@
 #include "app/member_binding.h"
 #include "app/parser_threads.h"
 #include "app/predictor_model.h"
-#include "app/producer.h"
 #include "app/read_ahead.h"
 #include "app/repository_binding.h"
 #include "app/sink_binding.h"
@@ -29,7 +28,6 @@
 #include "engine/wire/senders.h"
 
 #include <algorithm>
-#include <csignal>
 #include <fcntl.h>
 #include <future>
 #include <sys/resource.h>
@@ -72,31 +70,6 @@ std::uint64_t batchBytes(std::uint32_t shards)
     return std::clamp(shards * kForEach, kMin, kMax);
 }
 
-// Commands are short; nobody outside may fill the engine's memory.
-PeerBounds outsiderBounds()
-{
-    PeerBounds bounds;
-    bounds.messageBytesMax = 1U << 20U;
-    bounds.messagesMax = 64;
-    bounds.waitingBytesOfOne = 4U << 20U;
-    bounds.waitingBytesOfAll = 16U << 20U;
-    bounds.roles = {PeerRole::kOperator, PeerRole::kViewer};
-    return bounds;
-}
-
-// A chunk is as long as one record at least; the source judges what is too long for it. What finds
-// no room is sent again.
-PeerBounds producerBounds()
-{
-    PeerBounds bounds;
-    bounds.messageBytesMax = Producer::kRecordBytesMax + (1U << 20U);
-    bounds.messagesMax = 1000;
-    bounds.waitingBytesOfOne = 32U << 20U;
-    bounds.waitingBytesOfAll = 128U << 20U;
-    bounds.roles = {PeerRole::kProducer};
-    return bounds;
-}
-
 // The newest segments get their form back when the next start writes to them.
 void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::function<bool()>& goOn)
 {
@@ -116,25 +89,69 @@ void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::functi
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
 {
     std::unique_ptr<EngineHost> host(new EngineHost(std::move(options)));
-    host->disk_ = std::make_unique<PosixDisk>();
-    FS_TRY_STATUS(host->prepareDirectory());
-    host->disk_->startThreads();
+    if (!host->options_.machine) {
+        FS_TRY_STATUS(host->openAlone());
+        FS_TRY_STATUS(host->startParts());
+        return host;
+    }
+    const Status started = host->startOnMachine();
+    if (started.ok()) return host;
+    static_cast<void>(host.release());  // its parts share strands that go on until the process ends
+    return started.error();
+}
+
+Status EngineHost::openAlone()
+{
+    disk_ = std::make_shared<PosixDisk>();
+    FS_TRY_STATUS(prepareDirectory());
+    disk_->startThreads();
     // The network's thread outlives the parts, the strand of the hang watch does not.
-    host->options_.security.refused = [engine = host.get()](const std::string& text) {
-        engine->watchStrand_->post([engine, text] {
-            if (engine->state() != EngineState::kRunning) return;
-            engine->parts_->controlSeats()->post(
-                [text](ControlDriver& control) { control.turnedAway(text); });
+    options_.security.refused = [this](const std::string& text) {
+        watchStrand_->post([this, text] {
+            if (state() != EngineState::kRunning) return;
+            withControl([text](ControlDriver& control) { control.turnedAway(text); });
         });
     };
-    host->network_ = std::make_unique<ZmqNetwork>(host->options_.security);
-    if (host->options_.sink.kind == SinkUri::Kind::kZmq) {
-        FS_TRY(const auto stream, describeForSink(*host->disk_, host->options_, host->stream_));
-        FS_TRY(host->sinkDoor_,
-               openSinkDoor(*host->network_, host->options_.control.dataDirectory, stream));
-    }
-    FS_TRY_STATUS(host->startParts());
-    return host;
+    network_ = std::make_shared<ZmqNetwork>(options_.security);
+    return openSinkDoor();
+}
+
+Status EngineHost::openSinkDoor()
+{
+    if (options_.sink.kind != SinkUri::Kind::kZmq) return {};
+    FS_TRY(const auto stream, describeForSink(*disk_, options_, stream_));
+    Network& network = options_.machine ? *options_.machine->network : *network_;
+    FS_TRY(sinkDoor_, foreshard::openSinkDoor(network, options_.control.dataDirectory, stream));
+    return {};
+}
+
+Status EngineHost::startOnMachine()
+{
+    const MachineDoors& machine = *options_.machine;
+    disk_ = machine.disk;
+    network_ = machine.wires;
+    FS_TRY_STATUS(bindDirectory());
+    FS_TRY_STATUS(openSinkDoor());
+    edgeStrand_ = std::make_unique<StrandThread>("fs-edge");
+    queryStrand_ = std::make_unique<StrandThread>("fs-query");
+    controlEnv_ = envOn(*machine.control);
+    edgeEnv_ = envOn(*edgeStrand_);
+    queryEnv_ = envOn(*queryStrand_);
+    parts_ = std::make_unique<EngineParts>(engineOptions(), seats());
+    FS_TRY_STATUS(startSink());
+    FS_TRY_STATUS(parts_->start());
+    return startPredictor();
+}
+
+NodeJob EngineHost::nodeJob() const
+{
+    return {options_.edge.schema,
+            options_.operatorSpec,
+            options_.operatorTimeout.count(),
+            stream_,
+            options_.sink.mode,
+            outputBytesMax(options_.control.shards),
+            {}};
 }
 
 EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options)) {}
@@ -229,7 +246,9 @@ Status EngineHost::bindDirectory()
     FS_TRY_STATUS(bindSource(*disk_, data, options_.edge.schema, options_.adoptSource));
     FS_TRY(const ControlState known, SingleControlLog::read(*disk_, data));
     const AssignmentState& state = known.assignment;
-    FS_TRY(stream_, bindSink(*disk_, options_, state.shards.empty() ? random_.next() | 1U : 0));
+    const std::uint64_t fresh = state.shards.empty() ? random_.next() | 1U : 0;
+    FS_TRY(stream_,
+           bindSink(*disk_, options_, options_.machine ? options_.machine->cluster : fresh));
     if (state.shards.empty()) {
         options_.control.endedWell = true;  // nothing is left to recover
         return {};
@@ -259,9 +278,10 @@ Status EngineHost::bindDirectory()
     return {};
 }
 
-std::unique_ptr<Env> EngineHost::envOn(StrandThread& strand)
+std::unique_ptr<Env> EngineHost::envOn(Strand& strand)
 {
-    Network& network = sinkDoor_ ? *sinkDoor_ : *network_;
+    Network& beyond = options_.machine ? *options_.machine->network : *network_;
+    Network& network = sinkDoor_ ? *sinkDoor_ : beyond;
     return std::make_unique<Env>(Env{strand, *disk_, network, random_});
 }
 
@@ -287,7 +307,7 @@ EngineOptions EngineHost::engineOptions()
     engine.operatorTimeout = options_.operatorTimeout;
     ControlOptions& control = engine.control;
     control.memoryTotalBytes = memoryTotalBytes();
-    control.members = options_.members;
+    control.members = std::max(1U, options_.members);
     control.membersElsewhere = !options_.membersEndpoint.empty();
     control.memberRemoved = [this](std::uint32_t member) {
         if (memberDoor_) memberDoor_->forget(MemberId{member});
@@ -299,8 +319,10 @@ EngineOptions EngineHost::engineOptions()
     if (stream_ != 0) control.sinkUri = options_.sink.uri;
     control.sinkMode = options_.sink.mode;
     control.onState = [this](EngineState s, const Error* e) { stateChanged(s, e); };
-    control.marks = witness_->marks();
-    control.marksTaken = [this] { witness_->clear(); };
+    if (witness_) {
+        control.marks = witness_->marks();
+        control.marksTaken = [this] { witness_->clear(); };
+    }
     prepareHistory(control);
     NodeOptions& node = engine.node;
     node.outputs.on = stream_ != 0;
@@ -321,13 +343,14 @@ EngineSeats EngineHost::seats()
     seats.query = queryEnv_.get();
     for (const Seat& node : nodes_)
         seats.nodes.push_back(node.env.get());
+    if (options_.machine) seats.nodesElsewhere = options_.machine->nodes;
     seats.run = runOn;
     seats.pulse = [this](NodeId id) { return pulseOf(id); };
-    seats.watchOf = [this](NodeId id) { return watchOf(id); };
+    seats.watchOf = [this](NodeId id) { return operatorWatchOf(witness_->slot(id)); };
     seats.startAgain = [this](NodeId id) { parts_->startNode(id); };
     seats.controlRuns = [this] {
         startHistory();
-        watchHangs();  // before the first node may hang
+        if (witness_) watchHangs();  // before the first node may hang
     };
     seats.nodeFailed = [this](const Error& error) { stateChanged(EngineState::kFailed, &error); };
     return seats;
@@ -425,18 +448,6 @@ Status EngineHost::startWitness()
     watchStrand_ = std::make_unique<StrandThread>("fs-watch");
     watchEnv_ = envOn(*watchStrand_);
     return {};
-}
-
-OperatorWatch EngineHost::watchOf(NodeId id)
-{
-    OperatorWatch watch;
-    watch.slot = &witness_->slot(id);
-    watch.crash = [] { std::raise(SIGSEGV); };
-    watch.hang = [] {
-        for (;;)
-            std::this_thread::sleep_for(1s);
-    };
-    return watch;
 }
 
 void EngineHost::prepareHistory(ControlOptions& control)

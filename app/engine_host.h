@@ -2,6 +2,7 @@
 // EngineHost is a whole engine in this process: it owns the doors (threads, files, ZeroMQ) and the
 // strands on which EngineParts puts the parts, and binds the data directory to its stream and sink.
 // Built by the command line and by the console; nothing else constructs an engine.
+#include "app/engine_doors.h"
 #include "engine/assembly/engine_parts.h"
 #include "engine/consensus/member_door.h"
 #include "engine/env/real/mapped_witness.h"
@@ -11,6 +12,7 @@
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"
 #include "engine/history/history_driver.h"
+#include "engine/model/cluster.h"
 #include "engine/predict/model_signature.h"
 #include "engine/sink/sink_uri.h"
 
@@ -53,6 +55,7 @@ struct EngineHostOptions {
     std::uint64_t historyBytes = 64U << 20U;  // of history.sqlite; 0: none is kept
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
+    std::optional<MachineDoors> machine;      // none: the engine is this process
 };
 
 class EngineHost {
@@ -96,6 +99,18 @@ public:
     }
     ZmqNetwork& network() { return *network_; }
 
+    // For the machine that leads a cluster.
+    Network& partsNetwork() { return edgeEnv_->network; }
+    NodeJob nodeJob() const;
+    void withControl(std::function<void(ControlDriver&)> work)
+    {
+        parts_->controlSeats()->post(std::move(work));
+    }
+    void holdBack(const StandStill& still) { parts_->drill(DrillKind::kDelayBox, 0, still); }
+
+    // Runs `work` on the strand of `env` and waits for its outcome.
+    static Status runOn(Env& env, const std::function<Status()>& work);
+
 private:
     struct Seat {
         std::unique_ptr<StrandThread> strand;
@@ -106,7 +121,10 @@ private:
     Status prepareDirectory();
     // Binds it to the stream, sink and shape that were asked for. kInvalid: it has others.
     Status bindDirectory();
+    Status openAlone();
+    Status openSinkDoor();
     Status startParts();
+    Status startOnMachine();
     Status listenForProducers();
     Status listenForMembers();
     EngineOptions engineOptions();
@@ -118,19 +136,16 @@ private:
     void startHistory();
     void sampleSoon();
     Status startWitness();
-    OperatorWatch watchOf(NodeId id);
     Status startSink();
     void stopStrands();
     // After a clean end, or a start that was refused in a sealed one, when nobody writes any more.
     void sealDirectory(bool began);
     void stateChanged(EngineState state, const Error* error);
-    std::unique_ptr<Env> envOn(StrandThread& strand);
-    // Runs `work` on the strand of `env` and waits for its outcome.
-    static Status runOn(Env& env, const std::function<Status()>& work);
+    std::unique_ptr<Env> envOn(Strand& strand);
 
     EngineHostOptions options_;
-    std::unique_ptr<PosixDisk> disk_;
-    std::unique_ptr<ZmqNetwork> network_;
+    std::shared_ptr<PosixDisk> disk_;
+    std::shared_ptr<ZmqNetwork> network_;
     std::unique_ptr<Network> sinkDoor_;  // before network_, when the sink is a process of its own
     SystemRandom random_;
     std::shared_ptr<void> lock_;

@@ -82,6 +82,19 @@ Result<PeerKey> allowKey(const KeyFolder& folder, const std::string& role, const
     return peer;
 }
 
+Status allowMachines(const KeyFolder& folder, std::vector<PeerKey> machines)
+{
+    FS_TRY(const UniqueFd lock, lockList(folder));
+    FS_TRY(AllowList list, folder.allowed());
+    std::erase_if(list.peers, [&machines](const PeerKey& peer) {
+        return peer.role == PeerRole::kControl || peer.role >= PeerRole::kEdge
+               || std::ranges::count(machines, peer.name, &PeerKey::name) > 0
+               || std::ranges::count(machines, peer.key, &PeerKey::key) > 0;
+    });
+    machines.insert(machines.end(), list.peers.begin(), list.peers.end());
+    return writeList(folder, lock, machines);
+}
+
 Result<PeerKey> revokeKey(const KeyFolder& folder, const std::string& name)
 {
     FS_TRY(const UniqueFd lock, lockList(folder));

@@ -50,7 +50,8 @@ if(TARGET foreshard)
     list(APPEND components engine)
     install(TARGETS foreshard RUNTIME DESTINATION bin COMPONENT engine)
     fs_install_manual(foreshard engine MANUAL manual COMPLETION completion)
-    install(FILES foreshard@.service ${CMAKE_SOURCE_DIR}/resources/default.toml
+    install(FILES foreshard@.service foreshard-machine@.service
+        ${CMAKE_SOURCE_DIR}/resources/default.toml
         ${CMAKE_SOURCE_DIR}/resources/examples/rises.c ${CMAKE_SOURCE_DIR}/resources/examples/rises.lua
         ${CMAKE_SOURCE_DIR}/resources/examples/producer.cpp ${CMAKE_SOURCE_DIR}/resources/examples/producer.py
         DESTINATION share/doc/foreshard/examples COMPONENT engine)

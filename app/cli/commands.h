@@ -35,6 +35,8 @@ void addResinkCommand(CLI::App& app, int& exitCode);
 void addRejectCommands(CLI::App& app, int& exitCode);  // rejects, retry
 void addProduceCommand(CLI::App& app, int& exitCode);
 void addMemberCommand(CLI::App& app, int& exitCode);
+void addServeCommand(CLI::App& app, int& exitCode);
+void addClusterCommand(CLI::App& app, int& exitCode);
 void addCrashPointsCommand(CLI::App& app, int& exitCode);
 void addManualCommands(CLI::App& app, int& exitCode);  // completion, manual
 

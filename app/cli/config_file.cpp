@@ -195,7 +195,8 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         entries.push_back(std::move(item));
     }
     if (!ofSources.inputs.empty()) entries.push_back(ofSources);
-    std::fprintf(stderr, "foreshard: configured:%s\n", printable(said).c_str());
+    if (manner_ == Manner::kSays)
+        std::fprintf(stderr, "foreshard: configured:%s\n", printable(said).c_str());
     return entries;
 }
 

@@ -14,8 +14,15 @@ namespace foreshard {
 
 class ConfigFile final : public CLI::Config {
 public:
+    enum class Manner {
+        kSays,
+        kSilent  // it was said when the file was read first
+    };
     // `app` outlives this.
-    explicit ConfigFile(const CLI::App& app) : app_(app) {}
+    explicit ConfigFile(const CLI::App& app, Manner manner = Manner::kSays)
+        : app_(app), manner_(manner)
+    {
+    }
 
     std::string to_config(const CLI::App*, bool, bool, std::string) const override { return {}; }
     // Throws CLI::ConfigError: "line 3, key 'nodes': ...".
@@ -40,6 +47,7 @@ private:
                const std::string& place) const;
 
     const CLI::App& app_;
+    Manner manner_;
     mutable std::map<std::string, std::string> places_;  // by key
 };
 

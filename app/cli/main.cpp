@@ -152,6 +152,8 @@ int main(int argc, char** argv)
         "4 damaged data, 5 refused.");
     int exitCode = 0;
     addRunCommand(app, exitCode);
+    addServeCommand(app, exitCode);
+    addClusterCommand(app, exitCode);
     addDataCommands(app, exitCode);
     addRejectCommands(app, exitCode);
     addDeadletterCommand(app, exitCode);

@@ -1,0 +1,335 @@
+// `foreshard cluster`: who belongs to a cluster.
+#include "app/cli/add_option.h"
+#include "app/cli/commands.h"
+#include "app/cli/run_settings.h"
+#include "app/machine/cluster_client.h"
+#include "app/machine/machine_host.h"
+#include "app/machine_report.h"
+#include "app/private_file.h"
+#include "app/report_json.h"
+#include "app/sink_binding.h"
+#include "app/source_binding.h"
+#include "engine/base/hex.h"
+#include "engine/env/real/lock_probe.h"
+#include "engine/model/endpoint.h"
+#include "engine/repository/open_repository.h"
+#include "engine/sink/sink_identity.h"
+
+#include <array>
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <sstream>
+#include <unistd.h>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kStatusPatience = 3s;
+constexpr std::int64_t kHourMs = 3'600'000;
+constexpr std::uint32_t kUsualHours = 24;
+
+struct ClusterFlags {
+    MachineFolder folder;
+    Machine machine;
+    std::string roles;
+    Roster roster;  // of `init`: where things are
+    std::string ack = "replicated";
+    std::string token;
+    std::string name;  // of who leaves
+    std::uint32_t hours = kUsualHours;
+    std::uint32_t timeout = 30;
+    bool revoke = false;
+    bool json = false;
+    std::function<std::string()> configFile;
+};
+
+std::string hostName()
+{
+    std::array<char, 256> name{};
+    ::gethostname(name.data(), name.size() - 1);
+    const std::string whole = name.data();
+    return whole.substr(0, whole.find('.'));
+}
+
+Result<Machine> machineOf(const ClusterFlags& flags, MachineRoles usual)
+{
+    FS_TRY_STATUS(checkEndpoint("--data: its socket", flags.folder.localEndpoint()));
+    Machine machine = flags.machine;
+    if (machine.name.empty()) machine.name = hostName();
+    if (machine.place.host.empty()) machine.place.host = hostName();
+    machine.roles = usual;
+    if (!flags.roles.empty()) {
+        FS_TRY(machine.roles, parseRoles(flags.roles));
+    }
+    return machine;
+}
+
+// Lines of other sections stay, empty, so that messages name the right ones.
+Result<Bytes> readSettings(const ClusterFlags& flags)
+{
+    const std::string path = flags.configFile();
+    if (path.empty())
+        return Error{Errc::kInvalid,
+                     "the stream is not named: give --config FILE, with the flags "
+                     "of `foreshard run` in its section [run]"};
+    FS_TRY(const Bytes whole, PosixDisk().readWhole(path));
+    std::istringstream lines(whole);
+    Bytes settings;
+    bool inRun = false;
+    for (std::string line; std::getline(lines, line);) {
+        std::string bare = line;
+        std::erase_if(bare, [](char c) { return c == ' ' || c == '\t'; });
+        if (bare.starts_with('[')) inRun = bare.starts_with("[run]");
+        settings += (inRun ? line : "") + '\n';
+    }
+    return settings;
+}
+
+Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster& roster)
+{
+    std::vector<std::string> unused;
+    FS_TRY(const RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
+    for (const std::string& key : unused)
+        say("'" + key + "' of [run] means nothing in a cluster, and is left out", Tone::kWarning);
+    FS_TRY(EngineHostOptions options, clusterEngineOptions(words, roster, flags.folder.path));
+    if (!roster.replica.empty() && isOnDisk(options.sink))
+        say("the sink is a file: another edge can go on only where it finds the same file",
+            Tone::kWarning);
+    return options;
+}
+
+Status checkPlaces(const ClusterFlags& flags)
+{
+    const Roster& roster = flags.roster;
+    if (roster.checkpoints.empty())
+        return Error{Errc::kInvalid,
+                     "nodes must find each other's checkpoints: give --checkpoints, or --replica"};
+    FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints));
+    if (roster.checkpoints.starts_with("dir:") && !roster.checkpoints.starts_with("dir:/"))
+        return Error{Errc::kInvalid, "--checkpoints: each machine would look in another folder: "
+                                     "give a path from the root, on a file system that all have"};
+    if (!roster.replica.empty()) FS_TRY_STATUS(checkReplicaUri(roster.replica));
+    return roster.etcd.empty() ? Status{} : checkEtcdUri(roster.etcd);
+}
+
+MachineRoles rolesOfToken(const Roster& roster)
+{
+    const MachineRoles edge = roster.replica.empty() ? 0 : bitOf(MachineRole::kEdge);
+    return edge | bitOf(MachineRole::kControl) | bitOf(MachineRole::kNode)
+           | bitOf(MachineRole::kPredictor);
+}
+
+Status printToken(const std::string& token)
+{
+    if (writeOut(token + '\n') && std::fflush(stdout) == 0) return {};
+    return Error{Errc::kIo,
+                 "write the token: standard output is closed or full: let `foreshard "
+                 "cluster token` make another"};
+}
+
+void sayNextStep(const MachineFolder& folder, const Machine& self, const std::string& what)
+{
+    say(self.name + ' ' + what + " as " + rolesText(self.roles)
+        + ": start it with `foreshard serve --data " + folder.path + '`');
+}
+
+Status init(ClusterFlags& flags)
+{
+    Roster& blank = flags.roster;
+    if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
+    FS_TRY_STATUS(checkPlaces(flags));
+    FS_TRY(blank.settings, readSettings(flags));
+    blank.cluster = SystemRandom().next() | 1U;
+    blank.localAck = flags.ack == "local";
+    blank.sinkSecret = newSinkSecret();
+    FS_TRY_STATUS(checkSettings(flags, blank));
+    FS_TRY(Machine first, machineOf(flags, *parseRoles("edge,node")));
+    FS_TRY(first.key, flags.folder.prepare());
+    const CurvePair token = newCurvePair();
+    const WallMillis now = StrandThread("fs-clock").wallNow();
+    blank.invitations = {{toHex(token.open), rolesOfToken(blank), now + kUsualHours * kHourMs}};
+    FS_TRY(const Roster roster, founded(blank, first));
+    FS_TRY_STATUS(flags.folder.keep(roster));
+    sayNextStep(flags.folder, first, "is the first machine");
+    say("with the token on standard output others join for a day: `foreshard cluster join`");
+    return printToken(tokenText(roster, token.secret, rolesOfToken(roster)));
+}
+
+// A command line can be read by every user of the machine.
+Result<Token> readToken(const std::string& given)
+{
+    if (given.starts_with("fs1,")) return parseToken(given);
+    std::string line;
+    if (given == "-") {
+        std::getline(std::cin, line);
+        return parseToken(line);
+    }
+    const Result<Bytes> text = PosixDisk().readWhole(given);
+    if (text.ok()) return parseToken(*text);
+    return Error{Errc::kInvalid,
+                 "--token is no token, and no file that can be read: give the line "
+                 "that `foreshard cluster init` has printed, a file with it, or -"};
+}
+
+Status join(ClusterFlags& flags)
+{
+    FS_TRY(const Token token, readToken(flags.token));
+    const MachineRoles usual = flags.machine.address.empty()
+                                   ? bitOf(MachineRole::kNode)
+                                   : token.roles & ~bitOf(MachineRole::kPredictor);
+    FS_TRY(const Machine machine, machineOf(flags, usual));
+    FS_TRY(const Membership joined,
+           joinCluster(flags.folder, token, machine, std::chrono::seconds(flags.timeout)));
+    sayNextStep(flags.folder, joined.self, "has joined");
+    return {};
+}
+
+Result<Roster> ask(const ClusterFlags& flags, const Membership& here, const RosterWish& wish)
+{
+    return askLeader(flags.folder.keys(), here.roster, wish, std::chrono::seconds(flags.timeout));
+}
+
+Status leave(ClusterFlags& flags)
+{
+    FS_TRY(const Membership here, flags.folder.read());
+    const std::string name = flags.name.empty() ? here.self.name : flags.name;
+    if (machineNamed(here.roster, name) == nullptr)
+        return Error{Errc::kNotFound,
+                     "there is no machine " + name + ": see `foreshard cluster status`"};
+    FS_TRY_STATUS(ask(flags, here, LeaveAsked{name}));
+    if (name == here.self.name) FS_TRY_STATUS(writePrivate(flags.folder.leftMark(), {}));
+    say(name + " has left: its key is not let in any more, and its shards go to the other nodes");
+    return {};
+}
+
+Status token(ClusterFlags& flags)
+{
+    FS_TRY(const Membership here, flags.folder.read());
+    if (flags.revoke) {
+        FS_TRY_STATUS(ask(flags, here, InviteAsked{}));
+        say("no token is valid any more");
+        return {};
+    }
+    MachineRoles roles = rolesOfToken(here.roster);
+    if (!flags.roles.empty()) {
+        FS_TRY(roles, parseRoles(flags.roles));
+    }
+    const CurvePair pair = newCurvePair();
+    FS_TRY(const Roster roster,
+           ask(flags, here, InviteAsked{toHex(pair.open), roles, flags.hours * kHourMs}));
+    return printToken(tokenText(roster, pair.secret, roles));
+}
+
+// Settings with which no edge could start would leave nobody to take them back.
+Status settings(ClusterFlags& flags)
+{
+    FS_TRY(Membership here, flags.folder.read());
+    if (!here.self.is(MachineRole::kEdge))
+        return Error{Errc::kReadOnly,
+                     "only an edge can see whether settings fit the stream: run "
+                     "it on a machine with that role"};
+    FS_TRY(here.roster.settings, readSettings(flags));
+    FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
+    PosixDisk disk;
+    FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
+    FS_TRY_STATUS(bindSink(disk, options, 0));
+    FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
+    say("the engine starts again with these settings");
+    return {};
+}
+
+Status status(ClusterFlags& flags)
+{
+    FS_TRY(const Membership here, flags.folder.read());
+    FS_TRY(const auto holder, lockHolder(DataDirectory(flags.folder.path).lock()));
+    const Result<ClusterSnapshot> snapshot =
+        holder ? askStatus(flags.folder, kStatusPatience)
+               : Error{Errc::kUnavailable, "nothing runs here: start `foreshard serve --data "
+                                               + flags.folder.path + '`'};
+    if (snapshot.ok()) {
+        writeOut(flags.json ? statusJson(*snapshot)
+                            : machinesTable(*snapshot) + summaryLine(*snapshot) + '\n');
+        return {};
+    }
+    for (const Machine& machine : here.roster.machines)
+        say("in the roster: " + machine.name + ' ' + rolesText(machine.roles) + ' '
+            + machine.address);
+    return snapshot.error();
+}
+
+void addMachineOptions(CLI::App& command, ClusterFlags& flags, const std::string& usualRoles)
+{
+    addOption(command, "--address HOST:PORT", flags.machine.address,
+              "where the other machines reach this one; for the roles control and edge");
+    addOption(command, "--roles LIST", flags.roles,
+              "of control (keeps the control log), edge (may lead, and then reads the source; "
+              "includes control), node, predictor ("
+                  + usualRoles + ")");
+    addOption(command, "--name NAME", flags.machine.name, "of this machine (that of the host)");
+    addOption(command, "--host NAME", flags.machine.place.host,
+              "of the computer, where one has several machines (that of the host)");
+    addOption(command, "--zone NAME", flags.machine.place.zone,
+              "rack or room: a standby is kept in another one");
+}
+
+void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
+{
+    addOption(command, "--replica jetstream:URLS", flags.roster.replica,
+              "second copy of the buffer boxes, from which another edge goes on: "
+              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222");
+    addOption(command, "--ack replicated|local", flags.ack,
+              "a record is acknowledged when both copies have it (replicated), or the edge's disk")
+        ->check(CLI::IsMember({"replicated", "local"}));
+    addOption(command, "--checkpoints dir:PATH|jetstream:URLS|s3:URL", flags.roster.checkpoints,
+              "where every machine finds the checkpoints (where the replica is)");
+    addOption(command, "--etcd URLS", flags.roster.etcd,
+              "keep the control log there, not by Raft among the machines: "
+              "http://a:2379,http://b:2379");
+}
+
+}  // namespace
+
+void addClusterCommand(CLI::App& app, int& exitCode)
+{
+    const auto flags = std::make_shared<ClusterFlags>();
+    flags->configFile = [&app] { return app.get_config_ptr()->as<std::string>(); };
+    CLI::App* cluster = app.add_subcommand("cluster", "make several machines one engine");
+    cluster->require_subcommand(1);
+    const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {
+        CLI::App* command = cluster->add_subcommand(name, help);
+        addOption(*command, "--data DIR", flags->folder.path, "data directory of this machine")
+            ->required();
+        if (work != init && work != status)
+            addOption(*command, "--timeout SECONDS", flags->timeout, "to wait for a leader (30)")
+                ->check(CLI::Range(1U, 3600U));
+        command->callback([flags, work, &exitCode] {
+            flags->folder.path = std::filesystem::absolute(flags->folder.path).lexically_normal();
+            const Status done = work(*flags);
+            exitCode = done.ok() ? 0 : reportError(done.error());
+        });
+        return command;
+    };
+    CLI::App* first = add("init",
+                          "make this the first machine of a cluster for the stream in section "
+                          "[run] of --config FILE; prints a token",
+                          init);
+    addMachineOptions(*first, *flags, "edge,node");
+    addPlaceOptions(*first, *flags);
+    CLI::App* next = add("join", "add this machine to a running cluster", join);
+    addOption(*next, "--token TOKEN|FILE|-", flags->token, "of `cluster init` or `cluster token`")
+        ->required();
+    addMachineOptions(*next, *flags, "edge,node with --address, else node");
+    addOption(*add("leave", "remove a machine for good; `ctl drain` its node first", leave),
+              "name NAME", flags->name, "of the machine (this one)");
+    add("status", "the machines, and who leads", status)
+        ->add_flag("--json", flags->json, "all of the status, as JSON");
+    CLI::App* invite = add("token", "print a token with which machines join", token);
+    addOption(*invite, "--roles LIST", flags->roles, "that they may have (all)");
+    addOption(*invite, "--hours N", flags->hours, "for which it is valid (24)")
+        ->check(CLI::Range(1U, 8760U));
+    invite->add_flag("--revoke", flags->revoke, "end all tokens instead");
+    add("settings", "let the engine go on with section [run] of --config FILE", settings);
+}
+
+}  // namespace foreshard

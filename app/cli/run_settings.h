@@ -1,0 +1,23 @@
+#pragma once
+// The settings of a cluster's engine are the section [run] of a --config file: the same that one
+// process is run with.
+#include "app/run_options.h"
+
+#include <string>
+#include <vector>
+
+namespace CLI {
+class App;
+}
+
+namespace foreshard {
+
+// The flags of `run` that say what the engine does; `words` outlives `command`.
+void addEngineOptions(CLI::App& command, RunWords& words);
+// After the parse, all sources are in `moreSources`.
+void takeFirstSource(RunWords& words);
+
+// `unused` gets the keys that mean nothing in a cluster; may be null. kInvalid names line and key.
+Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unused = nullptr);
+
+}  // namespace foreshard

@@ -1,0 +1,20 @@
+#pragma once
+// What `foreshard cluster` asks of a running cluster. Each call waits, and has a network of its
+// own.
+#include "app/machine/machine_folder.h"
+#include "app/machine/token.h"
+#include "engine/model/snapshot.h"
+
+namespace foreshard {
+
+// Asks all edges of `roster` with the key in `keys`, until the one that leads answers. Gives the
+// roster as it is then. kTimeout: none did; the wish may hold all the same, and may be repeated.
+Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const RosterWish& wish,
+                         Nanos patience);
+// `machine` gets its key here.
+Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, Machine machine,
+                               Nanos patience);
+// By way of the `serve` that runs in the folder. kTimeout.
+Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience);
+
+}  // namespace foreshard

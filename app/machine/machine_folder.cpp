@@ -1,0 +1,67 @@
+#include "app/machine/machine_folder.h"
+
+#include "app/private_file.h"
+#include "app/wire_keys.h"
+#include "engine/base/hex.h"
+#include "engine/cluster/roster_core.h"
+#include "engine/env/real/posix_disk.h"
+#include "engine/wire/cluster_codec.h"
+
+namespace foreshard {
+
+Result<std::string> MachineFolder::prepare() const
+{
+    PosixDisk disk;
+    disk.keepPrivate(path);
+    FS_TRY(std::vector<std::string> names, disk.list(path).during("use data directory " + path));
+    std::erase_if(names, [](const std::string& name) {
+        return name == "keys" || name == "joining" || name == "lost+found";
+    });
+    if (!names.empty()) {
+        const bool member = disk.readWhole(rosterFile()).ok() && !disk.readWhole(leftMark()).ok();
+        return Error{Errc::kBusy,
+                     member ? path + " belongs to a cluster already: start it with `foreshard serve "
+                                     "--data " + path + "`, or give another --data"
+                            : path + " has other files, like " + names.front()
+                                  + ": give this machine an empty directory"};
+    }
+    FS_TRY_STATUS(disk.createDirectories(keys().path).during("use data directory " + path));
+    const Result<CurvePair> own = keys().ownKey();
+    return own.ok() ? toHex(own->open) : makeCurveKey(keys());
+}
+
+Result<Membership> MachineFolder::read() const
+{
+    PosixDisk disk;
+    const Result<Bytes> sealed = disk.readWhole(rosterFile());
+    if (!sealed.ok() && sealed.error().code == Errc::kNotFound)
+        return Error{Errc::kInvalid, path + " belongs to no cluster: run `foreshard cluster init` "
+                                            "or `foreshard cluster join` with this --data first"};
+    FS_TRY_STATUS(sealed);
+    FS_TRY(Roster roster, decodeRoster(*sealed).during("read " + rosterFile()));
+    FS_TRY(const CurvePair own, keys().ownKey());
+    const Machine* self = machineWithKey(roster, toHex(own.open));
+    if (self == nullptr || disk.readWhole(leftMark()).ok())
+        return Error{Errc::kInvalid, path + " is of a machine that has left its cluster: to come "
+                                            "back, join with an empty --data"};
+    const Machine machine = *self;
+    return Membership{std::move(roster), machine};
+}
+
+Status MachineFolder::keep(const Roster& roster) const
+{
+    FS_TRY_STATUS(allowMachines(keys(), keysOf(roster)));
+    return writePrivate(rosterFile(), encodeRoster(roster));
+}
+
+std::string endpointOf(const Machine& machine)
+{
+    return "tcp://" + machine.name + '@' + machine.address;
+}
+
+PeerRole peerRoleOf(const Machine& machine)
+{
+    return machine.is(MachineRole::kEdge) ? PeerRole::kEdge : PeerRole::kControl;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,40 @@
+#pragma once
+// The data directory of a machine in a cluster: that of an engine, and beside it who the machine is
+// (FORMAT.md of engine/cluster). Any thread; every call reads or writes the files.
+#include "engine/env/real/key_folder.h"
+#include "engine/model/cluster.h"
+
+#include <string>
+
+namespace foreshard {
+
+struct Membership {
+    Roster roster;
+    Machine self;
+};
+
+struct MachineFolder {
+    std::string path;
+
+    KeyFolder keys() const { return {path + "/keys"}; }
+    std::string rosterFile() const { return path + "/roster"; }
+    std::string nodeData() const { return path + "/node"; }
+    // There since its copy of the control log was begun: a copy that is lost must not vote again.
+    std::string memberMark() const { return path + "/member.begun"; }
+    std::string leftMark() const { return path + "/LEFT"; }
+    std::string localEndpoint() const { return "ipc://" + path + "/ctl.sock"; }
+
+    // Makes the folder and a key, or takes that of a join that has failed; gives the public one.
+    // kBusy: it has other files.
+    Result<std::string> prepare() const;
+    // kInvalid: it is of no machine, or of one that has left. kCorrupt.
+    Result<Membership> read() const;
+    // And lets its machines in.
+    Status keep(const Roster& roster) const;
+};
+
+// How a machine with kControl is dialed, and the role that its key has.
+std::string endpointOf(const Machine& machine);
+PeerRole peerRoleOf(const Machine& machine);
+
+}  // namespace foreshard

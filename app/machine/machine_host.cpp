@@ -1,0 +1,461 @@
+#include "app/machine/machine_host.h"
+
+#include "app/predictor_model.h"
+#include "app/private_file.h"
+#include "app/program_paths.h"
+#include "app/repository_binding.h"
+#include "app/sink_binding.h"
+#include "app/source_binding.h"
+#include "engine/consensus/role_text.h"
+#include "engine/env/real/crash_handler.h"
+#include "engine/env/real/lock_probe.h"
+#include "engine/source/source_uri.h"
+
+#include <thread>
+#include <unistd.h>
+
+namespace foreshard {
+namespace {
+
+// Both leave room below a second, in which a lost machine is to be noticed.
+constexpr Nanos kElectionTimeout = 600ms;
+constexpr Nanos kNodeSilence = 800ms;
+// A process that starts again in place is back by then, and has its checkpoints on its own disk.
+constexpr Nanos kSpreadAfter = 300ms;
+constexpr Nanos kSayAgain = 10s;
+constexpr std::size_t kRefusalsKept = 256;
+constexpr Nanos kLastWords = 100ms;
+constexpr Nanos kHandOverMax = 2s;
+constexpr Nanos kEndMax = 25s;
+
+PeerBounds machineBounds()
+{
+    PeerBounds bounds;
+    bounds.roles = {PeerRole::kNode, PeerRole::kControl, PeerRole::kEdge, PeerRole::kJoiner};
+    bounds.waitingBytesOfAll = 4 * bounds.waitingBytesOfOne;
+    return bounds;
+}
+
+// The roster may have a host's name, or an address that is translated on the way.
+std::string bindAddress(const std::string& given, const std::string& address)
+{
+    if (!given.empty()) return given;
+    const std::size_t colon = address.rfind(':');
+    const bool digits = address.starts_with('[') || address.starts_with("localhost:")
+                        || address.find_first_not_of("0123456789.") == colon;
+    return digits ? address : "0.0.0.0" + address.substr(colon);
+}
+
+bool waitUntil(Nanos patience, const std::function<bool()>& isSo)
+{
+    constexpr Nanos kLookAgain = 10ms;
+    for (Nanos left = patience; left > Nanos{0} && !isSo(); left -= kLookAgain)
+        std::this_thread::sleep_for(kLookAgain);
+    return isSo();
+}
+
+}  // namespace
+
+Result<EngineHostOptions> clusterEngineOptions(RunWords words, const Roster& roster,
+                                               const std::string& dataDirectory)
+{
+    words.data = dataDirectory;
+    words.security.keys = MachineFolder{dataDirectory}.keys().path;
+    FS_TRY(EngineHostOptions options, engineOptions(words));
+    FS_TRY(const SourceUri source, parseSourceUri(options.edge.schema.source));
+    if (source.kind == SourceKind::kStandardInput)
+        return Error{Errc::kInvalid,
+                     "another machine could not go on in standard input: give a "
+                     "broker, zmq: or files as the source"};
+    ControlOptions& control = options.control;
+    control.places = placesOf(roster);
+    control.nodes = static_cast<std::uint32_t>(control.places.size());
+    control.silence = kNodeSilence;
+    control.spreadAfter = kSpreadAfter;
+    options.nodesGiven = true;
+    options.edge.boxes.boxes = control.nodes;
+    options.edge.ack = roster.localAck ? AckMode::kLocal : AckMode::kReplicated;
+    if (countOf(roster, MachineRole::kPredictor) > 0) {
+        options.predictor = false;
+        options.predictorEndpoint.clear();
+    }
+    return options;
+}
+
+Result<MachineHost*> MachineHost::start(MachineOptions options)
+{
+    auto* const host = new MachineHost(std::move(options));  // lives as long as the process
+    FS_TRY_STATUS(host->open());
+    return host;
+}
+
+Status MachineHost::open()
+{
+    const MachineFolder& folder = options_.folder;
+    const DataDirectory data = folder.path;
+    FS_TRY(now_, folder.read());
+    const Machine& self = now_.self;
+    if (!options_.listen.empty() && !self.is(MachineRole::kControl))
+        return Error{Errc::kInvalid,
+                     "--listen: only machines with the role control pass the "
+                     "commands of others on: leave it out here"};
+    disk_->keepPrivate(folder.path);
+    FS_TRY(lock_, disk_->lock(data.lock()).during("use data directory " + folder.path));
+    disk_->startThreads();
+    CrashHandler::install({});
+    wires_ = std::make_shared<ZmqNetwork>(WireSecurity{
+        folder.keys().path, false, [this](const std::string& text) { refused(text); }});
+    if (self.is(MachineRole::kControl))
+        FS_TRY_STATUS(
+            bindRepository(*disk_, folder.path, now_.roster.checkpoints, now_.roster.cluster));
+    if (self.is(MachineRole::kNode)) {
+        FS_TRY(node_, MachineNode::open(
+                          *disk_, random_,
+                          {self.node, folder.nodeData(), now_.roster.cluster, options_.log}));
+    }
+    if (self.is(MachineRole::kEdge)) edge_ = std::make_unique<Edge>();
+    if (self.is(MachineRole::kControl)) member_ = std::make_unique<Member>();
+    FS_TRY_STATUS(openDoor());
+    FS_TRY_STATUS(listen());
+    if (edge_) FS_TRY_STATUS(openEdge());
+    if (member_) FS_TRY_STATUS(openMember());
+    FS_TRY_STATUS(follow(now_.roster));
+    if (self.is(MachineRole::kPredictor)) openPredictor();
+    options_.log(LogLevel::kInfo, "machine: " + self.name + " serves as " + rolesText(self.roles));
+    return {};
+}
+
+Status MachineHost::openDoor()
+{
+    MachineDoor::Heard heard;
+    heard.roster = [this](const Roster& roster) {
+        const std::lock_guard lock(mutex_);
+        news_.roster = roster;
+    };
+    heard.beginNode = [this](NodeLife life, const NodeJob& job) {
+        node_->begin(*door_, life, job);
+    };
+    heard.pulse = [this] { return node_ ? node_->pulse() : NodePulse{}; };
+    const auto keeper = [this](std::function<void(RosterKeeper&)> work) {
+        if (!member_) return;
+        member_->strand.post([this, work = std::move(work)] {
+            if (member_->keeper) work(*member_->keeper);
+        });
+    };
+    heard.asked = [keeper](const std::string& from, const std::string& key, RosterAsked asked) {
+        keeper([from, key, asked = std::move(asked)](auto& one) { one.ask(from, key, asked); });
+    };
+    heard.machines = [keeper](std::vector<MachineSnapshot> machines) {
+        keeper([machines = std::move(machines)](auto& one) { one.saw(machines); });
+    };
+    heard.refused = [this](const std::string& text) { refused(text); };
+    MachineDoor::Options options{now_.self, now_.roster, programVersion(), options_.protocol};
+    if (node_) options.marks = node_->marks();
+    doorEnv_.emplace(Env{doorStrand_, *disk_, *wires_, random_});
+    door_ = std::make_unique<MachineDoor>(*doorEnv_, std::move(options), std::move(heard));
+    return EngineHost::runOn(*doorEnv_, [this] { return door_->start(); });
+}
+
+Status MachineHost::listen()
+{
+    const MachineFolder& folder = options_.folder;
+    FS_TRY_STATUS(wires_->listen(folder.localEndpoint(), kClientsDoor, outsiderBounds()));
+    FS_TRY_STATUS(noteInLock(DataDirectory(folder.path).lock(), folder.localEndpoint()));
+    if (!member_) return {};
+    FS_TRY_STATUS(wires_->listen("tcp://" + bindAddress(options_.bind, now_.self.address),
+                                 kMachinesDoor, machineBounds()));
+    if (options_.listen.empty()) return {};
+    return wires_->listen(options_.listen, kClientsDoor, outsiderBounds());
+}
+
+Result<EngineHostOptions> MachineHost::engineOptions(const Roster& roster) const
+{
+    FS_TRY(RunWords words, options_.readSettings(roster.settings));
+    return clusterEngineOptions(std::move(words), roster, options_.folder.path);
+}
+
+// Before the boxes get their first frame, which would be of no stream otherwise.
+Status MachineHost::openEdge()
+{
+    const Roster& roster = now_.roster;
+    const std::string& data = options_.folder.path;
+    FS_TRY(const EngineHostOptions engine, engineOptions(roster));
+    FS_TRY_STATUS(bindSource(*disk_, data, engine.edge.schema, engine.adoptSource));
+    FS_TRY_STATUS(bindSink(*disk_, engine, roster.cluster));
+    const std::string secret = DataDirectory(data).sinkSecret();
+    if (engine.sink.kind == SinkUri::Kind::kZmq && !disk_->readWhole(secret).ok())
+        FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));
+    FS_TRY(const SourceUri source, parseSourceUri(engine.edge.schema.source));
+    if (source.kind == SourceKind::kPushed) {
+        const std::string& endpoint = options_.producers.empty() ? source.path : options_.producers;
+        FS_TRY_STATUS(wires_->listen(endpoint, kProducersDoor, producerBounds()));
+    }
+    if (roster.replica.empty()) return {};
+    FS_TRY(edge_->replica, ReplicaKeeper::follow(*disk_, {roster.replica, roster.cluster, data,
+                                                          engine.edge.boxes, options_.log}));
+    return {};
+}
+
+Status MachineHost::openMember()
+{
+    member_->env.emplace(Env{member_->strand, *disk_, *door_, random_});
+    return EngineHost::runOn(*member_->env, [this]() -> Status {
+        FS_TRY_STATUS(openLog());
+        RosterKeeper::Options keeper{now_.self, now_.roster};
+        keeper.raft = member_->raft ? &member_->raft->raft() : nullptr;
+        keeper.resign = [this] { member_->etcd->resign(); };
+        keeper.committed = [this](const Roster& roster) {
+            doorStrand_.post([this, roster] { door_->adopt(roster); });
+        };
+        keeper.answer = [this](const std::string& to, const RosterAnswered& answered) {
+            doorStrand_.post([this, to, answered] { door_->answer(to, answered); });
+        };
+        keeper.audit = [this](const std::string& text) { audit(text); };
+        keeper.refused = [this](const std::string& text) { refused(text); };
+        member_->keeper =
+            std::make_unique<RosterKeeper>(member_->strand, *member_->log, std::move(keeper));
+        member_->keeper->lead(member_->leads);
+        return {};
+    });
+}
+
+Status MachineHost::openLog()
+{
+    const MachineFolder& folder = options_.folder;
+    const DataDirectory data = folder.path;
+    const Roster& roster = now_.roster;
+    FS_TRY(const RunWords words, options_.readSettings(roster.settings));
+    const auto leads = [this](bool now) { onLead(now); };
+    const auto failed = [this](const Error& error) { fail(error); };
+    if (!roster.etcd.empty()) {
+        FS_TRY(member_->etcd,
+               EtcdMember::open(*member_->env, {data, roster.etcd, roster.cluster, now_.self.member,
+                                                edge_ != nullptr, words.keepCheckpoints, leads,
+                                                failed, options_.log}));
+        member_->log = member_->etcd.get();
+        return {};
+    }
+    const bool begun = disk_->readWhole(folder.memberMark()).ok();
+    FS_TRY(const std::vector<std::string> files, disk_->list(data.replication()));
+    if (begun && files.empty())
+        return Error{Errc::kCorrupt, data.replication()
+                                         + " is gone, and with it the votes that this machine has "
+                                           "given: let `foreshard cluster leave` remove it, and "
+                                           "join with an empty --data"};
+    ControlMember::Options options{data, {}, words.keepCheckpoints};
+    options.raft.core.id = now_.self.member;
+    options.raft.core.electionTimeout = kElectionTimeout;
+    options.raft.core.seed = random_.next();
+    if (roster.version == 1) options.raft.first.members.voters = {now_.self.member};
+    options.raft.onRole = [this](const RoleChange& change) {
+        options_.log(LogLevel::kDebug, "machine: " + describe(now_.self.member, change));
+    };
+    options.raft.onFailure = failed;
+    options.onLead = leads;
+    FS_TRY(member_->raft, ControlMember::open(*member_->env, std::move(options)));
+    member_->log = member_->raft.get();
+    return begun ? Status{} : disk_->writeWhole(folder.memberMark(), {});
+}
+
+void MachineHost::openPredictor()
+{
+    predictor_ = std::make_unique<Predictor>();
+    Predictor& one = *predictor_;
+    one.strand.post([this, &one] {
+        PredictorService::Options service;
+        service.log = options_.log;
+        one.service = std::make_unique<PredictorService>(
+            Env{one.strand, *disk_, *door_, random_},
+            predictorModel(
+                {*disk_, one.model, one.learner, findModel(), predictorModulePaths(), {}}),
+            service);
+        static_cast<void>(one.service->start());  // without it, measured load decides
+    });
+}
+
+// A disk that is full keeps the machine from letting new ones in, and from nothing else.
+Status MachineHost::follow(const Roster& roster)
+{
+    if (roster.version > now_.roster.version) FS_TRY_STATUS(options_.folder.keep(roster));
+    now_.roster = roster;
+    for (const Machine& machine : roster.machines) {
+        const std::string name = dialedName(machine);
+        const bool wanted = machine.is(MachineRole::kControl) && machine.key != now_.self.key;
+        if (!wanted || dialed_.contains(name)) continue;
+        FS_TRY_STATUS(wires_->dial(endpointOf(machine), name, kMachinesDoor, peerRoleOf(machine)));
+        dialed_.insert(name);
+    }
+    return {};
+}
+
+Result<bool> MachineHost::step()
+{
+    News news;
+    {
+        const std::lock_guard lock(mutex_);
+        news = std::exchange(news_, {});
+    }
+    if (news.failure) return *news.failure;
+    if (news.roster) {
+        const Status followed = follow(*news.roster);
+        if (!followed.ok() && followed.error().code != Errc::kNoSpace) return followed.error();
+        const std::lock_guard lock(mutex_);
+        if (!followed.ok() && !news_.roster) news_.roster = news.roster;
+    }
+    if (::access(options_.folder.leftMark().c_str(), F_OK) == 0) return false;
+    if (!edge_) return true;
+    EngineHost* const engine = edge_->engine;
+    if (engine == nullptr) {
+        if (member_->leads) FS_TRY_STATUS(lead());
+        return true;
+    }
+    const Status outcome = engine->outcome();
+    FS_TRY_STATUS(outcome);
+    if (now_.roster.version > edge_->roster.version && !isSameEngine(edge_->roster, now_.roster)) {
+        options_.log(LogLevel::kInfo, "machine: nodes or settings are others: starting again");
+        std::this_thread::sleep_for(kLastWords);  // who has asked for it gets the answer
+        CrashHandler::startAnew();
+    }
+    return true;
+}
+
+void MachineHost::onLead(bool leads)
+{
+    member_->leads = leads;
+    if (member_->keeper) member_->keeper->lead(leads);
+    if (leads || !edge_ || !edge_->began || stopping_) return;
+    options_.log(LogLevel::kWarning, "machine: it leads no more: starting again");
+    CrashHandler::startAnew();
+}
+
+Status MachineHost::lead()
+{
+    Term term = 0;
+    FS_TRY_STATUS(EngineHost::runOn(*member_->env, [&]() -> Status {
+        if (!member_->keeper->isReady()) return {};
+        term = member_->log->term();
+        edge_->roster = member_->keeper->roster();
+        edge_->began = true;
+        return {};
+    }));
+    if (term == 0) return {};
+    options_.log(LogLevel::kInfo, "machine: it leads in term " + std::to_string(term));
+    const Status started = startEngine(term);
+    return options_.stopAsked() ? Status{} : started;
+}
+
+Status MachineHost::startEngine(Term term)
+{
+    FS_TRY(EngineHostOptions options, engineOptions(edge_->roster));
+    if (edge_->replica) {
+        const auto goOn = [this] { return !options_.stopAsked(); };
+        FS_TRY(options.edge.replica, edge_->replica->takeOver(term, goOn));
+    }
+    edge_->seats = std::make_unique<NodeSeats>(
+        options.control.nodes, [this](DrillKind kind, const StandStill& still) {
+            EngineHost* const engine = edge_->engine;
+            if (kind == DrillKind::kDelayBox && engine != nullptr) engine->holdBack(still);
+            if (kind != DrillKind::kFreezeNode) return;
+            doorStrand_.post([this, still] {
+                edge_->seats->freeze(*still.node, doorStrand_.now() + still.span);
+            });
+        });
+    options.control.log = options_.log;
+    options.control.member = member_->log;
+    options.control.machines = [this] { return member_->keeper->machines(); };
+    options.machine = {
+        disk_, wires_, door_.get(), &member_->strand, edge_->seats.get(), edge_->roster.cluster};
+    FS_TRY(std::unique_ptr<EngineHost> engine, EngineHost::start(std::move(options)));
+    edge_->engine = engine.release();  // lives as long as the process
+    letNodesIn(term, *edge_->engine);
+    member_->strand.post([this] {
+        for (const std::string& text : std::exchange(member_->untold, {}))
+            edge_->engine.load()->note(EventSeverity::kInfo, EventKind::kCommand, text);
+    });
+    if (options_.metrics != nullptr)
+        edge_->monitor = EngineMonitor::start(*edge_->engine, options_.metrics);
+    return {};
+}
+
+void MachineHost::letNodesIn(Term term, EngineHost& engine)
+{
+    MachineDoor::Lead lead{term, engine.nodeJob(), edge_->seats.get(), &engine.partsNetwork()};
+    lead.job.repository = edge_->roster.checkpoints;
+    lead.nodeEnded = [&engine](NodeId node) {
+        engine.withControl([node](ControlDriver& control) { control.nodeGone(node); });
+    };
+    lead.countTries = [this, &engine](NodeId node, std::vector<OperatorMark> marks, auto done) {
+        engine.withControl([this, node, marks, done](ControlDriver& control) mutable {
+            // Only its owner can cast suspicion on the records of a shard.
+            std::erase_if(marks, [&](const OperatorMark& mark) {
+                const auto& shards = member_->log->state().assignment.shards;
+                const auto owner = shards.find(mark.place.shard);
+                return owner == shards.end() || owner->second.node != node;
+            });
+            if (control.countTries(marks).ok()) done();
+        });
+    };
+    doorStrand_.post([this, lead = std::move(lead)] { door_->lead(lead); });
+}
+
+Status MachineHost::stop()
+{
+    stopping_ = true;
+    CrashHandler::stopRestarting();
+    bool handed = false;
+    if (member_) {
+        FS_TRY_STATUS(EngineHost::runOn(*member_->env, [&]() -> Status {
+            handed = member_->keeper->handOver();
+            return {};
+        }));
+    }
+    EngineHost* const engine = edge_ ? edge_->engine.load() : nullptr;
+    if (engine != nullptr && !handed) {
+        engine->stop();
+        waitUntil(kEndMax, [&] { return engine->waitUntilOver(0ms) || !member_->leads; });
+    }
+    if (member_ && member_->etcd && !handed) {
+        FS_TRY_STATUS(EngineHost::runOn(*member_->env, [this]() -> Status {
+            member_->etcd->resign();
+            return {};
+        }));
+    }
+    if (handed) waitUntil(kHandOverMax, [this] { return !member_->leads; });
+    if (engine == nullptr) doorStrand_.post([this] { door_->sayFarewell(); });
+    std::this_thread::sleep_for(kLastWords);
+    return engine != nullptr && !handed ? engine->outcome() : Status{};
+}
+
+// On control's strand.
+void MachineHost::audit(const std::string& text)
+{
+    EngineHost* const engine = edge_->engine;
+    if (engine != nullptr) return engine->note(EventSeverity::kInfo, EventKind::kCommand, text);
+    member_->untold.push_back(text);
+}
+
+void MachineHost::refused(const std::string& text)
+{
+    bool news = false;
+    {
+        const std::lock_guard lock(mutex_);
+        const Instant now = doorStrand_.now();
+        std::erase_if(refusedAt_, [now](const auto& one) { return now - one.second > kSayAgain; });
+        news = refusedAt_.size() < kRefusalsKept && refusedAt_.emplace(text, now).second;
+    }
+    EngineHost* const engine = edge_ ? edge_->engine.load() : nullptr;
+    if (engine == nullptr) {
+        if (news) options_.log(LogLevel::kWarning, "refused: " + text);
+        return;
+    }
+    engine->withControl(
+        [said = news ? text : std::string()](ControlDriver& control) { control.turnedAway(said); });
+}
+
+void MachineHost::fail(const Error& error)
+{
+    const std::lock_guard lock(mutex_);
+    if (!news_.failure) news_.failure = error;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,127 @@
+#pragma once
+// MachineHost is one machine of a cluster in this process: its door, its copy of the control log,
+// its node and predictor as its roles say, and, once it leads, the engine. It is never taken apart:
+// a leader that is deposed starts its process anew, and an end is an exit. So nothing of an old
+// lead can act, and every start of an engine is the one that follows a crash.
+//
+// Called on one thread, which may wait.
+#include "app/machine/machine_folder.h"
+#include "app/machine/machine_node.h"
+#include "app/monitor/engine_monitor.h"
+#include "app/run_options.h"
+#include "engine/cluster/roster_keeper.h"
+#include "engine/control/log/control_member.h"
+#include "engine/etcd/etcd_member.h"
+#include "engine/replica/replica_keeper.h"
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace foreshard {
+
+struct MachineOptions {
+    MachineFolder folder;
+    std::string bind;       // where it listens for machines; empty: the address in the roster
+    std::string listen;     // for clients on other machines; may be empty
+    std::string producers;  // where it listens for them; empty: where the source says
+    MetricsServer* metrics = nullptr;
+    std::uint32_t protocol = kProtocol;
+    // Roster::settings as the flags that they are.
+    std::function<Result<RunWords>(const Bytes& settings)> readSettings;
+    std::function<bool()> stopAsked;  // does not wait
+    LogSink log;                      // on any thread
+};
+
+// What an engine is started with in this cluster. kInvalid: the settings are not for one.
+Result<EngineHostOptions> clusterEngineOptions(RunWords words, const Roster& roster,
+                                               const std::string& dataDirectory);
+
+class MachineHost {
+public:
+    // Locks the folder and begins to speak. Also after an error the process must end by _exit.
+    static Result<MachineHost*> start(MachineOptions options);
+
+    // To be called again and again; starts the engine when its time has come. An error ends the
+    // machine. False: it has left the cluster.
+    Result<bool> step();
+    // Hands the lead on and says farewell, or, as the only edge, lets the engine end well.
+    Status stop();
+
+private:
+    // What strands tell the calling thread.
+    struct News {
+        std::optional<Roster> roster;  // not kept yet
+        std::optional<Error> failure;
+    };
+    // Of a machine with kControl; on control's strand.
+    struct Member {
+        StrandThread strand{"fs-control"};
+        std::optional<Env> env;
+        std::unique_ptr<ControlMember> raft;  // or
+        std::unique_ptr<EtcdMember> etcd;
+        ReplicatedLog* log = nullptr;
+        std::unique_ptr<RosterKeeper> keeper;
+        std::atomic<bool> leads{false};
+        std::vector<std::string> untold;  // audit lines that wait for an engine
+    };
+    // Of a machine with kEdge.
+    struct Edge {
+        std::unique_ptr<ReplicaKeeper> replica;
+        std::atomic<bool> began{false};  // to take over: the lead must not end from here on
+        Roster roster;                   // of that moment
+        std::unique_ptr<NodeSeats> seats;
+        std::atomic<EngineHost*> engine{nullptr};
+        std::unique_ptr<EngineMonitor> monitor;
+    };
+    struct Predictor {
+        StrandThread strand{"fs-predictor"};
+        SideThread model{"fs-model", "the model"};
+        SideThread learner{"fs-learner", "the model that learns"};
+        std::unique_ptr<PredictorService> service;
+    };
+
+    explicit MachineHost(MachineOptions options) : options_(std::move(options)) {}
+    Status open();
+    Status openDoor();
+    Status openMember();
+    Status openLog();
+    Status openEdge();
+    void openPredictor();
+    Status listen();
+    Status follow(const Roster& roster);
+    void onLead(bool leads);
+    Status lead();
+    Status startEngine(Term term);
+    void letNodesIn(Term term, EngineHost& engine);
+    Result<EngineHostOptions> engineOptions(const Roster& roster) const;
+    void audit(const std::string& text);
+    void refused(const std::string& text);
+    void fail(const Error& error);
+
+    MachineOptions options_;
+    Membership now_;  // as it is on the disk, or should be
+    std::shared_ptr<void> lock_;
+    std::shared_ptr<PosixDisk> disk_ = std::make_shared<PosixDisk>();
+    SystemRandom random_;
+    std::shared_ptr<ZmqNetwork> wires_;
+    std::set<std::string> dialed_;
+    StrandThread doorStrand_{"fs-door"};
+    std::optional<Env> doorEnv_;
+    std::unique_ptr<MachineDoor> door_;
+    std::unique_ptr<Member> member_;
+    std::unique_ptr<Edge> edge_;
+    std::unique_ptr<MachineNode> node_;
+    std::unique_ptr<Predictor> predictor_;
+    std::atomic<bool> stopping_{false};
+    std::mutex mutex_;  // guards the two below
+    News news_;
+    std::map<std::string, Instant> refusedAt_;  // when it was last said
+};
+
+}  // namespace foreshard

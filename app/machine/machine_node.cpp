@@ -1,0 +1,74 @@
+#include "app/machine/machine_node.h"
+
+#include "app/engine_doors.h"
+#include "app/repository_binding.h"
+#include "engine/env/real/crash_handler.h"
+#include "engine/env/real/process_stats.h"
+#include "engine/operator/operator_set.h"
+
+namespace foreshard {
+
+Result<std::unique_ptr<MachineNode>> MachineNode::open(PosixDisk& disk, Random& random,
+                                                       Options options)
+{
+    std::unique_ptr<MachineNode> node(new MachineNode(disk, random, std::move(options)));
+    const DataDirectory data = node->options_.dataDirectory;
+    FS_TRY_STATUS(disk.createDirectories(data.deadLetters()));
+    FS_TRY(node->witness_, MappedWitness::open(data.witness(), random.next() | 1U));
+    node->marks_ = node->witness_->marks();
+    return node;
+}
+
+void MachineNode::begin(MachineDoor& door, NodeLife life, NodeJob job)
+{
+    strand_.post([this, &door, life, job = std::move(job)] {
+        const Status started = start(door, life, job);
+        if (started.ok()) return failure_.clear();
+        // Control hears nothing of it, gives its shards to others, and lets it try again.
+        life_.reset();
+        if (std::exchange(failure_, started.error().message) != started.error().message)
+            options_.log(LogLevel::kError, nameOf(options_.id) + " cannot start: " + failure_);
+    });
+}
+
+// Once: a stream keeps its operators and its repository for life.
+Status MachineNode::prepare(MachineDoor& door, const NodeJob& job)
+{
+    if (disk_.repository() == nullptr)
+        FS_TRY_STATUS(
+            bindRepository(disk_, options_.dataDirectory, job.repository, options_.cluster));
+    FS_TRY(operator_, makeOperator(job.schema));
+    witness_->clear();
+    WitnessSlot* const slot = &witness_->slot(options_.id);
+    CrashHandler::watchThisThread(slot);
+    watchEnv_.emplace(Env{watchStrand_, disk_, door, random_});
+    watchStrand_.post([this, slot, limit = Nanos{job.operatorTimeoutNanos}] {
+        hangs_ = std::make_unique<HangWatch>(*watchEnv_, std::vector{slot}, limit,
+                                             CrashHandler::endHung);
+        hangs_->start();
+    });
+    return {};
+}
+
+Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
+{
+    life_.reset();
+    if (!operator_) FS_TRY_STATUS(prepare(door, job));
+    NodeOptions options;
+    options.node = options_.id;
+    options.incarnation = life.incarnation;
+    options.dataDirectory = options_.dataDirectory;
+    options.operatorSpec = job.operatorSpec;
+    options.keyed = operator_.get();
+    options.watch = operatorWatchOf(witness_->slot(options_.id));
+    options.beat = &beat_;
+    options.outputs = {job.stream != 0, job.sinkMode, job.stream, job.outputBytesMax};
+    options.rssBytes = [] { return readProcessStats().rssBytes; };
+    options.edgeAhead = &door.edgeAhead();
+    life_.reset(new Life{{door, life}});
+    life_->env.emplace(Env{strand_, disk_, life_->port, random_});
+    life_->driver = std::make_unique<NodeDriver>(*life_->env, std::move(options));
+    return life_->driver->start();
+}
+
+}  // namespace foreshard

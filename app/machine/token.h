@@ -1,0 +1,22 @@
+#pragma once
+// What a machine needs to join: a secret key that the cluster lets in for that alone, and where its
+// edges are, with their keys, so that each side knows the other from the first message on.
+#include "engine/model/cluster.h"
+
+#include <string>
+#include <string_view>
+
+namespace foreshard {
+
+struct Token {
+    Bytes secret;
+    MachineRoles roles = 0;
+    Roster edges;  // its cluster, and machines that have address and key
+};
+
+// One word that a shell leaves alone.
+std::string tokenText(const Roster& roster, const Bytes& secret, MachineRoles roles);
+// kInvalid; never repeats the text.
+Result<Token> parseToken(std::string_view text);
+
+}  // namespace foreshard
