@@ -1,0 +1,123 @@
+"""Machines as processes on the loopback: who joins and leaves, and what goes on without whom."""
+import json
+import shutil
+import signal
+import unittest
+
+from machines import ClusterTest, Feed, Machine, Service, is_live, reviews
+from program import PROGRAM
+
+ALL = "edge,node"
+
+
+class Cluster(ClusterTest):
+    def test_shards_outlive_their_node_and_only_its_machine_may_speak_for_it(self):
+        self.found(self.hosts(3), ("edge", "node", "node,predictor"), standby="high",
+                   sink=f"jsonl:{self.folder}/out.jsonl")
+        edge, lost, kept = self.machines
+        feed = Feed(self, 2000)
+        self.goes_on()
+        self.assertEqual(kept.ctl("stop", check=False).returncode, 5)  # a node may only look
+        self.assertEqual(kept.call("cluster", "token", check=False).returncode, 5)
+        self.assertEqual(kept.call("cluster", "leave", lost.name, check=False).returncode, 5)
+        self.assertNotIn(b"vendorId", (kept.data / "roster").read_bytes())
+        edge.ctl("split", 0)
+        lost.end()
+        shutil.rmtree(lost.data / "node")
+        status = self.until(lambda status: is_live(status)
+                            and {shard["node"] for shard in status["shards"]} == {1})
+        self.assertEqual(status["refused_messages"], 3)
+        lost.start()
+        self.whole()
+        edge.ctl("drain", 1)
+        self.until(lambda status: {shard["node"] for shard in status["shards"]} == {0})
+        kept.call("cluster", "leave")
+        self.assertEqual(kept.process.wait(30), 0)
+        self.assertIn("has left", kept.call("serve", check=False).stderr)
+        self.until(lambda status: len(status["nodes"]) == 1)
+        self.assert_exact(feed)
+        self.until(lambda status: status["sink"]["caught_up"])
+        self.assertEqual(edge.end(signal.SIGTERM), 0)
+        self.assertEqual(len(self.read("out.jsonl").splitlines()), len(feed.lines))
+        self.assertIn(f"m2 leaves, asked by m2 (key {kept.key()[:8]})", edge.said())
+
+    def test_another_edge_goes_on_and_every_machine_answers_for_it(self):
+        hosts = self.hosts(3)
+        self.found(hosts, (ALL, ALL, "control"), "--replica", self.jetstream(hosts[:1]))
+        feed = Feed(self, 2000)
+        self.assertIn("2.9", self.goes_on()["source"]["acknowledgement"])
+        everywhere = ",".join(f"tcp://{one.name}@{one.host.at('clients')}" for one in self.machines)
+        keys = self.keys_for("operator")
+        first = self.leader()
+        first.end()
+        self.goes_on()
+        self.clients.run(PROGRAM, "ctl", "--connect", everywhere, "--keys", keys, "checkpoint", 0)
+        first.start("--protocol", 2)
+        self.whole()
+        second = self.leader()
+        second.process.send_signal(signal.SIGSTOP)
+        self.goes_on(without=[second])
+        second.process.send_signal(signal.SIGCONT)
+        self.whole()
+        self.assertIn("it leads no more", second.said())
+        self.assertEqual(self.leader().end(signal.SIGTERM), 0)
+        self.goes_on()
+        self.assert_exact(feed)
+
+    @unittest.skipUnless(shutil.which("etcd"), "etcd is not installed")
+    def test_the_control_log_may_be_in_etcd(self):
+        hosts = self.hosts(2)
+        url, peers = (f"http://{hosts[0].at(purpose)}" for purpose in ("etcd", "etcd-peers"))
+        Service(hosts[0], "etcd", [
+            "etcd", "--data-dir", hosts[0].folder / "etcd", "--listen-client-urls", url,
+            "--advertise-client-urls", url, "--listen-peer-urls", peers]).start()
+        self.found(hosts, (ALL, ALL), "--replica", self.jetstream(hosts[:1]), "--etcd", url)
+        feed = Feed(self, 2000)
+        self.goes_on()
+        self.machines[1].ctl("split", 0)
+        self.leader().end()  # one of two is no majority, and needs none
+        self.assertEqual(len(self.goes_on()["shards"]), 9)
+        self.assert_exact(feed)
+
+    def test_a_record_that_ends_a_nodes_process_becomes_a_dead_letter(self):
+        stream = reviews()
+        lines = [next(stream) for _ in range(500)]
+        poison = json.dumps({"vendorId": "poison", "rating": 1}) + "\n"
+        (self.folder / "in.jsonl").write_text("".join(lines[:250] + [poison] + lines[250:]))
+        self.found(self.hosts(2), ("edge", "node"), source=f"jsonl:{self.folder}/in.jsonl",
+                   operator=["aggregate?poison=crash:poison"])
+        self.until(lambda status: status["dead_letters"] == 1 and status["records_applied"] >= 500)
+        self.assertEqual(self.machines[1].said().count("the operator crashed"), 3)
+
+    def test_who_may_join_and_as_what(self):
+        hosts = self.hosts(2)
+        self.found(hosts[:1], [ALL], nodes=7)
+        first, late = self.machines[0], Machine(hosts[1], "late", "node")
+
+        def refused(token, *flags):
+            return late.call("cluster", "join", "--token", token.strip(), "--timeout", 3, *flags,
+                             check=False).stderr
+
+        address = ("--address", hosts[1].at("machines"))
+        for_nodes = first.call("cluster", "token", "--roles", "node").stdout
+        self.assertIn("not all of it", refused(self.token[:-9]))
+        self.assertIn("m0 already", refused(self.token, "--name", "m0"))
+        self.assertIn("without --replica", refused(self.token, "--roles", "edge", *address))
+        self.assertIn("give --address", refused(self.token, "--roles", "control"))
+        self.assertIn("for the roles node", refused(for_nodes, "--roles", "control", *address))
+        self.assertIn("only edge", first.call("cluster", "leave", check=False).stderr)
+        first.call("cluster", "token", "--revoke")
+        self.assertRegex(refused(self.token), "not valid any more|no leader answers")
+        self.token = first.call("cluster", "token").stdout
+        newer = self.add(hosts[1], "node").start("--protocol", 3)
+        self.wait_for(lambda: "only neighbouring ones" in first.said())
+        newer.end()
+        other = ("cluster", "settings", "--config")
+        self.assertEqual(first.call(*other, self.write_settings(key="n"), check=False).returncode, 2)
+        first.call(*other, self.write_settings(standby="all"))
+        newer.start()
+        self.until(lambda status: any(shard.get("standby") is not None for shard in status["shards"]))
+
+
+if __name__ == "__main__":
+    unittest.main()
