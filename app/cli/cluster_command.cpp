@@ -13,6 +13,7 @@
 #include "engine/env/real/lock_probe.h"
 #include "engine/model/endpoint.h"
 #include "engine/repository/open_repository.h"
+#include "engine/sink/real/targets.h"
 #include "engine/sink/sink_identity.h"
 
 #include <array>
@@ -107,8 +108,9 @@ Status checkPlaces(const ClusterFlags& flags)
                      "nodes must find each other's checkpoints: give --checkpoints, or --replica"};
     FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints));
     if (roster.checkpoints.starts_with("dir:") && !roster.checkpoints.starts_with("dir:/"))
-        return Error{Errc::kInvalid, "--checkpoints: each machine would look in another folder: "
-                                     "give a path from the root, on a file system that all have"};
+        return Error{Errc::kInvalid,
+                     "--checkpoints: each machine would look in another folder: "
+                     "give a path from the root, on a file system that all have"};
     if (!roster.replica.empty()) FS_TRY_STATUS(checkReplicaUri(roster.replica));
     return roster.etcd.empty() ? Status{} : checkEtcdUri(roster.etcd);
 }

@@ -78,12 +78,6 @@ Status checkRoom(const Roster& roster, const Machine& machine)
         && countOf(roster, MachineRole::kControl) >= kControlMachinesMax)
         return Error{Errc::kBusy, "the control log has " + std::to_string(kControlMachinesMax)
                                       + " members, as many as it may: give --roles node"};
-    const bool secondEdge =
-        machine.is(MachineRole::kEdge) && countOf(roster, MachineRole::kEdge) > 0;
-    if (secondEdge && roster.replica.empty())
-        return Error{Errc::kInvalid,
-                     "a second edge could not go on: the cluster was made without --replica, so "
-                     "only the first has the buffer boxes: give --roles control,node"};
     return {};
 }
 
@@ -106,6 +100,10 @@ Status join(Roster& roster, const std::string& asker, const Machine& machine, Wa
         return Error{Errc::kReadOnly,
                      "the token is not valid any more: let `foreshard cluster "
                      "token` make another"};
+    if (machine.is(MachineRole::kEdge) && roster.replica.empty())
+        return Error{Errc::kReadOnly,
+                     "a second edge could not go on: the cluster was made without --replica, so "
+                     "only the first has the buffer boxes: give --roles control,node"};
     if ((machine.roles & ~token->roles) != 0)
         return Error{Errc::kReadOnly, "the token is for the roles " + rolesText(token->roles)
                                           + ": give these as --roles, or make another token"};

@@ -22,7 +22,7 @@ public:
         Machine self;
         Roster roster;               // as this machine has it; the first one begins the log with it
         RaftMember* raft = nullptr;  // null: the log has no members of its own to look after
-        std::function<void()> resign = {};  // without `raft`: gives the lead up
+        std::function<void()> resign = {};                  // without `raft`: gives the lead up
         std::function<void(const Roster&)> committed = {};  // a newer one
         std::function<void(const std::string& to, RosterAnswered)> answer = {};
         std::function<void(const std::string&)> audit = {};    // who has changed what

@@ -1,13 +1,14 @@
 """Where the processes of a cluster run: all on the loopback, or each host in a network namespace
 with a disk and a clock of its own. Everything belongs to a test and ends with it."""
-import glob
 import os
 import pathlib
 import shutil
 import socket
+import struct
 import subprocess
 
-FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
+from program import PROGRAM
+
 SBIN = {"PATH": os.environ["PATH"] + ":/usr/sbin:/sbin"}
 
 
@@ -103,11 +104,10 @@ class Namespace(Loopback):
 
     def own_clock(self):
         """For what is started from now on."""
-        self.skew(0)
-        self.environment.update(LD_PRELOAD=FAKETIME, FAKETIME_TIMESTAMP_FILE=str(self.clock),
-                                FAKETIME_CACHE_DURATION="1", FAKETIME_DONT_FAKE_MONOTONIC="1",
-                                FAKETIME_FORCE_MONOTONIC_FIX="0", NO_FAKE_STAT="1")
+        self.clock.write_bytes(bytes(8))
+        self.environment.update(LD_PRELOAD=str(PROGRAM.parents[1] / "tests/libskewed_clock.so"),
+                                FORESHARD_SKEW=str(self.clock))
 
     def skew(self, seconds):
-        self.clock.with_suffix(".next").write_text(f"{seconds:+}\n")
-        self.clock.with_suffix(".next").replace(self.clock)
+        with open(self.clock, "r+b") as file:
+            file.write(struct.pack("q", seconds))

@@ -1,6 +1,7 @@
 """A cluster of real processes for the tests beside this file, and a stream that is pushed into it."""
 import collections
 import csv
+import datetime
 import itertools
 import json
 import os
@@ -36,16 +37,27 @@ class Service:
         self.environment, self.log = environment, host.test.folder / f"{name}.log"
 
     def start(self, *more):
-        with open(self.log, "a") as log:
-            self.process = self.host.spawn(*self.command, *more, stderr=log, stdout=log,
-                                           env=self.environment or self.host.environment)
+        reading, writing = os.pipe()
+        self.process = self.host.spawn(*self.command, *more, stderr=writing, stdout=writing,
+                                       env=self.environment or self.host.environment)
+        os.close(writing)
+        self.scribe = threading.Thread(target=self.note, args=(reading, open(self.log, "ab", 0)),
+                                       daemon=True)
+        self.scribe.start()
         return self
+
+    @staticmethod
+    def note(pipe, log):
+        with open(pipe, "rb") as lines, log:
+            for line in lines:
+                log.write(f"{datetime.datetime.now():%H:%M:%S.%f}"[:-3].encode() + b" " + line)
 
     def runs(self):
         return self.process is not None and self.process.poll() is None
 
     def end(self, how=signal.SIGKILL):
         self.process.send_signal(how)
+        self.scribe.join(60)
         return self.process.wait(60)
 
     def said(self):

@@ -15,7 +15,7 @@ import sys
 import time
 import unittest
 
-from hosts import FAKETIME, has_namespaces
+from hosts import has_namespaces
 from machines import REVIEWS, ClusterTest, Feed, delayed, is_live
 from program import PROGRAM
 
@@ -57,7 +57,7 @@ class Trial(ClusterTest):
 
 
 class Faults(Trial):
-    DISK = "1g"
+    DISK = "300m"
     KINDS = ("kill", "kill_two", "kill_host", "cut", "cut_in", "cut_out", "pause", "loss", "slow",
              "late", "fill", "skew")
 
@@ -138,7 +138,7 @@ class Faults(Trial):
         seed = asked("SEED", random.randrange(1 << 30))
         self.chance, self.delays, self.supervised, self.ended = random.Random(seed), [], False, 0
         hosts = self.hosts(asked("HOSTS", 3))
-        for host in hosts if FAKETIME else ():
+        for host in hosts:
             host.own_clock()
         self.cluster(len(hosts), hosts,
                      prepare=lambda machine: machine.control and self.delays.append(delayed(machine)))

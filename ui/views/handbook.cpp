@@ -24,7 +24,7 @@ constexpr const char* kPages[] = {
     "connectors/kafka_source", "connectors/nats_source", "connectors/zmq",
     "connectors/sqlite",       "connectors/postgres",    "connectors/file_sink",
     "connectors/kafka_sink",   "connectors/nats_sink",   "connectors/resink",
-    "connectors/monitoring",   "connectors/keys", "connectors/cluster"};
+    "connectors/monitoring",   "connectors/keys",        "connectors/cluster"};
 
 // In the language of the console, if there is one.
 QString readPage(const QString& name)
