@@ -55,7 +55,7 @@ private:
     std::uint64_t newestSent_ = 0;  // of the chunks
     bool repeated_ = false;         // one was sent twice
     bool severalWays_ = false;      // to the engine; set before the strand has work
-    StrandThread strand_;  // ends first
+    StrandThread strand_;           // ends first
 };
 
 }  // namespace foreshard

@@ -86,13 +86,19 @@ Status allowMachines(const KeyFolder& folder, std::vector<PeerKey> machines)
 {
     FS_TRY(const UniqueFd lock, lockList(folder));
     FS_TRY(AllowList list, folder.allowed());
-    std::erase_if(list.peers, [&machines](const PeerKey& peer) {
-        return peer.role == PeerRole::kControl || peer.role >= PeerRole::kEdge
-               || std::ranges::count(machines, peer.name, &PeerKey::name) > 0
-               || std::ranges::count(machines, peer.key, &PeerKey::key) > 0;
+    std::vector<PeerKey>& peers = list.peers;
+    std::erase_if(peers, [](const PeerKey& peer) {
+        return peer.role == PeerRole::kControl || peer.role >= PeerRole::kEdge;
     });
-    machines.insert(machines.end(), list.peers.begin(), list.peers.end());
-    return writeList(folder, lock, machines);
+    for (PeerKey& machine : machines) {
+        const auto taken = [&] {
+            return std::ranges::count(peers, machine.name, &PeerKey::name) > 0;
+        };
+        if (taken()) machine.name = "machine-" + machine.key.substr(0, kCurveKeyBytes);
+        if (!taken() && std::ranges::count(peers, machine.key, &PeerKey::key) == 0)
+            peers.push_back(machine);
+    }
+    return writeList(folder, lock, peers);
 }
 
 Result<PeerKey> revokeKey(const KeyFolder& folder, const std::string& name)

@@ -15,8 +15,9 @@ Result<PeerKey> allowKey(const KeyFolder& folder, const std::string& role, const
                          const std::string& key);
 // Lines that cannot be used do not hinder it, and go as well. kNotFound: nobody has this name.
 Result<PeerKey> revokeKey(const KeyFolder& folder, const std::string& name);
-// The keys of a cluster's machines and tokens, in place of those that were there, and of any other
-// that has one of their names.
+// The keys of a cluster's machines and tokens, in place of those that were there. Whoever joins
+// chooses its name and key, so all others stay: a machine with one of their names gets another
+// here.
 Status allowMachines(const KeyFolder& folder, std::vector<PeerKey> machines);
 // Errors of KeyFolder, and a line that cannot be used.
 Result<std::vector<PeerKey>> allowedKeys(const KeyFolder& folder);

@@ -12,9 +12,11 @@
 #include "engine/base/hex.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/model/endpoint.h"
+#include "engine/model/plain_text.h"
 #include "engine/repository/open_repository.h"
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_identity.h"
+#include "engine/source/source_uri.h"
 
 #include <array>
 #include <filesystem>
@@ -100,18 +102,37 @@ Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster&
     return options;
 }
 
+// A cluster keeps its key and columns for life, and a wrong one would end every leader.
+Status tryFirstRows(const StreamSchema& schema)
+{
+    constexpr std::size_t kBytes = 64U << 10U;
+    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
+    std::error_code unknown;
+    if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))
+        return {};
+    PosixDisk disk;
+    StoredStream stored;
+    const Status read = [&]() -> Status {
+        FS_TRY(const std::unique_ptr<Source> source,
+               openSource(schema, disk, {}, 0, &stored, false));
+        FS_TRY_STATUS(source->read(kBytes, {}));
+        return {};
+    }();
+    return !read.ok() && read.error().code == Errc::kInvalid ? read : Status{};
+}
+
 Status checkPlaces(const ClusterFlags& flags)
 {
     const Roster& roster = flags.roster;
     if (roster.checkpoints.empty())
         return Error{Errc::kInvalid,
                      "nodes must find each other's checkpoints: give --checkpoints, or --replica"};
-    FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints));
+    if (!roster.replica.empty()) FS_TRY_STATUS(checkReplicaUri(roster.replica).during("--replica"));
+    FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints).during("--checkpoints"));
     if (roster.checkpoints.starts_with("dir:") && !roster.checkpoints.starts_with("dir:/"))
         return Error{Errc::kInvalid,
                      "--checkpoints: each machine would look in another folder: "
                      "give a path from the root, on a file system that all have"};
-    if (!roster.replica.empty()) FS_TRY_STATUS(checkReplicaUri(roster.replica));
     return roster.etcd.empty() ? Status{} : checkEtcdUri(roster.etcd);
 }
 
@@ -145,7 +166,8 @@ Status init(ClusterFlags& flags)
     blank.cluster = SystemRandom().next() | 1U;
     blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
-    FS_TRY_STATUS(checkSettings(flags, blank));
+    FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
+    FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     FS_TRY(Machine first, machineOf(flags, *parseRoles("edge,node")));
     FS_TRY(first.key, flags.folder.prepare());
     const CurvePair token = newCurvePair();
@@ -199,9 +221,13 @@ Status leave(ClusterFlags& flags)
     if (machineNamed(here.roster, name) == nullptr)
         return Error{Errc::kNotFound,
                      "there is no machine " + name + ": see `foreshard cluster status`"};
-    FS_TRY_STATUS(ask(flags, here, LeaveAsked{name}));
+    FS_TRY(const Roster roster, ask(flags, here, LeaveAsked{name}));
     if (name == here.self.name) FS_TRY_STATUS(writePrivate(flags.folder.leftMark(), {}));
     say(name + " has left: its key is not let in any more, and its shards go to the other nodes");
+    if (name != here.self.name) say("it is not told: stop its `foreshard serve`, if that runs");
+    if (roster.etcd.empty() && countOf(roster, MachineRole::kControl) == 2)
+        say("two machines have the role control: without either, the cluster stands still",
+            Tone::kWarning);
     return {};
 }
 
@@ -231,7 +257,14 @@ Status settings(ClusterFlags& flags)
         return Error{Errc::kReadOnly,
                      "only an edge can see whether settings fit the stream: run "
                      "it on a machine with that role"};
+    FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
     FS_TRY(here.roster.settings, readSettings(flags));
+    FS_TRY(const RunWords now, runWordsOf(here.roster.settings).during(flags.configFile()));
+    if ((now.shards != 0 && now.shards != before.shards) || now.routing != before.routing
+        || now.policy != before.policy || now.balance != before.balance)
+        return Error{Errc::kInvalid,
+                     "shards, routing, policy and balance are kept in the control log: leave them "
+                     "as they were, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
     PosixDisk disk;
     FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
@@ -241,19 +274,29 @@ Status settings(ClusterFlags& flags)
     return {};
 }
 
+std::string healthOf(const ClusterSnapshot& snapshot)
+{
+    std::string text = summaryLine(snapshot) + '\n';
+    for (const std::string& problem : {snapshot.source.problem, snapshot.sink.problem})
+        if (!problem.empty()) text += "PROBLEM: " + printable(problem) + '\n';
+    const std::string& meaning = snapshot.source.acknowledgement;
+    return meaning.empty() ? text : text + printable(meaning) + '\n';
+}
+
 Status status(ClusterFlags& flags)
 {
     FS_TRY(const Membership here, flags.folder.read());
-    FS_TRY(const auto holder, lockHolder(DataDirectory(flags.folder.path).lock()));
-    const Result<ClusterSnapshot> snapshot =
-        holder ? askStatus(flags.folder, kStatusPatience)
-               : Error{Errc::kUnavailable, "nothing runs here: start `foreshard serve --data "
-                                               + flags.folder.path + '`'};
+    const Result<ClusterSnapshot> snapshot = askStatus(flags.folder, kStatusPatience);
     if (snapshot.ok()) {
         writeOut(flags.json ? statusJson(*snapshot)
-                            : machinesTable(*snapshot) + summaryLine(*snapshot) + '\n');
+                            : machinesTable(*snapshot) + healthOf(*snapshot));
         return {};
     }
+    // Afterwards: a process that starts again in place is without the lock for a moment.
+    FS_TRY(const auto holder, lockHolder(DataDirectory(flags.folder.path).lock()));
+    if (!holder)
+        return Error{Errc::kUnavailable,
+                     "nothing runs here: start `foreshard serve --data " + flags.folder.path + '`'};
     for (const Machine& machine : here.roster.machines)
         say("in the roster: " + machine.name + ' ' + rolesText(machine.roles) + ' '
             + machine.address);

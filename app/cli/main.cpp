@@ -152,8 +152,6 @@ int main(int argc, char** argv)
         "4 damaged data, 5 refused.");
     int exitCode = 0;
     addRunCommand(app, exitCode);
-    addServeCommand(app, exitCode);
-    addClusterCommand(app, exitCode);
     addDataCommands(app, exitCode);
     addRejectCommands(app, exitCode);
     addDeadletterCommand(app, exitCode);
@@ -169,6 +167,8 @@ int main(int argc, char** argv)
     addSinkCommand(app, exitCode);
     addResinkCommand(app, exitCode);
     addProduceCommand(app, exitCode);
+    addServeCommand(app, exitCode);
+    addClusterCommand(app, exitCode);
     addMemberCommand(app, exitCode);
     addManualCommands(app, exitCode);
     takePlainNumbersOnly(app);

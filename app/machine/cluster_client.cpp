@@ -60,7 +60,7 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
     std::string where;
     for (const Machine& machine : roster.machines) {
         if (!machine.is(MachineRole::kEdge)) continue;
-        dials.push_back({endpointOf(machine), PeerRole::kEdge});
+        dials.push_back({endpointOf(keys, machine), PeerRole::kEdge});
         where += (where.empty() ? "" : ", ") + machine.address;
     }
     const std::uint64_t id = SystemRandom().next();
@@ -77,7 +77,7 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
         return Error{Errc::kTimeout,
                      "no leader answers at " + where
                          + ": `foreshard serve` does not run there or on most machines with the "
-                           "role control, or it does not let this key in any more: look at their "
+                           "role control, or this token or machine is revoked: look at their "
                            "messages, and repeat the command"};
     }
     if (answered->failure) return *answered->failure;
@@ -120,7 +120,7 @@ Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience)
     return Error{Errc::kTimeout,
                  "no leader answers by way of this machine: an election is under way, most "
                  "machines with the role control are down or cut off, or the next edge waits for "
-                 "the replica: see the messages of `foreshard serve` there"};
+                 "JetStream: see the messages of `foreshard serve` there"};
 }
 
 }  // namespace foreshard

@@ -19,11 +19,11 @@ Result<std::string> MachineFolder::prepare() const
     });
     if (!names.empty()) {
         const bool member = disk.readWhole(rosterFile()).ok() && !disk.readWhole(leftMark()).ok();
-        return Error{Errc::kBusy,
-                     member ? path + " belongs to a cluster already: start it with `foreshard serve "
-                                     "--data " + path + "`, or give another --data"
-                            : path + " has other files, like " + names.front()
-                                  + ": give this machine an empty directory"};
+        if (member)
+            return Error{Errc::kBusy, path + " belongs to a cluster already: start it with "
+                                             "`foreshard serve`, or give another --data"};
+        return Error{Errc::kBusy, path + " has other files, like " + names.front()
+                                      + ": give this machine an empty directory"};
     }
     FS_TRY_STATUS(disk.createDirectories(keys().path).during("use data directory " + path));
     const Result<CurvePair> own = keys().ownKey();
@@ -54,9 +54,13 @@ Status MachineFolder::keep(const Roster& roster) const
     return writePrivate(rosterFile(), encodeRoster(roster));
 }
 
-std::string endpointOf(const Machine& machine)
+std::string endpointOf(const KeyFolder& keys, const Machine& machine)
 {
-    return "tcp://" + machine.name + '@' + machine.address;
+    std::string name = machine.name;
+    if (const Result<AllowList> list = keys.allowed(); list.ok())
+        for (const PeerKey& peer : list->peers)
+            if (peer.key == machine.key) name = peer.name;  // see allowMachines()
+    return "tcp://" + name + '@' + machine.address;
 }
 
 PeerRole peerRoleOf(const Machine& machine)

@@ -34,7 +34,7 @@ struct MachineFolder {
 };
 
 // How a machine with kControl is dialed, and the role that its key has.
-std::string endpointOf(const Machine& machine);
+std::string endpointOf(const KeyFolder& keys, const Machine& machine);
 PeerRole peerRoleOf(const Machine& machine);
 
 }  // namespace foreshard

@@ -26,6 +26,8 @@ constexpr Nanos kSayAgain = 10s;
 constexpr std::size_t kRefusalsKept = 256;
 constexpr Nanos kLastWords = 100ms;
 constexpr Nanos kHandOverMax = 2s;
+constexpr Nanos kLockedPause = 500ms;
+constexpr Nanos kRefusedPause = 3s;
 constexpr Nanos kEndMax = 25s;
 
 PeerBounds machineBounds()
@@ -149,6 +151,12 @@ Status MachineHost::openDoor()
         keeper([machines = std::move(machines)](auto& one) { one.saw(machines); });
     };
     heard.refused = [this](const std::string& text) { refused(text); };
+    heard.alone = [this] {
+        options_.log(LogLevel::kWarning,
+                     "machine: no leader is heard: most machines with the role control are down or "
+                     "cut off, the next edge waits for JetStream, or `cluster leave` has removed "
+                     "this machine: see `foreshard cluster status` on another");
+    };
     MachineDoor::Options options{now_.self, now_.roster, programVersion(), options_.protocol};
     if (node_) options.marks = node_->marks();
     doorEnv_.emplace(Env{doorStrand_, *disk_, *wires_, random_});
@@ -282,13 +290,14 @@ Status MachineHost::follow(const Roster& roster)
         const std::string name = dialedName(machine);
         const bool wanted = machine.is(MachineRole::kControl) && machine.key != now_.self.key;
         if (!wanted || dialed_.contains(name)) continue;
-        FS_TRY_STATUS(wires_->dial(endpointOf(machine), name, kMachinesDoor, peerRoleOf(machine)));
+        FS_TRY_STATUS(wires_->dial(endpointOf(options_.folder.keys(), machine), name, kMachinesDoor,
+                                   peerRoleOf(machine)));
         dialed_.insert(name);
     }
     return {};
 }
 
-Result<bool> MachineHost::step()
+Status MachineHost::takeNews()
 {
     News news;
     {
@@ -302,7 +311,14 @@ Result<bool> MachineHost::step()
         const std::lock_guard lock(mutex_);
         if (!followed.ok() && !news_.roster) news_.roster = news.roster;
     }
+    return {};
+}
+
+Result<bool> MachineHost::step()
+{
+    FS_TRY_STATUS(takeNews());
     if (::access(options_.folder.leftMark().c_str(), F_OK) == 0) return false;
+    if (machineWithKey(now_.roster, now_.self.key) == nullptr) return false;
     if (!edge_) return true;
     EngineHost* const engine = edge_->engine;
     if (engine == nullptr) {
@@ -313,6 +329,8 @@ Result<bool> MachineHost::step()
     FS_TRY_STATUS(outcome);
     if (now_.roster.version > edge_->roster.version && !isSameEngine(edge_->roster, now_.roster)) {
         options_.log(LogLevel::kInfo, "machine: nodes or settings are others: starting again");
+        if (const Status copied = finishCopy(*engine); !copied.ok())
+            options_.log(LogLevel::kError, copied.error().message);
         std::this_thread::sleep_for(kLastWords);  // who has asked for it gets the answer
         CrashHandler::startAnew();
     }
@@ -333,6 +351,8 @@ Status MachineHost::lead()
     Term term = 0;
     FS_TRY_STATUS(EngineHost::runOn(*member_->env, [&]() -> Status {
         if (!member_->keeper->isReady()) return {};
+        // etcd elects whoever stands, also one that has been removed and is about to learn that.
+        if (machineWithKey(member_->keeper->roster(), now_.self.key) == nullptr) return {};
         term = member_->log->term();
         edge_->roster = member_->keeper->roster();
         edge_->began = true;
@@ -341,15 +361,27 @@ Status MachineHost::lead()
     if (term == 0) return {};
     options_.log(LogLevel::kInfo, "machine: it leads in term " + std::to_string(term));
     const Status started = startEngine(term);
-    return options_.stopAsked() ? Status{} : started;
+    if (started.ok() || options_.stopAsked()) return {};
+    const Errc code = started.error().code;
+    if (code != Errc::kInvalid && code != Errc::kBusy) return started;
+    // It may be so for every edge: settings that can be taken back only while one leads, or a lock
+    // that the leader before has not given up yet. If each ended, no majority would be left.
+    options_.log(LogLevel::kError,
+                 "machine: the engine does not start: " + started.error().message);
+    const Nanos pause = code == Errc::kBusy ? kLockedPause : kRefusedPause;
+    if (waitUntil(pause, options_.stopAsked)) return started;
+    CrashHandler::startAnew();
 }
 
 Status MachineHost::startEngine(Term term)
 {
     FS_TRY(EngineHostOptions options, engineOptions(edge_->roster));
     if (edge_->replica) {
-        const auto goOn = [this] { return !options_.stopAsked(); };
-        FS_TRY(options.edge.replica, edge_->replica->takeOver(term, goOn));
+        Status news;  // machines join while JetStream is away, too
+        const auto goOn = [&] { return (news = takeNews()).ok() && !options_.stopAsked(); };
+        const auto replica = edge_->replica->takeOver(term, goOn);
+        FS_TRY_STATUS(news);
+        FS_TRY(options.edge.replica, replica);
     }
     edge_->seats = std::make_unique<NodeSeats>(
         options.control.nodes, [this](DrillKind kind, const StandStill& still) {
@@ -398,10 +430,31 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
     doorStrand_.post([this, lead = std::move(lead)] { door_->lead(lead); });
 }
 
+// With --ack local the boxes may hold what was acknowledged and is nowhere else.
+Status MachineHost::finishCopy(EngineHost& engine)
+{
+    if (!edge_->roster.localAck || !edge_->replica) return {};
+    engine.stop();
+    // Control gives a stop up that gets no further; the edge goes on copying all the same.
+    const auto copied = [&engine] {
+        if (engine.state() != EngineState::kFailed) return engine.state() == EngineState::kDone;
+        if (!engine.snapshot().source.problem.empty()) return false;
+        std::this_thread::sleep_for(kHandOverMax);
+        return engine.snapshot().source.problem.empty();
+    };
+    if (waitUntil(kEndMax, [&] { return !member_->leads || copied(); }) && member_->leads)
+        return {};
+    return Error{Errc::kUnavailable,
+                 "machine: the replica lacks records that were acknowledged: they are lost if "
+                 "another edge leads next: start this machine before JetStream is back"};
+}
+
 Status MachineHost::stop()
 {
     stopping_ = true;
     CrashHandler::stopRestarting();
+    EngineHost* const engine = edge_ ? edge_->engine.load() : nullptr;
+    if (engine != nullptr) FS_TRY_STATUS(finishCopy(*engine));
     bool handed = false;
     if (member_) {
         FS_TRY_STATUS(EngineHost::runOn(*member_->env, [&]() -> Status {
@@ -409,7 +462,6 @@ Status MachineHost::stop()
             return {};
         }));
     }
-    EngineHost* const engine = edge_ ? edge_->engine.load() : nullptr;
     if (engine != nullptr && !handed) {
         engine->stop();
         waitUntil(kEndMax, [&] { return engine->waitUntilOver(0ms) || !member_->leads; });

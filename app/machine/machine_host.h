@@ -95,9 +95,11 @@ private:
     void openPredictor();
     Status listen();
     Status follow(const Roster& roster);
+    Status takeNews();
     void onLead(bool leads);
     Status lead();
     Status startEngine(Term term);
+    Status finishCopy(EngineHost& engine);
     void letNodesIn(Term term, EngineHost& engine);
     Result<EngineHostOptions> engineOptions(const Roster& roster) const;
     void audit(const std::string& text);

@@ -15,12 +15,14 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kHelloEvery = 100ms;
+constexpr Nanos kAloneFor = 15s;
 constexpr Nanos kCountAgain = 1s;
 constexpr std::size_t kMarksMax = 16;
 constexpr std::size_t kClientNameBytesMax = 512;
 constexpr std::string_view kRaft = "raft/";
 constexpr std::string_view kNode = "node/";
 constexpr char kPredictor[] = "predictor";
+constexpr char kRoster[] = "roster";
 constexpr char kHere[] = "here";  // the way from a machine to itself
 // In front of "MACHINE/CLIENT": a client of that machine with a key of its own; one at its local
 // socket, who speaks with the machine's.
@@ -120,6 +122,11 @@ void MachineDoor::tick()
         if (machine.is(MachineRole::kControl) && machine.key != options_.self.key)
             say(dialedName(machine), hello_);
     }
+    if (leader_.heard == Instant{}) leader_.heard = now;
+    if (now - leader_.heard > kAloneFor) {
+        leader_.heard = now;
+        heard_.alone();
+    }
     table_.speaks(options_.self, options_.protocol);
     if (options_.self.is(MachineRole::kControl)) say(kHere, hello_);
     heard_.machines(table_.snapshot(lead_ ? options_.self.key : leader_.key, now));
@@ -142,7 +149,9 @@ void MachineDoor::adopt(const Roster& roster)
 
 void MachineDoor::answer(const std::string& to, RosterAnswered answered)
 {
-    say(to, std::move(answered));
+    if (!to.starts_with(kVia)) return say(to, std::move(answered));
+    const MachineMessage message{options_.protocol, table_.roster().cluster, std::move(answered)};
+    carry({kRoster, to, {}, encodeMachineMessage(message)});
 }
 
 void MachineDoor::say(const std::string& way, MachineBody body)
@@ -173,6 +182,12 @@ void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
     if (asked != nullptr) {
         const std::optional<PeerKey> key = provenKey(from);
         if (key) heard_.asked(from, key->key, std::move(*asked));
+        if (!key || lead_) return;
+        // A token names the edges that there were when it was made; another may lead by now.
+        for (const Machine& other : table_.roster().machines) {
+            if (other.is(MachineRole::kEdge) && other.key != options_.self.key)
+                say(dialedName(other), Carried{from, kRoster, {}, bytes});
+        }
         return;
     }
     if (known == nullptr || known->key == options_.self.key)
@@ -253,6 +268,7 @@ void MachineDoor::onWelcome(const Machine& sender, const Welcome& welcome)
     if (welcome.term == 0 || welcome.term < leader_.term) return;
     if (welcome.term > leader_.term) leader_ = {sender.key, welcome.term};
     if (sender.key != leader_.key) return;
+    leader_.heard = env_.strand.now();
     edgeAhead_ = leader_.clock.heard(welcome.sentAt, welcome.now, env_.strand.now()).count();
     if (welcome.marksCounted) hello_.marks.clear();
     const NodeLife& now = hello_.life;
@@ -282,7 +298,7 @@ bool MachineDoor::onCarried(const Machine& sender, Carried carried)
     }
     // The rest is a leader's. One that has been deposed may not know yet.
     if (!sender.is(MachineRole::kEdge)) return false;
-    if (sender.key != leader_.key) return true;
+    if (sender.key != leader_.key && carried.from != kRoster) return true;
     if (carried.to.starts_with(kNode))
         return carried.life != hello_.life || deliver(carried.from, mailboxOf(carried.life));
     if (carried.to == kPredictor) return deliver("control", kPredictor);
@@ -312,12 +328,18 @@ bool MachineDoor::fromClient(const Machine& sender, Carried carried)
 {
     const bool control = sender.is(MachineRole::kControl);
     const bool keyed = carried.from.find(' ') != std::string::npos;
-    const bool door =
-        carried.to == kOutsideDoor || (carried.to == kSourceDoor && sender.is(MachineRole::kEdge));
+    const bool door = (carried.to == kRoster && keyed) || carried.to == kOutsideDoor
+                      || (carried.to == kSourceDoor && sender.is(MachineRole::kEdge));
     const bool proven = !keyed || (control && provenKey(carried.from));
     if (!door || !proven || carried.from.size() > kClientNameBytesMax) return false;
-    if (!lead_) return true;
     std::string name = std::string(keyed ? kVia : kAt) + sender.name + '/' + carried.from;
+    if (carried.to == kRoster) {
+        Result<MachineMessage> message = decodeMachineMessage(carried.message);
+        auto* const asked = message.ok() ? std::get_if<RosterAsked>(&message->body) : nullptr;
+        if (asked != nullptr) heard_.asked(name, provenKey(carried.from)->key, std::move(*asked));
+        return asked != nullptr;
+    }
+    if (!lead_) return true;
     const PeerRole role = control ? PeerRole::kOperator : PeerRole::kViewer;
     if (!keyed) name = provenName(name, {role, sender.name, sender.key});
     env_.network.send(name, carried.to, std::move(carried.message));

@@ -46,6 +46,7 @@ public:
         std::function<void(const std::string& from, const std::string& key, RosterAsked)> asked;
         std::function<void(std::vector<MachineSnapshot>)> machines;  // ten times a second
         std::function<void(const std::string&)> refused;             // each time; who sent what
+        std::function<void()> alone;  // no leader was heard for long; again and again
     };
     // An engine runs on this machine. All of it outlives the door.
     struct Lead {
@@ -116,6 +117,7 @@ private:
         std::string key;  // empty: none was heard yet
         Term term = 0;
         EdgeClock clock = {};
+        Instant heard = {};
     } leader_;
     std::atomic<std::int64_t> edgeAhead_{0};
     std::atomic<bool> predictorElsewhere_{false};

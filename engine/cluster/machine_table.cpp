@@ -72,6 +72,8 @@ std::vector<MachineSnapshot> MachineTable::snapshot(const std::string& leaderKey
         one.address = machine.address;
         one.place = machine.place;
         one.roles = rolesText(machine.roles);
+        if (const std::size_t node = one.roles.find("node"); node != std::string::npos)
+            one.roles.replace(node, std::string_view("node").size(), nameOf(machine.node));
         one.leads = machine.key == leaderKey;
         const auto peer = peers_.find(machine.key);
         if (peer == peers_.end()) continue;

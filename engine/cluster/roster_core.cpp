@@ -34,6 +34,10 @@ Status checkAddress(const std::string& address)
     const bool plain = isWord(address) && address.find_first_of("@,/*") == std::string::npos;
     const bool any = address.starts_with("0.0.0.0:") || address.starts_with("[::]:");
     if (plain && !any && checkEndpoint("--address", "tcp://" + address).ok()) return {};
+    if (!address.empty())
+        return Error{
+            Errc::kInvalid,
+            "--address: the others could not dial this: give one HOST:PORT, like 10.0.0.1:7400"};
     return Error{Errc::kInvalid,
                  "a machine with the role control is dialed by the others: give --address "
                  "HOST:PORT, where they reach it"};

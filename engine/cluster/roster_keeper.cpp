@@ -14,6 +14,11 @@ constexpr Nanos kTick = 100ms;
 constexpr Nanos kAskedAgain = 2s;  // by then, or whoever asked has given up
 constexpr std::int64_t kHeardMs = 500;
 
+bool isHeard(const MachineSnapshot& seen)
+{
+    return seen.lastHeardMs >= 0 && seen.lastHeardMs < kHeardMs;
+}
+
 std::string whoHas(const Roster& roster, const std::string& key)
 {
     const std::vector<PeerKey> keys = keysOf(roster);
@@ -105,11 +110,37 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
     const RosterAnswered answered{asked.id, {}, seenBy(*next, reader)};
     if (next->version == logged_->version) return options_.answer(from, answered);
     const auto* leaves = std::get_if<LeaveAsked>(&asked.wish);
-    if (leaves != nullptr && !letGo(*machineNamed(*logged_, leaves->name))) return;
+    if (leaves != nullptr) {
+        const Machine& machine = *machineNamed(*logged_, leaves->name);
+        if (const Status safe = checkMajority(machine); !safe.ok())
+            return options_.answer(from, {asked.id, safe.error(), {}});
+        if (!letGo(machine)) return;
+    }
     propose(*next, [this, from, answered, text = wordsOf(asked.wish) + ", asked by " + who] {
         options_.audit(text);
         options_.answer(from, answered);
     });
+}
+
+Status RosterKeeper::checkMajority(const Machine& without) const
+{
+    if (options_.raft == nullptr || !without.is(MachineRole::kControl)) return {};
+    RaftMembers members = options_.raft->core().self().log.members();
+    std::erase(members.voters, without.member);
+    std::size_t heard = 0;
+    std::string silent;
+    for (const MachineSnapshot& seen : machines_) {
+        const Machine* machine = machineNamed(*logged_, seen.name);
+        const bool votes = machine != nullptr && machine->is(MachineRole::kControl)
+                           && members.isVoter(machine->member);
+        if (votes && isHeard(seen)) ++heard;
+        if (votes && !isHeard(seen)) silent += ' ' + seen.name;
+    }
+    if (isMajority(members, heard)) return {};
+    return Error{Errc::kBusy, "without " + without.name
+                                  + " the cluster would stand still: too few that vote are left"
+                                  + (silent.empty() ? "" : ", as these are not heard:" + silent)
+                                  + ": start the others, or let those leave first that are lost"};
 }
 
 bool RosterKeeper::letGo(const Machine& machine)
@@ -147,8 +178,7 @@ bool RosterKeeper::handOver()
     if (!leads_ || !logged_) return false;
     for (const MachineSnapshot& seen : machines_) {
         const Machine* machine = machineNamed(*logged_, seen.name);
-        const bool there = seen.lastHeardMs >= 0 && seen.lastHeardMs < kHeardMs;
-        if (!there || machine == nullptr || machine->key == options_.self.key) continue;
+        if (!isHeard(seen) || machine == nullptr || machine->key == options_.self.key) continue;
         if (!machine->is(MachineRole::kEdge)) continue;
         if (options_.raft == nullptr) options_.resign();
         if (options_.raft == nullptr || options_.raft->handOver(machine->member).ok()) return true;

@@ -47,6 +47,7 @@ private:
     void tick();
     void readLog();
     void propose(const Roster& roster, std::function<void()> done);
+    Status checkMajority(const Machine& without) const;
     // True once the machine is no member of the Raft log, for good.
     bool letGo(const Machine& machine);
     void settleMembers();

@@ -178,8 +178,9 @@ Result<std::string> CommandCore::member(const Command& command, const MemberComm
     const std::string what =
         std::string(nameOf(member.change)) + " member " + std::to_string(member.member);
     if (life_.members == 1)
-        return Error{Errc::kInvalid, what + ": the control log has one member: start the engine "
-                                            "with --members 3"};
+        return Error{Errc::kInvalid,
+                     what + ": the engine has one member of the control log: start it with "
+                            "--members 3; of a cluster, see `foreshard cluster`"};
     if (member.member >= life_.members)
         return Error{Errc::kNotFound,
                      what + ": there is none: they are 0 to " + std::to_string(life_.members - 1)

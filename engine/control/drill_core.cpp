@@ -25,9 +25,9 @@ Result<std::string> DrillCore::describeMember(const DrillCommand& drill) const
 {
     const std::string what = std::string("drill ") + nameOf(drill.kind);
     if (life_.members == 1)
-        return Error{Errc::kInvalid, what
-                                         + ": the control log has one member: start the engine "
-                                           "with --members 3"};
+        return Error{Errc::kInvalid,
+                     what + ": the engine has one member of the control log: start it with "
+                            "--members 3; of a cluster, stop a machine"};
     const std::uint32_t member = drill.node.value;
     if (drill.kind == DrillKind::kKillLeader)
         return std::string("the control log's leader is killed without a farewell");

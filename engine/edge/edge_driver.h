@@ -64,9 +64,9 @@ private:
     std::unique_ptr<BoxStore> boxes_;
     BacklogCore backlog_;
     std::unique_ptr<ReplicaLink> replica_;  // from start() on, with a second copy
-    std::unique_ptr<Intake> intake_;    // from start() on, when producers push the records
-    std::optional<Ingest> ingest_;      // from start() on
-    std::optional<Delivery> delivery_;  // from start() on
+    std::unique_ptr<Intake> intake_;        // from start() on, when producers push the records
+    std::optional<Ingest> ingest_;          // from start() on
+    std::optional<Delivery> delivery_;      // from start() on
     LogIndex routeVersion_ = 0;
     std::uint64_t tick_ = 0;
     Instant lastTick_;

@@ -104,8 +104,9 @@ Result<std::string> Follower::nameTail(std::uint64_t kept, std::uint64_t newest,
     }
     return "dropped " + nameBatches(kept + 1, newest) + " of term "
            + std::to_string(termOf(terms_, newest)) + " (" + held
-           + "): this machine had taken them, and JetStream has no commit of them: what was "
-             "acknowledged of them with --ack local is lost, unless the source gives it again";
+           + "): this machine had taken them, and JetStream has no commit of them: with --ack "
+             "replicated none was acknowledged; with --ack local what was is lost, "
+             "unless the source gives it again";
 }
 
 Status Follower::rescue(std::uint64_t first, std::uint64_t last, const Mark& mark, const GoOn& goOn)

@@ -127,7 +127,7 @@ Error Streams::failed(const std::string& task, const std::string& reason)
     version_.reset();
     ++failures_;
     return {Errc::kUnavailable, "JetStream at " + serverList(context_.address) + " does not " + task
-                                    + ": " + reason
+                                    + ": " + (reason.empty() ? "no answer" : reason)
                                     + ": see that most of its servers run and have room"};
 }
 

@@ -41,7 +41,7 @@ std::vector<std::string> signedHeaders(const S3Request& request, const S3Credent
     const Bytes key = hmac(hmac(hmac(hmac("AWS4" + credentials.secret, day), request.region), "s3"),
                            "aws4_request");
     const Bytes signature = hmac(key, "AWS4-HMAC-SHA256\n" + request.time + "\n" + scope + "\n"
-                                          + toHex(Sha256().add(canonical).finish()));
+                                          + toHex(ObjectHash().add(canonical).finish()));
     lines.push_back("authorization: AWS4-HMAC-SHA256 Credential=" + credentials.keyId + "/" + scope
                     + ", SignedHeaders=" + names + ", Signature=" + toHex(signature));
     return lines;

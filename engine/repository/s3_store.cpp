@@ -172,8 +172,8 @@ private:
         if (!curl_ || ending_) return Error{Errc::kUnavailable, "libcurl cannot start a request"};
         const std::string key = name.empty() ? "" : "/" + address_.prefix + name;
         const S3Request request{
-            method,          address_.host, "/" + address_.bucket + key,      query,
-            address_.region, timeNow(),     Sha256().addAll(payload).finish()};
+            method,          address_.host, "/" + address_.bucket + key,          query,
+            address_.region, timeNow(),     ObjectHash().addAll(payload).finish()};
         std::vector<std::string> lines = signedHeaders(request, credentials_);
         lines.emplace_back("Expect:");  // it would cost a round trip
         Handle<curl_slist, curl_slist_free_all> headers;

@@ -8,16 +8,16 @@ namespace foreshard {
 
 inline constexpr std::size_t kSha256Bytes = crypto_hash_sha256_BYTES;
 
-class Sha256 {
+class ObjectHash {
 public:
-    Sha256() { crypto_hash_sha256_init(&state_); }
-    Sha256& add(BytesView bytes)
+    ObjectHash() { crypto_hash_sha256_init(&state_); }
+    ObjectHash& add(BytesView bytes)
     {
         crypto_hash_sha256_update(&state_, reinterpret_cast<const unsigned char*>(bytes.data()),
                                   bytes.size());
         return *this;
     }
-    Sha256& addAll(const Pieces& pieces)
+    ObjectHash& addAll(const Pieces& pieces)
     {
         for (const SharedBytes& piece : pieces)
             add(piece);

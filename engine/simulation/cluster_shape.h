@@ -44,7 +44,7 @@ struct ClusterShape {
     StandbyFor standby = StandbyFor::kNone;
     std::vector<NodePlace> places = {};     // see ControlOptions
     std::optional<Nanos> spreadAfter = {};  // likewise
-    Nanos length{0};  // of the time with faults
+    Nanos length{0};                        // of the time with faults
 };
 
 // `length`: 0 for the usual one.

@@ -1263,7 +1263,7 @@
     <message><source>drain %1: shards are on their way to it: wait until that is done, or cancel it</source><translation>%1 leeren: Shards sind unterwegs zu ihm: warten, bis das fertig ist, oder es abbrechen</translation></message>
     <message><source>drill %1</source><translation>Übung: %1</translation></message>
     <message><source>drill %1 %2: it has no checkpoint yet: wait for one</source><translation>Übung: %1 %2: noch kein Checkpoint: auf einen warten</translation></message>
-    <message><source>drill %1: the control log has one member: start the engine with --members 3</source><translation>Übung: %1: das Control-Log hat nur ein Mitglied: die Engine mit --members 3 starten</translation></message>
+    <message><source>drill %1: the engine has one member of the control log: start it with --members 3; of a cluster, stop a machine</source><translation>Übung: %1: die Engine hat nur ein Mitglied des Control-Logs: mit --members 3 starten; im Cluster eine Maschine anhalten</translation></message>
     <message><source>dry run: %1</source><translation>Vorschau: %1</translation></message>
     <message><source>dry run: %1: back to %2, replays %3 frames</source><translation>Vorschau: %1: zurück auf %2, Replay von %3 Frames</translation></message>
     <message><source>embedded engine</source><translation>eingebettete Engine</translation></message>

@@ -78,6 +78,8 @@ std::optional<PeerKey> CurveGuard::holderOf(const std::string& key)
 
 std::optional<PeerKey> CurveGuard::admit(const std::string& key)
 {
+    // It may have been allowed a moment ago.
+    if (!byKey_.contains(key) && Clock::now() - read_ >= kReadAgain / 10) damage_ = readList();
     if (auto peer = holderOf(key)) return peer;
     const auto listed = byKey_.find(key);
     const bool known = listed != byKey_.end();
