@@ -102,16 +102,16 @@ class Feed(threading.Thread):
             self.process = test.clients.spawn(
                 PROGRAM, "produce", "--to", f"zmq:{to}", "--keys", test.keys_for("producer"),
                 "--patience", "0", "-", stdin=subprocess.PIPE, stderr=log, bufsize=0)
-        self.rate, self.lines, self.goes_on = rate, [], True
+        self.rate, self.lines, self.goes_on, self.stream = rate, [], True, reviews()
         self.start()
 
     def run(self):
-        stream, last, owed = reviews(), time.monotonic(), 0
+        last, owed = time.monotonic(), 0
         while self.goes_on:
             time.sleep(0.01)
             now = time.monotonic()
             owed, last = min(owed + (now - last) * self.rate, 5 * self.rate), now
-            lines = list(itertools.islice(stream, int(owed)))
+            lines = list(itertools.islice(self.stream, int(owed)))
             owed -= len(lines)
             self.lines += lines
             try:
@@ -158,8 +158,10 @@ class ClusterTest(ProgramTest):
     def jetstream(self, hosts):
         """Its URI."""
         routes = ",".join(f"nats://{host.at('routes')}" for host in hosts)
+        # As the handbook says: else a server that is gone without a word holds the others up.
+        (self.folder / "nats.conf").write_text('write_deadline: "1s"\nping_interval: "1s"\n')
         for host in hosts:
-            command = [NATS_SERVER, "-js", "-sd", host.folder / "nats", "-n", host.name,
+            command = [NATS_SERVER, "-c", self.folder / "nats.conf", "-js", "-sd", host.folder / "nats", "-n", host.name,
                        "-a", host.address, "-p", host.port("nats")]
             if len(hosts) > 1:
                 command += ["--cluster_name", "test", "--cluster", f"nats://{host.at('routes')}",

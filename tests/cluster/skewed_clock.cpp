@@ -36,8 +36,8 @@ extern "C" {
 
 int clock_gettime(clockid_t clock, timespec* time) noexcept
 {
-    const long done = nextClock != nullptr ? nextClock(clock, time)
-                                           : ::syscall(SYS_clock_gettime, clock, time);
+    const long done =
+        nextClock != nullptr ? nextClock(clock, time) : ::syscall(SYS_clock_gettime, clock, time);
     if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) time->tv_sec += seconds();
     return static_cast<int>(done);
 }

@@ -51,6 +51,8 @@ class Cluster(ClusterTest):
         first = self.leader()
         first.end()
         self.goes_on()
+        refused = self.machines[2].call("cluster", "leave", check=False)
+        self.assertIn(f"not heard: {first.name}", refused.stderr)
         self.clients.run(PROGRAM, "ctl", "--connect", everywhere, "--keys", keys, "checkpoint", 0)
         first.start("--protocol", 2)
         self.whole()
@@ -60,6 +62,12 @@ class Cluster(ClusterTest):
         second.process.send_signal(signal.SIGCONT)
         self.whole()
         self.assertIn("it leads no more", second.said())
+        if self.leader() is self.machines[0]:
+            self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
+            self.goes_on()
+            self.machines[0].start()
+        self.add(self.hosts(1)[0], "predictor").start()  # its token names the first machine alone
+        self.whole()
         self.assertEqual(self.leader().end(signal.SIGTERM), 0)
         self.goes_on()
         self.assert_exact(feed)
@@ -77,6 +85,27 @@ class Cluster(ClusterTest):
         self.machines[1].ctl("split", 0)
         self.leader().end()  # one of two is no majority, and needs none
         self.assertEqual(len(self.goes_on()["shards"]), 9)
+        leader, other = sorted(self.machines, key=lambda one: not one.runs())
+        other.start()
+        self.whole()
+        leader.call("cluster", "leave", other.name)
+        self.assertEqual(other.process.wait(30), 0)  # else etcd would elect it
+        self.assert_exact(feed)
+
+    def test_a_stop_loses_nothing_that_only_the_leader_has_acknowledged(self):
+        hosts = self.hosts(3)
+        self.found(hosts, (ALL, "edge", "edge"), "--replica", self.jetstream(hosts[:1]),
+                   "--ack", "local", sink=f"jsonl:{self.folder}/out.jsonl")
+        feed = Feed(self, 2000)
+        self.goes_on()
+        leader = self.leader()
+        self.brokers[0].process.send_signal(signal.SIGSTOP)
+        self.assertEqual(feed.finish(), 0)
+        leader.process.send_signal(signal.SIGTERM)
+        self.wait_for(lambda: "stopping" in leader.said())
+        self.brokers[0].process.send_signal(signal.SIGCONT)
+        self.assertEqual(leader.process.wait(60), 0)
+        leader.start()
         self.assert_exact(feed)
 
     def test_a_record_that_ends_a_nodes_process_becomes_a_dead_letter(self):
@@ -91,6 +120,9 @@ class Cluster(ClusterTest):
 
     def test_who_may_join_and_as_what(self):
         hosts = self.hosts(2)
+        self.append("in.csv", "vendorID,rating", "1,2")
+        with self.assertRaisesRegex(AssertionError, "vendorID"):
+            self.add(hosts[0], ALL, source=f"csv:{self.folder}/in.csv")
         self.found(hosts[:1], [ALL], nodes=7)
         first, late = self.machines[0], Machine(hosts[1], "late", "node")
 
@@ -106,6 +138,12 @@ class Cluster(ClusterTest):
         self.assertIn("give --address", refused(self.token, "--roles", "control"))
         self.assertIn("for the roles node", refused(for_nodes, "--roles", "control", *address))
         self.assertIn("only edge", first.call("cluster", "leave", check=False).stderr)
+        self.keys_for("operator")
+        refused(for_nodes, "--name", "operator")
+        self.wait_for(lambda: "\nnode machine-" in (first.data / "keys/allowed").read_text())
+        self.assertIn("operator operator ", (first.data / "keys/allowed").read_text())
+        first.call("cluster", "leave", "operator")
+        shutil.rmtree(late.data)
         first.call("cluster", "token", "--revoke")
         self.assertRegex(refused(self.token), "not valid any more|no leader answers")
         self.token = first.call("cluster", "token").stdout
@@ -114,6 +152,9 @@ class Cluster(ClusterTest):
         newer.end()
         other = ("cluster", "settings", "--config")
         self.assertEqual(first.call(*other, self.write_settings(key="n"), check=False).returncode, 2)
+        self.assertEqual(first.call(*other, self.write_settings(shards=3), check=False).returncode, 2)
+        first.call(*other, self.write_settings(predictor="tcp://nobody@127.0.0.1:9"))
+        self.wait_for(lambda: "the engine does not start" in first.said())
         first.call(*other, self.write_settings(standby="all"))
         newer.start()
         self.until(lambda status: any(shard.get("standby") is not None for shard in status["shards"]))

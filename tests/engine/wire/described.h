@@ -43,7 +43,7 @@ inline constexpr std::size_t kMembers =
 template <>
 inline constexpr std::size_t kMembers<ShardTick> = 11;
 template <>
-inline constexpr std::size_t kMembers<Command> = 5;
+inline constexpr std::size_t kMembers<Command> = 6;
 // The members of its two notes are described one by one.
 template <>
 inline constexpr std::size_t kMembers<SourceSnapshot> = countMembers<SourceSnapshot>()

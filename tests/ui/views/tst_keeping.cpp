@@ -453,7 +453,7 @@ private Q_SLOTS:
             QVERIFY(!chapter.title.isEmpty() && text->toPlainText().startsWith(chapter.title));
             ++pages;
         }
-        QCOMPARE(pages, 29);
+        QCOMPARE(pages, 30);
     }
 
     void guardedCluster_dropsADraft_notACommand()
