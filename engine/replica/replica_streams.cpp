@@ -125,6 +125,7 @@ Error Streams::failed(const std::string& task, const std::string& reason)
     client_.jetStream.reset();
     client_.connection.reset();
     version_.reset();
+    hasMarks_ = false;
     ++failures_;
     return {Errc::kUnavailable, "JetStream at " + serverList(context_.address) + " does not " + task
                                     + ": " + (reason.empty() ? "no answer" : reason)
@@ -274,12 +275,19 @@ Status Streams::publish(std::vector<Outgoing>& messages, std::span<std::uint64_t
 
 Result<StoredMark> Streams::lastMark()
 {
+    // nats-server 2.9.10 crashes when it is asked for a message of a stream that it is just
+    // creating. One that has had a message is past that.
+    if (!hasMarks_) {
+        FS_TRY(const Bounds marks, bounds(kMarkStream));
+        if (marks.last == 0) return StoredMark{};
+    }
     FS_TRY_STATUS(connect());
     NatsMessage message;
     jsErrCode code{};
     const natsStatus status =
         js_GetLastMsg(Into(message), client_.jetStream.get(), nameOf(kMarkStream).c_str(),
                       subjectOf(kMarkStream, "0").c_str(), nullptr, &code);
+    hasMarks_ = status == NATS_OK;
     if (status != NATS_OK && isAbsent(code)) return StoredMark{};
     if (status != NATS_OK) return failed("give the commit mark", natsReason(status));
     const std::uint64_t last = natsMsg_GetSequence(message.get());

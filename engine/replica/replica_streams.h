@@ -96,6 +96,7 @@ private:
     NatsSubscription wants_;
     std::uint64_t requests_ = 0;
     std::uint64_t failures_ = 0;
+    bool hasMarks_ = false;               // as this connection has seen last
     std::optional<std::string> version_;  // of this connection
 };
 

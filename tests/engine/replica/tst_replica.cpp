@@ -426,6 +426,16 @@ private Q_SLOTS:
         QVERIFY(!contains(site.a.log(), "dropped"));
     }
 
+    void followers_whileTheStreamsAreCreated_doNotCrashTheServer()
+    {
+        for (int round = 0; round < 15; ++round) {
+            Site site(nats_);
+            site.b.options.checkPause = 20ms;
+            site.b.follow();
+            VERIFY_OK(site.a.takeOver(1));
+        }
+    }
+
     void damageWhileItFollows_isFoundAndRefilled()
     {
         Site site(nats_);
