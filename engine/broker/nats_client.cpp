@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::int64_t kPingIntervalMs = 2000;
 constexpr int kPingsUnansweredMax = 3;
+constexpr std::chrono::milliseconds kGlance = 200ms;
+constexpr Nanos kElectionMax = 10s;  // nats-server draws its timeout from 4 to 9 s
 
 Status checkNames(const BrokerSettings& settings)
 {
@@ -108,7 +110,13 @@ Result<NatsClient> connectNats(const BrokerAddress& address)
 {
     FS_TRY(const NatsOptions options, natsOptionsFor(address));
     NatsClient client;
-    const natsStatus status = natsConnection_Connect(Into(client.connection), options.get());
+    // A machine that is gone refuses nothing: the others are asked before it gets its time.
+    natsStatus status = NATS_TIMEOUT;
+    for (const auto wait : {kGlance, kNatsPatience}) {
+        if (status == NATS_OK || (wait == kGlance && address.servers.size() == 1)) continue;
+        FS_TRY_STATUS(accepted(natsOptions_SetTimeout(options.get(), wait.count())));
+        status = natsConnection_Connect(Into(client.connection), options.get());
+    }
     const std::string who = "NATS at " + serverList(address);
     if (status == NATS_CONNECTION_AUTH_FAILED || status == NATS_SSL_ERROR
         || status == NATS_SECURE_CONNECTION_WANTED || status == NATS_SECURE_CONNECTION_REQUIRED)
@@ -123,6 +131,21 @@ Result<NatsClient> connectNats(const BrokerAddress& address)
     FS_TRY_STATUS(accepted(
         natsConnection_JetStream(Into(client.jetStream), client.connection.get(), &usual)));
     return client;
+}
+
+void ElectionWatch::failed()
+{
+    const auto now = std::chrono::steady_clock::now();
+    if (now - last_ > kElectionMax) first_ = now;
+    last_ = now;
+}
+
+jsOptions* ElectionWatch::options()
+{
+    const bool elects = std::chrono::steady_clock::now() - first_ < kElectionMax;
+    jsOptions_Init(&options_);
+    options_.Wait = (elects ? kGlance : kNatsPatience).count();
+    return &options_;
 }
 
 std::string natsReason(natsStatus status)

@@ -26,12 +26,27 @@ struct NatsClient {
     JetStream jetStream;
 };
 
+// How long to wait for a stream's answer. One that elects a leader drops questions, and the end of
+// that is to be seen soon: so for as long as an election takes after a first failure, briefly. Then
+// a slow server gets kNatsPatience again. One thread at a time.
+class ElectionWatch {
+public:
+    void failed();
+    // For one request that may be repeated; valid until the next call.
+    jsOptions* options();
+
+private:
+    std::chrono::steady_clock::time_point first_;  // of a row of failures
+    std::chrono::steady_clock::time_point last_;
+    jsOptions options_{};
+};
+
 // Of the settings auth.user, auth.password, auth.token, auth.creds (a file), auth.nkey with
 // auth.seed (a file), tls.required, tls.ca, tls.cert with tls.key (files) and tls.name. Waits for
 // nothing. kInvalid: a setting. REQUIRES: `address` is from withSettingsFile().
 Result<NatsOptions> natsOptionsFor(const BrokerAddress& address);
 
-// Blocks up to kNatsPatience for each server. A connection that is lost stays closed, with nothing
+// Blocks about kNatsPatience for each server. A connection that is lost stays closed, with nothing
 // kept to be sent later: the caller makes a new one, and so knows when to look at the stream again.
 // kUnavailable: worth another try; kInvalid: a setting, the login or the certificate.
 Result<NatsClient> connectNats(const BrokerAddress& address);

@@ -32,8 +32,7 @@ Committer::Committer(Context& context, Streams streams, Mark mark, std::vector<S
       mark_(std::move(mark)),
       next_(mark_),
       aids_(std::move(aids)),
-      aidsChanged_(!aids_.empty()),
-      checkAt_(Clock::now() + kCheckEvery)
+      aidsChanged_(!aids_.empty())
 {
 }
 

@@ -176,7 +176,8 @@ private:
 
     Status fence()
     {
-        FS_TRY(servers_, streams_.create());
+        // The others may be electing leaders, and the engine can start meanwhile.
+        FS_TRY(servers_, streams_.create(kMarkStream));
         // An edge that still leads moves the mark on. To be between two of its commits takes few
         // tries, as each is quicker than a round of publishing.
         while (goOn_()) {
@@ -187,7 +188,10 @@ private:
                 return {};
             }
             FS_TRY_STATUS(checkNotFenced({.terms = follower_.terms()}, term_, owner_));
-            FS_TRY_STATUS(follower_.settle(found.mark, goOn_));
+            if (found.sequence == 0) {
+                FS_TRY(servers_, streams_.create());
+            }
+            FS_TRY_STATUS(orCreate(follower_.settle(found.mark, goOn_)));
             if (!std::exchange(scrubbed_, true)) {
                 // The newest segments are read when the boxes are opened.
                 const Result<std::uint64_t> read = follower_.scrub(kScrubAtTakeOver);
@@ -231,8 +235,15 @@ private:
     {
         FS_TRY(const StoredMark found, streams_.lastMark());
         FS_TRY_STATUS(checkNotFenced(found.mark, term_, owner_));
-        FS_TRY_STATUS(follower_.settle(mark_, goOn_));
-        return follower_.catchUp(mark_, goOn_);
+        FS_TRY_STATUS(orCreate(follower_.settle(mark_, goOn_)));
+        return orCreate(follower_.catchUp(mark_, goOn_));
+    }
+
+    // What a failed step lacks is refilled into a stream, which may be gone as well.
+    Status orCreate(Status step)
+    {
+        if (!step.ok()) static_cast<void>(streams_.create());
+        return step;
     }
 
     Error lacks(std::uint64_t batch) const

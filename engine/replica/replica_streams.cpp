@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdio>
+#include <utility>
 
 namespace foreshard::replica {
 namespace {
@@ -18,6 +19,8 @@ constexpr std::int64_t kMessagesKept = 1024;  // of marks, and of bundles
 constexpr std::uint64_t kMarksLookedAt = 16;
 constexpr std::int64_t kReplicas = 3;
 constexpr std::int64_t kProbePatienceMs = 500;
+constexpr std::chrono::milliseconds kAskAgainMin = 10ms;
+constexpr std::chrono::milliseconds kAskAgainMax = 500ms;
 
 BytesView dataOf(natsMsg* message)
 {
@@ -126,7 +129,7 @@ Error Streams::failed(const std::string& task, const std::string& reason)
     client_.connection.reset();
     version_.reset();
     hasMarks_ = false;
-    ++failures_;
+    elections_.failed();
     return {Errc::kUnavailable, "JetStream at " + serverList(context_.address) + " does not " + task
                                     + ": " + (reason.empty() ? "no answer" : reason)
                                     + ": see that most of its servers run and have room"};
@@ -137,13 +140,8 @@ Result<std::int64_t> Streams::createOne(std::size_t stream)
     const std::string name = nameOf(stream);
     JetStreamInfo info;
     jsErrCode code{};
-    // A stream that elects a leader is silent, and the end of that is to be seen soon. Now and then
-    // a slow server gets its time.
-    jsOptions options;
-    jsOptions_Init(&options);
-    options.Wait = failures_ % 8 == 7 ? kNatsPatience.count() : kProbePatienceMs;
-    natsStatus status =
-        js_GetStreamInfo(Into(info), client_.jetStream.get(), name.c_str(), &options, &code);
+    natsStatus status = js_GetStreamInfo(Into(info), client_.jetStream.get(), name.c_str(),
+                                         elections_.options(), &code);
     if (status != NATS_OK && code == JSStreamNotFoundErr) {
         const std::string subjects = subjectOf(stream, "*");
         const char* subject = subjects.c_str();
@@ -179,11 +177,11 @@ std::string Streams::askVersion()
     return readable(text.substr(0, text.find('"')), 32);
 }
 
-Result<Streams::Servers> Streams::create()
+Result<Streams::Servers> Streams::create(std::size_t first)
 {
     FS_TRY_STATUS(connect());
     Servers servers{{}, INT64_MAX};
-    for (std::size_t stream = 0; stream <= kMarkStream; ++stream) {
+    for (std::size_t stream = first; stream <= kMarkStream; ++stream) {
         FS_TRY(const std::int64_t replicas, createOne(stream));
         servers.replicas = std::min(servers.replicas, replicas);
     }
@@ -200,13 +198,13 @@ Result<std::size_t> Streams::pieceBytes()
     return std::min(kPieceBytesMax, std::max(most, 2 * kPieceHeadRoom) - kPieceHeadRoom);
 }
 
-Result<std::vector<NatsMessage>> Streams::exchange(const std::vector<Request>& requests)
+Status Streams::ask(const std::vector<Request>& requests, const std::vector<NatsMessage>& answers)
 {
-    FS_TRY_STATUS(connect());
     natsConnection* const connection = client_.connection.get();
-    const std::uint64_t first = requests_;
-    for (const Request& request : requests) {
-        const std::string answerTo = inbox_ + std::to_string(requests_++);
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+        if (answers[i]) continue;
+        const Request& request = requests[i];
+        const std::string answerTo = inbox_ + std::to_string(requests_ - requests.size() + i);
         NatsMessage message;
         natsStatus status =
             natsMsg_Create(Into(message), request.subject.c_str(), answerTo.c_str(),
@@ -218,25 +216,46 @@ Result<std::vector<NatsMessage>> Streams::exchange(const std::vector<Request>& r
         if (status != NATS_OK) return failed("take a message", natsReason(status));
     }
     // Else the library holds the last ones back for a millisecond.
-    natsStatus status = natsConnection_FlushTimeout(connection, kNatsPatience.count());
+    const natsStatus status = natsConnection_FlushTimeout(connection, kNatsPatience.count());
+    return status == NATS_OK ? Status{} : failed("answer", natsReason(status));
+}
+
+Result<std::vector<NatsMessage>> Streams::exchange(const std::vector<Request>& requests, Ask how)
+{
+    FS_TRY_STATUS(connect());
+    const std::uint64_t first = std::exchange(requests_, requests_ + requests.size());
     std::vector<NatsMessage> answers(requests.size());
-    for (std::size_t open = requests.size(); open > 0 && status == NATS_OK;) {
+    FS_TRY_STATUS(ask(requests, answers));
+    std::chrono::milliseconds wait = how == Ask::kOnce ? kNatsPatience : askAgainAfter_;
+    std::chrono::milliseconds silent{0};
+    for (std::size_t open = requests.size(); open > 0;) {
         NatsMessage answer;
-        status = natsSubscription_NextMsg(Into(answer), answers_.get(), kNatsPatience.count());
-        if (status == NATS_TIMEOUT) return answers;
+        const natsStatus status =
+            natsSubscription_NextMsg(Into(answer), answers_.get(), wait.count());
+        if (status == NATS_TIMEOUT) {
+            silent += wait;
+            if (silent >= kNatsPatience) break;
+            wait = std::min(silent, kNatsPatience - silent);
+            askAgainAfter_ = std::max(kAskAgainMin, askAgainAfter_ * 3 / 4);
+            FS_TRY_STATUS(ask(requests, answers));
+            continue;
+        }
         if (status == NATS_NO_RESPONDERS) {  // the library does not say to which
-            status = NATS_OK;
             --open;
             continue;
         }
-        if (status != NATS_OK) break;
+        if (status != NATS_OK) return failed("answer", natsReason(status));
         const std::string_view subject = natsMsg_GetSubject(answer.get());
         const std::uint64_t i = numberAt(subject.substr(subject.rfind('.') + 1)) - first;
-        if (i >= answers.size() || answers[i]) continue;  // to an earlier request
+        if (i >= answers.size() || answers[i]) {  // it was only late
+            askAgainAfter_ = std::min(kAskAgainMax, askAgainAfter_ * 2);
+            continue;
+        }
         answers[i] = std::move(answer);
         --open;
+        silent = {};
+        if (how == Ask::kUntilAnswered) wait = askAgainAfter_;
     }
-    if (status != NATS_OK) return failed("answer", natsReason(status));
     return answers;
 }
 
@@ -324,7 +343,7 @@ Result<std::vector<Stored>> Streams::readAny(std::size_t stream, std::uint64_t f
         questions.push_back("{\"seq\":" + std::to_string(from + i) + "}");
         requests.push_back({"$JS.API.DIRECT.GET." + nameOf(stream), questions.back()});
     }
-    FS_TRY(const std::vector<NatsMessage> answers, exchange(requests));
+    FS_TRY(const std::vector<NatsMessage> answers, exchange(requests, Ask::kUntilAnswered));
     std::vector<Stored> found;
     for (const NatsMessage& answer : answers) {
         std::optional<Stored> stored = storedIn(answer.get());
@@ -339,7 +358,8 @@ Result<std::optional<Stored>> Streams::nextOf(std::size_t stream, std::uint64_t 
 {
     const std::string question = "{\"seq\":" + std::to_string(from) + ",\"next_by_subj\":\""
                                  + subjectOf(stream, std::to_string(topic)) + "\"}";
-    FS_TRY(const auto answers, exchange({{"$JS.API.DIRECT.GET." + nameOf(stream), question}}));
+    FS_TRY(const auto answers,
+           exchange({{"$JS.API.DIRECT.GET." + nameOf(stream), question}}, Ask::kUntilAnswered));
     std::optional<Stored> stored = storedIn(answers.front().get());
     if (stored && stored->sequence < from) stored.reset();
     return stored;
@@ -363,7 +383,7 @@ Result<Streams::Bounds> Streams::bounds(std::size_t stream)
     JetStreamInfo info;
     jsErrCode code{};
     const natsStatus status = js_GetStreamInfo(Into(info), client_.jetStream.get(),
-                                               nameOf(stream).c_str(), nullptr, &code);
+                                               nameOf(stream).c_str(), elections_.options(), &code);
     if (status != NATS_OK && isAbsent(code)) return Bounds{};
     if (status != NATS_OK) return failed("describe " + nameOf(stream), natsReason(status));
     return Bounds{std::max<std::uint64_t>(1, info->State.FirstSeq), info->State.LastSeq};

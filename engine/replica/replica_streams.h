@@ -45,9 +45,9 @@ public:
 
     explicit Streams(const Context& context);
 
-    // Creates those that are missing. For a leader only: servers that are asked by several at once
-    // may make two streams of one.
-    Result<Servers> create();
+    // Creates those from `first` on that are missing, and fails while one has no leader. For a
+    // leader only: servers that are asked by several at once may make two streams of one.
+    Result<Servers> create(std::size_t first = 0);
     // How much of a frame fits into a message.
     Result<std::size_t> pieceBytes();
     // Takes those out of `messages` that are acknowledged, and notes their sequences in `ends`.
@@ -79,12 +79,22 @@ private:
         std::optional<std::uint64_t> expected = {};
     };
 
+    // A question to any replica goes to one by lot, for half a minute also to one whose machine is
+    // gone without a word.
+    enum class Ask : std::uint8_t {
+        kOnce,
+        kUntilAnswered
+    };
+
     Status connect();
     Error failed(const std::string& task, const std::string& reason);
     Result<std::int64_t> createOne(std::size_t stream);
     std::string askVersion();
     // The answer to each; null where none has come in time.
-    Result<std::vector<NatsMessage>> exchange(const std::vector<Request>& requests);
+    Result<std::vector<NatsMessage>> exchange(const std::vector<Request>& requests,
+                                              Ask how = Ask::kOnce);
+    // Sends those of the newest exchange that have no answer.
+    Status ask(const std::vector<Request>& requests, const std::vector<NatsMessage>& answers);
     std::string nameOf(std::size_t stream) const;
     std::string subjectOf(std::size_t stream, const std::string& topic) const;
 
@@ -95,7 +105,8 @@ private:
     NatsSubscription answers_;
     NatsSubscription wants_;
     std::uint64_t requests_ = 0;
-    std::uint64_t failures_ = 0;
+    ElectionWatch elections_;
+    std::chrono::milliseconds askAgainAfter_{40};  // shorter with each loss, longer with each echo
     bool hasMarks_ = false;               // as this connection has seen last
     std::optional<std::string> version_;  // of this connection
 };

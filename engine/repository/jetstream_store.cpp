@@ -138,7 +138,8 @@ private:
     {
         const std::string reason = natsReason(status);
         client_.reset();
-        streamKnown_ = streamKnown_ && code_ != JSStreamNotFoundErr && status != NATS_NO_RESPONDERS;
+        streamKnown_ = false;
+        elections_.failed();
         return {Errc::kUnavailable, what + " the stream " + stream_ + ": " + reason
                                         + ": check that most of the servers run, with JetStream "
                                           "and room for it"};
@@ -154,7 +155,8 @@ private:
         }
         if (streamKnown_) return {};
         JetStreamInfo info;
-        natsStatus status = js_GetStreamInfo(Into(info), js(), stream_.c_str(), nullptr, &code_);
+        natsStatus status =
+            js_GetStreamInfo(Into(info), js(), stream_.c_str(), elections_.options(), &code_);
         if (code_ == JSStreamNotFoundErr) status = create(kReplicas);
         if (code_ == JSStreamReplicasNotSupportedErr) status = create(1);
         if (status != NATS_OK) return failed("open", status);
@@ -227,7 +229,8 @@ private:
     const std::string prefix_;  // of all subjects
     const std::atomic<bool>& ending_;
     std::optional<NatsClient> client_;
-    bool streamKnown_ = false;
+    bool streamKnown_ = false;  // and had a leader
+    ElectionWatch elections_;
     jsErrCode code_{};  // of the last request
     std::string lastPut_;
 };

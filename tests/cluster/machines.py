@@ -110,7 +110,7 @@ class Feed(threading.Thread):
         while self.goes_on:
             time.sleep(0.01)
             now = time.monotonic()
-            owed, last = min(owed + (now - last) * self.rate, 5 * self.rate), now
+            owed, last = min(owed + (now - last) * self.rate, 60 * self.rate), now
             lines = list(itertools.islice(self.stream, int(owed)))
             owed -= len(lines)
             self.lines += lines

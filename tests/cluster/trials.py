@@ -169,7 +169,7 @@ class Faults(Trial):
 
 class Failover(Trial):
     def lose(self, host, feed):
-        """Seconds until somebody has noticed, and until all that was fed before is applied."""
+        """Seconds until somebody has noticed, and until it is less than half a second behind."""
         machine = next(one for one in self.machines if one.host is host)
         others = [one for one in self.machines if one is not machine]
         node = self.machines.index(machine)
@@ -177,15 +177,15 @@ class Failover(Trial):
                             + one.said().count("it leads in term") for one in others)
         before, noticed = signs(), None
         host.drop("output")
-        began = time.monotonic()
+        began, fed = time.monotonic(), len(feed.lines)
+        due = lambda: fed + (time.monotonic() - began - 0.5) * feed.rate
         for one in self.services_of(host):
             one.process.kill()
         while signs() == before:
             self.assertLess(time.monotonic() - began, 60)
             time.sleep(0.005)
         noticed = time.monotonic() - began
-        self.until(lambda status: is_live(status)
-                   and status["records_applied"] >= len(feed.lines) - feed.rate // 2,
+        self.until(lambda status: is_live(status) and status["records_applied"] >= due(),
                    without=[machine])
         back = time.monotonic() - began
         host.mend()
