@@ -3,6 +3,7 @@
 #include "engine/env/real/helper_thread.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace foreshard::replica {
 namespace {
@@ -49,6 +50,12 @@ Status Mender::step()
            streams_.nextWanted(std::clamp(due, std::chrono::milliseconds{1}, kListen)));
     if (wanted != 0 || Clock::now() >= markAt_) {
         FS_TRY(StoredMark found, streams_.lastMark());
+        // JetStream has lost something, and a successor may need it before the next round is due.
+        if (found.sequence < std::exchange(markSequence_, found.sequence)) mistrusts_ = true;
+        if (found.sequence != 0 && std::exchange(mistrusts_, false)) {
+            next_ = 0;
+            checkAt_ = Clock::now();
+        }
         mark_ = std::move(found.mark);
         markAt_ = Clock::now() + kMarkEvery;
         if (leads_ && mark_.retention.keepFrom > purgedTo_) FS_TRY_STATUS(purge());

@@ -34,6 +34,8 @@ private:
     Streams streams_;
     BatchReader reader_{streams_};
     Mark mark_;
+    std::uint64_t markSequence_ = 0;
+    bool mistrusts_ = false;     // a round begins as soon as there is a mark again
     Clock::time_point markAt_;   // when it is to be read again
     Clock::time_point checkAt_;  // when the next batch is
     std::uint64_t next_ = 0;     // to be checked

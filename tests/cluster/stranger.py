@@ -1,7 +1,8 @@
-"""stranger.py crowd|noise|deaf SECONDS KEYS|- HOST:PORT=KEY...: misbehaves at those ports.
+"""stranger.py crowd|noise|deaf|haste SECONDS KEYS|- HOST:PORT=KEY...: misbehaves at those ports.
 
 crowd: holds 5,000 connections, and replaces what is closed. noise: garbage; with keys behind the
-handshake, in envelopes that hold. deaf: asks for snapshots, and reads none."""
+handshake, in envelopes that hold. deaf: asks for snapshots, and reads none. haste: asks 100
+times a second."""
 import os
 import pathlib
 import random
@@ -12,16 +13,15 @@ import sys
 import time
 import types
 
-from curve import Wire
-from program import ROOT
-
-sys.path.append(str(ROOT / "resources/examples"))
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path += [str(ROOT / name) for name in ("tests/connectors", "tests/operators", "resources/examples")]
 sys.modules["zmq"] = types.ModuleType("zmq")  # the example needs it only to send
+from curve import Wire
 from producer import crc32c
 
 HOW, SECONDS, KEYS, *PORTS = sys.argv[1:]
 END = time.monotonic() + int(SECONDS)
-COMMAND, MACHINE_MESSAGE, SUBSCRIBE = 20, 91, 7
+COMMAND, MACHINE_MESSAGE, STATUS, SUBSCRIBE = 20, 91, 0, 7
 
 
 def envelope(kind, data, pointers):
@@ -86,10 +86,24 @@ def deaf(held):
     time.sleep(0.2)
 
 
+def haste(_):
+    wire = connect(True)
+    with wire.socket:
+        for n in range(100):
+            wire.say(envelope(COMMAND, struct.pack("<QHHIQ", n + 1, 0, STATUS, 0, 0), b""))
+            assert wire.socket.recv(1 << 20)
+            time.sleep(0.01)
+
+
 resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
-kept = []
+kept, done, failed = [], 0, 0
 while time.monotonic() < END:
     try:
         globals()[HOW](kept)
+        done += 1
     except (OSError, AssertionError, IndexError):
+        failed += 1
         time.sleep(0.01)
+print(f"  {HOW} with the key {pathlib.Path(KEYS).name}: {done} rounds, {failed} turned away, "
+      f"{len(kept)} connections held", file=sys.stderr)
+sys.exit(done == 0)

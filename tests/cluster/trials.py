@@ -7,6 +7,7 @@ import collections
 import datetime
 import json
 import os
+import pathlib
 import random
 import signal
 import statistics
@@ -17,7 +18,8 @@ import unittest
 
 from hosts import has_namespaces
 from machines import REVIEWS, ClusterTest, Feed, delayed, is_live
-from program import PROGRAM
+
+HERE = pathlib.Path(__file__).resolve().parent
 
 
 def asked(name, usual):
@@ -256,10 +258,11 @@ class Calm(Trial):
         self.until(lambda status: len(status["nodes"]) == 4 and is_live(status))
         ports = [f"{one.host.at(purpose)}={one.key()}" for one in self.machines[:3]
                  for purpose in ("machines", "clients", "producers")]
-        script = os.path.join(os.path.dirname(__file__), "stranger.py")
+        script = HERE / "stranger.py"
         strangers = [self.clients.spawn("nice", sys.executable, "-B", script, how, seconds, key, *ports)
                      for how, key in (("crowd", "-"), ("noise", "-"), ("noise", viewer),
-                                      ("deaf", viewer), ("noise", thief.data / "keys"))]
+                                      ("deaf", viewer), ("haste", viewer),
+                                      ("noise", thief.data / "keys"))]
         before, seen = self.status(), []
         while any(one.poll() is None for one in strangers):
             time.sleep(10)
@@ -311,8 +314,7 @@ class Throughput(Trial):
         boxes = self.status()["box_bytes"] / self.seconds
         for machine in self.machines:
             machine.end()
-        raw = float(hosts[0].run(sys.executable, "-B", os.path.join(
-            os.path.dirname(__file__), "publish.py"), hosts[0].address).stdout)
+        raw = float(hosts[0].run(sys.executable, "-B", HERE / "publish.py", hosts[0].address).stdout)
         tell(f"  frames: {boxes / 1e6:.0f} MB/s, {boxes / raw:.2f} of raw publishing ({raw / 1e6:.0f})")
 
     def test_one_copy(self):

@@ -271,11 +271,17 @@ Status ZmqReceiver::runOnThread(std::function<Status()> work)
 void ZmqReceiver::run()
 {
     std::vector<zmq::pollitem_t> items;
+    std::vector<Port*> polled;  // of items, behind the first
     while (running_) {
         if (std::exchange(portsChanged_, false)) {
             items.assign(1, {wakeReceiver_.handle(), 0, ZMQ_POLLIN, 0});
-            for (Port& port : ports_)
+            polled.clear();
+            for (Port& port : ports_) {
+                // Each socket costs system calls at every message of any other.
+                if (port.kind == Kind::kSeat && !port.admitted) continue;
                 items.push_back({port.socket.handle(), 0, ZMQ_POLLIN, 0});
+                polled.push_back(&port);
+            }
         }
         try {
             zmq::poll(items.data(), items.size(),
@@ -283,8 +289,8 @@ void ZmqReceiver::run()
         } catch (const zmq::error_t&) {
             continue;  // interrupted
         }
-        for (std::size_t i = 0; i < ports_.size(); ++i) {
-            if ((items[i + 1].revents & ZMQ_POLLIN) != 0) drain(ports_[i]);
+        for (std::size_t i = 0; i < polled.size(); ++i) {
+            if ((items[i + 1].revents & ZMQ_POLLIN) != 0) drain(*polled[i]);
         }
         if ((items[0].revents & ZMQ_POLLIN) != 0) runWork();
         if (burstBytes_ > kBurstBytes) giveMemoryBack();
@@ -354,6 +360,7 @@ bool ZmqReceiver::answerZap(zmq::socket_t& socket)
     const std::string key = request.size() > kKey ? toHex(bytesOf(request[kKey])) : "";
     const auto port = std::ranges::find(ports_, bytesOf(request[kDomain]), &Port::name);
     const bool admitted = port != ports_.end() && port->guard && port->guard->admit(key);
+    if (admitted) port->admitted = portsChanged_ = true;
     // 300, "not now": the peer tries again, and its key may be allowed by then.
     const std::array<std::string, 6> parts = {
         "1.0", bytesOf(request[kId]), admitted ? "200" : "300", "", key, ""};

@@ -106,6 +106,7 @@ private:
         EndpointChoice* list = nullptr;              // that a dealer belongs to,
         std::size_t place = 0;                       // and where
         std::chrono::steady_clock::time_point sent = std::chrono::steady_clock::now();
+        bool admitted = false;  // a seat has no message before its key is
     };
     using Work = std::function<void()>;
 

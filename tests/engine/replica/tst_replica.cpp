@@ -309,6 +309,17 @@ private Q_SLOTS:
         QVERIFY(site.alike(site.a, site.c));
     }
 
+    void lie_lostStreams_areRefilledBeforeTheNextRoundIsDue()
+    {
+        Site site(nats_);
+        site.a.options.checkPause = 3600s;
+        VERIFY_OK(site.begin());
+        std::this_thread::sleep_for(600ms);  // the marks are looked at twice a second
+        for (std::size_t stream = 0; stream <= replica::kMarkStream; ++stream)
+            site.stream(stream).destroy();
+        QVERIFY(hasNews(site.a, "to 3000): refilled from the buffer boxes here"));
+    }
+
     void lie_differingReplicas_areReadAround()
     {
         Proxy proxy(nats_.port);
