@@ -11,7 +11,9 @@
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <span>
 #include <string_view>
+#include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -41,6 +43,9 @@ constexpr std::uint64_t kSentWhenProven = 260;
 constexpr std::uint64_t kHandshakeBytesMax = 4096;
 // Of whole messages, on their way to the thread that receives them.
 constexpr std::uint64_t kUnderWayBytes = 1U << 20U;
+
+static_assert(POLLIN == EPOLLIN && POLLOUT == EPOLLOUT && POLLHUP == EPOLLHUP
+              && POLLERR == EPOLLERR);
 
 constexpr int kSocketFlags = SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
 
@@ -208,9 +213,12 @@ PeerDoor::PeerDoor(UniqueFd listener, Options options)
     : listener_(std::move(listener)),
       options_(std::move(options)),
       connectionsMax_(connectionsMax(options_.takeSeat != nullptr)),
-      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK))
+      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      poller_(::epoll_create1(EPOLL_CLOEXEC))
 {
-    if (!wake_.valid()) throw zmq::error_t(errno);
+    if (!wake_.valid() || !poller_.valid() || !watch(wake_, wakeWatch_, POLLIN)
+        || !watch(listener_, listenerWatch_, POLLIN))
+        throw zmq::error_t(errno);
     thread_ = startHelperThread("fs-door", [this] { run(); });
 }
 
@@ -225,28 +233,47 @@ void PeerDoor::stop()
     thread_.join();
 }
 
+// The system forgets a descriptor when it is closed.
+bool PeerDoor::watch(const UniqueFd& fd, Watch& watch, short events)
+{
+    if (!fd.valid() || (watch.id != 0 && watch.events == events)) return true;
+    const int how = watch.id == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
+    watch = {watch.id == 0 ? ++watches_ : watch.id, events};
+    epoll_event asked = {static_cast<std::uint32_t>(events), {.u64 = watch.id}};
+    return ::epoll_ctl(poller_.get(), how, fd.get(), &asked) == 0;
+}
+
+// Not poll(): with it every message would cost as much as there are silent strangers.
 void PeerDoor::run()
 {
     const bool outwards = !options_.outwards.empty();
-    std::vector<pollfd> items;
+    std::vector<epoll_event> events(2 + 2 * (connectionsMax_ + kEndingMax));
     while (true) {
-        items.assign({{wake_.get(), POLLIN, 0},
-                      {listener_.get(), static_cast<short>(full_ ? 0 : POLLIN), 0}});
+        watch(listener_, listenerWatch_, full_ ? 0 : POLLIN);
         for (const auto& one : connections_) {
-            items.push_back({one->peer.get(), wanted(one->in.waiting, one->out.waiting), 0});
-            items.push_back({one->inner.get(), wanted(one->out.waiting, one->in.waiting), 0});
-        }
-        const bool looksAgain = full_ || (outwards && !connections_.empty());
-        const int ready = ::poll(items.data(), items.size(), looksAgain ? kAgainMillis : -1);
-        full_ = false;
-        if (ready < 0) continue;  // interrupted
-        if (items[0].revents != 0) return;
-        for (std::size_t i = 0; i < connections_.size(); ++i) {
-            move(*connections_[i], items[2 + 2 * i].revents, items[3 + 2 * i].revents);
-            if (outwards) watchOutwards(*connections_[i]);
+            one->over =
+                !watch(one->peer, one->peerWatch, wanted(one->in.waiting, one->out.waiting))
+                || !watch(one->inner, one->innerWatch, wanted(one->out.waiting, one->in.waiting));
         }
         dropEnded();
-        if (items[1].revents != 0) acceptAll();
+        const bool looksAgain = full_ || (outwards && !connections_.empty());
+        const int ready =
+            ::epoll_wait(poller_.get(), events.data(), static_cast<int>(events.size()),
+                         looksAgain ? kAgainMillis : -1);
+        full_ = false;
+        if (ready < 0) continue;  // interrupted
+        const auto came = [&](const Watch& one) -> short {
+            for (const epoll_event& event : std::span(events.data(), events.data() + ready))
+                if (event.data.u64 == one.id) return static_cast<short>(event.events);
+            return 0;
+        };
+        if (came(wakeWatch_) != 0) return;
+        for (const auto& one : connections_) {
+            move(*one, came(one->peerWatch), came(one->innerWatch));
+            if (outwards) watchOutwards(*one);
+        }
+        dropEnded();
+        if (came(listenerWatch_) != 0) acceptAll();
     }
 }
 
@@ -280,6 +307,7 @@ void PeerDoor::watchOutwards(Connection& connection) const
     if (now - connection.since >= kMissedAfter) connection.seat.tally->missed = true;
     if (infoOf(connection.spare).tcpi_state == TCP_ESTABLISHED) {
         connection.peer = std::move(connection.spare);
+        connection.peerWatch = {};
         sendAtOnce(connection.peer);
     } else if (now - connection.tried >= kConnectAnew) {
         connection.tried = now;

@@ -68,6 +68,10 @@ private:
         Bytes waiting;  // read from one side, not written to the other yet
         bool ended = false;
     };
+    struct Watch {
+        std::uint64_t id = 0;  // 0: the system does not know it yet
+        short events = 0;
+    };
     struct Connection {
         UniqueFd peer;  // none: it has ended, and ZeroMQ has not seen that yet
         UniqueFd inner;
@@ -82,8 +86,12 @@ private:
         std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
         UniqueFd spare = UniqueFd();  // outwards: a younger try, while `peer` is not answered
         std::chrono::steady_clock::time_point tried = since;
+        Watch peerWatch = {};
+        Watch innerWatch = {};
     };
 
+    // False: the system has no room for it.
+    bool watch(const UniqueFd& fd, Watch& watch, short events);
     void run();
     void acceptAll();
     static UniqueFd connectInner(const std::string& inner);
@@ -100,6 +108,10 @@ private:
     Options options_;
     std::size_t connectionsMax_;
     UniqueFd wake_;
+    UniqueFd poller_;
+    Watch wakeWatch_;
+    Watch listenerWatch_;
+    std::uint64_t watches_ = 0;
     std::vector<std::unique_ptr<Connection>> connections_;  // of the thread
     bool full_ = false;                                     // accepts later
     std::thread thread_;
