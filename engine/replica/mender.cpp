@@ -11,7 +11,9 @@ namespace {
 constexpr std::chrono::milliseconds kListen = 50ms;
 constexpr Nanos kMarkEvery = 500ms;
 constexpr Nanos kTryAgain = 250ms;
-// Reading back takes about 4 MB or 1000 frames a second.
+// Reading back takes about 4 MB or 1000 frames a second; for a follower, who has just read
+// the same, a quarter of that.
+constexpr int kFollowersPace = 4;
 constexpr Nanos kCheckPerByte{250};
 constexpr Nanos kCheckPerFrame = 1ms;
 constexpr std::uint64_t kRefillsInARow = 1024;
@@ -88,7 +90,8 @@ Status Mender::checkNext()
         checkAt_ = began;
         for (const SealedFrame& frame : whole->frames)
             checkAt_ +=
-                kCheckPerFrame + kCheckPerByte * static_cast<std::int64_t>(frame.bytes.size());
+                (leads_ ? 1 : kFollowersPace)
+                * (kCheckPerFrame + kCheckPerByte * static_cast<std::int64_t>(frame.bytes.size()));
         ++next_;
         return {};
     }
