@@ -56,6 +56,8 @@ IntervalDecision decideClasses(const IntervalInputs& inputs)
     return decision;
 }
 
+constexpr double kOfRestore = 0.1;  // that a replay may add to it
+
 struct Promised {
     std::uint32_t ms = 0;
     bool reachable = true;
@@ -68,7 +70,11 @@ Promised promisedInterval(const IntervalPolicySetting& policy, const IntervalInp
     const double free = 1 - load;
     const double promised = policy.backWithinMs / 1000.0;
     const double restore = toSeconds(inputs.restoreTime);
-    const double allowed = (kPlanned * promised - restore) * free - load * restore - node.queued;
+    // Where finding a shard alone takes longer than is promised, no interval keeps the promise, and
+    // the shortest would only load the repository.
+    const double allowed =
+        restore > promised ? kOfRestore * restore * free - node.queued
+                           : (kPlanned * promised - restore) * free - load * restore - node.queued;
     const double most = std::min(kPlanned * policy.overheadMaxPpm / 1e6, kOfHeadroom * free);
     const double floor = node.roots * node.roots / most;
     // As RecoveryForecast has it: found and loaded, and what was not saved applied again.

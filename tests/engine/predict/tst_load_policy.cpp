@@ -21,6 +21,7 @@ private Q_SLOTS:
     void promise_forSeveralShards_isOfTheirNode();
     void promise_whenIdle_isTheLongestInterval();
     void promise_whenOverloaded_saysItCannotBeKept();
+    void promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain();
     void promise_whenCheckpointsAreDear_keepsToItsShareOfTheTime();
     void promise_ofBytes_limitsTheInterval();
 };
@@ -167,6 +168,15 @@ void LoadPolicyTest::promise_whenOverloaded_saysItCannotBeKept()
     QVERIFY(!decision.reachable);
     QVERIFY(decision.ms >= 50U);
     QVERIFY(decision.reason.find("cannot be kept") != std::string::npos);
+}
+
+void LoadPolicyTest::promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain()
+{
+    IntervalInputs slow = inputsOf(0.01);
+    slow.restoreTime = 5s;
+    const auto decision = decidePromise({}, slow);
+    QVERIFY(!decision.reachable);
+    QVERIFY(decision.ms >= 1000U);
 }
 
 void LoadPolicyTest::promise_whenCheckpointsAreDear_keepsToItsShareOfTheTime()
