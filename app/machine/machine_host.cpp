@@ -22,6 +22,8 @@ constexpr Nanos kElectionTimeout = 600ms;
 constexpr Nanos kNodeSilence = 800ms;
 // A process that starts again in place is back by then, and has its checkpoints on its own disk.
 constexpr Nanos kSpreadAfter = 300ms;
+// These two alone take the second that one process promises; in vain every interval would shrink.
+constexpr char kPromise[] = "promise:3s";
 constexpr Nanos kSayAgain = 10s;
 constexpr std::size_t kRefusalsKept = 256;
 constexpr Nanos kLastWords = 100ms;
@@ -62,6 +64,7 @@ Result<EngineHostOptions> clusterEngineOptions(RunWords words, const Roster& ros
                                                const std::string& dataDirectory)
 {
     words.data = dataDirectory;
+    if (words.policy == RunWords{}.policy) words.policy = kPromise;
     words.security.keys = MachineFolder{dataDirectory}.keys().path;
     FS_TRY(EngineHostOptions options, engineOptions(words));
     FS_TRY(const SourceUri source, parseSourceUri(options.edge.schema.source));
