@@ -23,10 +23,12 @@ Producer::Producer(ZmqNetwork& network)
 {
 }
 
-Result<std::unique_ptr<Producer>> Producer::dial(ZmqNetwork& network, const std::string& endpoint)
+Result<std::unique_ptr<Producer>> Producer::dial(ZmqNetwork& network, const std::string& endpoint,
+                                                 Noted noted)
 {
     std::unique_ptr<Producer> producer(new Producer(network));
     Producer* const self = producer.get();
+    self->noted_ = std::move(noted);
     self->severalWays_ = endpointsOf(endpoint).size() > 1;
     FS_TRY_STATUS(network.open(
         kProducer, self->strand_,
@@ -88,12 +90,19 @@ void Producer::pump()
 {
     for (;;) {
         std::optional<Produce> chunk;
+        bool first = false;
         {
             const std::lock_guard lock(mutex_);
             chunk = core_.next(strand_.now());
             if (!chunk) return;
-            repeated_ = repeated_ || chunk->n <= newestSent_;
+            first = chunk->n > newestSent_;
+            repeated_ = repeated_ || !first;
             newestSent_ = std::max(newestSent_, chunk->n);
+        }
+        if (first && noted_) {
+            const std::uint64_t from = recordsNoted_ + 1;
+            recordsNoted_ += static_cast<std::uint64_t>(std::ranges::count(chunk->lines, '\n'));
+            noted_({chunk->producer, chunk->n, from, recordsNoted_});
         }
         network_.send(kProducer, kEngine, encode(*std::move(chunk)));
     }

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -21,9 +22,19 @@ public:
     // How long a record waits for others before it is sent.
     static constexpr Nanos kLinger = 1ms;
 
+    // A chunk is sent for the first time. Records count from 1.
+    struct Chunk {
+        std::uint64_t producer = 0;
+        std::uint64_t number = 0;
+        std::uint64_t firstRecord = 0;
+        std::uint64_t lastRecord = 0;
+    };
+    using Noted = std::function<void(const Chunk&)>;  // on the producer's thread
+
     // `network` outlives it; one producer at a time. An engine need not be there yet. `endpoint`
     // may be a list (model/endpoint_list.h). kInvalid: the endpoint.
-    static Result<std::unique_ptr<Producer>> dial(ZmqNetwork& network, const std::string& endpoint);
+    static Result<std::unique_ptr<Producer>> dial(ZmqNetwork& network, const std::string& endpoint,
+                                                  Noted noted = {});
     ~Producer();
     Producer(const Producer&) = delete;
     Producer& operator=(const Producer&) = delete;
@@ -47,6 +58,8 @@ private:
     void onMessage(const Bytes& message);
 
     ZmqNetwork& network_;
+    Noted noted_;  // may be empty
+    std::uint64_t recordsNoted_ = 0;
     mutable std::mutex mutex_;  // guards the six below
     std::condition_variable changed_;
     ProducerCore core_;

@@ -9,9 +9,11 @@
 #include "engine/source/source_uri.h"
 #include "engine/source/text_check.h"
 
+#include <atomic>
 #include <chrono>
 #include <cmath>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <system_error>
 
@@ -29,6 +31,7 @@ struct ProduceFlags {
     WireSecurity security;
     std::string to;
     std::string file;
+    std::string chunks;
     double rate = 0;
     double patience = 30;
 };
@@ -153,6 +156,34 @@ Status pushAll(Input& input, Producer& producer, const ProduceFlags& flags, std:
     return patience.wait([&](milliseconds step) { return producer.waitUntilDurable(step); });
 }
 
+// Which lines each chunk has, for whom an engine tells of lost ones.
+class ChunkList {
+public:
+    Result<Producer::Noted> open(const std::string& path)
+    {
+        if (path.empty()) return Producer::Noted();
+        file_.open(path, std::ios::app);
+        if (!file_)
+            return Error{Errc::kInvalid,
+                         "--chunks " + path + ": it cannot be written: give another file"};
+        return Producer::Noted([this](const Producer::Chunk& chunk) {
+            file_ << std::hex << chunk.producer << std::dec << ' ' << chunk.number << ' '
+                  << chunk.firstRecord << ' ' << chunk.lastRecord << '\n';
+            if (!file_.flush()) failed_ = true;
+        });
+    }
+    Status outcome() const
+    {
+        if (!failed_) return {};
+        return Error{Errc::kIo,
+                     "--chunks: the list is not complete: is its disk full? Keep it on another"};
+    }
+
+private:
+    std::ofstream file_;
+    std::atomic<bool> failed_ = false;
+};
+
 int produce(const ProduceFlags& flags)
 {
     blockSignals();
@@ -170,11 +201,15 @@ int produce(const ProduceFlags& flags)
     PosixDisk disk;
     const Result<std::unique_ptr<Input>> input = disk.openInput(flags.file);
     if (!input.ok()) return reportError(input.error());
+    ChunkList chunks;
+    const Result<Producer::Noted> noted = chunks.open(flags.chunks);
+    if (!noted.ok()) return reportError(noted.error());
     ZmqNetwork network(flags.security);
-    const Result<std::unique_ptr<Producer>> producer = Producer::dial(network, to->path);
+    const Result<std::unique_ptr<Producer>> producer = Producer::dial(network, to->path, *noted);
     if (!producer.ok()) return reportError(producer.error());
     std::uint64_t pushed = 0;
-    const Status status = pushAll(**input, **producer, flags, pushed);
+    Status status = pushAll(**input, **producer, flags, pushed);
+    if (status.ok()) status = chunks.outcome();
     (*producer)->leave();
     const std::uint64_t durable = (*producer)->recordsDurable();
     say(std::to_string(durable) + " of " + std::to_string(pushed)
@@ -203,6 +238,9 @@ void addProduceCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--patience SECONDS", flags->patience,
               "seconds without any acknowledgement until it gives up (30); 0: never")
         ->check(CLI::Range(0.0, 1e9));
+    addOption(*command, "--chunks FILE", flags->chunks,
+              "append PRODUCER CHUNK FIRST-LINE LAST-LINE for each chunk: a cluster with --ack "
+              "local names what it has lost by chunks");
     addOption(*command, "FILE FILE", flags->file,
               "JSON lines, or any where the engine has zmq:ENDPOINT?format=lines; - is "
               "standard input")

@@ -6,6 +6,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -97,11 +98,12 @@ class Feed(threading.Thread):
         super().__init__(daemon=True)
         edges = [one for one in test.machines if "edge" in one.roles]
         to = ",".join(f"tcp://{one.name}@{one.host.at('producers')}" for one in edges)
-        self.log = test.folder / "produce.log"
+        self.log, self.chunks = test.folder / "produce.log", test.folder / "chunks.txt"
         with open(self.log, "a") as log:
             self.process = test.clients.spawn(
                 PROGRAM, "produce", "--to", f"zmq:{to}", "--keys", test.keys_for("producer"),
-                "--patience", "0", "-", stdin=subprocess.PIPE, stderr=log, bufsize=0)
+                "--patience", "0", "--chunks", self.chunks, "-", stdin=subprocess.PIPE, stderr=log,
+                bufsize=0)
         self.rate, self.lines, self.goes_on, self.stream = rate, [], True, reviews()
         self.start()
 
@@ -116,7 +118,7 @@ class Feed(threading.Thread):
             self.lines += lines
             try:
                 self.process.stdin.write("".join(lines).encode())
-            except (BrokenPipeError, ValueError):
+            except (OSError, ValueError):
                 return
         self.process.stdin.close()
 
@@ -250,10 +252,28 @@ class ClusterTest(ProgramTest):
         return self.until(lambda status: is_live(status) and status["records_applied"] > before,
                           seconds, without)
 
-    def assert_exact(self, feed):
+    def named_as_lost(self, feed):
+        """Places in feed.lines."""
+        lines_of = {int(n): range(int(first) - 1, int(last))
+                    for _, n, first, last in map(str.split, feed.chunks.read_text().splitlines())}
+        lost = set()
+        for first, byte, last in re.findall(
+                r"chunks (\d+)(?: \(from its byte (\d+) on\))? to (\d+) of producer \w+ were ack",
+                "".join(one.said() for one in self.machines)):
+            begin, there = lines_of[int(first)][0], int(byte or 0)
+            while there > 0:
+                begin, there = begin + 1, there - len(feed.lines[begin].encode())
+            lost.update(range(begin, lines_of[int(last)].stop))
+        return lost
+
+    def assert_exact(self, feed, but_for_what_is_named=False):
+        """Says how many records are lost."""
         self.assertEqual(feed.finish(), 0, feed.log.read_text())
-        self.until(lambda status: is_live(status) and status["records_applied"] >= len(feed.lines))
-        self.assert_holds(self.leader(), feed.lines)
+        lost = self.named_as_lost(feed) if but_for_what_is_named else ()
+        lines = [line for n, line in enumerate(feed.lines) if n not in lost]
+        self.until(lambda status: is_live(status) and status["records_applied"] >= len(lines))
+        self.assert_holds(self.leader(), lines)
+        return len(lost)
 
     def assert_holds(self, edge, lines):
         rebuilt = edge.call("rebuild").stdout

@@ -163,10 +163,11 @@ class Faults(Trial):
             waits.append(time.monotonic() - began)
             shard = self.chance.choice(status["shards"])["id"]
             self.machines[0].ctl("move", shard, self.chance.randrange(len(hosts)), check=False)
-        self.assert_exact(feed)
+        self.goes_on(120)
+        lost = self.assert_exact(feed, asked("ACK", "replicated") == "local")
         tell(f"seed {seed}, {len(hosts)} hosts: {sum(done.values())} faults {dict(done)}; "
-             f"{len(feed.lines)} records exact; {self.ended} processes ended by themselves; going on "
-             f"after a fault's end: {spread(waits or [0])}")
+             f"{len(feed.lines) - lost} records exact, {lost} named as lost; {self.ended} processes "
+             f"ended by themselves; going on after a fault's end: {spread(waits or [0])}")
 
 
 class Failover(Trial):
@@ -250,12 +251,11 @@ class Calm(Trial):
     def test_strangers(self):
         self.cluster(3)
         feed = Feed(self, 5000)
-        time.sleep(15)
-        before = self.status()
-        tell(f"undisturbed: p99 {self.p99():.1f} ms")
         viewer, seconds = self.keys_for("viewer"), asked("SECONDS", 600)
         thief = self.add(self.clients, "node")  # its key is let in, and its node never comes
         self.until(lambda status: len(status["nodes"]) == 4 and is_live(status))
+        calm = [time.sleep(12) or self.p99() for _ in range(3)]
+        tell(f"undisturbed: p99 median {statistics.median(calm):.1f} ms, most {max(calm):.1f} ms")
         ports = [f"{one.host.at(purpose)}={one.key()}" for one in self.machines[:3]
                  for purpose in ("machines", "clients", "producers")]
         script = HERE / "stranger.py"

@@ -2,6 +2,7 @@
 import json
 import shutil
 import signal
+import time
 import unittest
 
 from machines import ClusterTest, Feed, Machine, Service, is_live, reviews
@@ -107,6 +108,21 @@ class Cluster(ClusterTest):
         self.assertEqual(leader.process.wait(60), 0)
         leader.start()
         self.assert_exact(feed)
+
+    def test_what_a_killed_leader_alone_had_is_named_by_its_lines(self):
+        hosts = self.hosts(3)
+        self.found(hosts, (ALL, "edge", "edge"), "--replica", self.jetstream(hosts[:1]),
+                   "--ack", "local")
+        feed = Feed(self, 2000)
+        self.assertEqual(self.goes_on()["policy"], "promise:3s")
+        leader = self.leader()
+        self.brokers[0].end()
+        time.sleep(0.5)
+        leader.end()
+        self.brokers[0].start()
+        self.wait_for(lambda: self.named_as_lost(feed))
+        leader.start()
+        self.assertGreater(self.assert_exact(feed, but_for_what_is_named=True), 0)
 
     def test_a_record_that_ends_a_nodes_process_becomes_a_dead_letter(self):
         stream = reviews()
