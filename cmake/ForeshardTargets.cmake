@@ -47,6 +47,19 @@ function(fs_add_test name)
         ENVIRONMENT "QT_QPA_PLATFORM=offscreen;OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
 endfunction()
 
+# fs_add_python_tests()
+# Every tst_*.py of this folder, with the real program and the helpers of operators and connectors.
+function(fs_add_python_tests)
+    file(GLOB scripts CONFIGURE_DEPENDS tst_*.py)
+    set(helpers ${PROJECT_SOURCE_DIR}/tests/operators:${PROJECT_SOURCE_DIR}/tests/connectors)
+    foreach(script IN LISTS scripts)
+        get_filename_component(test ${script} NAME_WE)
+        add_test(NAME ${test} COMMAND python3 -B ${script} -v)
+        set_tests_properties(${test} PROPERTIES TIMEOUT 600 ENVIRONMENT
+            "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${helpers};OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
+    endforeach()
+endfunction()
+
 # fs_embed_text(target symbol file)
 # `extern const std::string_view symbol` in namespace foreshard is the text of the file.
 function(fs_embed_text target symbol file)

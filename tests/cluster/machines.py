@@ -94,8 +94,9 @@ class Machine(Service):
 class Feed(threading.Thread):
     """`foreshard produce`, with so many lines a second until finish()."""
 
-    def __init__(self, test, rate):
+    def __init__(self, test, rate, every=0.01):
         super().__init__(daemon=True)
+        self.every = every
         edges = [one for one in test.machines if "edge" in one.roles]
         to = ",".join(f"tcp://{one.name}@{one.host.at('producers')}" for one in edges)
         self.log, self.chunks = test.folder / "produce.log", test.folder / "chunks.txt"
@@ -110,7 +111,7 @@ class Feed(threading.Thread):
     def run(self):
         last, owed = time.monotonic(), 0
         while self.goes_on:
-            time.sleep(0.01)
+            time.sleep(self.every)
             now = time.monotonic()
             owed, last = min(owed + (now - last) * self.rate, 60 * self.rate), now
             lines = list(itertools.islice(self.stream, int(owed)))

@@ -1,7 +1,8 @@
 """The long trials of a cluster: hosts as network namespaces, three nats-server, real faults. Root
 only. Each prints its figures; `./dev cluster NAME` runs one.
 
-FORESHARD_FAULTS, FORESHARD_RUNS, FORESHARD_SECONDS: how many and how long; FORESHARD_HOSTS: 3 or 5;
+FORESHARD_FAULTS, FORESHARD_RUNS: how many; FORESHARD_SECONDS: how long strangers misbehave (beside
+Faults only when it is given); FORESHARD_HOSTS: 3 or 5;
 FORESHARD_SEED; FORESHARD_ACK; FORESHARD_LOGS: a folder that gets all messages."""
 import collections
 import datetime
@@ -48,6 +49,13 @@ class Trial(ClusterTest):
 
     def services_of(self, host):
         return [one for one in self.machines + self.brokers if one.host is host]
+
+    def strangers(self, *kinds, seconds):
+        """Each a way to misbehave and its keys, at every port of the first three machines."""
+        ports = [f"{one.host.at(purpose)}={one.key()}" for one in self.machines[:3]
+                 for purpose in ("machines", "clients", "producers")]
+        return [self.clients.spawn("nice", sys.executable, "-B", HERE / "stranger.py", how, seconds,
+                                   keys, *ports) for how, keys in kinds if seconds]
 
     def level(self):
         """Shards that a failure has put together are spread again."""
@@ -144,8 +152,10 @@ class Faults(Trial):
             host.own_clock()
         self.cluster(len(hosts), hosts,
                      prepare=lambda machine: machine.control and self.delays.append(delayed(machine)))
-        feed, done, waits = Feed(self, 500), collections.Counter(), []
+        feed, done, waits = Feed(self, 500, every=0.05), collections.Counter(), []
         self.goes_on()
+        fuzzers = self.strangers(("noise", "-"), ("noise", self.keys_for("viewer")),
+                                 seconds=asked("SECONDS", 0))
         self.supervised = True
         for number in range(count or asked("FAULTS", 300)):
             kind = self.chance.choice(self.KINDS)
@@ -163,6 +173,7 @@ class Faults(Trial):
             waits.append(time.monotonic() - began)
             shard = self.chance.choice(status["shards"])["id"]
             self.machines[0].ctl("move", shard, self.chance.randrange(len(hosts)), check=False)
+        self.assertFalse(any(one.wait() for one in fuzzers))
         self.goes_on(120)
         lost = self.assert_exact(feed, asked("ACK", "replicated") == "local")
         tell(f"seed {seed}, {len(hosts)} hosts: {sum(done.values())} faults {dict(done)}; "
@@ -256,13 +267,8 @@ class Calm(Trial):
         self.until(lambda status: len(status["nodes"]) == 4 and is_live(status))
         calm = [time.sleep(12) or self.p99() for _ in range(3)]
         tell(f"undisturbed: p99 median {statistics.median(calm):.1f} ms, most {max(calm):.1f} ms")
-        ports = [f"{one.host.at(purpose)}={one.key()}" for one in self.machines[:3]
-                 for purpose in ("machines", "clients", "producers")]
-        script = HERE / "stranger.py"
-        strangers = [self.clients.spawn("nice", sys.executable, "-B", script, how, seconds, key, *ports)
-                     for how, key in (("crowd", "-"), ("noise", "-"), ("noise", viewer),
-                                      ("deaf", viewer), ("haste", viewer),
-                                      ("noise", thief.data / "keys"))]
+        strangers = self.strangers(("crowd", "-"), ("noise", "-"), ("noise", viewer), ("deaf", viewer),
+                                   ("haste", viewer), ("noise", thief.data / "keys"), seconds=seconds)
         before, seen = self.status(), []
         while any(one.poll() is None for one in strangers):
             time.sleep(10)
