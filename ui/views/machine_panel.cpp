@@ -14,6 +14,8 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kRowsShown = 5;  // for more it scrolls
+constexpr int kHostColumn = 4;
+constexpr int kZoneColumn = 5;
 
 QString cell(const std::string& text) { return text.empty() ? unknownText() : plainText(text); }
 
@@ -70,6 +72,14 @@ void MachinePanel::observe(const ClusterSnapshot& snapshot, bool live)
     }
     rows_->setRowInks(std::move(inks));
     rows_->setRows(std::move(rows));
+    // What says nothing new leaves its room to the rest.
+    table_->setColumnHidden(kHostColumn,
+                            std::ranges::all_of(snapshot.machines, [](const auto& one) {
+                                return one.place.host == one.name;
+                            }));
+    table_->setColumnHidden(
+        kZoneColumn, std::ranges::all_of(snapshot.machines,
+                                         [](const auto& one) { return one.place.zone.empty(); }));
     fitColumns(*table_);
     table_->setFixedHeight(table_->horizontalHeader()->sizeHint().height()
                            + std::min(rows_->rowCount(), kRowsShown) * space::kRowHeight
