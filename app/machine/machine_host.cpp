@@ -27,6 +27,7 @@ constexpr char kPromise[] = "promise:3s";
 constexpr Nanos kSayAgain = 10s;
 constexpr std::size_t kRefusalsKept = 256;
 constexpr Nanos kLastWords = 100ms;
+constexpr Nanos kAuditTakes = 600ms;  // the history is written four times a second
 constexpr Nanos kHandOverMax = 2s;
 constexpr Nanos kLockedPause = 500ms;
 constexpr Nanos kRefusedPause = 3s;
@@ -320,8 +321,11 @@ Status MachineHost::takeNews()
 Result<bool> MachineHost::step()
 {
     FS_TRY_STATUS(takeNews());
-    if (::access(options_.folder.leftMark().c_str(), F_OK) == 0) return false;
-    if (machineWithKey(now_.roster, now_.self.key) == nullptr) return false;
+    if (::access(options_.folder.leftMark().c_str(), F_OK) == 0
+        || machineWithKey(now_.roster, now_.self.key) == nullptr) {
+        awaitAudit();
+        return false;
+    }
     if (!edge_) return true;
     EngineHost* const engine = edge_->engine;
     if (engine == nullptr) {
@@ -335,6 +339,7 @@ Result<bool> MachineHost::step()
         if (const Status copied = finishCopy(*engine); !copied.ok())
             options_.log(LogLevel::kError, copied.error().message);
         std::this_thread::sleep_for(kLastWords);  // who has asked for it gets the answer
+        awaitAudit();
         CrashHandler::startAnew();
     }
     return true;
@@ -346,6 +351,7 @@ void MachineHost::onLead(bool leads)
     if (member_->keeper) member_->keeper->lead(leads);
     if (leads || !edge_ || !edge_->began || stopping_) return;
     options_.log(LogLevel::kWarning, "machine: it leads no more: starting again");
+    awaitAudit();
     CrashHandler::startAnew();
 }
 
@@ -405,7 +411,7 @@ Status MachineHost::startEngine(Term term)
     letNodesIn(term, *edge_->engine);
     member_->strand.post([this] {
         for (const std::string& text : std::exchange(member_->untold, {}))
-            edge_->engine.load()->note(EventSeverity::kInfo, EventKind::kCommand, text);
+            audit(text);
     });
     if (options_.metrics != nullptr)
         edge_->monitor = EngineMonitor::start(*edge_->engine, options_.metrics);
@@ -418,6 +424,9 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
     lead.job.repository = edge_->roster.checkpoints;
     lead.nodeEnded = [&engine](NodeId node) {
         engine.withControl([node](ControlDriver& control) { control.nodeGone(node); });
+    };
+    lead.trouble = [&engine](const std::string& text) {
+        engine.note(EventSeverity::kError, EventKind::kDisk, text);
     };
     lead.countTries = [this, &engine](NodeId node, std::vector<OperatorMark> marks, auto done) {
         engine.withControl([this, node, marks, done](ControlDriver& control) mutable {
@@ -456,6 +465,7 @@ Status MachineHost::stop()
 {
     stopping_ = true;
     CrashHandler::stopRestarting();
+    awaitAudit();
     EngineHost* const engine = edge_ ? edge_->engine.load() : nullptr;
     if (engine != nullptr) FS_TRY_STATUS(finishCopy(*engine));
     bool handed = false;
@@ -485,8 +495,15 @@ Status MachineHost::stop()
 void MachineHost::audit(const std::string& text)
 {
     EngineHost* const engine = edge_->engine;
-    if (engine != nullptr) return engine->note(EventSeverity::kInfo, EventKind::kCommand, text);
-    member_->untold.push_back(text);
+    if (engine == nullptr) return member_->untold.push_back(text);
+    engine->note(EventSeverity::kInfo, EventKind::kCommand, text);
+    edge_->auditWritten = std::chrono::steady_clock::now() + kAuditTakes;
+}
+
+// What starts the engine again is what an audit is asked about.
+void MachineHost::awaitAudit() const
+{
+    if (edge_) std::this_thread::sleep_until(edge_->auditWritten.load());
 }
 
 void MachineHost::refused(const std::string& text)

@@ -78,6 +78,7 @@ private:
         std::unique_ptr<NodeSeats> seats;
         std::atomic<EngineHost*> engine{nullptr};
         std::unique_ptr<EngineMonitor> monitor;
+        std::atomic<std::chrono::steady_clock::time_point> auditWritten{};
     };
     struct Predictor {
         StrandThread strand{"fs-predictor"};
@@ -103,6 +104,7 @@ private:
     void letNodesIn(Term term, EngineHost& engine);
     Result<EngineHostOptions> engineOptions(const Roster& roster) const;
     void audit(const std::string& text);
+    void awaitAudit() const;
     void refused(const std::string& text);
     void fail(const Error& error);
 

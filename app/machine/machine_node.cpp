@@ -4,9 +4,16 @@
 #include "app/repository_binding.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/process_stats.h"
+#include "engine/env/repository.h"
+#include "engine/model/addresses.h"
 #include "engine/operator/operator_set.h"
 
 namespace foreshard {
+namespace {
+
+constexpr std::uint64_t kTroubleLasts = 3;  // seconds, before it is said
+
+}  // namespace
 
 Result<std::unique_ptr<MachineNode>> MachineNode::open(PosixDisk& disk, Random& random,
                                                        Options options)
@@ -16,6 +23,8 @@ Result<std::unique_ptr<MachineNode>> MachineNode::open(PosixDisk& disk, Random& 
     FS_TRY_STATUS(disk.createDirectories(data.deadLetters()));
     FS_TRY(node->witness_, MappedWitness::open(data.witness(), random.next() | 1U));
     node->marks_ = node->witness_->marks();
+    // The first call takes the loader's lock, which LibTorch holds for seconds while it is loaded.
+    node->strand_.post([] { CrashHandler::watchThisThread(nullptr); });
     return node;
 }
 
@@ -47,12 +56,25 @@ Status MachineNode::prepare(MachineDoor& door, const NodeJob& job)
                                              CrashHandler::endHung);
         hangs_->start();
     });
+    watchRepository();
     return {};
+}
+
+// Control sees only its own way to the repository: a wrong login here would stall shards silently.
+void MachineNode::watchRepository()
+{
+    strand_.postAfter(1s, [this] { watchRepository(); });
+    const std::string trouble = disk_.repository()->trouble();
+    troubledFor_ = trouble.empty() || !life_ ? 0 : troubledFor_ + 1;
+    if (troubledFor_ != kTroubleLasts) return;
+    options_.log(LogLevel::kError, nameOf(options_.id) + " waits for the repository: " + trouble);
+    life_->port.send(nodeAddress(options_.id), kTroubleDoor, Bytes(trouble));
 }
 
 Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
 {
     life_.reset();
+    troubledFor_ = 0;
     if (!operator_) FS_TRY_STATUS(prepare(door, job));
     NodeOptions options;
     options.node = options_.id;

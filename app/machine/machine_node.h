@@ -47,6 +47,7 @@ private:
     }
     Status start(MachineDoor& door, NodeLife life, const NodeJob& job);
     Status prepare(MachineDoor& door, const NodeJob& job);
+    void watchRepository();
 
     PosixDisk& disk_;
     Random& random_;
@@ -58,6 +59,7 @@ private:
     std::unique_ptr<KeyedOperator> operator_;
     std::unique_ptr<Life> life_;
     std::string failure_;  // said already
+    std::uint64_t troubledFor_ = 0;  // seconds of this life
     std::optional<Env> watchEnv_;
     std::unique_ptr<HangWatch> hangs_;
     StrandThread watchStrand_{"fs-watch"};

@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/consensus/raft_member.h"
 #include "engine/model/addresses.h"
+#include "engine/model/plain_text.h"
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/senders.h"
@@ -17,6 +18,8 @@ namespace {
 constexpr Nanos kHelloEvery = 100ms;
 constexpr Nanos kAloneFor = 15s;
 constexpr Nanos kCountAgain = 1s;
+constexpr Nanos kTroubleAgain = 10s;
+constexpr std::size_t kTroubleBytesMax = 600;
 constexpr std::size_t kMarksMax = 16;
 constexpr std::size_t kClientNameBytesMax = 512;
 constexpr std::string_view kRaft = "raft/";
@@ -316,12 +319,29 @@ bool MachineDoor::fromNode(const Machine& sender, Carried carried)
         || incarnation > seats.newestIncarnation(node))
         return false;
     if (incarnation != seats.living(node) || seats.isFrozen(node, env_.strand.now())) return true;
+    if (carried.to == kTroubleDoor) {
+        tellTrouble(sender, carried.message);
+        return true;
+    }
     const Result<Message> message = decode(carried.message);
     if (!message.ok()) return false;
     const WardenCore::Verdict verdict = warden_.judge(node, incarnation, carried.to, *message);
     if (verdict == WardenCore::Verdict::kPass)
         lead_->engine->send(carried.from, carried.to, std::move(carried.message));
     return verdict != WardenCore::Verdict::kForged;
+}
+
+void MachineDoor::tellTrouble(const Machine& sender, BytesView text)
+{
+    if (sender.key == options_.self.key || !lead_->trouble) return;  // control has seen it
+    const Instant now = env_.strand.now();
+    const auto [told, first] = troubleAt_.try_emplace(sender.node, now);
+    if (!first && now - told->second < kTroubleAgain) return;
+    told->second = now;
+    lead_->trouble(nameOf(sender.node) + " (machine " + sender.name
+                   + ") can neither restore nor checkpoint: "
+                   + printable(text.substr(0, kTroubleBytesMax))
+                   + ": where that lasts, stop this machine, and its shards go to the others");
 }
 
 bool MachineDoor::fromClient(const Machine& sender, Carried carried)

@@ -27,6 +27,8 @@ namespace foreshard {
 inline constexpr char kMachinesDoor[] = "door/machines";
 inline constexpr char kClientsDoor[] = "door/clients";
 inline constexpr char kProducersDoor[] = "door/producers";
+// Where a node sends a sentence on why it cannot use the repository.
+inline constexpr char kTroubleDoor[] = "trouble";
 
 class MachineDoor final : public Network {
 public:
@@ -57,6 +59,7 @@ public:
         std::function<void(NodeId)> nodeEnded = {};
         // Counts the tries, then calls `done` on any strand.
         std::function<void(NodeId, std::vector<OperatorMark>, Strand::Task done)> countTries = {};
+        std::function<void(const std::string&)> trouble = {};  // of a node elsewhere; escaped
     };
     // The Network of this machine's node in one life.
     class NodePort final : public Network {
@@ -103,6 +106,7 @@ private:
     bool onCarried(const Machine& sender, Carried carried);
     bool fromNode(const Machine& sender, Carried carried);
     bool fromClient(const Machine& sender, Carried carried);
+    void tellTrouble(const Machine& sender, BytesView text);
     void carry(Carried carried);
     void toNode(Carried carried);
     void toLeader(Carried carried);
@@ -128,6 +132,7 @@ private:
         Instant asked;
     };
     std::map<NodeId, Counted> counted_;  // whose marks
+    std::map<NodeId, Instant> troubleAt_;  // when it was last told
     Lifetime lifetime_;
 };
 

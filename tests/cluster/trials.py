@@ -211,7 +211,7 @@ class Failover(Trial):
         return noticed, back
 
     def test_a_host_is_lost(self):
-        self.cluster(4)
+        self.cluster(4, predictor=None)  # a new leader loads the model, as it usually does
         feed, figures = Feed(self, 5000), collections.defaultdict(list)
         for run in range(asked("RUNS", 20)):
             self.goes_on()

@@ -40,7 +40,9 @@ class Cluster(ClusterTest):
         self.until(lambda status: status["sink"]["caught_up"])
         self.assertEqual(edge.end(signal.SIGTERM), 0)
         self.assertEqual(len(self.read("out.jsonl").splitlines()), len(feed.lines))
-        self.assertIn(f"m2 leaves, asked by m2 (key {kept.key()[:8]})", edge.said())
+        audit = edge.call("history", "--kind", "command").stdout
+        self.assertIn(f"m2 leaves, asked by m2 (key {kept.key()[:8]})", audit)
+        self.assertIn("joins as node", audit)
 
     def test_another_edge_goes_on_and_every_machine_answers_for_it(self):
         hosts = self.hosts(3)
@@ -123,6 +125,22 @@ class Cluster(ClusterTest):
         self.wait_for(lambda: self.named_as_lost(feed))
         leader.start()
         self.assertGreater(self.assert_exact(feed, but_for_what_is_named=True), 0)
+
+    def test_a_node_that_cannot_use_the_repository_is_named_by_the_leader(self):
+        hosts = self.hosts(2)
+        (self.folder / "login").write_text("")
+        self.found(hosts[:1], [ALL], "--replica", self.jetstream(hosts[:1]), "--checkpoints",
+                   f"jetstream:nats://{hosts[0].at('nats')}?settings={self.folder}/login",
+                   policy="fixed:100")
+        Feed(self, 200)
+        self.add(hosts[1], "node")
+        self.until(lambda status: len(status["nodes"]) == 2 and is_live(status))
+        (self.folder / "login").write_text("tls.required = true\n")
+        self.machines[1].start()
+        self.whole()
+        self.machines[0].ctl("move", 0, 1, check=False)
+        self.wait_for(lambda: "(machine m1) can neither restore" in self.machines[0].said())
+        self.assertIn("waits for the repository", self.machines[1].said())
 
     def test_a_record_that_ends_a_nodes_process_becomes_a_dead_letter(self):
         stream = reviews()
