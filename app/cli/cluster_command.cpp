@@ -11,6 +11,7 @@
 #include "app/source_binding.h"
 #include "engine/base/hex.h"
 #include "engine/env/real/lock_probe.h"
+#include "engine/env/repository.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/plain_text.h"
 #include "engine/repository/open_repository.h"
@@ -136,6 +137,19 @@ Status checkPlaces(const ClusterFlags& flags)
     return roster.etcd.empty() ? Status{} : checkEtcdUri(roster.etcd);
 }
 
+// Only a warning: this shell need not have the login with which the machine is served.
+void tryBucket(const Roster& roster)
+{
+    if (!roster.checkpoints.starts_with("s3:")) return;
+    const Status tried = [&]() -> Status {
+        FS_TRY(const auto repository, openRepository(roster.checkpoints, roster.cluster));
+        FS_TRY_STATUS(repository->list());
+        return {};
+    }();
+    if (!tried.ok())
+        say("no checkpoint could be kept now: " + tried.error().message, Tone::kWarning);
+}
+
 MachineRoles rolesOfToken(const Roster& roster)
 {
     const MachineRoles edge = roster.replica.empty() ? 0 : bitOf(MachineRole::kEdge);
@@ -168,6 +182,7 @@ Status init(ClusterFlags& flags)
     blank.sinkSecret = newSinkSecret();
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
+    tryBucket(blank);
     FS_TRY(Machine first, machineOf(flags, *parseRoles("edge,node")));
     FS_TRY(first.key, flags.folder.prepare());
     const CurvePair token = newCurvePair();
@@ -258,6 +273,7 @@ Status settings(ClusterFlags& flags)
                      "only an edge can see whether settings fit the stream: run "
                      "it on a machine with that role"};
     FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
+    const std::string inForce = here.roster.settings;
     FS_TRY(here.roster.settings, readSettings(flags));
     FS_TRY(const RunWords now, runWordsOf(here.roster.settings).during(flags.configFile()));
     if ((now.shards != 0 && now.shards != before.shards) || now.routing != before.routing
@@ -270,7 +286,8 @@ Status settings(ClusterFlags& flags)
     FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
     FS_TRY_STATUS(bindSink(disk, options, 0));
     FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
-    say("the engine starts again with these settings");
+    say(inForce == here.roster.settings ? "these settings are in force already"
+                                        : "the engine starts again with these settings");
     return {};
 }
 
@@ -279,6 +296,11 @@ std::string healthOf(const ClusterSnapshot& snapshot)
     std::string text = summaryLine(snapshot) + '\n';
     for (const std::string& problem : {snapshot.source.problem, snapshot.sink.problem})
         if (!problem.empty()) text += "PROBLEM: " + printable(problem) + '\n';
+    const auto away = std::ranges::count_if(
+        snapshot.shards, [](const auto& shard) { return shard.state != ShardState::kLive; });
+    if (away > 0)
+        text += std::to_string(away) + " of " + std::to_string(snapshot.shards.size())
+                + " shards are not live: where that lasts, `foreshard ctl events` says why\n";
     const std::string& meaning = snapshot.source.acknowledgement;
     return meaning.empty() ? text : text + printable(meaning) + '\n';
 }

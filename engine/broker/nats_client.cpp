@@ -158,7 +158,7 @@ std::string natsReason(natsStatus status)
     if (const std::size_t end = reason.find("): ");
         reason.starts_with('(') && end != std::string_view::npos)
         reason.remove_prefix(end + 3);
-    return readable(reason, 300);
+    return reason.empty() ? natsStatus_GetText(status) : readable(reason, 300);
 }
 
 }  // namespace foreshard
