@@ -85,7 +85,8 @@ void CheckpointCore::announced(const CheckpointDone& done, Effects& effects)
         case Verdict::kList:
             break;
     }
-    const std::uint64_t number = nextTicket_++;
+    // A shard has one at a time on its way, so it is its own ticket: thousands come together.
+    const std::uint64_t number = info.shard.value;
     listing_[number] = done;
     effects.add(ListCheckpoint{std::move(info), {ControlPart::kListing, number}});
 }
@@ -113,11 +114,7 @@ bool CheckpointCore::isFirstState(const CheckpointInfo& info) const
            && parent->node == info.node;
 }
 
-bool CheckpointCore::isListing(ShardId shard) const
-{
-    return std::any_of(listing_.begin(), listing_.end(),
-                       [shard](const auto& one) { return one.second.info.shard == shard; });
-}
+bool CheckpointCore::isListing(ShardId shard) const { return listing_.contains(shard.value); }
 
 bool CheckpointCore::isOvertaken(const CheckpointInfo& info) const
 {
