@@ -17,6 +17,7 @@ fs_add_module(engine_control_core
         message_gate.cpp
         node_speeds.cpp
         node_table.cpp
+        owned_shards.cpp
         ownership_core.cpp
         placement.cpp
         plan_commands.cpp

@@ -163,17 +163,6 @@ std::pair<RestoreCause, std::string> whySpread(const ControlView& view, const Pl
 
 }  // namespace
 
-const std::vector<ShardId>& OwnedShards::by(NodeId node, const AssignmentState& assignment)
-{
-    if (std::exchange(version, assignment.version) != assignment.version) {
-        for (auto& [id, shards] : byNode)
-            shards.clear();
-        for (const auto& [id, shard] : assignment.shards)
-            byNode[shard.node].push_back(id);
-    }
-    return byNode[node];
-}
-
 OwnershipCore::OwnershipCore(const ControlView& view, const LoadTracker& loads, bool endedWell)
     : view_(view),
       loads_(loads),

@@ -254,9 +254,10 @@ Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolat
 
 Result<NodeId> PlanCommands::nodeFor(NodeId wanted) const
 {
-    const std::optional<NodeId> idlest = planner_.idlestNode();
-    if (wanted == kAnyNode && idlest) return *idlest;
-    if (wanted == kAnyNode) wanted = NodeId{0};
+    if (wanted == kAnyNode) {
+        if (const std::optional<NodeId> idlest = planner_.idlestNode()) return *idlest;
+        wanted = NodeId{0};
+    }
     FS_TRY_STATUS(mayGet(wanted));
     return wanted;
 }

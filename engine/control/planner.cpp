@@ -78,6 +78,22 @@ double reslotsMs(const std::map<ShardId, std::size_t>& chains, const MoveBudget&
     return all == 0 ? 0 : static_cast<double>(all) * kReslotMs + (rounds - 1) * kReslotSettlesMs;
 }
 
+// By node: the steps take a shard from it or bring it one. Only these are worth weighing.
+std::vector<bool> nodesTouched(const ControlView& view, const std::vector<PlanStep>& steps)
+{
+    std::vector<bool> touched;
+    const auto touch = [&touched](NodeId node) {
+        touched.resize(std::max(touched.size(), std::size_t{node.value} + 1));
+        touched[node.value] = true;
+    };
+    for (const PlanStep& step : steps) {
+        if (step.to.value < view.assignment.nodes) touch(step.to);
+        for (const ShardId id : {step.shard, step.ends})
+            if (const ShardAssignment* owner = view.owner(id)) touch(owner->node);
+    }
+    return touched;
+}
+
 }  // namespace
 
 Planner::Load Planner::loadOf(ShardId shard) const
@@ -299,7 +315,15 @@ double Planner::waitingMs(NodeId node) const
 
 PlanForecast Planner::forecast(const std::vector<PlanStep>& steps, const StepFigures& usual) const
 {
-    const NodeLoads before = nodeLoads();
+    NodeLoads before;
+    const std::vector<bool> touched = nodesTouched(view_, steps);
+    for (NodeId node{0}; node.value < touched.size(); ++node.value)
+        if (touched[node.value]) before[node];
+    for (const auto& [id, shard] : view_.assignment.shards)
+        if (shard.node.value < touched.size() && touched[shard.node.value])
+            before[shard.node].add(loadOf(id), 1);
+    for (const auto& [id, shard] : view_.followed())
+        if (before.contains(id)) before[id].add(loadOf(shard), costOn(shard, id));
     NodeLoads after = before;
     std::map<ShardId, double> left;         // share of its load that a shard still has
     std::map<ShardId, std::size_t> chains;  // splits and merges that wait for each other

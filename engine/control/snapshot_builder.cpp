@@ -74,9 +74,11 @@ void SnapshotBuilder::heard(const NodeReport& report)
         if (entry.state != ShardState::kLive) continue;
         if (!view_.isOwner(entry.shard, report.node, entry.epoch)) continue;
         // The shard's Recovered was lost: all records beyond its checkpoint may be replayed ones.
-        const std::uint64_t restored = parts_.ownership.assignedRecords(entry.shard);
-        if (!figures_.knows(entry.shard) && entry.recordsApplied >= restored)
-            figures_.begin(entry.shard, restored, entry.recordsApplied - restored);
+        if (!figures_.knows(entry.shard)) {
+            const std::uint64_t restored = parts_.ownership.assignedRecords(entry.shard);
+            if (entry.recordsApplied >= restored)
+                figures_.begin(entry.shard, restored, entry.recordsApplied - restored);
+        }
         figures_.applied(entry.shard, entry.recordsApplied);
     }
 }

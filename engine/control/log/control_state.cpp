@@ -161,6 +161,8 @@ bool isThroughSeam(const ControlState& state, const ShardAssignment& shard)
 bool isSettled(const ControlState& state, const ShardAssignment& shard)
 {
     if (shard.into.there() || !isBorn(state, shard) || !isThroughSeam(state, shard)) return false;
+    // A split or merge gives a seam to the shard that stays: without one, no other waits for it.
+    if (shard.slotsSince == Epoch{}) return true;
     const auto& all = state.assignment.shards;
     return std::none_of(all.begin(), all.end(), [&](const auto& one) {
         const ShardAssignment& other = one.second;
