@@ -233,13 +233,15 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     ownership_.spread(now, effects);
     ownership_.routes().sendOwed(now, effects);
     asked_.drills.step(now, effects);
-    // What follows looks at every shard.
-    if (++ticks_.count % slowPace(view_.assignment.shards.size()) != 0) return;
-    restores_.step(now, effects);
-    reshards_.step(now, effects);
+    // What follows looks at every shard. Plans do so just once, and few are open at a time: at a
+    // slow pace, a large cluster would get through fewer of them than a small one.
+    const bool due = ++ticks_.count % slowPace(view_.assignment.shards.size()) == 0;
+    if (due) restores_.step(now, effects);
+    if (due) reshards_.step(now, effects);
     const bool goesOn = !life_.stopping && ticks_.end == EndCore::Step::kGoOn;
     if (goesOn && plans_.core.any())
         plans_.core.step(now, std::chrono::microseconds(snapshots_.latency().p99), effects);
+    if (!due) return;
     if (goesOn) {
         const auto asked = plans_.balancer.step(now, plans_.core.any(), effects);
         if (asked) asked_.commands.take(now, "planner", *asked, effects);
