@@ -17,9 +17,18 @@ void DeliveryCore::assign(const ShardAssignment& owner)
 
 void DeliveryCore::keepOnly(const std::set<ShardId>& shards)
 {
-    const auto isGone = [&shards](const auto& one) { return !shards.contains(one.first); };
-    std::erase_if(owners_, isGone);
-    std::erase_if(subscriptions_, isGone);
+    // Both are in order: one walk, and no search for each of many thousands.
+    const auto keepIn = [&shards](auto& byShard) {
+        auto kept = shards.begin();
+        for (auto one = byShard.begin(); one != byShard.end();) {
+            while (kept != shards.end() && *kept < one->first)
+                ++kept;
+            const bool stays = kept != shards.end() && *kept == one->first;
+            one = stays ? std::next(one) : byShard.erase(one);
+        }
+    };
+    keepIn(owners_);
+    keepIn(subscriptions_);
 }
 
 DeliveryCore::Answer DeliveryCore::judge(const Subscribe& subscribe, FrameNo lastAppended) const

@@ -28,7 +28,8 @@ Status BatchCore::assign(const RouteTable& routes)
     // Those that a merge has ended. Between two batches no shard has a frame begun.
     std::set<ShardId> known;
     for (const ShardAssignment& owner : routes.shards)
-        known.insert(owner.shard);
+        known.insert(known.end(), owner.shard);  // they come in order
+    if (known.size() == shards_.size()) return {};
     for (auto shard = shards_.begin(); shard != shards_.end();) {
         const ShardId id = (shard++)->first;
         if (known.contains(id)) continue;

@@ -21,7 +21,7 @@ void Delivery::assign(const RouteTable& routes)
     for (const ShardAssignment& owner : routes.shards) {
         core_.assign(owner);
         followers_.assign(owner);
-        known.insert(owner.shard);
+        known.insert(known.end(), owner.shard);  // they come in order
     }
     core_.keepOnly(known);
     followers_.keepOnly(known);
