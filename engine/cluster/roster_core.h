@@ -12,7 +12,7 @@ namespace foreshard {
 
 // Each takes a connection of the 128 that a machine with kControl has.
 inline constexpr std::size_t kMachinesMax = 100;
-inline constexpr std::size_t kControlMachinesMax = 7;
+inline constexpr std::size_t kControlMachinesMax = 9;
 inline constexpr std::size_t kInvitationsMax = 16;
 
 // "control,edge,node". kEdge brings kControl along. kInvalid names the word.

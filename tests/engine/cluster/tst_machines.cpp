@@ -168,6 +168,25 @@ private Q_SLOTS:
         join.machine.roles = *parseRoles("node");
         QCOMPARE(codeOf(changed(roster, token, join, 0)), Errc::kBusy);
     }
+    void controlLog_takesNineMembersAndNoMore()
+    {
+        const std::string token(64, 'e');
+        const auto roles = *parseRoles("edge");
+        Roster roster = DoorRig::roster();  // two are members already
+        roster.replica = "nats://replica";
+        roster = *changed(roster, std::string(64, 'a'), InviteAsked{token, roles, 100}, 0);
+        const auto join = [&](char digit) {
+            const std::string name = std::string("edge") + digit;
+            const Machine edge{name, std::string(64, digit), name + ":7000", {}, roles, {}, {}};
+            return changed(roster, token, JoinAsked{edge}, 0);
+        };
+        for (char digit = '3'; digit <= '9'; ++digit) {
+            const Result<Roster> joined = join(digit);
+            QVERIFY(joined.ok());
+            roster = *joined;
+        }
+        QCOMPARE(codeOf(join('0')), Errc::kBusy);
+    }
     void edgeClock_goesByTheFastestAnswer()
     {
         EdgeClock clock;
