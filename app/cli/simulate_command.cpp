@@ -7,6 +7,7 @@
 #include "engine/simulation/scale_run.h"
 
 #include <charconv>
+#include <ctime>
 #include <iostream>
 #include <memory>
 
@@ -29,9 +30,33 @@ bool parseSeeds(std::string_view text, sim::SimulateCommand& command)
     return parseNumber(text.substr(dots + 2), command.last) && command.last >= command.first;
 }
 
+// The time that this thread has had of a processor, so that other work on the machine does not
+// count. Asking for it takes longer than most tasks do: for short spans `wall` stands in.
+class ProcessorClock {
+public:
+    explicit ProcessorClock(std::function<Instant()> wall) : wall_(std::move(wall)) {}
+
+    Instant operator()()
+    {
+        constexpr Nanos kShort = 200us;
+        const Instant now = wall_();
+        timespec used{};
+        if (now - askedAt_ >= kShort && clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used) == 0) {
+            askedAt_ = now;
+            used_ = std::chrono::seconds{used.tv_sec} + Nanos{used.tv_nsec};
+        }
+        return Instant{} + used_ + (now - askedAt_);
+    }
+
+private:
+    std::function<Instant()> wall_;
+    Instant askedAt_;
+    Nanos used_{0};
+};
+
 int simulateLarge(const sim::SimulateCommand& command, sim::ScaleOptions scale)
 {
-    scale.realNow = command.realNow;
+    scale.realNow = ProcessorClock(command.realNow);
     for (scale.seed = command.first;; ++scale.seed) {
         const Result<sim::ScaleReport> report = sim::simulateAtScale(scale);
         if (!report.ok()) {
@@ -52,7 +77,12 @@ int simulateLarge(const sim::SimulateCommand& command, sim::ScaleOptions scale)
 int simulate(const std::string& seeds, sim::SimulateCommand& command,
              const sim::ScaleOptions* scale)
 {
-    if (!parseSeeds(seeds, command)) {
+    if (seeds.empty() && scale == nullptr) {
+        return reportError(Error{Errc::kInvalid,
+                                 "simulate: --seed is required: give one seed or first..last, or "
+                                 "--nodes for one large cluster"});
+    }
+    if (!seeds.empty() && !parseSeeds(seeds, command)) {
         return reportError(Error{Errc::kInvalid, "--seed " + seeds
                                                      + " is not understood: give one seed, or "
                                                        "first..last"});
@@ -77,7 +107,8 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
     const auto flags = std::make_shared<Flags>();
     CLI::App* command =
         app.add_subcommand("simulate", "the whole cluster on a virtual clock, with seeded faults");
-    addOption(*command, "--seed N|A..B", flags->seeds, "one seed, or first..last")->required();
+    addOption(*command, "--seed N|A..B", flags->seeds,
+              "one seed, or first..last; needed, but with --nodes (1)");
     command->add_option("--minutes", flags->command.minutes, "virtual minutes per seed");
     addOption(*command, "--faults all|none|raft|LIST", flags->command.faults,
               "all, none, or names with commas; raft: the replicated log alone");
@@ -87,14 +118,19 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
               "carry a planted bug, or `all` in turn (build preset `mutants`)");
     command->add_flag("--json", flags->command.json, "JSON");
     sim::ScaleOptions& scale = flags->scale;
-    CLI::Option* const nodes =
-        command->add_option("--nodes", scale.nodes,
-                            "one large cluster instead: a rack fails, nodes are slow and are "
-                            "restarted, plans are made; says what each costs");
+    CLI::Option* const nodes = command->add_option(
+        "--nodes", scale.nodes,
+        "one large cluster instead: a rack fails, nodes are slow, the leading "
+        "edge is lost, all are restarted, plans are made; says what each costs");
     for (const char* other : {"--minutes", "--faults", "--explain", "--mutant"})
         nodes->excludes(other);
     nodes->needs(command->add_option("--shards", scale.shards, "of that cluster")->needs(nodes));
-    command->add_option("--racks", scale.racks, "that its nodes stand in (10)")->needs(nodes);
+    command
+        ->add_option("--edges", scale.edges,
+                     "members of its control log (1); one reads at a time, the others stand by")
+        ->needs(nodes);
+    command->add_option("--racks", scale.racks, "that its nodes and edges stand in (10)")
+        ->needs(nodes);
     command->add_option("--plans", scale.plans, "moves, splits and merges (2000)")->needs(nodes);
     command->callback([flags, nodes, &exitCode] {
         exitCode =

@@ -1,10 +1,8 @@
 #include "engine/simulation/scale_run.h"
 
 #include "engine/archive/results.h"
-#include "engine/base/slow_pace.h"
-#include "engine/control/log/single_control_log.h"
 #include "engine/operator/operator_set.h"
-#include "engine/simulation/sim_engine.h"
+#include "engine/simulation/sim_edges.h"
 #include "engine/wire/codec.h"
 
 #include <algorithm>
@@ -17,9 +15,11 @@
 namespace foreshard::sim {
 namespace {
 
-constexpr const char* kData = "data";
+constexpr const char* kRackFails = "rack fails";
+constexpr const char* kEdgeLost = "edge lost";
 constexpr const char* kStream = "stream.csv";
 constexpr std::uint32_t kNodesMax = 256;
+constexpr std::uint32_t kEdgesMax = 9;       // as many as a real cluster may have
 constexpr std::uint32_t kRecordsANode = 25;  // a second
 constexpr std::uint32_t kKeysAShard = 4;
 constexpr Nanos kStreamLasts = 600s;
@@ -27,7 +27,6 @@ constexpr Nanos kPatience = 120s;  // for anything to get further
 constexpr Nanos kLookEvery = 100ms;
 constexpr Nanos kSteadyFor = 5s;
 constexpr std::uint32_t kRestartWaves = 25;
-constexpr std::uint32_t kPlansAtOnce = 16;
 constexpr Nanos kSpreadAfter = 300ms;
 
 // Those of the stream, in its order.
@@ -49,7 +48,8 @@ struct Tally {
     Instant began;
     LogIndex entries = 0;  // at its beginning
     std::uint64_t nodeBytes = 0;
-    std::map<const SimStrand*, Nanos> real = {};
+    std::uint64_t edgeBytes = 0;
+    std::map<const Strand*, Nanos> real = {};
 };
 
 class ScaleRun {
@@ -58,10 +58,6 @@ public:
         : options_(options), random_(~options.seed), world_(options.seed, worldOptions())
     {
     }
-    ~ScaleRun()
-    {
-        if (engine_) engine_->crash(Ending::kKilled);
-    }
     ScaleRun(const ScaleRun&) = delete;
     ScaleRun& operator=(const ScaleRun&) = delete;
 
@@ -69,19 +65,18 @@ public:
     {
         using Phase = Status (ScaleRun::*)();
         static constexpr std::pair<const char*, Phase> kPhases[] = {
-            {"start", &ScaleRun::start},
-            {"quiet", &ScaleRun::stayQuiet},
-            {"rack fails", &ScaleRun::failRack},
-            {"slow tenth", &ScaleRun::slowDown},
-            {"rolling restart", &ScaleRun::restartAll},
-            {"plans", &ScaleRun::plan},
-            {"stop", &ScaleRun::stop}};
+            {"start", &ScaleRun::start},        {"quiet", &ScaleRun::stayQuiet},
+            {kRackFails, &ScaleRun::failRack},  {"slow tenth", &ScaleRun::slowDown},
+            {kEdgeLost, &ScaleRun::loseLeader}, {"rolling restart", &ScaleRun::restartAll},
+            {"plans", &ScaleRun::plan},         {"stop", &ScaleRun::stop}};
         for (const auto& [name, phase] : kPhases) {
-            tally_ = {world_.now(), entries()};
+            tally_ = {world_.now(), edges_ ? edges_->state().index : 0};
             FS_TRY_STATUS((this->*phase)().during(name));
             report_.phases.push_back(figures(name));
         }
         report_.traceHash = world_.traceHash();
+        FS_TRY_STATUS(
+            waitUntil([this] { return edges_->agree(); }).during("compare the control logs"));
         FS_TRY_STATUS(checkResults());
         return std::move(report_);
     }
@@ -90,19 +85,23 @@ private:
     WorldOptions worldOptions()
     {
         WorldOptions world;
-        if (!options_.realNow) return world;
         world.runTask = [this](const SimStrand& strand, const Strand::Task& task) {
-            const Instant before = options_.realNow();
-            task();
-            tally_.real[&strand] += options_.realNow() - before;
+            measure(strand, task);
         };
         return world;
+    }
+
+    void measure(const Strand& strand, const Strand::Task& task)
+    {
+        if (!options_.realNow) return task();
+        const Instant before = options_.realNow();
+        task();
+        tally_.real[&strand] += options_.realNow() - before;
     }
 
     SimEngine::Options engineOptions()
     {
         SimEngine::Options engine;
-        engine.dataDirectory = kData;
         engine.schema.source = std::string("csv:") + kStream;
         engine.schema.aggregates = "count";
         engine.seed = 2 * options_.seed;  // an odd one would parse in tiny parts
@@ -138,6 +137,7 @@ private:
         world_.network().setTap([this](const auto& from, const auto& to, BytesView message) {
             if (from.starts_with("node/") || to.starts_with("node/"))
                 tally_.nodeBytes += message.size();
+            if (from.starts_with("raft/")) tally_.edgeBytes += message.size();
         });
         FS_TRY_STATUS(operator_.network.open(
             "operator", operator_.strand, [this](const std::string&, const SharedBytes& message) {
@@ -145,21 +145,35 @@ private:
                 const auto* reply = heard.ok() ? std::get_if<CommandReply>(&*heard) : nullptr;
                 if (reply != nullptr) ++(reply->ok ? commands_.taken : commands_.refused);
             }));
-        engine_ = std::make_unique<SimEngine>(world_, engineOptions());
-        FS_TRY_STATUS(engine_->start());
+        edges_.emplace(world_, options_.edges, engineOptions(), [this](Env& env, const auto& work) {
+            Status status;
+            measure(env.strand, [&] { status = work(); });
+            return status;
+        });
+        for (std::uint32_t edge = 0; edge < options_.edges; ++edge)
+            FS_TRY_STATUS(edges_->start(edge));
         return waitUntil([this] { return allLive(); });
     }
 
     Status stayQuiet() { return pass(kSteadyFor); }
 
-    // It stays away, unless it is the only one.
+    // It stays away, unless it is the only one. It is that of an edge which stands by, if there is
+    // one. The leading edge is spared, wherever it stands: its loss is measured by itself.
     Status failRack()
     {
-        const auto rack = static_cast<std::uint32_t>(random_.below(options_.racks));
+        const std::uint32_t rack =
+            (edges_->leader() + 1) % std::max(2U, options_.edges) % options_.racks;
+        for (std::uint32_t edge = rack; edge < options_.edges; edge += options_.racks) {
+            if (edge == edges_->leader()) continue;
+            // A majority is to be left when the leader is lost as well.
+            const bool staysAway = options_.racks > 1 && edges_->spare() > 1;
+            edges_->kill(edge);
+            if (!staysAway) FS_TRY_STATUS(edges_->start(edge));
+        }
         for (NodeId node{rack % options_.nodes}; options_.racks > 1 && node.value < options_.nodes;
              node.value += options_.racks) {
             off_.insert(node);
-            engine_->killNode(node);
+            edges_->engine()->killNode(node);
         }
         return kill(rack % options_.nodes, options_.racks, false);
     }
@@ -170,64 +184,79 @@ private:
         constexpr Nanos kStill = 250ms;
         for (Nanos left = kSteadyFor; left.count() > 0; left -= 2 * kStill) {
             for (std::uint32_t node = 0; node < options_.nodes; node += 10)
-                engine_->freeze(NodeId{node}, kStill);
+                edges_->engine()->freeze(NodeId{node}, kStill);
             FS_TRY_STATUS(pass(2 * kStill));
         }
         return {};
     }
 
+    // It comes back when another has taken over; at once where the others are no majority.
+    Status loseLeader()
+    {
+        const std::uint32_t lost = edges_->leader();
+        const bool staysAway = edges_->spare() > 0;
+        edges_->kill(lost);
+        if (!staysAway) FS_TRY_STATUS(edges_->start(lost));
+        FS_TRY_STATUS(waitUntil([this] { return allLive(); }));
+        return staysAway ? edges_->start(lost) : Status{};
+    }
+
+    // Of the edges, those that stand by: a restart of the leader is its loss without the election.
     Status restartAll()
     {
-        for (std::uint32_t wave = 0; wave < std::min(kRestartWaves, options_.nodes); ++wave)
+        const std::uint32_t waves =
+            std::max(std::min(kRestartWaves, options_.nodes), options_.edges);
+        for (std::uint32_t wave = 0; wave < waves; ++wave) {
+            if (wave < options_.edges && wave != edges_->leader() && edges_->runs(wave))
+                FS_TRY_STATUS(edges_->restart(wave));
             FS_TRY_STATUS(kill(wave, kRestartWaves, true));
+        }
         return {};
     }
 
     // Every `step`th node from `first` on. `told`: control knows of it at once.
     Status kill(std::uint32_t first, std::uint32_t step, bool told)
     {
-        std::map<std::uint32_t, std::uint32_t> lives;
-        for (std::uint32_t node = first; node < options_.nodes; node += step) {
-            if (off_.contains(NodeId{node})) continue;
-            lives[node] = engine_->incarnation(NodeId{node});
+        std::map<NodeId, std::uint32_t> lives;
+        for (NodeId node{first}; node.value < options_.nodes; node.value += step) {
+            if (off_.contains(node)) continue;
+            lives[node] = edges_->engine()->incarnation(node);
             if (told)
-                give(DrillCommand{DrillKind::kKillNode, NodeId{node}});
+                give(DrillCommand{DrillKind::kKillNode, node});
             else
-                engine_->killNode(NodeId{node});
+                edges_->engine()->killNode(node);
         }
-        return waitUntil([&] {
-            return allLive() && std::ranges::all_of(lives, [this](const auto& life) {
-                       return seen_.nodes[life.first].incarnation > life.second;
-                   });
-        });
+        return waitUntil([&] { return allLive(lives); });
     }
 
-    // What is refused, as one of its shards is changing, makes room for another.
+    // As many at a time as control takes. What is refused, as one of its shards is changing or its
+    // node is gone, makes room for another.
     Status plan()
     {
         commands_ = {.sent = commands_.sent, .refused = commands_.sent};
+        const auto open = [this] { return edges_->state().assignment.open.size(); };
         while (commands_.taken < options_.plans) {
             const std::uint64_t before = commands_.taken;
             FS_TRY_STATUS(waitUntil([&] {
-                const std::uint64_t open = commands_.sent - commands_.taken - commands_.refused;
-                const std::uint64_t left = options_.plans - commands_.taken - open;
-                for (std::uint64_t i = open;
-                     i < kPlansAtOnce * slowPace(options_.shards) && i - open < left; ++i)
+                for (std::uint64_t asked = commands_.sent - commands_.taken - commands_.refused;
+                     asked + open() < kOpenPlansMax && commands_.taken + asked < options_.plans;
+                     ++asked)
                     give(drawPlan());
                 return commands_.taken > before;
             }));
         }
-        return waitUntil([this] {
-            return allLive() && std::ranges::all_of(seen_.plans, [](const auto& one) {
-                       return one.left == 0;
-                   });
-        });
+        return waitUntil([&] { return open() == 0 && allLive(); });
     }
 
     CommandBody drawPlan()
     {
-        const ShardId shard = seen_.shards[random_.below(seen_.shards.size())].id;
-        const ShardId other = seen_.shards[random_.below(seen_.shards.size())].id;
+        const auto& shards = edges_->state().assignment.shards;
+        const auto drawShard = [&] {
+            const std::uint64_t id = random_.below(std::uint64_t{shards.rbegin()->first.value} + 1);
+            return shards.lower_bound(ShardId{static_cast<std::uint32_t>(id)})->first;
+        };
+        const ShardId shard = drawShard();
+        const ShardId other = drawShard();
         const NodeId to{static_cast<std::uint32_t>(random_.below(options_.nodes))};
         const std::uint64_t kind = random_.below(10);
         if (kind == 0) return SplitCommand{shard, to};
@@ -243,13 +272,14 @@ private:
 
     Status checkResults()
     {
-        report_.records = seen_.source.nextOffset - 1;
+        report_.records = edges_->engine()->snapshot().source.nextOffset - 1;
         std::map<std::string, std::uint64_t, std::less<>> wanted;
         Keys keys(options_);
         for (std::uint64_t i = 0; i < report_.records; ++i)
             ++wanted[keys.next()];
         FS_TRY(const auto keyed, makeOperator(engineOptions().schema));
-        FS_TRY(const ResultTable table, readResults(operator_.disk, DataDirectory(kData), *keyed));
+        FS_TRY(const ResultTable table,
+               readResults(operator_.disk, edges_->dataDirectory(), *keyed));
         std::vector<Cell> cells;
         for (std::size_t row = 0; row < table.size(); ++row) {
             table.cells(row, cells);
@@ -272,49 +302,65 @@ private:
 
     Status pass(Nanos span)
     {
+        const bool led = edges_->engine() != nullptr;
+        const std::uint32_t leader = edges_->leader();
         world_.runFor(span);
-        seen_ = engine_->snapshot();
+        // Nothing here is meant to cost an edge the lead but its own end.
+        if (failure_.ok() && led && (!edges_->engine() || edges_->leader() != leader))
+            return Error{Errc::kTimeout, "the leading edge has lost the lead without any fault"};
         return failure_;
     }
 
     Status waitUntil(const std::function<bool()>& holds)
     {
         for (const Instant end = world_.now() + kPatience; world_.now() < end;) {
-            FS_TRY_STATUS(pass(kLookEvery * slowPace(options_.shards)));
+            FS_TRY_STATUS(pass(kLookEvery));
             if (holds()) return {};
         }
         return Error{Errc::kTimeout, "it got no further in two virtual minutes"};
     }
 
-    bool allLive() const
+    // `ended`: nodes with the incarnation that they must have left behind.
+    bool allLive(const std::map<NodeId, std::uint32_t>& ended = {})
     {
-        const auto live = [this](const ShardSnapshot& one) {
-            return one.state == ShardState::kLive && !off_.contains(one.node);
+        SimEngine* const engine = edges_->engine();
+        // A snapshot of many shards is dear: first what can be seen without one.
+        const auto begun = [engine](const auto& life) {
+            return engine->incarnation(life.first) > life.second;
         };
-        const auto up = [this](const NodeSnapshot& one) {
-            return one.state == NodeState::kUp || off_.contains(one.id);
+        const auto stranded = [this](const auto& shard) {
+            return off_.contains(shard.second.node);
         };
-        return !seen_.shards.empty() && std::ranges::all_of(seen_.shards, live)
-               && std::ranges::all_of(seen_.nodes, up);
-    }
-
-    LogIndex entries()
-    {
-        const Result<ControlState> log = SingleControlLog::read(operator_.disk, kData);
-        return log.ok() ? log->index : 0;
+        if (engine == nullptr || !std::ranges::all_of(ended, begun)
+            || std::ranges::any_of(edges_->state().assignment.shards, stranded))
+            return false;
+        const ClusterSnapshot seen = engine->snapshot();
+        const auto live = [](const ShardSnapshot& one) { return one.state == ShardState::kLive; };
+        const auto up = [&](const NodeSnapshot& one) {
+            const bool old = ended.contains(one.id) && one.incarnation <= ended.at(one.id);
+            return (one.state == NodeState::kUp && !old) || off_.contains(one.id);
+        };
+        return !seen.shards.empty() && std::ranges::all_of(seen.shards, live)
+               && std::ranges::all_of(seen.nodes, up);
     }
 
     ScalePhase figures(const char* name)
     {
         const double seconds = toSeconds(world_.now() - tally_.began);
-        ScalePhase phase{name, seconds, static_cast<double>(entries() - tally_.entries) / seconds,
-                         static_cast<double>(tally_.nodeBytes) / seconds / options_.nodes};
+        const auto rate = [seconds](std::uint64_t count) {
+            return static_cast<double>(count) / seconds;
+        };
+        ScalePhase phase{name, seconds, rate(edges_->state().index - tally_.entries),
+                         rate(tally_.nodeBytes) / options_.nodes, rate(tally_.edgeBytes)};
         for (const auto& [strand, took] : tally_.real) {
-            const double share = toSeconds(took) / seconds;
-            if (strand->name().ends_with("control")) phase.control = share;
-            if (strand->name().ends_with("edge")) phase.edge = share;
-            if (strand->name().find("node/") != std::string::npos)
-                phase.busiestNode = std::max(phase.busiestNode, share);
+            const auto note = [share = toSeconds(took) / seconds](double& most) {
+                most = std::max(most, share);
+            };
+            const std::string& its = static_cast<const SimStrand*>(strand)->name();
+            if (its.ends_with("control"))
+                note(strand == &edges_->controlStrand() ? phase.control : phase.busiestStandby);
+            if (its.ends_with("edge")) note(phase.edge);
+            if (its.find("node/") != std::string::npos) note(phase.busiestNode);
         }
         return phase;
     }
@@ -324,8 +370,6 @@ private:
     Tally tally_;
     World world_;
     Env operator_{world_.env(world_.strand("operator"))};
-    std::unique_ptr<SimEngine> engine_;
-    ClusterSnapshot seen_;
     std::set<NodeId> off_;  // for good
     struct Commands {
         std::uint64_t sent = 0;
@@ -335,6 +379,7 @@ private:
     Status failure_;
     bool done_ = false;
     ScaleReport report_;
+    std::optional<SimEdges> edges_;  // ends first: its engine refers to the others
 };
 
 struct Limit {
@@ -350,10 +395,16 @@ Limit limitOf(const ScaleReport& report)
     for (const ScalePhase& phase : std::span(report.phases).subspan(1, report.phases.size() - 2)) {
         for (const auto& [part, share] : {std::pair{"control", phase.control},
                                           {"the edge", phase.edge},
+                                          {"a standby edge", phase.busiestStandby},
                                           {"a node", phase.busiestNode}})
             if (share > limit.share) limit = {part, phase.name, share};
     }
     return limit;
+}
+
+double secondsOf(const ScaleReport& report, const char* phase)
+{
+    return std::ranges::find(report.phases, phase, &ScalePhase::name)->seconds;
 }
 
 }  // namespace
@@ -365,6 +416,10 @@ Result<ScaleReport> simulateAtScale(const ScaleOptions& options)
         return Error{Errc::kInvalid,
                      "simulate a large cluster: its size is out of range: give 2 to 256 --nodes, 2 "
                      "to 131072 --shards, and one rack or more"};
+    if (options.edges == 0 || options.edges > kEdgesMax)
+        return Error{Errc::kInvalid, "simulate " + std::to_string(options.edges)
+                                         + " edges: each is a member of the control log: give 1 to "
+                                         + std::to_string(kEdgesMax) + " --edges"};
     return ScaleRun(options).run();
 }
 
@@ -373,16 +428,28 @@ std::string scaleText(const ScaleOptions& options, const ScaleReport& report)
     char line[160];
     std::string text = std::to_string(options.nodes) + " nodes in " + std::to_string(options.racks)
                        + " racks, " + std::to_string(options.shards) + " shards, "
-                       + std::to_string(options.plans) + " plans\n\n"
-                       + "phase            seconds  entries/s  bytes/s a node  processors: control"
-                         "   edge  a node\n";
+                       + std::to_string(options.plans) + " plans, ";
+    text += options.edges == 1 ? "one edge"
+                               : std::to_string(options.edges)
+                                     + " edges\none edge reads at a time: the others keep the "
+                                       "control log and stand by";
+    text +=
+        "\n\n"
+        "                                   bytes/s:          processors:\n"
+        "phase           seconds entries/s  a node among edges control   edge standby a node\n";
     for (const ScalePhase& one : report.phases) {
-        std::snprintf(line, sizeof line, "%-16s %7.1f %10.0f %15.0f %20.3f %6.3f %7.3f\n",
+        std::snprintf(line, sizeof line, "%-15s %7.1f %9.0f %7.0f %11.0f %7.3f %6.3f %7.3f %6.3f\n",
                       one.name.c_str(), one.seconds, one.entriesPerSecond, one.bytesPerNode,
-                      one.control, one.edge, one.busiestNode);
+                      one.bytesOfEdges, one.control, one.edge, one.busiestStandby, one.busiestNode);
         text += line;
     }
     text += "\nthe results of " + std::to_string(report.records) + " records are exact\n";
+    std::snprintf(
+        line, sizeof line,
+        "time to recover, without that of processors: %.1f s from the rack's loss, %.1f s "
+        "from the leading edge's\n",
+        secondsOf(report, kRackFails), secondsOf(report, kEdgeLost));
+    text += line;
     const Limit limit = limitOf(report);
     if (limit.share == 0) return text;
     std::snprintf(line, sizeof line, "saturates first: %s, with %.2f of a processor in \"%s\"\n",
@@ -399,16 +466,22 @@ std::string scaleJson(const ScaleOptions& options, const ScaleReport& report)
                           {"seconds", one.seconds},
                           {"entries_per_second", one.entriesPerSecond},
                           {"bytes_per_node_second", one.bytesPerNode},
+                          {"bytes_between_edges_second", one.bytesOfEdges},
                           {"control", one.control},
                           {"edge", one.edge},
+                          {"busiest_standby_edge", one.busiestStandby},
                           {"busiest_node", one.busiestNode}});
     }
     const Json json = {{"seed", options.seed},
                        {"nodes", options.nodes},
                        {"shards", options.shards},
+                       {"edges", options.edges},
+                       {"edges_reading", 1},
                        {"records", report.records},
                        {"hash", std::to_string(report.traceHash)},
                        {"phases", phases},
+                       {"rack_recovery_seconds", secondsOf(report, kRackFails)},
+                       {"edge_recovery_seconds", secondsOf(report, kEdgeLost)},
                        {"saturates_first", limitOf(report).part}};
     return json.dump() + '\n';
 }

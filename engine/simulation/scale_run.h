@@ -1,9 +1,10 @@
 #pragma once
 // A large cluster, the engine's own code on a virtual clock, through what happens to large ones: a
-// rack fails for good, a tenth of the nodes is slow, all are restarted, plan follows plan. It says
-// what each of these costs, and checks the results at the end. Messages and disks are fast and
-// never full, so the limit that it finds is that of a processor. Touches nothing outside; any
-// thread.
+// rack fails for good, a tenth of the nodes is slow, the leading edge is lost, all are restarted,
+// plan follows plan. It says what each of these costs, and checks the results at the end. One edge
+// reads at a time; see SimEdges, also for what is simpler than in a real cluster. Messages and
+// disks are fast and never full, so the limit that it finds is that of a processor. Touches nothing
+// outside; any thread.
 #include "engine/base/result.h"
 #include "engine/base/time.h"
 
@@ -18,7 +19,8 @@ struct ScaleOptions {
     std::uint64_t seed = 1;
     std::uint32_t nodes = 0;
     std::uint32_t shards = 0;
-    std::uint32_t racks = 10;  // node i stands in rack i modulo this
+    std::uint32_t edges = 1;
+    std::uint32_t racks = 10;  // node i and edge i stand in rack i modulo this
     std::uint32_t plans = 2000;
     std::function<Instant()> realNow = {};  // by which processors are measured; may be empty
 };
@@ -28,10 +30,12 @@ struct ScalePhase {
     double seconds = 0;           // virtual; of a failure, until every shard was live again
     double entriesPerSecond = 0;  // of the control log
     double bytesPerNode = 0;      // a second, to and from a node, on average
+    double bytesOfEdges = 0;      // a second, between the members of the control log, in all
     // Real time that a strand's tasks took, per virtual time: above 1 it could not keep up. These
     // alone differ between two runs of a seed.
     double control = 0;
     double edge = 0;
+    double busiestStandby = 0;  // of the edges that do not lead
     double busiestNode = 0;
 };
 
@@ -41,8 +45,9 @@ struct ScaleReport {
     std::uint64_t traceHash = 0;
 };
 
-// kInvalid: a number is out of range. kTimeout: a phase came to no end. kCorrupt: the results are
-// not those of the stream. Else what has ended the engine.
+// kInvalid: a number is out of range. kTimeout: a phase came to no end, or the edges to no
+// agreement on the control log. kCorrupt: the results are not those of the stream. Else what has
+// ended the engine.
 Result<ScaleReport> simulateAtScale(const ScaleOptions& options);
 
 // A table, and what saturates first; one object. Both with a line end.

@@ -15,7 +15,7 @@ constexpr Nanos kOperatorTimeout = 1s;
 SimEngine::SimEngine(World& world, Options options)
     : world_(world),
       options_(std::move(options)),
-      process_(world.startProcess("engine")),
+      process_(options_.host ? options_.host->process : world.startProcess("engine")),
       controlProcess_(options_.controlApart ? world.startProcess("control") : process_),
       random_(options_.seed),
       starts_(options_.shape.nodes)
@@ -76,6 +76,7 @@ EngineOptions SimEngine::engineOptions() const
     control.standby = shape.standby;
     control.logSnapshotBytesMin = shape.logSnapshotBytesMin;
     control.onState = options_.onState;
+    if (options_.host) control.member = options_.host->log;
     if (shape.sink) control.sinkUri = "sink";
     control.sinkMode = shape.sinkMode;
     if (options_.poisoned != nullptr) {
@@ -92,7 +93,7 @@ EngineOptions SimEngine::engineOptions() const
 EngineSeats SimEngine::seats()
 {
     EngineSeats seats;
-    seats.control = {&envOn(controlProcess_, "control")};
+    seats.control = {options_.host ? options_.host->env : &envOn(controlProcess_, "control")};
     for (std::uint32_t i = 1; i < options_.shape.members; ++i)
         seats.control.push_back(&envOn("control/" + std::to_string(i)));
     seats.edge = &envOn("edge");
@@ -101,6 +102,7 @@ EngineSeats SimEngine::seats()
         nodeEnvs_.push_back(&envOn("node/" + std::to_string(i)));
     seats.nodes = nodeEnvs_;
     seats.run = [](Env&, const std::function<Status()>& work) { return work(); };
+    if (options_.host) seats.run = options_.host->run;
     // In virtual time no strand waits for the machine: a frozen node is silent.
     seats.pulse = [](NodeId) { return NodePulse{}; };
     if (options_.poisoned != nullptr) {

@@ -14,6 +14,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,13 @@ namespace foreshard::sim {
 
 class SimEngine {
 public:
+    // A process that is there before the engine, with a member of the control log that leads.
+    struct Host {
+        ProcessId process;
+        Env* env = nullptr;  // of the member, and so of control
+        ReplicatedLog* log = nullptr;
+        ControlSeats::Run run;  // starts each part
+    };
     struct Options {
         std::string dataDirectory;
         ClusterShape shape;
@@ -39,6 +47,7 @@ public:
         std::function<bool(NodeId)> isOff = {};
         // Of the engine as a whole; an error comes with kFailed only.
         std::function<void(EngineState, const Error*)> onState;
+        std::optional<Host> host = {};  // outlives the engine; empty: it has a process of its own
     };
 
     SimEngine(World& world, Options options);

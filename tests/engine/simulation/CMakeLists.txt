@@ -19,6 +19,14 @@ add_test(NAME seed_windows_closed_again_by_a_shard_that_went_back_across_two_spl
     COMMAND foreshard simulate --seed 813489 --faults all,operators)
 add_test(NAME seed_of_a_large_cluster
     COMMAND foreshard simulate --seed 1 --nodes 10 --shards 200 --plans 100)
+add_test(NAME seed_of_a_large_cluster_with_eight_edges
+    COMMAND foreshard simulate --nodes 10 --shards 200 --edges 8 --plans 100)
+add_test(NAME seed_of_a_cluster_whose_majority_needs_every_edge
+    COMMAND foreshard simulate --seed 1..3 --nodes 3 --shards 12 --edges 2 --plans 20 --json)
+add_test(NAME simulate_refuses_more_edges_than_a_cluster_may_have
+    COMMAND foreshard simulate --nodes 3 --shards 12 --edges 10)
+set_tests_properties(simulate_refuses_more_edges_than_a_cluster_may_have
+    PROPERTIES PASS_REGULAR_EXPRESSION "give 1 to 9 --edges")
 
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)
