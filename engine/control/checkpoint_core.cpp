@@ -369,9 +369,17 @@ void CheckpointCore::read(const ScrubReply& reply, Effects& effects)
     std::map<ShardId, std::vector<CheckpointId>> whole;  // those before the bad one
     for (const CheckpointInfo& info : scrub_.chain) {
         if (info.id == reply.bad) {
-            if (isDamage(reply.code)) invalidate(info.shard, reply.bad, reply.text, effects);
+            // What the repository has lost may be on the disk of the node that is restoring from
+            // it.
+            const NodeShardReport* entry = view_.reported(info.shard);
+            const ShardAssignment* owner = view_.owner(info.shard);
+            const bool restores = reply.code == Errc::kNotFound && owner != nullptr
+                                  && owner->node == info.node
+                                  && (entry == nullptr || entry->state != ShardState::kLive);
+            if (isDamage(reply.code) && !restores)
+                invalidate(info.shard, reply.bad, reply.text, effects);
             // Time was up: the shards behind this one come first next time.
-            if (reply.code == Errc::kUnavailable) scrub_.shard = info.shard;
+            if (reply.code == Errc::kUnavailable || restores) scrub_.shard = info.shard;
             break;
         }
         std::vector<CheckpointId>& ids = whole[info.shard];
