@@ -32,6 +32,11 @@ constexpr Nanos kHandOverMax = 2s;
 constexpr Nanos kLockedPause = 500ms;
 constexpr Nanos kRefusedPause = 3s;
 constexpr Nanos kEndMax = 25s;
+// So long without a leader is no failover: most machines were down, and JetStream, which does not
+// sync, may have lost what only the last leader's disk has.
+constexpr Nanos kOutageFrom = 10s;
+constexpr Nanos kLateComers = 30s;
+constexpr Nanos kGiveWayAgain = 500ms;
 
 PeerBounds machineBounds()
 {
@@ -160,6 +165,11 @@ Status MachineHost::openDoor()
                      "machine: no leader is heard: most machines with the role control are down or "
                      "cut off, the next edge waits for JetStream, or `cluster leave` has removed "
                      "this machine: see `foreshard cluster status` on another");
+    };
+    heard.led = [this] {
+        if (!edge_) return;
+        edge_->leaderHeard = doorStrand_.now();
+        edge_->givesWaySince = Instant{};
     };
     MachineDoor::Options options{now_.self, now_.roster, programVersion(), options_.protocol};
     if (node_) options.marks = node_->marks();
@@ -355,6 +365,42 @@ void MachineHost::onLead(bool leads)
     CrashHandler::startAnew();
 }
 
+bool MachineHost::givesWay()
+{
+    const Instant now = doorStrand_.now();
+    const Instant heard = edge_->leaderHeard;
+    if (!edge_->replica || (heard != Instant{} && now - heard < kOutageFrom)) return false;
+    if (countOf(member_->keeper->roster(), MachineRole::kEdge) == 1) return false;
+    if (edge_->replica->ledLast(now_.self.member == MemberId{0})) return false;
+    if (edge_->givesWaySince.load() == Instant{}) {
+        edge_->givesWaySince = now;
+        options_.log(LogLevel::kWarning,
+                     "machine: nobody has led for a while: it waits up to 30 s for the edge that "
+                     "led last, which may have records that JetStream has lost");
+    }
+    if (now - edge_->givesWaySince.load() >= kLateComers) return false;
+    if (now - edge_->gaveWay < kGiveWayAgain) return true;
+    edge_->gaveWay = now;
+    member_->keeper->handOver();
+    return true;
+}
+
+// Their disks may have the only checkpoints that are left, and a late node loses its shards.
+void MachineHost::awaitNodes()
+{
+    waitUntil(kLateComers, [this] {
+        const Status all = EngineHost::runOn(*member_->env, [this]() -> Status {
+            for (const MachineSnapshot& seen : member_->keeper->machines()) {
+                const Machine* machine = machineNamed(edge_->roster, seen.name);
+                if (machine != nullptr && machine->is(MachineRole::kNode) && seen.lastHeardMs < 0)
+                    return Error{Errc::kUnavailable, seen.name};
+            }
+            return {};
+        });
+        return all.ok() || options_.stopAsked();
+    });
+}
+
 Status MachineHost::lead()
 {
     Term term = 0;
@@ -362,8 +408,12 @@ Status MachineHost::lead()
         if (!member_->keeper->isReady()) return {};
         // etcd elects whoever stands, also one that has been removed and is about to learn that.
         if (machineWithKey(member_->keeper->roster(), now_.self.key) == nullptr) return {};
+        if (givesWay()) return {};
         term = member_->log->term();
         edge_->roster = member_->keeper->roster();
+        edge_->known.neverShared = edge_->roster.nextMember <= 1;
+        for (const CheckpointInfo& info : member_->log->state().checkpoints.all())
+            edge_->known.checkpointed = std::max(edge_->known.checkpointed, info.offset);
         edge_->began = true;
         return {};
     }));
@@ -388,9 +438,10 @@ Status MachineHost::startEngine(Term term)
     if (edge_->replica) {
         Status news;  // machines join while JetStream is away, too
         const auto goOn = [&] { return (news = takeNews()).ok() && !options_.stopAsked(); };
-        const auto replica = edge_->replica->takeOver(term, goOn);
+        const auto replica = edge_->replica->takeOver(term, goOn, edge_->known);
         FS_TRY_STATUS(news);
         FS_TRY(options.edge.replica, replica);
+        if (edge_->replica->foundLoss()) awaitNodes();
     }
     edge_->seats = std::make_unique<NodeSeats>(
         options.control.nodes, [this](DrillKind kind, const StandStill& still) {

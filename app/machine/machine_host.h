@@ -79,6 +79,11 @@ private:
         std::atomic<EngineHost*> engine{nullptr};
         std::unique_ptr<EngineMonitor> monitor;
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};
+        // Of the door's clock; never at first. Since when it leaves the lead to the last leader.
+        std::atomic<Instant> leaderHeard{};
+        std::atomic<Instant> givesWaySince{};
+        Instant gaveWay;     // last
+        ReplicaKnown known;  // when it began
     };
     struct Predictor {
         StrandThread strand{"fs-predictor"};
@@ -99,6 +104,9 @@ private:
     Status takeNews();
     void onLead(bool leads);
     Status lead();
+    // On control's strand.
+    bool givesWay();
+    void awaitNodes();
     Status startEngine(Term term);
     Status finishCopy(EngineHost& engine);
     void letNodesIn(Term term, EngineHost& engine);

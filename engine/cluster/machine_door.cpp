@@ -272,6 +272,7 @@ void MachineDoor::onWelcome(const Machine& sender, const Welcome& welcome)
     if (welcome.term > leader_.term) leader_ = {sender.key, welcome.term};
     if (sender.key != leader_.key) return;
     leader_.heard = env_.strand.now();
+    if (heard_.led) heard_.led();
     edgeAhead_ = leader_.clock.heard(welcome.sentAt, welcome.now, env_.strand.now()).count();
     if (welcome.marksCounted) hello_.marks.clear();
     const NodeLife& now = hello_.life;

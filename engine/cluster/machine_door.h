@@ -49,6 +49,7 @@ public:
         std::function<void(std::vector<MachineSnapshot>)> machines;  // ten times a second
         std::function<void(const std::string&)> refused;             // each time; who sent what
         std::function<void()> alone;  // no leader was heard for long; again and again
+        std::function<void()> led = {};  // a leader is heard; each time
     };
     // An engine runs on this machine. All of it outlives the door.
     struct Lead {

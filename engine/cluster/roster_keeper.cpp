@@ -176,7 +176,11 @@ void RosterKeeper::settleMembers()
 bool RosterKeeper::handOver()
 {
     if (!leads_ || !logged_) return false;
-    for (const MachineSnapshot& seen : machines_) {
+    // From the one behind this machine on: a lead that is handed on and on comes to every edge.
+    std::vector<MachineSnapshot> inTurn = machines_;
+    std::ranges::rotate(inTurn,
+                        std::ranges::find(inTurn, options_.self.name, &MachineSnapshot::name));
+    for (const MachineSnapshot& seen : inTurn) {
         const Machine* machine = machineNamed(*logged_, seen.name);
         if (!isHeard(seen) || machine == nullptr || machine->key == options_.self.key) continue;
         if (!machine->is(MachineRole::kEdge)) continue;

@@ -6,6 +6,7 @@ namespace {
 constexpr std::size_t kNewsKept = 16;
 constexpr std::size_t kNewsBytesMax = 2048;  // the log has all of it
 constexpr const char* kTermsFile = "replica.terms";
+constexpr const char* kLedFile = "replica.led";
 
 }  // namespace
 
@@ -58,6 +59,19 @@ Result<Terms> Context::readTerms() const
 Status Context::writeTerms(const Terms& terms) const
 {
     return disk.writeWhole(data.at(kTermsFile), encodeLocalTerms({options.cluster, terms}));
+}
+
+std::uint64_t Context::readLed() const
+{
+    const Result<Bytes> bytes = disk.readWhole(data.at(kLedFile));
+    if (!bytes.ok()) return bytes.error().code == Errc::kNotFound ? 0 : UINT64_MAX;
+    const Result<LocalTerms> local = decodeLocalTerms(*bytes);
+    return local.ok() ? lastTerm(local->terms) : UINT64_MAX;
+}
+
+Status Context::writeLed(std::uint64_t term) const
+{
+    return disk.writeWhole(data.at(kLedFile), encodeLocalTerms({options.cluster, {{term, 1}}}));
 }
 
 void StopSignal::raise()

@@ -44,6 +44,9 @@ public:
     // Empty without the file. kInvalid: it is damaged, or of another cluster.
     Result<Terms> readTerms() const;
     Status writeTerms(const Terms& terms) const;
+    // The newest term that this machine has begun; 0: none. The highest there is: it is not known.
+    std::uint64_t readLed() const;
+    Status writeLed(std::uint64_t term) const;
 
     Disk& disk;
     const ReplicaOptions options;

@@ -120,10 +120,17 @@ private:
 class TakeOver {
 public:
     TakeOver(Context& context, Streams& streams, Follower& follower, std::uint64_t term,
-             const GoOn& goOn)
-        : context_(context), streams_(streams), follower_(follower), term_(term), goOn_(goOn)
+             const GoOn& goOn, ReplicaKnown known)
+        : context_(context),
+          streams_(streams),
+          follower_(follower),
+          term_(term),
+          goOn_(goOn),
+          known_(known)
     {
     }
+
+    bool foundLoss() const { return foundLoss_; }
 
     Result<std::unique_ptr<Committer>> run()
     {
@@ -199,16 +206,38 @@ private:
                 FS_TRY_STATUS(follower_.local().close());
                 continue;
             }
+            FS_TRY_STATUS(checkKnown(found.mark));
             FS_TRY(mark_, markBehind(found.mark));
+            FS_TRY_STATUS(context_.writeLed(term_));
+            foundLoss_ = found.mark.term() < lastTerm(follower_.terms());
             FS_TRY(const bool swapped, streams_.swapMark(found.sequence, mark_));
             if (!swapped) continue;
-            if (found.mark.term() < lastTerm(follower_.terms()))
+            if (foundLoss_)
                 context_.say("JetStream had lost commit marks: it was back at batch "
                              + std::to_string(found.mark.batch)
                              + ": it is refilled from the buffer boxes here");
             return {};
         }
         return calledOff();
+    }
+
+    // A new term makes the others cut their boxes, which may be the only good copy.
+    Status checkKnown(const Mark& mark)
+    {
+        if (known_.neverShared && mark.term() > context_.readLed())
+            return Error{Errc::kCorrupt,
+                         "another machine has led in term " + std::to_string(mark.term())
+                             + ", and " + context_.data.path() + " knows of none: it is an old copy: "
+                             "let `foreshard cluster leave` remove this machine, and join with an "
+                             "empty --data"};
+        const Offset end = std::max(mark.nextOffset, follower_.local().position().nextOffset);
+        if (known_.checkpointed <= end) return {};
+        return Error{Errc::kBusy,
+                     "JetStream and the boxes here end at offset " + std::to_string(end)
+                         + ", but a checkpoint contains records up to "
+                         + std::to_string(known_.checkpointed)
+                         + ": JetStream has lost commits: start the machine that led last, and it "
+                           "refills them"};
     }
 
     // The new term begins behind all that is here: what is not committed of that was cut on this
@@ -278,6 +307,8 @@ private:
     Follower& follower_;
     std::uint64_t term_;
     const GoOn& goOn_;
+    ReplicaKnown known_;
+    bool foundLoss_ = false;
     std::uint64_t owner_ = SystemRandom().next() | 1U;
     Streams::Servers servers_;
     Mark mark_;
@@ -300,6 +331,7 @@ struct ReplicaKeeper::Parts {
     replica::Follower follower;
     std::shared_ptr<replica::Mender> mender = std::make_shared<replica::Mender>(context);
     std::optional<replica::Following> following{std::in_place, *context, streams, follower};
+    bool foundLoss = false;
 };
 
 Status checkReplicaUri(const std::string& uri)
@@ -326,13 +358,15 @@ Result<std::unique_ptr<ReplicaKeeper>> ReplicaKeeper::follow(Disk& disk, Replica
 }
 
 Result<std::shared_ptr<BoxReplica>> ReplicaKeeper::takeOver(std::uint64_t term,
-                                                            const std::function<bool()>& goOn)
+                                                            const std::function<bool()>& goOn,
+                                                            ReplicaKnown known)
 {
     FS_CHECK(term > 0 && parts_->following.has_value());
     Parts& parts = *parts_;
     parts.following.reset();
-    Result<std::unique_ptr<replica::Committer>> committer =
-        replica::TakeOver(*parts.context, parts.streams, parts.follower, term, goOn).run();
+    replica::TakeOver steps(*parts.context, parts.streams, parts.follower, term, goOn, known);
+    Result<std::unique_ptr<replica::Committer>> committer = steps.run();
+    parts.foundLoss = steps.foundLoss();
     if (!committer.ok()) {
         static_cast<void>(parts.follower.local().close());  // the first error is the cause
         return committer.error().during("take the buffer boxes over");
@@ -340,6 +374,16 @@ Result<std::shared_ptr<BoxReplica>> ReplicaKeeper::takeOver(std::uint64_t term,
     parts.mender->lead();
     return std::shared_ptr<BoxReplica>(
         std::make_shared<replica::Publisher>(parts.context, parts.mender, std::move(*committer)));
+}
+
+bool ReplicaKeeper::foundLoss() const { return parts_->foundLoss; }
+
+bool ReplicaKeeper::ledLast(bool first) const
+{
+    const std::uint64_t led = parts_->context->readLed();
+    const Result<replica::Terms> terms = parts_->context->readTerms();
+    if (!terms.ok() || (led == 0 && terms->empty())) return first;
+    return led >= replica::lastTerm(*terms);
 }
 
 }  // namespace foreshard

@@ -30,6 +30,12 @@ struct ReplicaOptions {
 // Syntax only. kInvalid; the error quotes nothing of the URI.
 Status checkReplicaUri(const std::string& uri);
 
+// What the control log knows of the stream. Nothing is fenced by a machine that falls short of it.
+struct ReplicaKnown {
+    Offset checkpointed = 0;   // the highest offset of any checkpoint
+    bool neverShared = false;  // no other machine has ever had a vote
+};
+
 class ReplicaKeeper {
 public:
     // On threads of its own; needs no server to be up. Nobody else may write to the boxes until
@@ -47,9 +53,16 @@ public:
     //
     // kUnavailable: `goOn`, which is asked every few seconds at least, said no. kStale: this term
     // or a later one is there. kGap names what no copy has. kInvalid: the login, or boxes of
-    // another stream. Others: the disk. REQUIRES: term > 0.
+    // another stream. kBusy: another machine has more of the stream. kCorrupt: this directory is
+    // an old copy. Others: the disk. REQUIRES: term > 0.
     Result<std::shared_ptr<BoxReplica>> takeOver(std::uint64_t term,
-                                                 const std::function<bool()>& goOn);
+                                                 const std::function<bool()>& goOn,
+                                                 ReplicaKnown known = {});
+    // After takeOver(): JetStream had lost whole terms, and so perhaps all else that it kept.
+    bool foundLoss() const;
+    // Its boxes have all that was ever committed, whatever JetStream has lost: no later leader is
+    // known here. `first`: the answer where no leader is known at all.
+    bool ledLast(bool first) const;
 
 private:
     struct Parts;

@@ -6,7 +6,7 @@ import time
 import unittest
 
 from machines import ClusterTest, Feed, Machine, Service, is_live, reviews
-from program import PROGRAM
+from program import PROGRAM, rows_of
 
 ALL = "edge,node"
 
@@ -141,6 +141,35 @@ class Cluster(ClusterTest):
         self.machines[0].ctl("move", 0, 1, check=False)
         self.wait_for(lambda: "(machine m1) can neither restore" in self.machines[0].said())
         self.assertIn("waits for the repository", self.machines[1].said())
+
+    def test_after_a_power_cut_the_last_leader_refills_what_jetstream_has_lost(self):
+        hosts = self.hosts(3)
+        self.found(hosts, [ALL] * 3, "--replica", self.jetstream(hosts[:1]), policy="fixed:100",
+                   retain_bytes=20000, segment_bytes=16384)
+        feed = Feed(self, 2000)
+        self.goes_on()
+        leader = self.leader()
+        leader.ctl("rebalance", check=False)
+        self.until(lambda status: status["records_applied"] > 4000 and is_live(status))
+        self.assertEqual(feed.finish(), 0)
+        self.until(lambda status: status["records_applied"] == len(feed.lines))
+        others = [one for one in self.machines if one is not leader]
+        for one in self.machines + self.brokers:
+            one.process.kill()
+        for one in self.machines + self.brokers:
+            one.end()
+        shutil.rmtree(hosts[0].folder / "nats")
+        for one in self.brokers + others:
+            one.start()
+        self.wait_for(lambda: all("for the edge that led last" in one.said() for one in others))
+        others[0].end()
+        leader.start()
+        self.wait_for(lambda: "JetStream had lost commit marks" in leader.said())
+        time.sleep(1.5)  # longer than a node is usually waited for
+        others[0].start()
+        self.whole()
+        self.wait_for(lambda: len(feed.lines) == sum(
+            int(row[1]) for row in rows_of(leader.call("results", check=False).stdout)[1:]))
 
     def test_a_record_that_ends_a_nodes_process_becomes_a_dead_letter(self):
         stream = reviews()

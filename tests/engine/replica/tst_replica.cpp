@@ -320,6 +320,22 @@ private Q_SLOTS:
         QVERIFY(hasNews(site.a, "to 3000): refilled from the buffer boxes here"));
     }
 
+    void machineThatFallsShortOfTheControlLog_fencesNobody()
+    {
+        Site site(nats_);
+        VERIFY_OK(site.begin());
+        PosixDisk disk;
+        const auto refusal = [&](Machine& machine, ReplicaKnown known) {
+            const auto keeper = ReplicaKeeper::follow(disk, machine.options);
+            const auto taken = (*keeper)->takeOver(
+                2, [] { return true; }, known);
+            return taken.ok() ? std::string() : taken.error().message;
+        };
+        QVERIFY(contains(refusal(site.b, {.checkpointed = 4000}), "the machine that led last"));
+        QVERIFY(contains(refusal(site.c, {.neverShared = true}), "an old copy"));
+        QVERIFY(site.a.reaches(site.grow(10)));
+    }
+
     void lie_differingReplicas_areReadAround()
     {
         Proxy proxy(nats_.port);
