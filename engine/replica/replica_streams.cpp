@@ -227,6 +227,8 @@ Result<std::vector<NatsMessage>> Streams::exchange(const std::vector<Request>& r
     std::vector<NatsMessage> answers(requests.size());
     FS_TRY_STATUS(ask(requests, answers));
     std::chrono::milliseconds wait = how == Ask::kOnce ? kNatsPatience : askAgainAfter_;
+    // What a busy moment has taught must be forgotten by the time a server is lost.
+    askAgainAfter_ = std::max(kAskAgainMin, askAgainAfter_ * 7 / 8);
     std::chrono::milliseconds silent{0};
     for (std::size_t open = requests.size(); open > 0;) {
         NatsMessage answer;
@@ -236,7 +238,6 @@ Result<std::vector<NatsMessage>> Streams::exchange(const std::vector<Request>& r
             silent += wait;
             if (silent >= kNatsPatience) break;
             wait = std::min(silent, kNatsPatience - silent);
-            askAgainAfter_ = std::max(kAskAgainMin, askAgainAfter_ * 3 / 4);
             FS_TRY_STATUS(ask(requests, answers));
             continue;
         }

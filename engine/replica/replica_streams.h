@@ -106,7 +106,7 @@ private:
     NatsSubscription wants_;
     std::uint64_t requests_ = 0;
     ElectionWatch elections_;
-    std::chrono::milliseconds askAgainAfter_{40};  // shorter with each loss, longer with each echo
+    std::chrono::milliseconds askAgainAfter_{40};  // shorter with each use, longer with each echo
     bool hasMarks_ = false;               // as this connection has seen last
     std::optional<std::string> version_;  // of this connection
 };
