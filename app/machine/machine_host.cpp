@@ -24,6 +24,7 @@ constexpr Nanos kNodeSilence = 800ms;
 constexpr Nanos kSpreadAfter = 300ms;
 // These two alone take the second that one process promises; in vain every interval would shrink.
 constexpr char kPromise[] = "promise:3s";
+constexpr Nanos kControlReady = 150ms;
 constexpr Nanos kSayAgain = 10s;
 constexpr std::size_t kRefusalsKept = 256;
 constexpr Nanos kLastWords = 100ms;
@@ -473,7 +474,7 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
 {
     MachineDoor::Lead lead{term, engine.nodeJob(), edge_->seats.get(), &engine.partsNetwork()};
     lead.job.repository = edge_->roster.checkpoints;
-    lead.nodeEnded = [&engine](NodeId node) {
+    auto ended = lead.nodeEnded = [&engine](NodeId node) {
         engine.withControl([node](ControlDriver& control) { control.nodeGone(node); });
     };
     lead.trouble = [&engine](const std::string& text) {
@@ -491,6 +492,14 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
         });
     };
     doorStrand_.post([this, lead = std::move(lead)] { door_->lead(lead); });
+    // The silence of a machine that went with the last leader need not be waited for once more.
+    member_->strand.postAfter(kControlReady, [this, ended = std::move(ended)] {
+        for (const MachineSnapshot& seen : member_->keeper->machines()) {
+            const Machine* machine = machineNamed(edge_->roster, seen.name);
+            const bool gone = std::chrono::milliseconds(seen.lastHeardMs) > kNodeSilence;
+            if (gone && machine != nullptr && machine->is(MachineRole::kNode)) ended(machine->node);
+        }
+    });
 }
 
 // With --ack local the boxes may hold what was acknowledged and is nowhere else.
