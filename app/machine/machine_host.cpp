@@ -33,11 +33,9 @@ constexpr Nanos kHandOverMax = 2s;
 constexpr Nanos kLockedPause = 500ms;
 constexpr Nanos kRefusedPause = 3s;
 constexpr Nanos kEndMax = 25s;
-// So long without a leader is no failover: most machines were down, and JetStream, which does not
-// sync, may have lost what only the last leader's disk has.
-constexpr Nanos kOutageFrom = 10s;
-constexpr Nanos kLateComers = 30s;
-constexpr Nanos kGiveWayAgain = 500ms;
+constexpr char kGivesWay[] =
+    "machine: nobody has led for a while: it waits up to 30 s for the edge that led last, "
+    "which may have records that JetStream has lost";
 
 PeerBounds machineBounds()
 {
@@ -63,6 +61,53 @@ bool waitUntil(Nanos patience, const std::function<bool()>& isSo)
     for (Nanos left = patience; left > Nanos{0} && !isSo(); left -= kLookAgain)
         std::this_thread::sleep_for(kLookAgain);
     return isSo();
+}
+
+// Only its owner can cast suspicion on the records of a shard.
+void keepOwn(std::vector<OperatorMark>& marks, NodeId node, const AssignmentState& assignment)
+{
+    std::erase_if(marks, [&](const OperatorMark& mark) {
+        const auto owner = assignment.shards.find(mark.place.shard);
+        return owner == assignment.shards.end() || owner->second.node != node;
+    });
+}
+
+Error votesGone(const DataDirectory& data)
+{
+    return {Errc::kCorrupt, data.replication()
+                                + " is gone, and with it the votes that this machine has given: "
+                                  "let `foreshard cluster leave` remove it, and join with an "
+                                  "empty --data"};
+}
+
+// Their disks may have the only checkpoints that are left, and a late node loses its shards.
+void awaitNodes(Env& control, const RosterKeeper& keeper, const std::function<bool()>& stopAsked)
+{
+    bool all = false;
+    const auto look = [&]() -> Status {
+        all = allNodesHeard(keeper.roster(), keeper.machines());
+        return {};
+    };
+    waitUntil(OutageWatch::kLateComers,
+              [&] { return (EngineHost::runOn(control, look).ok() && all) || stopAsked(); });
+}
+
+// With --ack local the boxes may hold what was acknowledged and is nowhere else.
+Status finishCopy(EngineHost& engine, const Roster& roster, const std::atomic<bool>& leads)
+{
+    if (!roster.localAck || roster.replica.empty()) return {};
+    engine.stop();
+    // Control gives a stop up that gets no further; the edge goes on copying all the same.
+    const auto copied = [&engine] {
+        if (engine.state() != EngineState::kFailed) return engine.state() == EngineState::kDone;
+        if (!engine.snapshot().source.problem.empty()) return false;
+        std::this_thread::sleep_for(kHandOverMax);
+        return engine.snapshot().source.problem.empty();
+    };
+    if (waitUntil(kEndMax, [&] { return !leads || copied(); }) && leads) return {};
+    return Error{Errc::kUnavailable,
+                 "machine: the replica lacks records that were acknowledged: they are lost if "
+                 "another edge leads next: start this machine before JetStream is back"};
 }
 
 }  // namespace
@@ -167,11 +212,7 @@ Status MachineHost::openDoor()
                      "cut off, the next edge waits for JetStream, or `cluster leave` has removed "
                      "this machine: see `foreshard cluster status` on another");
     };
-    heard.led = [this] {
-        if (!edge_) return;
-        edge_->leaderHeard = doorStrand_.now();
-        edge_->givesWaySince = Instant{};
-    };
+    if (edge_) heard.led = [this] { edge_->outage.leaderHeard(doorStrand_.now()); };
     MachineDoor::Options options{now_.self, now_.roster, programVersion(), options_.protocol};
     if (node_) options.marks = node_->marks();
     doorEnv_.emplace(Env{doorStrand_, *disk_, *wires_, random_});
@@ -260,11 +301,7 @@ Status MachineHost::openLog()
     }
     const bool begun = disk_->readWhole(folder.memberMark()).ok();
     FS_TRY(const std::vector<std::string> files, disk_->list(data.replication()));
-    if (begun && files.empty())
-        return Error{Errc::kCorrupt, data.replication()
-                                         + " is gone, and with it the votes that this machine has "
-                                           "given: let `foreshard cluster leave` remove it, and "
-                                           "join with an empty --data"};
+    if (begun && files.empty()) return votesGone(data);
     ControlMember::Options options{data, {}, words.keepCheckpoints};
     options.raft.core.id = now_.self.member;
     options.raft.core.electionTimeout = kElectionTimeout;
@@ -347,7 +384,7 @@ Result<bool> MachineHost::step()
     FS_TRY_STATUS(outcome);
     if (now_.roster.version > edge_->roster.version && !isSameEngine(edge_->roster, now_.roster)) {
         options_.log(LogLevel::kInfo, "machine: nodes or settings are others: starting again");
-        if (const Status copied = finishCopy(*engine); !copied.ok())
+        if (const Status copied = finishCopy(*engine, edge_->roster, member_->leads); !copied.ok())
             options_.log(LogLevel::kError, copied.error().message);
         std::this_thread::sleep_for(kLastWords);  // who has asked for it gets the answer
         awaitAudit();
@@ -368,38 +405,13 @@ void MachineHost::onLead(bool leads)
 
 bool MachineHost::givesWay()
 {
-    const Instant now = doorStrand_.now();
-    const Instant heard = edge_->leaderHeard;
-    if (!edge_->replica || (heard != Instant{} && now - heard < kOutageFrom)) return false;
-    if (countOf(member_->keeper->roster(), MachineRole::kEdge) == 1) return false;
-    if (edge_->replica->ledLast(now_.self.member == MemberId{0})) return false;
-    if (edge_->givesWaySince.load() == Instant{}) {
-        edge_->givesWaySince = now;
-        options_.log(LogLevel::kWarning,
-                     "machine: nobody has led for a while: it waits up to 30 s for the edge that "
-                     "led last, which may have records that JetStream has lost");
-    }
-    if (now - edge_->givesWaySince.load() >= kLateComers) return false;
-    if (now - edge_->gaveWay < kGiveWayAgain) return true;
-    edge_->gaveWay = now;
-    member_->keeper->handOver();
-    return true;
-}
-
-// Their disks may have the only checkpoints that are left, and a late node loses its shards.
-void MachineHost::awaitNodes()
-{
-    waitUntil(kLateComers, [this] {
-        const Status all = EngineHost::runOn(*member_->env, [this]() -> Status {
-            for (const MachineSnapshot& seen : member_->keeper->machines()) {
-                const Machine* machine = machineNamed(edge_->roster, seen.name);
-                if (machine != nullptr && machine->is(MachineRole::kNode) && seen.lastHeardMs < 0)
-                    return Error{Errc::kUnavailable, seen.name};
-            }
-            return {};
-        });
-        return all.ok() || options_.stopAsked();
-    });
+    if (!edge_->replica || countOf(member_->keeper->roster(), MachineRole::kEdge) == 1
+        || edge_->replica->ledLast(now_.self.member == MemberId{0}))
+        return false;
+    const OutageWatch::Step step = edge_->outage.next(doorStrand_.now());
+    if (step == OutageWatch::Step::kBeginToWait) options_.log(LogLevel::kWarning, kGivesWay);
+    if (step == OutageWatch::Step::kHandOn) member_->keeper->handOver();
+    return step != OutageWatch::Step::kLead;
 }
 
 Status MachineHost::lead()
@@ -442,7 +454,8 @@ Status MachineHost::startEngine(Term term)
         const auto replica = edge_->replica->takeOver(term, goOn, edge_->known);
         FS_TRY_STATUS(news);
         FS_TRY(options.edge.replica, replica);
-        if (edge_->replica->foundLoss()) awaitNodes();
+        if (edge_->replica->foundLoss())
+            awaitNodes(*member_->env, *member_->keeper, options_.stopAsked);
     }
     edge_->seats = std::make_unique<NodeSeats>(
         options.control.nodes, [this](DrillKind kind, const StandStill& still) {
@@ -482,43 +495,16 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
     };
     lead.countTries = [this, &engine](NodeId node, std::vector<OperatorMark> marks, auto done) {
         engine.withControl([this, node, marks, done](ControlDriver& control) mutable {
-            // Only its owner can cast suspicion on the records of a shard.
-            std::erase_if(marks, [&](const OperatorMark& mark) {
-                const auto& shards = member_->log->state().assignment.shards;
-                const auto owner = shards.find(mark.place.shard);
-                return owner == shards.end() || owner->second.node != node;
-            });
+            keepOwn(marks, node, member_->log->state().assignment);
             if (control.countTries(marks).ok()) done();
         });
     };
     doorStrand_.post([this, lead = std::move(lead)] { door_->lead(lead); });
     // The silence of a machine that went with the last leader need not be waited for once more.
     member_->strand.postAfter(kControlReady, [this, ended = std::move(ended)] {
-        for (const MachineSnapshot& seen : member_->keeper->machines()) {
-            const Machine* machine = machineNamed(edge_->roster, seen.name);
-            const bool gone = std::chrono::milliseconds(seen.lastHeardMs) > kNodeSilence;
-            if (gone && machine != nullptr && machine->is(MachineRole::kNode)) ended(machine->node);
-        }
+        std::ranges::for_each(
+            nodesSilentFor(kNodeSilence, edge_->roster, member_->keeper->machines()), ended);
     });
-}
-
-// With --ack local the boxes may hold what was acknowledged and is nowhere else.
-Status MachineHost::finishCopy(EngineHost& engine)
-{
-    if (!edge_->roster.localAck || !edge_->replica) return {};
-    engine.stop();
-    // Control gives a stop up that gets no further; the edge goes on copying all the same.
-    const auto copied = [&engine] {
-        if (engine.state() != EngineState::kFailed) return engine.state() == EngineState::kDone;
-        if (!engine.snapshot().source.problem.empty()) return false;
-        std::this_thread::sleep_for(kHandOverMax);
-        return engine.snapshot().source.problem.empty();
-    };
-    if (waitUntil(kEndMax, [&] { return !member_->leads || copied(); }) && member_->leads)
-        return {};
-    return Error{Errc::kUnavailable,
-                 "machine: the replica lacks records that were acknowledged: they are lost if "
-                 "another edge leads next: start this machine before JetStream is back"};
 }
 
 Status MachineHost::stop()
@@ -527,7 +513,7 @@ Status MachineHost::stop()
     CrashHandler::stopRestarting();
     awaitAudit();
     EngineHost* const engine = edge_ ? edge_->engine.load() : nullptr;
-    if (engine != nullptr) FS_TRY_STATUS(finishCopy(*engine));
+    if (engine != nullptr) FS_TRY_STATUS(finishCopy(*engine, edge_->roster, member_->leads));
     bool handed = false;
     if (member_) {
         FS_TRY_STATUS(EngineHost::runOn(*member_->env, [&]() -> Status {

@@ -7,6 +7,7 @@
 // Called on one thread, which may wait.
 #include "app/machine/machine_folder.h"
 #include "app/machine/machine_node.h"
+#include "app/machine/outage_watch.h"
 #include "app/monitor/engine_monitor.h"
 #include "app/run_options.h"
 #include "engine/cluster/roster_keeper.h"
@@ -79,10 +80,7 @@ private:
         std::atomic<EngineHost*> engine{nullptr};
         std::unique_ptr<EngineMonitor> monitor;
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};
-        // Of the door's clock; never at first. Since when it leaves the lead to the last leader.
-        std::atomic<Instant> leaderHeard{};
-        std::atomic<Instant> givesWaySince{};
-        Instant gaveWay;     // last
+        OutageWatch outage;
         ReplicaKnown known;  // when it began
     };
     struct Predictor {
@@ -106,9 +104,7 @@ private:
     Status lead();
     // On control's strand.
     bool givesWay();
-    void awaitNodes();
     Status startEngine(Term term);
-    Status finishCopy(EngineHost& engine);
     void letNodesIn(Term term, EngineHost& engine);
     Result<EngineHostOptions> engineOptions(const Roster& roster) const;
     void audit(const std::string& text);

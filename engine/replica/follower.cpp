@@ -105,7 +105,8 @@ Result<std::string> Follower::nameTail(std::uint64_t kept, std::uint64_t newest,
     return "dropped " + nameBatches(kept + 1, newest) + " of term "
            + std::to_string(termOf(terms_, newest)) + " (" + held
            + "): this machine had taken them, and JetStream has no commit of them: with --ack "
-             "replicated none was acknowledged, unless JetStream has lost it; with --ack local what was is lost, "
+             "replicated none was acknowledged, unless JetStream has lost it; "
+             "with --ack local what was is lost, "
              "unless the source gives it again";
 }
 

@@ -227,9 +227,9 @@ private:
         if (known_.neverShared && mark.term() > context_.readLed())
             return Error{Errc::kCorrupt,
                          "another machine has led in term " + std::to_string(mark.term())
-                             + ", and " + context_.data.path() + " knows of none: it is an old copy: "
-                             "let `foreshard cluster leave` remove this machine, and join with an "
-                             "empty --data"};
+                             + ", and " + context_.data.path()
+                             + " knows of none: it is an old copy: let `foreshard cluster leave` "
+                               "remove this machine, and join with an empty --data"};
         const Offset end = std::max(mark.nextOffset, follower_.local().position().nextOffset);
         if (known_.checkpointed <= end) return {};
         return Error{Errc::kBusy,
