@@ -37,6 +37,9 @@ struct EdgeOptions {
     // The second copy (box_replica.h), which has all that the boxes have; may be empty.
     std::shared_ptr<BoxReplica> replica = {};
     AckMode ack = AckMode::kReplicated;
+    // Asked on the edge's strand before each batch. False: frames are written in format 2, because
+    // a machine of the cluster may not read format 3. Empty: always format 3.
+    std::function<bool()> mayWriteColumns = {};
 
     bool acknowledgesEarly() const { return replica && ack == AckMode::kLocal; }
 };

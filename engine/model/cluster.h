@@ -100,6 +100,7 @@ struct Hello {
     bool behind = false;
     bool ends = false;                     // its last word
     std::vector<OperatorMark> marks = {};  // that earlier processes there have left
+    std::uint32_t dataFormat = 0;          // the newest that it reads; 0 stands for format 2
 };
 // The answer.
 struct Welcome {

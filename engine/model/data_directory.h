@@ -9,6 +9,9 @@
 
 namespace foreshard {
 
+// The newest format of stored data, which this program writes.
+inline constexpr std::uint32_t kDataFormat = 3;
+
 class DataDirectory {
 public:
     // As with other paths, any text is one.
@@ -43,6 +46,7 @@ public:
         return checkpoints() + "/" + std::to_string(node.value);
     }
 
+    std::string formatStamp() const { return at("FORMAT"); }
     std::string schema() const { return at("stream.schema"); }
     std::string sourcePrefix() const { return at("source.prefix"); }
     std::string sourceFingerprint() const { return at("source.fingerprint"); }

@@ -21,6 +21,7 @@ struct MachineSnapshot {
     std::uint32_t protocol = 0;
     std::int64_t lastHeardMs = -1;  // -1: never
     bool leads = false;             // edge and control run there
+    std::uint32_t dataFormat = 0;   // the newest that it reads; 0: not known
 };
 
 }  // namespace foreshard

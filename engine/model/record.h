@@ -83,6 +83,9 @@ struct RecordView {
     // bring it; the edge sees to it that it never falls.
     std::int64_t streamTimeMs = kNoTime;
     std::uint8_t source = 0;  // of several, by StreamSchema::sources
+    // Numbers that have a short decimal form are summed as decimals (model/decimal.h). False for
+    // records of format 2 frames, so that a replay repeats their sums of doubles.
+    bool decimals = true;
 };
 
 // How far a source has been consumed; rides in the buffer box, so it is as durable as the records.

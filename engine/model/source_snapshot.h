@@ -72,6 +72,8 @@ struct SourceSnapshot {
     // What it means that a record is acknowledged, in words; empty: the boxes have one copy.
     std::string acknowledgement;
     std::vector<ReplicaNews> replicaNews;  // the newest few
+    std::string instructionSet;            // of the vector scan: "AVX2"
+    std::uint64_t slowRows = 0;            // parsed one at a time, outside the vector path
 };
 
 }  // namespace foreshard

@@ -66,6 +66,7 @@ enum class WireType : std::uint16_t {
     kCheckpointData = 104,
     kControlEntry = 105,
     kControlSnapshot = 106,
+    kColumnFrame = 107,  // a frame of format 3; column_frame.h
     kSinkProgress = 110,
     kSinkBinding = 111,
     kDeadLetter = 120,

@@ -93,6 +93,7 @@ FS_DESCRIBE(Hello)
     FS_DETAIL(behind, Behind);
     FS_DETAIL(ends, Ends);
     FS_DETAIL(marks, Marks);
+    FS_DETAIL(dataFormat, DataFormat);
 }
 
 FS_DESCRIBE(Welcome)

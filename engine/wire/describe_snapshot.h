@@ -60,6 +60,7 @@ FS_DESCRIBE(MachineSnapshot)
     FS_DETAIL(protocol, Protocol);
     FS_DETAIL(lastHeardMs, LastHeardMs);
     FS_DETAIL(leads, Leads);
+    FS_DETAIL(dataFormat, DataFormat);
 }
 
 FS_DESCRIBE(NodeSnapshot)

@@ -64,6 +64,8 @@ FS_DESCRIBE(SourceSnapshot)
     FS_DETAIL(rejectSamples, RejectSamples);
     FS_DETAIL(acknowledgement, Acknowledgement);
     FS_DETAIL(replicaNews, ReplicaNews);
+    FS_DETAIL(instructionSet, InstructionSet);
+    FS_DETAIL(slowRows, SlowRows);
 }
 
 }  // namespace foreshard

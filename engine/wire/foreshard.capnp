@@ -893,6 +893,8 @@ struct SourceSnapshot {
   rejectSamples @22 :List(RejectSample);
   acknowledgement @23 :Text;
   replicaNews @24 :List(ReplicaNews);
+  instructionSet @25 :Text;
+  slowRows @26 :UInt64;
 }
 
 struct SinkSnapshot {
@@ -1202,6 +1204,7 @@ struct MachineSnapshot {
   protocol @5 :UInt32;
   lastHeardMs @6 :Int64;
   leads @7 :Bool;
+  dataFormat @8 :UInt32;
 }
 
 struct Machine {
@@ -1280,6 +1283,7 @@ struct Hello {
   behind @6 :Bool;
   ends @7 :Bool;
   marks @8 :List(OperatorMark);
+  dataFormat @9 :UInt32;
 }
 
 struct Welcome {

@@ -70,6 +70,7 @@ bool maySayToNode(std::string_view from, WireType type)
         case WireType::kQuarantined:
             return from == "control";
         case WireType::kFrame:
+        case WireType::kColumnFrame:
         case WireType::kSubscribed:
             return from == "edge";
         case WireType::kOutputTaken:  // of a sink in another process by way of control
