@@ -30,8 +30,8 @@ public:
     // Both calls read kFast rows only. A row that Expression::evaluate rejects becomes kSlow.
     // A row for which the expression does not hold becomes kFiltered.
     void filter(Fields fields, std::span<RowPath> paths);
-    // Resizes `out`. For each row that stays kFast it holds Expression::text(), as a view into
-    // `arena`, a field's bytes or static memory. REQUIRES: `out` is none of `fields`.
+    // Resizes `out`. For each row that stays kFast it holds Expression::text(), stored in `arena`.
+    // REQUIRES: `out` is none of `fields`.
     void compute(Fields fields, std::span<RowPath> paths, TextColumn& out, ByteArena& arena);
 
     // False: SQLite evaluates every row.

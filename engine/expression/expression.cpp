@@ -1,9 +1,8 @@
 #include "engine/expression/expression.h"
 
+#include "engine/expression/field_number.h"
 #include "engine/model/plain_text.h"
 
-#include <charconv>
-#include <cmath>
 #include <new>
 #include <sqlite3.h>
 #include <utility>
@@ -12,7 +11,6 @@ namespace foreshard {
 namespace {
 
 constexpr int kTextBytesMax = 16 << 20;
-constexpr int kPatternBytesMax = 1000;
 
 int authorize(void*, int action, const char*, const char* function, const char*, const char*)
 {
@@ -24,25 +22,10 @@ int authorize(void*, int action, const char*, const char* function, const char*,
 // False: it is none for that use. Nor is a long id, unless it is reckoned with.
 bool bindNumber(sqlite3_stmt* statement, int index, BytesView text, FieldUse use)
 {
-    if (use == FieldUse::kText) return false;
-    const bool asWritten = use == FieldUse::kAny;
-    if (!asWritten) {
-        text = text.substr(0, text.find_last_not_of(" \t") + 1);
-        text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t")));
-        if (text.starts_with('+')) text.remove_prefix(1);
-        if (text == "true" || text == "false") text = text == "true" ? "1" : "0";
-    }
-    std::int64_t whole = 0;
-    const auto [end, error] = std::from_chars(text.begin(), text.end(), whole);
-    if (end == text.end() && error == std::errc{})
-        return (!asWritten || std::to_string(whole) == text)
-               && sqlite3_bind_int64(statement, index, whole) == SQLITE_OK;
-    if (end == text.end() && use != FieldUse::kNumber) return false;
-    double number = 0;
-    const auto [last, wrong] = std::from_chars(text.begin(), text.end(), number);
-    return last == text.end() && wrong == std::errc{} && std::isfinite(number)
-           && (!asWritten || realText(number) == text)
-           && sqlite3_bind_double(statement, index, number) == SQLITE_OK;
+    const SqlValue number = fieldNumber(text, use);
+    if (number.isInteger())
+        return sqlite3_bind_int64(statement, index, number.integer()) == SQLITE_OK;
+    return number.isReal() && sqlite3_bind_double(statement, index, number.real()) == SQLITE_OK;
 }
 
 // A system for SQLite whose clock fails: a field that says "now" is no time.

@@ -15,6 +15,9 @@ namespace foreshard {
 // A field as it is written; nothing: it is missing, or NULL.
 using FieldText = std::optional<BytesView>;
 
+// A longer pattern of LIKE or GLOB fails the expression.
+inline constexpr int kPatternBytesMax = 1000;
+
 // A number as a field that no expression divides as a whole one: "5.0".
 std::string realText(double number);
 
@@ -29,6 +32,7 @@ public:
 
     // The names that it uses, each once.
     const std::vector<std::string>& fields() const { return statement_.fields; }
+    const Statement& statement() const { return statement_; }
     // Field i is `row[places[i]]`. `dashIsZero`: as a number, as web servers write it.
     // `numbers`: the same row for where a field is taken as a number, if that is written otherwise.
     // kMixedTypes, kNoValue, kExpressionFailed: there is no answer.
