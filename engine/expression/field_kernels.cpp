@@ -32,15 +32,30 @@ std::uint64_t loadShort(BytesView text)
     return byte(0) | byte(size / 2) | byte(size - 1);
 }
 
-// Converts 1 to 8 digits within one machine word, without a loop. Negative: it is something else.
-std::int64_t readShortInteger(BytesView text)
+// The number that a word of digit values makes, the most significant one in the lowest byte.
+std::int64_t joinDigits(std::uint64_t word)
 {
-    if (std::endian::native != std::endian::little || text.empty() || text.size() > 8) return -1;
-    std::uint64_t word = (loadShort(text) ^ 0x3030303030303030U) << (8 * (8 - text.size()));
-    if ((((word + 0x7676767676767676U) | word) & 0x8080808080808080U) != 0) return -1;
     word = (word * 10 + (word >> 8U)) & 0x00FF00FF00FF00FFU;
     word = (word * 100 + (word >> 16U)) & 0x0000FFFF0000FFFFU;
     return static_cast<std::int64_t>((word * 10000 + (word >> 32U)) & 0xFFFFFFFFU);
+}
+
+// Converts up to 8 bytes of digits, with at most one point before the last, within one machine
+// word and without a loop. NULL: it is something else.
+SqlValue readShortNumber(BytesView text)
+{
+    if (std::endian::native != std::endian::little || text.empty() || text.size() > 8) return {};
+    const std::uint64_t word = (loadShort(text) ^ 0x3030303030303030U) << (8 * (8 - text.size()));
+    const std::uint64_t nonDigits = ((word + 0x7676767676767676U) | word) & 0x8080808080808080U;
+    if (nonDigits == 0) return SqlValue::ofInteger(joinDigits(word));
+    const auto decimals = static_cast<std::size_t>(std::countl_zero(nonDigits)) / 8;
+    if ((nonDigits & (nonDigits - 1)) != 0 || decimals == 0
+        || text[text.size() - 1 - decimals] != '.')
+        return {};
+    const std::uint64_t whole = word & ((nonDigits >> 7U) - 1);
+    const std::uint64_t fraction = word & ~((nonDigits << 1U) - 1);
+    const auto digits = static_cast<double>(joinDigits(whole << 8U | fraction));
+    return SqlValue::ofReal(digits / kPowersOfTen[decimals]);
 }
 
 // Appends the digits from `at` on to `digits`, which may wrap, and returns their end.
@@ -98,9 +113,9 @@ template <FieldUse kUse>
     fillRows(call, [column, rows](std::size_t row) {
         const BytesView text = column[rows[row]];
         if constexpr (kUse != FieldUse::kText) {
-            const std::int64_t whole = readShortInteger(text);
-            if (whole >= 0 && (kUse != FieldUse::kAny || text[0] != '0'))
-                return SqlValue::ofInteger(whole);
+            const SqlValue number = readShortNumber(text);
+            if (kUse == FieldUse::kAny ? number.isInteger() && text[0] != '0' : !number.isNull())
+                return number;
         }
         return readField(text, kUse);
     });
