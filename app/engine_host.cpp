@@ -2,9 +2,7 @@
 
 #include "app/engine_sink_door.h"
 #include "app/member_binding.h"
-#include "app/parser_threads.h"
 #include "app/predictor_model.h"
-#include "app/read_ahead.h"
 #include "app/repository_binding.h"
 #include "app/sink_binding.h"
 #include "app/source_binding.h"
@@ -15,6 +13,7 @@
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/posix_io.h"
 #include "engine/env/real/process_stats.h"
+#include "engine/env/real/worker_pool.h"
 #include "engine/env/repository.h"
 #include "engine/history/history_store.h"
 #include "engine/journal/clean_seal.h"
@@ -297,11 +296,7 @@ EngineOptions EngineHost::engineOptions()
     EngineOptions engine;
     engine.control = options_.control;
     engine.edge = options_.edge;
-    const unsigned processors = std::thread::hardware_concurrency();
-    if (const std::size_t helpers = ParserThreads::helpersFor(processors); helpers > 0)
-        engine.edge.parser = std::make_shared<ParserThreads>(helpers);
-    // Of a plain aggregate the edge has more than half of all work.
-    if (processors > 1 && !engine.edge.wrapSource) engine.edge.wrapSource = readAhead;
+    engine.edge.makeWorkers = [](Env&) { return std::make_unique<WorkerPool>(); };
     engine.edge.batchBytes = batchBytes(options_.control.shards);
     engine.operatorSpec = options_.operatorSpec;
     engine.operatorTimeout = options_.operatorTimeout;

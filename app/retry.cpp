@@ -35,8 +35,8 @@ public:
             batch.parsed = std::move(batches_.front());
             batches_.pop_front();
         }
-        for (RecordView& record : batch.parsed.records)
-            record.offset = position_.nextOffset++;
+        batch.parsed.records.renumber(position_.nextOffset);
+        position_.nextOffset += batch.parsed.records.size();
         batch.after = position_;
         batch.due = {now};
         return batch;
@@ -152,7 +152,7 @@ Result<RejectReason> RowRereader::read(const RejectedRow& row, ParsedBatch& out)
     for (BytesView* bytes : {&record.key, &record.type, &record.moreValues})
         *bytes = out.arena.store(*bytes);
     record.source = row.record.source;
-    out.records.push_back(record);
+    out.records.append(record);
     out.lines.push_back(row.line);
     return RejectReason::kNone;
 }

@@ -56,6 +56,8 @@ Json sourceJson(const SourceSnapshot& source)
             {"filtered", source.recordsFiltered},
             {"blank", source.blankLines},
             {"times_unreadable", source.timesUnreadable},
+            {"instruction_set", source.instructionSet},
+            {"slow_path_rows", source.slowRows},
             {"next_offset", source.nextOffset},
             {"end", source.end},
             {"last_reject", source.lastReject},
@@ -78,6 +80,9 @@ std::string sourceLines(const SourceSnapshot& source)
     if (sight.partCount > 0)
         text += ", " + std::to_string(sight.lag) + ' ' + printable(sight.unit) + " behind";
     if (!source.acknowledgement.empty()) text += "\n  " + printable(source.acknowledgement);
+    if (!source.instructionSet.empty())
+        text += "\n  vector scan: " + printable(source.instructionSet) + "; "
+                + std::to_string(source.slowRows) + " rows took the slow path";
     std::vector<SourcePart> parts = sight.parts;
     std::stable_sort(parts.begin(), parts.end(),
                      [](const auto& a, const auto& b) { return lagOf(a) > lagOf(b); });

@@ -3,7 +3,6 @@
 #include "app/bench/json_limit.h"
 #include "app/bench/operator_benches.h"
 #include "app/bench/peer.h"
-#include "app/parser_threads.h"
 
 #include <algorithm>
 #include <vector>
@@ -81,11 +80,10 @@ Status runCsv(Bench& bench)
     BenchStream stream(bench.options.records);
     FS_TRY(const EngineWork work, prepare(bench, stream, pipelineRound));
     const std::string& against = bench.options.against;
-    ParserThreads threads(1);
     for (std::uint32_t i = 0; i < bench.options.rounds; ++i) {
         FS_TRY(const Round parse, parseRound(work));
         bench.add("parse", "records", parse);
-        FS_TRY(const Round parse2, parseRound(work, &threads));
+        FS_TRY(const Round parse2, parseRound(work, true));
         bench.add("parse_2_threads", "records", parse2);
         FS_TRY(const EngineRound engine, engineRound(bench, work, pipelineRound));
         bench.add("csv", "records", engine.round);
@@ -111,13 +109,12 @@ Status runJson(Bench& bench)
     const std::string path = bench.path("stream.jsonl");
     FS_TRY_STATUS(stream.writeJson(path, work.passes));
     work.adjust = [&](RunWords& words) { words.source = "jsonl:" + path; };
-    ParserThreads threads(1);
     for (std::uint32_t i = 0; i < bench.options.rounds; ++i) {
         FS_TRY(const Round limit, parseJsonLines(path));
         bench.add("simdjson", "records", limit);
         FS_TRY(const Round parse, parseRound(work));
         bench.add("parse", "records", parse);
-        FS_TRY(const Round parse2, parseRound(work, &threads));
+        FS_TRY(const Round parse2, parseRound(work, true));
         bench.add("parse_2_threads", "records", parse2);
         FS_TRY(const EngineRound engine, engineRound(bench, work, pipelineRound));
         bench.add("json", "records", engine.round);

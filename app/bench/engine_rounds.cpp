@@ -4,6 +4,7 @@
 #include "app/producer.h"
 #include "app/run_options.h"
 #include "engine/archive/results.h"
+#include "engine/env/real/worker_pool.h"
 #include "engine/operator/operator_set.h"
 #include "engine/source/source.h"
 #include "engine/wire/codec.h"
@@ -258,19 +259,24 @@ Result<Round> produceRound(const EngineWork& work)
     return round;
 }
 
-Result<Round> parseRound(const EngineWork& work, PartRunner* runner)
+Result<Round> parseRound(const EngineWork& work, bool twoThreads)
 {
     FS_TRY(const EngineHostOptions options, optionsFor(work));
     PosixDisk disk;
     FS_TRY(const std::unique_ptr<Source> source,
-           openSource(options.edge.schema, disk, {}, 0, nullptr, true, {nullptr, runner}));
+           openSource(options.edge.schema, disk, {}, 0, nullptr, true, {nullptr, 0}));
     const Meter meter;
+    std::future<void> fields;  // of the previous batch
     std::uint64_t records = 0;
     for (bool end = false; !end;) {
-        FS_TRY(const Source::Batch batch, source->read(options.edge.batchBytes, Instant{}));
+        FS_TRY(Source::Batch batch, source->read(options.edge.batchBytes, Instant{}));
         records += batch.parsed.records.size();
         end = batch.end;
+        if (fields.valid()) fields.get();
+        fields = std::async(twoThreads ? std::launch::async : std::launch::deferred,
+                            [parsed = std::move(batch.parsed)]() mutable { parsed.readFields(); });
     }
+    fields.get();
     return meter.lap(records, records * BenchStream::kRecordBytes);
 }
 
@@ -281,6 +287,7 @@ Result<EngineRound> ingestRound(const EngineWork& work)
     EdgeOptions edge = options.edge;
     edge.dataDirectory = work.dataDirectory;
     edge.boxes.boxes = kNodes;
+    edge.makeWorkers = [](Env&) { return std::make_unique<WorkerPool>(); };
     edge.backlogBytesMax = UINT64_MAX;  // nobody applies anything here
     EngineRound result;
     {

@@ -55,7 +55,7 @@ Result<Round> startRound(const EngineWork& work);
 Result<Round> produceRound(const EngineWork& work);
 
 // Cuts the csv file into records with their fields, and drops them.
-Result<Round> parseRound(const EngineWork& work, PartRunner* runner = nullptr);
+Result<Round> parseRound(const EngineWork& work, bool twoThreads = false);
 
 // The edge alone, until everything is durable in the buffer boxes; nobody subscribes. Timed between
 // two of its ten reports a second, or as a whole when there were too few.

@@ -24,14 +24,19 @@ public:
         batch.end = pass_ == passes_;
         if (batch.end) return batch;
         const ParsedBatch& parsed = file_->batches()[next_].parsed;
-        batch.parsed.records = parsed.records;
-        batch.parsed.pieces = parsed.pieces;
-        batch.parsed.lines = parsed.lines;
-        if (pass_ > 0 && next_ == 0) dropHeader(batch.parsed);
-        for (RecordView& record : batch.parsed.records)
-            record.offset = after_.nextOffset++;
-        for (const BytesView piece : batch.parsed.pieces)
-            after_.byte += piece.size();
+        const std::size_t first = pass_ > 0 && next_ == 0 ? 1 : 0;  // the header comes once
+        batch.parsed.records.renumber(after_.nextOffset);
+        batch.parsed.records.raw.assign(parsed.records.raw.begin() + std::ptrdiff_t(first),
+                                        parsed.records.raw.end());
+        batch.parsed.lines.assign(parsed.lines.begin() + std::ptrdiff_t(first), parsed.lines.end());
+        batch.parsed.deferred.emplace_back([&from = parsed.records, first](ParsedBatch& out) {
+            out.records.raw.clear();
+            for (std::size_t row = first; row < from.size(); ++row)
+                out.records.append(from, row);
+        });
+        for (const BytesView raw : batch.parsed.records.raw)
+            after_.byte += raw.size();
+        after_.nextOffset += batch.parsed.records.size();
         after_.line += batch.parsed.records.size();
         batch.after = after_;
         if (++next_ == file_->batches().size()) {
@@ -47,13 +52,6 @@ public:
     bool continues() const override { return false; }
 
 private:
-    static void dropHeader(ParsedBatch& parsed)
-    {
-        parsed.pieces.front().remove_prefix(parsed.records.front().raw.size());
-        parsed.records.erase(parsed.records.begin());
-        parsed.lines.erase(parsed.lines.begin());
-    }
-
     std::shared_ptr<const ParsedFile> file_;
     std::uint64_t passes_;
     std::uint64_t pass_ = 0;

@@ -77,7 +77,7 @@ Result<std::int64_t> runLoop(const StreamSchema& schema, Disk& disk, KeyedState&
     for (bool end = false; !end;) {
         FS_TRY(Source::Batch batch, source->read(1U << 20U, {}));
         state.beginFrame();
-        for (RecordView& record : batch.parsed.records) {
+        for (RecordView record : batch.parsed.records) {
             record.streamTimeMs = ms = std::max(ms, record.streamTimeMs);
             if (record.kind == RecordKind::kData) state.apply(record, nullptr);
         }

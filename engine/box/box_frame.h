@@ -3,6 +3,7 @@
 #include "engine/base/ids.h"
 #include "engine/correlation/segment_index.h"
 #include "engine/model/frame.h"
+#include "engine/wire/column_frame.h"
 
 namespace foreshard {
 
@@ -10,6 +11,7 @@ struct BoxFrame {
     BoxId box;
     Frame frame;                  // its header's batch, part and parts are set by BoxStore
     IndexedRecords indexed = {};  // of all its records, or nothing: then they are unpacked
+    UnsealedFrame unsealed = {};  // has the records, in place of frame.records; needs `indexed`
 };
 
 // The same as it lies there.

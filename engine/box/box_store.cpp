@@ -16,9 +16,10 @@ constexpr std::size_t kShortFrameBytes = 1024;
 constexpr std::uint32_t kFewBoxes = 8;
 
 // The cache counts lengths, and the room that the encoder leaves is longer than a short frame.
-Bytes sealFrame(const Frame& frame)
+Bytes sealFrame(BoxFrame& one)
 {
-    Bytes sealed = encodeFrame(frame);
+    if (!one.unsealed.empty()) return one.unsealed.seal(one.frame.header);
+    Bytes sealed = encodeFrame(one.frame);
     if (sealed.size() < kShortFrameBytes) sealed.shrink_to_fit();
     return sealed;
 }
@@ -31,12 +32,12 @@ bool outgrowsMemory(const BoxStore::Options& options, JournalPosition at, std::s
            && at.position > options.segmentBytesMax / options.boxes;
 }
 
-void addToIndex(Box& box, const BoxFrame& one, const FramePlace& place)
+void addToIndex(Box& box, BoxFrame& one, const FramePlace& place)
 {
     if (!box.indexWhole) return;
     if (one.indexed.offsets.empty())
         return box.index.add(one.frame.header, place, one.frame.records);
-    box.index.add(one.frame.header, place, one.indexed);
+    box.index.add(one.frame.header, place, std::move(one.indexed));
 }
 
 std::uint64_t segmentBytesFor(const BoxStore::Options& options)
@@ -98,7 +99,7 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
         header.batch = batch;
         header.part = static_cast<std::uint32_t>(i);
         header.parts = static_cast<std::uint32_t>(frames.size());
-        sealed[i] = sealFrame(frames[i].frame);
+        sealed[i] = sealFrame(frames[i]);
         const BoxId box = frames[i].box;
         places[box].emplace_back(i, sizes[box]);
         sizes[box] += sealed[i].size();

@@ -71,7 +71,7 @@ private:
     void takeEntries(std::size_t rowsMax, ParsedBatch& out);
     void addHeader(ParsedBatch& out);
     void releaseTime(ParsedBatch& out);
-    void follow(Entries entries, std::span<RecordView> records, ByteArena& arena);
+    void follow(Entries entries, std::size_t firstRow, ParsedBatch& out);
     std::int64_t heldBackAt(std::size_t reading) const;
     SourceSight sight() const;
 
@@ -137,7 +137,7 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     Batch batch;
     const std::size_t rowsMax = pacer_.allowed(now);
     batch.due = pacer_.due(now);
-    const std::vector<RecordView>& records = batch.parsed.records;
+    const RecordColumns& records = batch.parsed.records;
     const std::uint64_t begin = position_.byte;
     const std::int64_t beginMs = streamTimeMs_;
     while (hasEntries() && records.size() < rowsMax && position_.byte - begin < bytesMax)
@@ -202,20 +202,19 @@ void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
     const bool whole = bytes == chunk_.rows.size() && bytes >= ByteArena::kAdoptedMin;
     const BytesView block = whole ? out.arena.adopt(std::exchange(chunk_.rows, {}))
                                   : out.arena.store(rowsLeft_.substr(0, bytes));
-    out.records.resize(out.records.size() + cuts_.size());
-    out.lines.resize(out.records.size());
-    const auto records = std::span(out.records).last(cuts_.size());
-    reader_.read(block, cuts_, position_, records, std::span(out.lines).last(cuts_.size()), out);
-    follow(entriesLeft_.first(count), records, out.arena);
+    const std::size_t firstRow = out.records.size();
+    reader_.read(block, cuts_, position_, out);
+    follow(entriesLeft_.first(count), firstRow, out);
     entriesLeft_ = entriesLeft_.subspan(count);
     rowsLeft_.remove_prefix(bytes);
 }
 
 void BrokerSource::addHeader(ParsedBatch& out)
 {
-    RecordView& header = out.records.emplace_back();
+    RecordView header;
     header.kind = RecordKind::kHeader;
     header.raw = out.arena.store(headerLine_);
+    out.records.append(header);
     out.lines.push_back(1);
     pass(position_, header.raw, {});
 }
@@ -226,18 +225,16 @@ void BrokerSource::releaseTime(ParsedBatch& out)
     const std::int64_t ms = std::min(newestMs_, heldBackAt(FeedChunk::kNoPartition));
     if (ms <= streamTimeMs_) return;
     cuts_.assign(1, {1, RejectReason::kBlankLine, true, rowsAreJson_});
-    out.records.emplace_back();
-    out.lines.emplace_back();
-    reader_.read(out.arena.store("\n"), cuts_, position_, std::span(out.records).last(1),
-                 std::span(out.lines).last(1), out);
-    out.records.back().streamTimeMs = streamTimeMs_ = ms;
+    reader_.read(out.arena.store("\n"), cuts_, position_, out);
+    out.records.streamTimes.set(out.records.size() - 1, streamTimeMs_ = ms);
     ++releases_;
 }
 
 // Moves the partitions on, and gives each record what depends on its partition.
-void BrokerSource::follow(Entries entries, std::span<RecordView> records, ByteArena& arena)
+void BrokerSource::follow(Entries entries, std::size_t firstRow, ParsedBatch& out)
 {
-    auto next = records.begin();
+    RecordColumns& records = out.records;
+    std::size_t next = firstRow;
     std::size_t heldFor = FeedChunk::kNoPartition;
     std::int64_t heldAtMs = kNoTime;
     for (const FeedChunk::Entry& entry : entries) {
@@ -248,20 +245,22 @@ void BrokerSource::follow(Entries entries, std::span<RecordView> records, ByteAr
         LogPartition& partition = state_.partitions[entry.partition];
         partition.place = entry.after;
         if (entry.rowBytes == 0) continue;
-        RecordView& record = *next++;
-        if (rowsAreJson_ && isFault(record.reason) && record.raw.starts_with('{')) {
-            const Bytes row = withOrigin(
-                record.raw, partition.id.name() + "@" + std::to_string(entry.after.next - 1));
-            position_.byte += row.size() - record.raw.size();
-            record.raw = arena.store(row);
+        const std::size_t row = next++;
+        BytesView& raw = records.raw[row];
+        if (rowsAreJson_ && isFault(records.reasons[row]) && raw.starts_with('{')) {
+            const Bytes named =
+                withOrigin(raw, partition.id.name() + "@" + std::to_string(entry.after.next - 1));
+            position_.byte += named.size() - raw.size();
+            raw = out.arena.store(named);
         }
-        if (record.kind != RecordKind::kData || record.streamTimeMs == kNoTime) continue;
+        const std::int64_t ms = records.streamTimes[row];
+        if (!records.isData(row) || ms == kNoTime) continue;
         if (std::exchange(heldFor, entry.partition) != entry.partition)
             heldAtMs = heldBackAt(heldFor);
-        latestMs_[heldFor] = std::max(latestMs_[heldFor], record.streamTimeMs);
-        newestMs_ = std::max(newestMs_, record.streamTimeMs);
-        record.streamTimeMs = std::min(record.streamTimeMs, heldAtMs);
-        streamTimeMs_ = std::max(streamTimeMs_, record.streamTimeMs);
+        latestMs_[heldFor] = std::max(latestMs_[heldFor], ms);
+        newestMs_ = std::max(newestMs_, ms);
+        records.streamTimes.set(row, std::min(ms, heldAtMs));
+        streamTimeMs_ = std::max(streamTimeMs_, records.streamTimes[row]);
     }
 }
 

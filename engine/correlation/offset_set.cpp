@@ -26,9 +26,12 @@ OffsetSet OffsetSet::of(const std::vector<Offset>& offsets, Offset base)
 {
     OffsetSet set;
     std::map<std::uint32_t, std::vector<std::uint32_t>> halves;
+    auto half = halves.end();
     for (const Offset offset : offsets) {
         FS_CHECK(offset >= base);
-        halves[highHalf(offset - base)].push_back(lowHalf(offset - base));
+        if (half == halves.end() || half->first != highHalf(offset - base))
+            half = halves.try_emplace(highHalf(offset - base)).first;
+        half->second.push_back(lowHalf(offset - base));
     }
     for (const auto& [high, lows] : halves) {
         Bitmap bitmap(roaring_bitmap_of_ptr(lows.size(), lows.data()));

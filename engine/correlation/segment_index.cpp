@@ -145,17 +145,24 @@ void SegmentIndexBuilder::add(const FrameHeader& header, const FramePlace& place
             records.keyHashes.push_back(keyHash(record.key));
     }
     if (!unpacker.status().ok()) blind_ = true;
-    add(header, place, records);
+    addRecords(frames_.emplace_back(entryOf(header, place)), records);
 }
 
 void SegmentIndexBuilder::add(const FrameHeader& header, const FramePlace& place,
-                              const IndexedRecords& records)
+                              IndexedRecords records)
 {
+    constexpr std::size_t kKeptRecordsMin = 16;
     frames_.push_back(entryOf(header, place));
-    auto& offsets = offsets_[header.shard];
+    if (records.offsets.size() < kKeptRecordsMin) return addRecords(frames_.back(), records);
+    kept_.push_back({frames_.size() - 1, std::move(records)});
+}
+
+void SegmentIndexBuilder::addRecords(const FrameEntry& frame, const IndexedRecords& records)
+{
+    auto& offsets = offsets_[frame.shard];
     for (const Offset offset : records.offsets) {
         // A record outside the offsets of its frame's header could not be found by frameOfOffset().
-        if (offset < header.firstOffset || offset > header.lastOffset) {
+        if (offset < frame.firstOffset || offset > frame.lastOffset) {
             blind_ = true;
         } else {
             offsets.push_back(offset);
@@ -167,6 +174,8 @@ void SegmentIndexBuilder::add(const FrameHeader& header, const FramePlace& place
 
 SegmentIndex SegmentIndexBuilder::build(std::uint64_t segmentBytes)
 {
+    for (Kept& kept : kept_)
+        addRecords(frames_[kept.frame], std::exchange(kept.records, {}));
     SegmentIndex index;
     index.frames_ = std::move(frames_);
     index.blind_ = blind_;

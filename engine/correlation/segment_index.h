@@ -56,7 +56,7 @@ private:
 // What an index wants of a frame's records when it is known without unpacking them.
 struct IndexedRecords {
     std::vector<Offset> offsets;           // of each record
-    std::vector<std::uint64_t> keyHashes;  // keyHash() of each that has a key
+    std::vector<std::uint64_t> keyHashes;  // keyHash() of each key, once or more
 };
 
 class SegmentIndexBuilder {
@@ -65,7 +65,8 @@ public:
     // `packedRecords` as in the frame (wire/record_codec.h). When they do not unpack, the frame is
     // listed, what could be unpacked is indexed, and mayHoldKey() will say maybe to everything.
     void add(const FrameHeader& header, const FramePlace& place, BytesView packedRecords);
-    void add(const FrameHeader& header, const FramePlace& place, const IndexedRecords& records);
+    // The records of a long frame are only kept here, and looked at by build().
+    void add(const FrameHeader& header, const FramePlace& place, IndexedRecords records);
     // The index of a segment file of this length. The builder is empty afterwards.
     SegmentIndex build(std::uint64_t segmentBytes = 0);
 
@@ -74,6 +75,12 @@ private:
         std::size_t operator()(std::uint64_t hash) const { return hash >> 12U; }
     };
 
+    struct Kept {
+        std::size_t frame = 0;
+        IndexedRecords records;
+    };
+
+    void addRecords(const FrameEntry& frame, const IndexedRecords& records);
     void addKey(std::uint64_t hash)
     {
         // Most keys come again soon: then the large set need not be touched.
@@ -87,6 +94,7 @@ private:
     static constexpr std::size_t kLately = 1024;
 
     std::vector<FrameEntry> frames_;
+    std::vector<Kept> kept_;
     std::map<ShardId, std::vector<Offset>> offsets_;
     tsl::robin_set<std::uint64_t, BesideSlot> keyHashes_;
     std::vector<std::uint64_t> lately_;  // by placeOf(): a hash of that place, or of another

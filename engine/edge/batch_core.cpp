@@ -1,7 +1,7 @@
 #include "engine/edge/batch_core.h"
 
 #include "engine/model/hottest_key.h"
-#include "engine/model/key_hash.h"
+#include "engine/wire/record_codec.h"
 
 #include <algorithm>
 #include <array>
@@ -13,19 +13,36 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kHotPpmMin = 50'000;  // of its shard's load
-constexpr std::size_t kRecordsAhead = 8;
 
 }  // namespace
 
+BatchCore::BatchCore(std::uint64_t frameBytes)
+    : routing_{std::make_shared<Sharder>(), std::make_shared<const CostTable>(), frameBytes}
+{
+}
+
 Status BatchCore::assign(const RouteTable& routes)
 {
-    FS_TRY_STATUS(sharder_.assign(routes.shards, routes.routing));
+    // A table that only moves shards leaves the sharder, and so the blocks under way, valid.
+    const auto sameSlots = [](const ShardAssignment& shard, const auto& known) {
+        return shard.shard == known.first && shard.slots == known.second;
+    };
+    if (slotsOf_.empty() || routes.routing != mode_
+        || !std::ranges::equal(routes.shards, slotsOf_, sameSlots)) {
+        auto sharder = std::make_shared<Sharder>();
+        FS_TRY_STATUS(sharder->assign(routes.shards, routes.routing));
+        routing_.sharder = std::move(sharder);
+        mode_ = routes.routing;
+        slotsOf_.clear();
+        for (const ShardAssignment& owner : routes.shards)
+            slotsOf_.emplace_back(owner.shard, owner.slots);
+    }
     for (const ShardAssignment& owner : routes.shards) {
         Shard& shard = shardOf(owner.shard);
         shard.box = owner.box;
         shard.epoch = owner.epoch;
     }
-    // Those that a merge has ended. Between two batches no shard has a frame begun.
+    // Those that a merge has ended.
     std::set<ShardId> known;
     for (const ShardAssignment& owner : routes.shards)
         known.insert(known.end(), owner.shard);  // they come in order
@@ -51,24 +68,48 @@ BatchCore::Shard& BatchCore::shardOf(ShardId id)
     return shard;
 }
 
-BatchCore::Cut BatchCore::cut(const std::vector<RecordView>& records)
+Routing BatchCore::routing(bool timed) const
 {
-    Cut out;
-    // The tables by slot are too large for the nearest cache: their rows are asked for ahead.
-    std::array<std::uint64_t, kRecordsAhead> hashes{};
-    for (std::size_t i = 0; i < records.size() + kRecordsAhead; ++i) {
-        std::uint64_t& hash = hashes[i % kRecordsAhead];
-        if (i >= kRecordsAhead) add(records[i - kRecordsAhead], hash, out);
-        if (i >= records.size()) continue;
-        hash = keyHash(records[i].key);
-        sharder_.prefetch(slotOfHash(hash));
-        slots_.prefetch(slotOfHash(hash));
+    Routing routing = routing_;
+    routing.timed = timed;
+    return routing;
+}
+
+BatchCore::Cut BatchCore::take(CutBlock block, std::int64_t beforeMs)
+{
+    FS_CHECK(isCurrent(block));
+    Cut out{std::move(block.frames), {}};
+    out.nanos.reserve(out.frames.size());
+    for (std::size_t i = 0; i < out.frames.size(); ++i) {
+        BoxFrame& frame = out.frames[i];
+        FrameHeader& header = frame.frame.header;
+        Shard& shard = shardOf(header.shard);
+        frame.box = shard.box;
+        header.epoch = shard.epoch;
+        header.eventTimeMs = std::max(header.eventTimeMs, beforeMs);
+        frame.unsealed.setStreamTimeFloor(beforeMs);
+        const FrameLoad& load = block.loads[i];
+        shard.arrivals.add(load);
+        out.nanos.push_back(load.nanos);
+        for (const std::uint32_t records : load.records)
+            out.dataRecords += records;
     }
-    std::sort(begun_.begin(), begun_.end());
-    for (const auto& [id, shard] : begun_)
-        if (shard->packer.count() > 0) cutFrame(id, *shard, out);
-    begun_.clear();
+    count(block.samples);
     return out;
+}
+
+void BatchCore::count(const std::vector<SlotSample>& samples)
+{
+    for (const SlotSample& sample : samples)
+        slots_.prefetch(sample.slot);
+    for (const SlotSample& sample : samples) {
+        Shard& shard = shardOf(sample.shard);
+        shard.arrivals.noteSlot(slots_.add(sample.slot, sample.nanos, sample.records));
+        if (sample.slot == shard.hotSlot && sample.slot != shard.hotKeySlot) {
+            shard.hotKey = sample.key.substr(0, kHottestKeyBytesMax);
+            shard.hotKeySlot = sample.slot;
+        }
+    }
 }
 
 BatchCore::Cut BatchCore::cutTime(const std::vector<ShardId>& shards,
@@ -76,67 +117,22 @@ BatchCore::Cut BatchCore::cutTime(const std::vector<ShardId>& shards,
 {
     Cut out;
     for (const ShardId id : shards) {
-        Shard& shard = shardOf(id);
-        shard.firstOffset = shard.lastOffset = position.nextOffset - 1;
-        shard.streamTimeMs = position.streamTimeMs;
-        cutFrame(id, shard, out);
+        const Shard& shard = shardOf(id);
+        BoxFrame& frame = out.frames.emplace_back();
+        frame.box = shard.box;
+        FrameHeader& header = frame.frame.header;
+        header.shard = id;
+        header.epoch = shard.epoch;
+        header.firstOffset = header.lastOffset = position.nextOffset - 1;
+        header.eventTimeMs = position.streamTimeMs;
     }
+    out.nanos.resize(shards.size());
     return out;
-}
-
-void BatchCore::add(const RecordView& record, std::uint64_t hash, Cut& out)
-{
-    const bool data = record.kind == RecordKind::kData;
-    const CostTable::Cost cost =
-        data ? costs_.of(recordClassOf(record.type, record.raw.size())) : CostTable::Cost{};
-    const ShardId id = sharder_.shardOf(record, hash, cost.bucket);
-    Shard& shard = shardOf(id);
-    if (shard.packer.count() == 0) {
-        shard.firstOffset = record.offset;
-        begun_.emplace_back(id, &shard);
-    }
-    shard.lastOffset = record.offset;
-    shard.streamTimeMs = record.streamTimeMs;
-    shard.packer.add(record);
-    shard.indexed.offsets.push_back(record.offset);
-    if (data || !record.key.empty()) shard.indexed.keyHashes.push_back(hash);
-    if (data) {
-        ++out.dataRecords;
-        shard.nanos += static_cast<double>(cost.nanos);
-        const std::uint32_t slot = slotOfHash(hash);
-        shard.arrivals.add(record, cost, slots_.add(slot, cost.nanos));
-        if (slot == shard.hotSlot && slot != shard.hotKeySlot) {
-            shard.hotKey = record.key.substr(0, kHottestKeyBytesMax);
-            shard.hotKeySlot = slot;
-        }
-    }
-    if (shard.packer.bytes() >= frameBytes_) cutFrame(id, shard, out);
-}
-
-void BatchCore::cutFrame(ShardId id, Shard& shard, Cut& out) const
-{
-    BoxFrame cut;
-    cut.box = shard.box;
-    FrameHeader& header = cut.frame.header;
-    header.shard = id;
-    header.epoch = shard.epoch;
-    header.firstOffset = shard.firstOffset;
-    header.lastOffset = shard.lastOffset;
-    header.records = shard.packer.count();
-    header.eventTimeMs = shard.streamTimeMs;
-    cut.frame.records = shard.packer.take();
-    // Reserve: the next frame will hold about as many records.
-    IndexedRecords next;
-    next.offsets.reserve(shard.indexed.offsets.size());
-    next.keyHashes.reserve(shard.indexed.keyHashes.size());
-    cut.indexed = std::exchange(shard.indexed, std::move(next));
-    out.frames.push_back(std::move(cut));
-    out.nanos.push_back(std::exchange(shard.nanos, 0));
 }
 
 std::vector<EdgeShardReport> BatchCore::closeTick(Nanos span)
 {
-    slots_.endTick(sharder_.owners());
+    slots_.endTick(routing_.sharder->owners());
     std::vector<EdgeShardReport> reports;
     reports.reserve(shards_.size());
     for (auto& [id, shard] : shards_) {
@@ -151,6 +147,19 @@ std::vector<EdgeShardReport> BatchCore::closeTick(Nanos span)
         reports.push_back(report);
     }
     return reports;
+}
+
+void rewriteAsRows(std::vector<BoxFrame>& frames)
+{
+    RecordPacker packer;
+    for (BoxFrame& frame : frames) {
+        const UnsealedFrame columns = std::exchange(frame.unsealed, {});
+        RecordUnpacker records(columns.records());
+        for (RecordView record; records.next(record);)
+            packer.add(record);
+        FS_CHECK(records.status().ok());
+        frame.frame.records = packer.take();
+    }
 }
 
 void stampFrames(std::vector<BoxFrame>& frames, const BoxCore& boxes, const BatchStamp& stamp)

@@ -1,11 +1,11 @@
 #pragma once
-// BatchCore puts the records of a batch into their shards' frames, and counts what arrives. A key
-// is hashed once here: the hash finds the shard, counts the slot and goes with the frame into the
-// box's index. Pure.
+// BatchCore keeps the tables by which workers cut blocks into frames (block_cutter.h), addresses
+// the finished frames, and counts what arrives. Its work is per frame, not per record. Pure.
 #include "engine/base/ids.h"
 #include "engine/base/time.h"
 #include "engine/box/box_core.h"
 #include "engine/box/box_frame.h"
+#include "engine/edge/block_cutter.h"
 #include "engine/edge/shard_arrivals.h"
 #include "engine/edge/slot_loads.h"
 #include "engine/model/message.h"
@@ -13,7 +13,6 @@
 #include "engine/model/record_cost.h"
 #include "engine/sharding/sharder.h"
 #include "engine/source/parsed_batch.h"
-#include "engine/wire/record_codec.h"
 
 #include <cstdint>
 #include <map>
@@ -39,17 +38,24 @@ public:
     };
 
     // `frameBytes`: a frame is cut when its packed records pass this size.
-    explicit BatchCore(std::uint64_t frameBytes) : frameBytes_(frameBytes) {}
+    explicit BatchCore(std::uint64_t frameBytes);
 
     // Replaces the shard table. Errors as Sharder::assign(); the old table then stays.
     Status assign(const RouteTable& routes);
     // What records cost from now on; nothing before the first table.
-    void price(const std::vector<RecordCost>& costs) { costs_ = CostTable(costs); }
+    void price(const std::vector<RecordCost>& costs)
+    {
+        routing_.costs = std::make_shared<const CostTable>(costs);
+    }
     // The shard is in the reports from now on.
     void know(ShardId shard);
 
-    // REQUIRES: assign() has succeeded.
-    Cut cut(const std::vector<RecordView>& records);
+    // For cutBlock(). REQUIRES: assign() has succeeded.
+    Routing routing(bool timed) const;
+    // False: slots have changed their shard since, and the block must be cut again.
+    bool isCurrent(const CutBlock& block) const { return block.sharder == routing_.sharder; }
+    // Takes the next block, which follows the stream time `beforeMs`. REQUIRES: isCurrent().
+    Cut take(CutBlock block, std::int64_t beforeMs);
     // Frames without records; `position` is that behind the newest record.
     Cut cutTime(const std::vector<ShardId>& shards, const SourcePosition& position);
     // By shard: what arrived in a tick that took `span`, and since the start; the rest is empty.
@@ -61,29 +67,25 @@ private:
         ShardArrivals arrivals;
         BoxId box;
         Epoch epoch;
-        RecordPacker packer;
-        IndexedRecords indexed;  // of the records in it
-        Offset firstOffset = 0;
-        Offset lastOffset = 0;
-        std::int64_t streamTimeMs = kNoTime;  // at lastOffset
-        double nanos = 0;                     // that the records in the packer are expected to cost
         std::uint32_t hotSlot = SlotLoads::kNoSlot;
         std::uint32_t hotKeySlot = SlotLoads::kNoSlot;  // that hotKey is of
         Bytes hotKey;
     };
 
     Shard& shardOf(ShardId id);
-    void add(const RecordView& record, std::uint64_t hash, Cut& out);
-    void cutFrame(ShardId id, Shard& shard, Cut& out) const;
+    void count(const std::vector<SlotSample>& samples);
 
-    std::uint64_t frameBytes_;
-    CostTable costs_;
-    Sharder sharder_;
+    Routing routing_;
+    // What routing_.sharder was made of.
+    RoutingMode mode_ = RoutingMode::kKeyed;
+    std::vector<std::pair<ShardId, std::vector<SlotRange>>> slotsOf_;
     std::map<ShardId, Shard> shards_;
-    std::vector<Shard*> byId_;                       // of shards_, by number: for every record
-    std::vector<std::pair<ShardId, Shard*>> begun_;  // have records in their packer
+    std::vector<Shard*> byId_;  // of shards_, by number: for every frame and sample
     SlotLoads slots_;
 };
+
+// Rewrites the frames in format 2, for a cluster in which not every machine reads format 3.
+void rewriteAsRows(std::vector<BoxFrame>& frames);
 
 // Numbers each shard's frames on behind its newest in `boxes`, and stamps all of them.
 void stampFrames(std::vector<BoxFrame>& frames, const BoxCore& boxes, const BatchStamp& stamp);

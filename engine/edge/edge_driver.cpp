@@ -5,6 +5,7 @@
 #include "engine/edge/box_replica.h"
 #include "engine/edge/box_start.h"
 #include "engine/edge/edge_probe.h"
+#include "engine/edge/ingest.h"
 #include "engine/edge/intake.h"
 #include "engine/edge/replica_link.h"
 #include "engine/model/data_directory.h"
@@ -41,13 +42,14 @@ Status EdgeDriver::start()
     const auto failed = [this](const Error& error) { fail(error); };
     delivery_.emplace(env_, *boxes_, backlog_, failed);
     if (options_.replica) replica_ = std::make_unique<ReplicaLink>(env_, options_, *boxes_, failed);
-    ingest_.emplace(
+    ingest_ = std::make_unique<Ingest>(
         replica_ ? replica_->sourceEnv() : env_, options_, *boxes_, backlog_,
         Ingest::Heard{[this](std::uint64_t byte, const auto& shards) { onDurable(byte, shards); },
                       failed,
                       [this](std::uint64_t byte) {
                           if (intake_) intake_->durable(byte);
-                      }});
+                      },
+                      [this] { sayDrained(); }});
     for (const ShardId shard : started.shards)
         ingest_->know(shard);
     FS_TRY_STATUS(openIntake());
@@ -65,7 +67,8 @@ Status EdgeDriver::openIntake()
 {
     const Result<SourceUri> uri = parseSourceUri(options_.schema.source);
     if (!uri.ok() || uri->kind != SourceKind::kPushed) return {};  // the source says what is wrong
-    intake_ = std::make_unique<Intake>(env_);
+    intake_ = std::make_unique<Intake>(
+        env_, [this](Strand::Task task) { ingest_->betweenReads(std::move(task)); });
     if (replica_) intake_->onLoss([this](const std::string& text) { options_.replica->say(text); });
     return intake_->open();
 }
@@ -83,7 +86,10 @@ Status EdgeDriver::checkLog() const
 
 void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
 {
-    if (from == kEdgeProbe) return env_.network.send("edge", from, message);
+    // An edge whose source hangs in a read is not alive either.
+    if (from == kEdgeProbe)
+        return ingest_->betweenReads(
+            [this, from, message] { env_.network.send("edge", from, message); });
     const Result<EnvelopeHead> head = peekEnvelope(message);
     if (!head.ok() || !maySay(from, "edge", static_cast<WireType>(head->type))) return;
     const Result<Message> decoded = decode(message);

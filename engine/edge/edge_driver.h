@@ -6,7 +6,6 @@
 #include "engine/edge/backlog_core.h"
 #include "engine/edge/delivery.h"
 #include "engine/edge/edge_options.h"
-#include "engine/edge/ingest.h"
 #include "engine/env/env.h"
 #include "engine/model/message.h"
 
@@ -18,6 +17,7 @@
 
 namespace foreshard {
 
+class Ingest;
 class Intake;
 class ReplicaLink;
 
@@ -65,7 +65,7 @@ private:
     BacklogCore backlog_;
     std::unique_ptr<ReplicaLink> replica_;  // from start() on, with a second copy
     std::unique_ptr<Intake> intake_;        // from start() on, when producers push the records
-    std::optional<Ingest> ingest_;          // from start() on
+    std::unique_ptr<Ingest> ingest_;        // from start() on
     std::optional<Delivery> delivery_;      // from start() on
     LogIndex routeVersion_ = 0;
     std::uint64_t tick_ = 0;

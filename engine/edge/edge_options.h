@@ -2,7 +2,6 @@
 // What an edge is told at its start.
 #include "engine/box/box_store.h"
 #include "engine/model/record.h"
-#include "engine/source/source.h"
 
 #include <cstdint>
 #include <functional>
@@ -12,6 +11,9 @@
 namespace foreshard {
 
 class BoxReplica;
+class Source;
+class Workers;
+struct SourceDoors;
 
 // When the source hears that a record is safe, where the boxes have a second copy.
 enum class AckMode {
@@ -30,7 +32,8 @@ struct EdgeOptions {
     std::uint64_t backlogBytesMax = 128ULL
                                     << 20U;  // durable but not yet applied; the source waits beyond
     std::uint64_t lowSpaceBytes = 0;         // the source waits while fewer are free on the disk
-    std::shared_ptr<PartRunner> parser = {};  // may be empty
+    // Makes the workers that parse and cut blocks. Empty: they are tasks of the edge's strand.
+    std::function<std::unique_ptr<Workers>(Env&)> makeWorkers = {};
     // Puts something between the source and the edge; may be empty.
     std::function<std::unique_ptr<Source>(std::unique_ptr<Source>)> wrapSource = {};
     std::shared_ptr<SourceDoors> doors = {};  // may be empty

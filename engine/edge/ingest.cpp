@@ -30,20 +30,18 @@ Ingest::Ingest(Env& env, const EdgeOptions& options, BoxStore& boxes, BacklogCor
       boxes_(boxes),
       backlog_(backlog),
       heard_(std::move(heard)),
-      memory_(env.disk, options.dataDirectory),
       batches_(options.frameBytes),
-      space_(options.lowSpaceBytes)
+      space_(options.lowSpaceBytes),
+      pipeline_(env, options,
+                {[this](BlockPipeline::ReadNews news) { onRead(std::move(news)); },
+                 [this] { appendBlocks(); }})
 {
 }
 
 Status Ingest::open(PushQueue* pushed)
 {
     position_ = boxes_.sourcePosition();
-    FS_TRY_STATUS(memory_.load(boxes_, options_.schema.recordBytesMax));
-    FS_TRY(source_, openSource(options_.schema, env_.disk, position_, options_.ratePerSecond,
-                               &memory_.stored(), options_.finishAtEnd,
-                               {pushed, options_.parser.get(), {}, options_.doors.get()}));
-    if (options_.wrapSource) source_ = options_.wrapSource(std::move(source_));
+    FS_TRY_STATUS(pipeline_.reader().open(boxes_, pushed));
     notes_.begin(options_.schema.source, position_.nextOffset);
     FS_TRY(const Job job, jobOf(options_.schema));
     time_ = StreamTimeCore(job.reachMs(), position_);
@@ -57,7 +55,7 @@ Status Ingest::assign(const RouteTable& routes)
     time_.assign(routes);
     routed_ = true;
     spaceAsked_ = {};  // the last answer may be old
-    pace_.gather = routes.shards.size() >= kManyShards ? kGatherForMany : kGather;
+    reading_.gather = routes.shards.size() >= kManyShards ? kGatherForMany : kGather;
     if (!readScheduled_) readSoon(Nanos{0});
     return {};
 }
@@ -68,6 +66,7 @@ void Ingest::readSoon(Nanos delay)
     auto task = lifetime_.guard([this] {
         readScheduled_ = false;
         goOn();
+        appendBlocks();
     });
     if (delay.count() == 0) {
         env_.strand.post(std::move(task));
@@ -78,8 +77,18 @@ void Ingest::readSoon(Nanos delay)
 
 void Ingest::goOn()
 {
-    const ReadState state{routed_,       halted_,           isOver(),        unwritten_.has_value(),
-                          pace_.keepsUp, batchesInFlight(), backlog_.bytes()};
+    // A sharder that counts keys must see one block after the other.
+    Routing routing = batches_.routing(time_.on());
+    const std::size_t blocks = pipeline_.blocks();
+    const std::size_t blocksMax = routing.sharder->isSequential() ? 1 : pipeline_.workers() + 1;
+    if (pipeline_.reading() || blocks >= blocksMax) return;
+    const ReadState state{routed_,
+                          halted_,
+                          isOver(),
+                          reading_.holds,
+                          reading_.keepsUp,
+                          batchesInFlight() + blocks,
+                          backlog_.bytes() + blocks * options_.batchBytes};
     switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;
@@ -88,9 +97,8 @@ void Ingest::goOn()
         case ReadStep::kWaitForBacklog:
             return readSoon(kIdle);
         case ReadStep::kRead:
-            return readAndWrite();
         case ReadStep::kWrite:
-            return writeUnwritten();
+            return pipeline_.read(std::move(routing));
     }
 }
 
@@ -109,63 +117,63 @@ bool Ingest::spaceIsLow()
     return space_.low();
 }
 
-void Ingest::readAndWrite()
+void Ingest::onRead(BlockPipeline::ReadNews news)
 {
-    if (const Status status = readBatch(); !status.ok()) {
-        const Error& error = status.error();
-        const bool named = error.message.starts_with(options_.schema.source);
-        if (named) return heard_.fail({error.code, "read " + error.message});
-        return heard_.fail(error.during("read " + options_.schema.source));
-    }
-    if (unwritten_) return writeUnwritten();
-    if (!notes_.hasEnded()) readSoon(kIdle);
-}
-
-Status Ingest::readBatch()
-{
-    FS_TRY(Source::Batch batch, source_->read(options_.batchBytes, env_.strand.now()));
-    notes_.ended(batch.end);
-    if (batch.sight) notes_.saw(std::move(*batch.sight));
-    if (source_->continues())
-        notes_.continues(continuationNote(options_.schema.source, position_.byte));
-    if (batch.parsed.records.empty()) {
-        if (batch.end) time_.end();
-        return {};
-    }
-    unwritten_ = std::move(batch);
-    crashPoint("source.taken");
-    return {};
-}
-
-void Ingest::writeUnwritten()
-{
+    reading_.ended = news.last;
+    reading_.holds = !news.heldFor.empty();
+    reading_.openRowLine = news.openRowLine;
+    if (news.sight) notes_.saw(std::move(*news.sight));
+    if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
+    if (reading_.holds) notes_.problem(news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
-    const bool full = unwritten_->after.byte - position_.byte >= options_.batchBytes / 2;
-    pace_.keepsUp = !full;
-    const bool few = !full && unwritten_->parsed.records.size() < kFewRecords;
-    Status status = memory_.take(*unwritten_, position_.byte, *source_);
-    if (!status.ok() && status.error().code == Errc::kNoSpace) {
-        notes_.problem(status.error().message);
-        return readSoon(kSpaceAgain);
-    }
-    if (status.ok()) {
-        Source::Batch batch = std::move(*unwritten_);
-        unwritten_.reset();
-        status = append(std::move(batch));
-    }
-    if (!status.ok()) return heard_.fail(status.error().during("take a batch"));
-    if (!readScheduled_) readSoon(few ? pace_.gather : Nanos{0});
+    const bool full = news.bytes >= options_.batchBytes / 2;
+    if (news.records > 0) reading_.keepsUp = !full;
+    const Nanos pause = reading_.holds                        ? kSpaceAgain
+                        : news.records == 0                   ? kIdle
+                        : !full && news.records < kFewRecords ? reading_.gather
+                                                              : Nanos{0};
+    if (!readScheduled_ && !news.last) readSoon(pause);
+    appendBlocks();
 }
 
-Status Ingest::append(Source::Batch batch)
+void Ingest::appendBlocks()
 {
-    const Offset first = batch.parsed.records.front().offset;
-    time_.take(batch.parsed.records);
-    notes_.taken(batch.parsed);
-    position_ = batch.after;
-    time_.note(position_);
+    while (!halted_ && pipeline_.front() != nullptr && batchesInFlight() < kBatchesInFlightMax) {
+        const CutBlock& cut = pipeline_.front()->cut;
+        if (!cut.frames.empty() && !batches_.isCurrent(cut))
+            return pipeline_.cutAgain(batches_.routing(time_.on()));
+        if (const Status status = append(*pipeline_.take()); !status.ok())
+            return heard_.fail(status.error());
+        if (!readScheduled_) readSoon(Nanos{0});
+    }
+    if (heard_.finished && isOver()) heard_.finished();
+}
+
+Status Ingest::append(BlockPipeline::Block& block)
+{
+    FS_TRY_STATUS(block.status);
+    const Source::Batch& batch = block.batch;
+    const bool hasRecords = !batch.parsed.records.empty();
+    const std::int64_t beforeMs = time_.nowMs();
+    if (hasRecords) {
+        time_.take(block.cut.times.latestMs, block.cut.times.streamMs);
+        notes_.taken(batch.parsed);
+        position_ = batch.after;
+        time_.note(position_);
+    }
+    notes_.ended(batch.end);
     if (batch.end) time_.end();
-    return append(batches_.cut(batch.parsed.records), batch.due, first);
+    if (!hasRecords) return {};
+    BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
+    if (options_.mayWriteColumns && !options_.mayWriteColumns()) rewriteAsRows(cut.frames);
+    return append(std::move(cut), batch.due, batch.parsed.records.firstOffset)
+        .during("take a batch");
+}
+
+bool Ingest::finished() const
+{
+    if (pipeline_.reading() || pipeline_.blocks() > 0 || reading_.holds) return false;
+    return stopped_ || (notes_.hasEnded() && time_.settled());
 }
 
 void Ingest::bringTime()
@@ -214,7 +222,7 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
     if (!status.ok()) return heard_.fail(status.error().during("make a batch durable"));
     crashPoint("batch.durable");
     notes_.durable(batch.records, batch.after);
-    if (!options_.acknowledgesEarly()) source_->durable(batch.after);
+    if (!options_.acknowledgesEarly()) acknowledge(batch.after);
     heard_.durable(batch.after.byte, batch.shards);
     crashPoint("batch.delivered");
     if (!readScheduled_) readSoon(Nanos{0});
@@ -223,9 +231,14 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
 void Ingest::onDisk(const SourcePosition& after)
 {
     if (halted_) return;  // it will never reach the second copy
-    source_->durable(after);
+    acknowledge(after);
     heard_.onDisk(after.byte);
     if (!readScheduled_) readSoon(Nanos{0});
+}
+
+void Ingest::acknowledge(const SourcePosition& after)
+{
+    pipeline_.betweenReads([this, after] { pipeline_.reader().durable(after); });
 }
 
 std::uint64_t Ingest::batchesInFlight() const
@@ -236,14 +249,14 @@ std::uint64_t Ingest::batchesInFlight() const
 
 void Ingest::tick(Instant now)
 {
-    if (!unwritten_) static_cast<void>(spaceIsLow());  // else writing it reports the problem
-    notes_.openRow(source_->openRowLine(), now);
+    if (!reading_.holds) static_cast<void>(spaceIsLow());  // else writing it reports the problem
+    notes_.openRow(reading_.openRowLine, now);
     if (finished()) rememberSource();
 }
 
 void Ingest::rememberSource()
 {
-    const Status status = memory_.save();
+    const Status status = pipeline_.reader().save();
     // Not vital: without the saved fingerprint the next start compares less.
     if (status.ok() || status.error().code == Errc::kNoSpace) return;
     heard_.fail(status.error().during("remember the source"));

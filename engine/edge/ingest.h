@@ -1,15 +1,15 @@
 #pragma once
-// Ingest reads the source, puts its records into their shards' frames and makes batches of frames
-// durable in the buffer boxes. It waits while the disk has no room, or too much is durable and not
-// applied, and remembers what it took of the source. Reading begins with the first table of shards.
-// Lives on the edge's strand.
+// Ingest has workers read the source and cut its blocks into frames, numbers the frames in stream
+// order and makes batches of them durable in the buffer boxes. It waits while the disk has no room,
+// or too much is durable and not applied. Reading begins with the first table of shards. Lives on
+// the edge's strand.
 #include "engine/base/result.h"
 #include "engine/box/box_store.h"
 #include "engine/edge/backlog_core.h"
 #include "engine/edge/batch_core.h"
+#include "engine/edge/block_pipeline.h"
 #include "engine/edge/edge_options.h"
 #include "engine/edge/read_gate.h"
-#include "engine/edge/source_memory.h"
 #include "engine/edge/source_notes.h"
 #include "engine/edge/space_watch.h"
 #include "engine/edge/stream_time_core.h"
@@ -32,6 +32,7 @@ public:
         std::function<void(const Error&)> fail;  // the edge cannot go on
         // With EdgeOptions::acknowledgesEarly(), before `durable`: the disk has it up to this byte.
         std::function<void(std::uint64_t)> onDisk = {};
+        std::function<void()> finished = {};  // finished() may have become true
     };
 
     // All of them outlive it.
@@ -55,22 +56,24 @@ public:
 
     // The source has ended or reading was stopped, and all that was read is handed to the boxes.
     // At its end, no window is open either.
-    bool finished() const { return isOver() && !unwritten_ && (stopped_ || time_.settled()); }
+    bool finished() const;
+    // See BlockPipeline.
+    void betweenReads(Strand::Task task) { pipeline_.betweenReads(std::move(task)); }
     void heard(const Applied& applied) { time_.heard(applied); }
     const SourceSnapshot& report() const { return notes_.report(); }
     // By shard: what arrived in a tick that took `span`.
     std::vector<EdgeShardReport> closeTick(Nanos span) { return batches_.closeTick(span); }
 
 private:
-    bool isOver() const { return stopped_ || notes_.hasEnded(); }
+    bool isOver() const { return stopped_ || reading_.ended; }
     void readSoon(Nanos delay);
     void goOn();
     // True when the disk has no room for more input; says so in the report.
     bool spaceIsLow();
-    void readAndWrite();
-    Status readBatch();
-    void writeUnwritten();
-    Status append(Source::Batch batch);
+    void onRead(BlockPipeline::ReadNews news);
+    // Hands the finished blocks to the boxes, in order.
+    void appendBlocks();
+    Status append(BlockPipeline::Block& block);
     Status append(BatchCore::Cut cut, const SourceTiming& due, Offset first);
     // Sends frames of time to the shards that wait for them, again and again.
     void bringTime();
@@ -82,14 +85,18 @@ private:
     };
     void onDurable(const Status& status, const Appended& batch);
     void onDisk(const SourcePosition& after);
+    void acknowledge(const SourcePosition& after);
     // Those that reading waits for.
     std::uint64_t batchesInFlight() const;
     // What was taken of the source, for a later run to compare.
     void rememberSource();
 
-    struct Pace {
+    struct Reading {
         Nanos gather{0};       // from a batch of few records to the next read
         bool keepsUp = false;  // see ReadState
+        bool holds = false;    // see SourceReader::Read::heldFor
+        bool ended = false;    // the last block was read
+        std::uint64_t openRowLine = 0;
     };
 
     Env& env_;
@@ -98,20 +105,18 @@ private:
     BacklogCore& backlog_;
     Heard heard_;
     Lifetime lifetime_;
-    SourceMemory memory_;
-    std::unique_ptr<Source> source_;
     BatchCore batches_;
     StreamTimeCore time_;
     SpaceWatch space_;
     SourceNotes notes_;
-    SourcePosition position_;                 // behind the newest batch handed to the boxes
-    std::optional<Source::Batch> unwritten_;  // read, and not yet handed to the boxes
+    SourcePosition position_;  // after the newest batch handed to the boxes
     Instant spaceAsked_;
-    Pace pace_;
+    Reading reading_;
     bool routed_ = false;
     bool readScheduled_ = false;
     bool stopped_ = false;
     bool halted_ = false;
+    BlockPipeline pipeline_;
 };
 
 }  // namespace foreshard

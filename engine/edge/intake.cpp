@@ -23,7 +23,8 @@ void Intake::onMessage(const std::string& from, const Bytes& message)
     if (head.ok() && !maySay(from, kSourceDoor, static_cast<WireType>(head->type))) return;
     Result<Message> decoded = decode(message);
     if (auto* const chunk = decoded.ok() ? std::get_if<Produce>(&*decoded) : nullptr)
-        return onChunk(from, std::move(*chunk));
+        return gate_(
+            [this, from, one = std::move(*chunk)]() mutable { onChunk(from, std::move(one)); });
     say(from, {0, 0,
                Error{Errc::kInvalid,
                      "the message is no chunk: its head, length or checksum does not hold: see the "
@@ -63,8 +64,10 @@ void Intake::onChunk(const std::string& from, Produce chunk)
 
 void Intake::durable(std::uint64_t byte)
 {
-    for (const PushQueue::Receipt& receipt : queue_.durable(byte, env_.strand.now()))
-        say(receipt.to, receipt.produced);
+    gate_([this, byte] {
+        for (const PushQueue::Receipt& receipt : queue_.durable(byte, env_.strand.now()))
+            say(receipt.to, receipt.produced);
+    });
 }
 
 void Intake::say(const std::string& to, const Produced& produced)

@@ -14,7 +14,10 @@ namespace foreshard {
 
 class Intake {
 public:
-    explicit Intake(Env& env) : env_(env) {}
+    // Runs a task when no worker reads from the queue.
+    using Gate = std::function<void(Strand::Task)>;
+
+    Intake(Env& env, Gate gate) : env_(env), gate_(std::move(gate)) {}
     ~Intake();
     Intake(const Intake&) = delete;
     Intake& operator=(const Intake&) = delete;
@@ -32,6 +35,7 @@ private:
     void say(const std::string& to, const Produced& produced);
 
     Env& env_;
+    Gate gate_;
     PushQueue queue_;
     std::function<void(const std::string&)> sayLoss_;
 };

@@ -13,7 +13,7 @@ enum class ReadStep : std::uint8_t {
     kWaitForSpace,    // the disk has no room for more input
     kWaitForBacklog,  // too much is durable and not applied
     kRead,
-    kWrite,  // a batch that was read is still to be handed to the boxes
+    kWrite,  // a batch that was read is held back, and is to be taken again
 };
 
 struct ReadState {

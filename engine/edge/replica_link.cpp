@@ -6,18 +6,24 @@
 namespace foreshard {
 namespace {
 
-// Notes the files that a source saves.
+// Notes the files that a source saves. The source is read on workers, so `saved` is changed by a
+// task of `strand`, which runs before the block that was being read is appended.
 class NotingDisk final : public Disk {
 public:
-    NotingDisk(Disk& disk, std::vector<SourceAid>& saved) : disk_(disk), saved_(saved) {}
+    NotingDisk(Disk& disk, Strand& strand, std::vector<SourceAid>& saved)
+        : disk_(disk), strand_(strand), saved_(saved)
+    {
+    }
 
     Status writeWhole(const std::string& path, BytesView data) override
     {
         FS_TRY_STATUS(disk_.writeWhole(path, data));
         const std::string name = path.substr(path.rfind('/') + 1);
         if (!SourceAid::isOne(name)) return {};
-        std::erase_if(saved_, [&name](const SourceAid& file) { return file.name == name; });
-        saved_.push_back({name, Bytes(data)});
+        strand_.post(lifetime_.guard([this, aid = SourceAid{name, Bytes(data)}] {
+            std::erase_if(saved_, [&aid](const SourceAid& file) { return file.name == aid.name; });
+            saved_.push_back(aid);
+        }));
         return {};
     }
     Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override
@@ -51,7 +57,9 @@ public:
 
 private:
     Disk& disk_;
+    Strand& strand_;
     std::vector<SourceAid>& saved_;
+    Lifetime lifetime_;
 };
 
 }  // namespace
@@ -61,7 +69,7 @@ ReplicaLink::ReplicaLink(Env& env, const EdgeOptions& options, BoxStore& boxes,
     : options_(options),
       boxes_(boxes),
       fail_(std::move(fail)),
-      sourceDisk_(std::make_unique<NotingDisk>(env.disk, saved_)),
+      sourceDisk_(std::make_unique<NotingDisk>(env.disk, env.strand, saved_)),
       sourceEnv_{env.strand, *sourceDisk_, env.network, env.random}
 {
 }

@@ -14,6 +14,7 @@ ShardTick ShardArrivals::closeTick(Nanos span)
     tick.records = std::accumulate(std::begin(tick.types), std::end(tick.types), 0U);
     tick.bytes = std::accumulate(std::begin(tick.typeBytes), std::end(tick.typeBytes), 0U);
     records_ += tick.records;
+    topSlot_ = std::min(topSlot_, tick.records);
     if (tick.records > 0)
         tick.topKeyShare = static_cast<Ppm>(std::uint64_t{topSlot_} * kOneNode / tick.records);
     if (span.count() > 0)

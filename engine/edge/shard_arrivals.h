@@ -3,9 +3,8 @@
 // Pure.
 #include "engine/base/ids.h"
 #include "engine/base/time.h"
+#include "engine/edge/block_cutter.h"
 #include "engine/model/load.h"
-#include "engine/model/record.h"
-#include "engine/model/record_cost.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -16,15 +15,17 @@ class ShardArrivals {
 public:
     explicit ShardArrivals(ShardId shard) { tick_.shard = shard; }
 
-    // `ofItsSlot`: how many records of the record's slot came in this tick, with this one.
-    // REQUIRES: a data record.
-    void add(const RecordView& record, CostTable::Cost cost, std::uint32_t ofItsSlot)
+    void add(const FrameLoad& load)
     {
-        ++tick_.types[cost.bucket];
-        tick_.typeBytes[cost.bucket] += static_cast<std::uint32_t>(record.raw.size());
-        workNanos_ += static_cast<double>(cost.nanos);
-        topSlot_ = std::max(topSlot_, ofItsSlot);
+        for (std::size_t bucket = 0; bucket < std::size(load.records); ++bucket) {
+            tick_.types[bucket] += load.records[bucket];
+            tick_.typeBytes[bucket] += load.bytes[bucket];
+        }
+        workNanos_ += load.nanos;
     }
+    // One of its slots has had about so many records in this tick.
+    void noteSlot(std::uint32_t records) { topSlot_ = std::max(topSlot_, records); }
+
     // Ends a tick that took `span`.
     ShardTick closeTick(Nanos span);
     // In the ticks that have ended.

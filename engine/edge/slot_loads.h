@@ -11,16 +11,19 @@ namespace foreshard {
 
 class SlotLoads {
 public:
-    // Gives how many records of the slot came in this tick, with this one. REQUIRES: a slot.
-    std::uint32_t add(std::uint32_t slot, float nanos)
+    // Adds `records` that cost `nanos` each. Returns how many of the slot came in this tick, with
+    // these. REQUIRES: a slot, and a record at least.
+    std::uint32_t add(std::uint32_t slot, float nanos, std::uint32_t records = 1)
     {
         Tick& tick = tick_[slot];
         if (tick.records == 0) touched_.push_back(slot);
-        tick.nanos += nanos;
-        return ++tick.records;
+        tick.nanos += nanos * static_cast<float>(records);
+        return tick.records += records;
     }
+
     // add() is soon called for it.
     void prefetch(std::uint32_t slot) const { __builtin_prefetch(&tick_[slot], 1); }
+
     // `owners`: by slot, or empty.
     void endTick(const std::vector<ShardId>& owners);
     // The shard's slots from this one on have half of its load, as near as whole slots allow; 0:

@@ -2,7 +2,7 @@
 // SourceMemory keeps, in a data directory, what is known of the source in front of the position
 // that the boxes have: `source.prefix` of a pipe, `source.fingerprint` of both (FORMAT.md). It
 // may know more than became durable in the boxes, or, after a kill, less; it is saved ever more
-// rarely as it grows. On the edge's strand.
+// rarely as it grows. For one thread at a time.
 #include "engine/box/box_store.h"
 #include "engine/env/env.h"
 #include "engine/model/data_directory.h"

@@ -2,6 +2,7 @@
 
 #include "engine/model/more_values.h"
 #include "engine/source/readable.h"
+#include "engine/source/row_scan.h"
 
 #include <algorithm>
 #include <utility>
@@ -17,7 +18,7 @@ constexpr std::uint64_t kRecordsWithoutField = 10'000;  // then it will not come
 void addSample(std::vector<RejectSample>& samples, const ParsedBatch& parsed, std::size_t i)
 {
     constexpr std::size_t kSampleBytes = 240;
-    const RecordView& record = parsed.records[i];
+    const RecordView record = parsed.records[i];
     const auto same = [&record](const RejectSample& one) { return one.reason == record.reason; };
     const auto first = std::find_if(samples.begin(), samples.end(), same);
     if (first != samples.end())
@@ -31,6 +32,7 @@ void addSample(std::vector<RejectSample>& samples, const ParsedBatch& parsed, st
 void SourceNotes::begin(const std::string& uri, Offset nextOffset)
 {
     report_.uri = uri;
+    report_.instructionSet = rowScanners().front().instructionSet;
     report_.nextOffset = report_.startOffset = nextOffset;
 }
 
@@ -77,6 +79,7 @@ void SourceNotes::taken(const ParsedBatch& parsed)
     records_ += parsed.records.size();
     absentField_ = parsed.absentField;
     sayAbsent();
+    report_.slowRows += parsed.slowRows;
     report_.recordsRejected += parsed.rejected;
     report_.rejectedLines += parsed.rejectedLines;
     report_.recordsFiltered += parsed.filtered;
@@ -89,7 +92,7 @@ void SourceNotes::taken(const ParsedBatch& parsed)
         report_.rejectsByReason[reason] += parsed.byReason[reason];
     std::array<std::uint64_t, kRejectReasonCount> seen{};
     for (std::size_t i = 0; i < parsed.records.size(); ++i) {
-        const RejectReason reason = parsed.records[i].reason;
+        const RejectReason reason = parsed.records.reasons[i];
         if (!isFault(reason)) continue;
         const auto r = static_cast<std::size_t>(reason);
         if (++seen[r] == 1 || seen[r] == parsed.byReason[r])

@@ -36,17 +36,10 @@ void StreamTimeCore::assign(const RouteTable& routes)
     }
 }
 
-void StreamTimeCore::take(std::vector<RecordView>& records)
+void StreamTimeCore::take(std::int64_t latestMs, std::int64_t streamMs)
 {
-    if (!on()) return;
-    for (RecordView& record : records) {
-        const bool data = record.kind == RecordKind::kData;
-        if (data) latestMs_ = std::max(latestMs_, record.eventTimeMs);
-        // By a blank line a source lets go of a time that it has held back.
-        if (data || record.reason == RejectReason::kBlankLine)
-            nowMs_ = std::max(nowMs_, record.streamTimeMs);
-        record.streamTimeMs = nowMs_;
-    }
+    latestMs_ = std::max(latestMs_, latestMs);
+    nowMs_ = std::max(nowMs_, streamMs);
 }
 
 void StreamTimeCore::end()

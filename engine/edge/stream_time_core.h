@@ -23,8 +23,8 @@ public:
     bool on() const { return reachMs_ > 0; }
     std::int64_t nowMs() const { return nowMs_; }
     void assign(const RouteTable& routes);
-    // Gives the records their stream times.
-    void take(std::vector<RecordView>& records);
+    // The next block has these times (block_cutter.h).
+    void take(std::int64_t latestMs, std::int64_t streamMs);
     // The source has ended: time goes on until everything is closed.
     void end();
     void note(SourcePosition& position) const;

@@ -19,7 +19,7 @@ std::shared_ptr<const ColumnProgram> sharedProgram(const Statement& statement)
 
 BytesView storeText(BytesView text, ByteArena& arena)
 {
-    return text.empty() ? kEmptyText : arena.store(text);
+    return text.empty() ? kZeroLengthText : arena.store(text);
 }
 
 // Expression::holds() as 1 or 0, or unknown.

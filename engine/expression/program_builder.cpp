@@ -78,7 +78,8 @@ ColumnProgram::Register ProgramBuilder::registerOf(const Operand& operand)
 Operand ProgramBuilder::text(BytesView text)
 {
     if (text.size() > Scratch::kBytes) return unsupported();
-    return Operand::of(SqlValue::ofText(text.empty() ? kEmptyText : program_.texts.store(text)));
+    return Operand::of(
+        SqlValue::ofText(text.empty() ? kZeroLengthText : program_.texts.store(text)));
 }
 
 Operand ProgramBuilder::field(const Statement::Parameter& parameter)

@@ -11,9 +11,18 @@ namespace foreshard {
 using TextColumn = std::vector<BytesView>;
 
 inline constexpr BytesView kNullText = {};
-inline constexpr BytesView kEmptyText = "";  // has an address, so it is not NULL
+// NOLINTNEXTLINE(readability-redundant-string-init)
+inline constexpr BytesView kZeroLengthText = "";  // has an address, so it is not NULL
 
 constexpr bool isNull(BytesView text) { return text.data() == nullptr; }
+
+// Whether `part` is a view into the bytes of `whole`.
+inline bool liesWithin(BytesView part, BytesView whole)
+{
+    const std::uintptr_t at = reinterpret_cast<std::uintptr_t>(part.data())
+                              - reinterpret_cast<std::uintptr_t>(whole.data());
+    return at < whole.size() && part.size() <= whole.size() - at;
+}
 
 // Each step works on the kFast rows only and leaves the others as they are.
 enum class RowPath : std::uint8_t {

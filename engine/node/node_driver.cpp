@@ -4,6 +4,7 @@
 #include "engine/base/mutant.h"
 #include "engine/base/overloaded.h"
 #include "engine/model/addresses.h"
+#include "engine/operator/keyed_state.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/senders.h"
@@ -46,11 +47,24 @@ Status NodeDriver::start()
 {
     FS_TRY(store_, CheckpointStore::open(env_, options_.dataDirectory, options_.node));
     context_.emplace(NodeContext{
-        env_, options_.node, options_.incarnation, options_.dataDirectory, options_.operatorSpec,
-        *options_.keyed, options_.windowBytes, options_.watch, *store_, latency_, outputLatency_,
-        clock_, costs_, [this](const char* to, const Message& message) { say(to, message); },
+        env_,
+        options_.node,
+        options_.incarnation,
+        options_.dataDirectory,
+        options_.operatorSpec,
+        *options_.keyed,
+        options_.windowBytes,
+        options_.watch,
+        *store_,
+        latency_,
+        outputLatency_,
+        clock_,
+        costs_,
+        applier_,
+        [this](const char* to, const Message& message) { say(to, message); },
         [this](const Error& error) { fail(error); },
-        [this](std::function<void()> piece) { packLater(std::move(piece)); }, options_.outputs,
+        [this](std::function<void()> piece) { packLater(std::move(piece)); },
+        options_.outputs,
         options_.piecesOfBytes,
         NodeKin{[this](const auto& child, const auto& first, const Pieces& state) {
                     beginBirth(child, first, state);
@@ -91,7 +105,7 @@ void NodeDriver::onMessage(const std::string& from, SharedBytes message)
     const Result<EnvelopeHead> head = peekEnvelope(message);
     if (!head.ok()) return;  // damaged or foreign: a sender repeats what is not answered
     if (!maySay(from, address_, static_cast<WireType>(head->type))) return;
-    if (head->type == static_cast<std::uint16_t>(WireType::kFrame)) {
+    if (isFrameType(head->type)) {
         inbox_.push_back(std::move(message));
         if (inbox_.size() == 1) env_.strand.post(lifetime_.guard([this] { applyNextFrame(); }));
         return;

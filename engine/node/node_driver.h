@@ -71,6 +71,7 @@ private:
     LatencyHistogram outputLatency_;
     WorkClock clock_;
     CostMeter costs_;
+    FrameApplier applier_{options_.operatorSpec, costs_};
     std::unique_ptr<CheckpointStore> store_;
     std::optional<NodeContext> context_;
     std::map<ShardId, std::unique_ptr<ShardRunner>> shards_;

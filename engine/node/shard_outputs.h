@@ -7,7 +7,7 @@
 #include "engine/env/env.h"
 #include "engine/model/message.h"
 #include "engine/node/output_core.h"
-#include "engine/operator/keyed_state.h"
+#include "engine/operator/row_taker.h"
 #include "engine/wire/output_codec.h"
 
 #include <deque>

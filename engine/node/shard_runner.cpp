@@ -2,7 +2,7 @@
 
 #include "engine/base/crash_point.h"
 #include "engine/base/mutant.h"
-#include "engine/operator/records_ahead.h"
+#include "engine/operator/keyed_state.h"
 
 #include <algorithm>
 #include <utility>
@@ -42,6 +42,8 @@ ShardRunner::ShardRunner(NodeContext& context, Assign assign)
     setSeam();
     outputs_.setMute(assigned_.follows);
 }
+
+ShardRunner::~ShardRunner() = default;
 
 void ShardRunner::setSeam()
 {
@@ -450,29 +452,13 @@ void ShardRunner::onQuarantined(const Quarantined& quarantined)
 
 bool ShardRunner::tryRecords(const SharedFrame& frame)
 {
-    RecordsAhead records(frame.records, state_->table());
-    Nanos cost{0};
-    std::uint64_t data = 0;
-    state_->beginFrame();
-    guard_.begin(frame.header);
-    context_.costs.begin();
-    outputs_.begin();
-    const RecordsAhead::Item* item = records.next();
-    for (std::uint32_t index = 0; item != nullptr; item = records.next(), ++index) {
-        const RecordView& record = item->record;
-        if (record.kind != RecordKind::kData || guard_.skips(record.offset)) continue;
-        const auto apply = [&] { state_->apply(record, item->hash, outputs_.rows()); };
-        if (!guard_.run(record, index, apply)) return false;
-        context_.costs.add(record);
-        cost += context_.operatorSpec.declaredCost(record);
-        ++data;
-    }
-    // The envelope's checksum held, so a record that does not parse was packed wrongly here.
-    FS_CHECK(records.status().ok());
+    const auto done = context_.applier.apply(frame, {*state_, guard_, outputs_});
+    if (!done) return false;
     passTime(frame.header);
-    recordsApplied_ += data;
-    if (core_.state() == ShardState::kReplaying) replayed_ += data;
-    if (cost.count() > 0) context_.env.strand.spend(cost, context_.operatorSpec.workBusy);
+    recordsApplied_ += done->records;
+    if (core_.state() == ShardState::kReplaying) replayed_ += done->records;
+    if (done->declaredCost.count() > 0)
+        context_.env.strand.spend(done->declaredCost, context_.operatorSpec.workBusy);
     return true;
 }
 

@@ -7,12 +7,13 @@
 #include "engine/model/frame.h"
 #include "engine/model/message.h"
 #include "engine/model/operator_spec.h"
+#include "engine/node/frame_applier.h"
 #include "engine/node/shard_core.h"
 #include "engine/node/shard_outputs.h"
 #include "engine/node/shard_seam.h"
 #include "engine/node/work_clock.h"
 #include "engine/operator/cost_meter.h"
-#include "engine/operator/keyed_state.h"
+#include "engine/operator/keyed_operator.h"
 #include "engine/operator/operator_guard.h"
 
 #include <functional>
@@ -39,6 +40,7 @@ struct NodeContext {
     LatencyHistogram& outputLatency;  // and to when the sink had their outputs
     WorkClock& clock;
     CostMeter& costs;
+    FrameApplier& applier;
     std::function<void(const char* to, const Message&)> send;
     std::function<void(const Error&)> fail;  // the node cannot go on
     // Does it behind the next frame, and behind what others have asked for.
@@ -62,6 +64,7 @@ RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const K
 class ShardRunner {
 public:
     ShardRunner(NodeContext& context, Assign assign);
+    ~ShardRunner();
 
     // Begins with what the checkpoints of the Assign message lead to. REQUIRES: it has no failure.
     // After an error the runner is of no use. Nothing else may be called before, but onInterval()

@@ -1,5 +1,7 @@
 #include "engine/node/shard_seam.h"
 
+#include "engine/operator/keyed_state.h"
+
 #include <algorithm>
 #include <utility>
 

@@ -8,7 +8,6 @@
 #include "engine/checkpoint/checkpoint_store.h"
 #include "engine/env/env.h"
 #include "engine/model/message.h"
-#include "engine/operator/keyed_state.h"
 
 #include <functional>
 #include <optional>
@@ -16,6 +15,8 @@
 #include <vector>
 
 namespace foreshard {
+
+class KeyedState;
 
 // What a shard at a seam has to do with others on its node.
 struct NodeKin {

@@ -1,8 +1,8 @@
 #include "engine/operator/aggregate_operator.h"
 
 #include "engine/model/key_hash.h"
-#include "engine/model/more_values.h"
 #include "engine/operator/distinct_sketch.h"
+#include "engine/operator/keyed_frame.h"
 #include "engine/operator/quantile_sketch.h"
 #include "engine/operator/sections.h"
 
@@ -15,16 +15,6 @@ namespace foreshard {
 namespace {
 
 constexpr double kNone = std::numeric_limits<double>::quiet_NaN();
-constexpr std::size_t kWord = sizeof(double);
-
-void addOne(char* at) { storeNumber(at, loadNumber<std::uint64_t>(at) + 1); }
-
-// The extreme of the two; `best` is a NaN while there is none.
-double better(AggregateFunction function, double best, double value)
-{
-    const bool keeps = function == AggregateFunction::kMin ? best <= value : best >= value;
-    return keeps ? best : value;
-}
 
 // a * b exactly, as far as a double's exponents reach (T. J. Dekker, 1971).
 void addProduct(ExactSum& sum, double a, double b)
@@ -112,16 +102,7 @@ AggregateOperator::AggregateOperator(const AggregateList& list) : numbers_(list.
 
 void AggregateOperator::apply(const KeyState& state, const RecordView& record, Emitter* out) const
 {
-    for (const Part& part : parts_) {
-        if (part.call.function == AggregateFunction::kCount) {
-            addOne(state.fixed() + part.at);
-        } else if (!takesText(part.call.function)) {
-            const double number = numberOf(record, part.call.field);
-            if (!std::isnan(number)) applyNumber(state, part, number);
-        } else if (const auto text = textIn(record.moreValues, numbers_, part.call.field)) {
-            applyText(state, part, record.offset, *text);
-        }
-    }
+    add(state, ViewRecord(record));
     if (out == nullptr) return;
     std::vector<Cell> row;
     result(state.view(), row);
@@ -130,28 +111,13 @@ void AggregateOperator::apply(const KeyState& state, const RecordView& record, E
 
 void AggregateOperator::applyNumber(const KeyState& state, const Part& part, double number) const
 {
-    char* const at = state.fixed() + part.at;
-    switch (part.call.function) {
-        case AggregateFunction::kMin:
-        case AggregateFunction::kMax:
-            storeNumber(at, better(part.call.function, loadNumber<double>(at), number));
-            return;
-        case AggregateFunction::kStddev: {
-            const double square = number * number;
-            const SumPlace squares{part.at + 3 * kWord, part.section + 1};
-            addTo(state, squares, square);
-            if (std::isfinite(square)) addTo(state, squares, std::fma(number, number, -square));
-            [[fallthrough]];
-        }
-        case AggregateFunction::kSum:
-        case AggregateFunction::kAvg:
-            addOne(at);
-            addTo(state, {part.at + kWord, part.section}, number);
-            return;
-        default:
-            break;
+    if (part.call.function == AggregateFunction::kStddev) {
+        const double square = number * number;
+        sumOf(part, 1).add(state, square);
+        if (std::isfinite(square)) sumOf(part, 1).add(state, std::fma(number, number, -square));
+        addOne(state.fixed() + part.at);
+        return sumOf(part).add(state, number);
     }
-    // kQuantile
     const BytesView section = sectionOf(state.rest(), part.section);
     if (!section.empty()) {
         char* const there = sectionToWrite(state.restToWrite(), part.section);
@@ -183,53 +149,6 @@ void AggregateOperator::applyText(const KeyState& state, const Part& part, Offse
     setSection(state.restToWrite(), sections_, part.section, next);
 }
 
-void AggregateOperator::addTo(const KeyState& state, SumPlace place, double value) const
-{
-    char* const at = state.fixed() + place.at;
-    auto high = loadNumber<double>(at);
-    auto low = loadNumber<double>(at + kWord);
-    if (ExactSum::addShort(high, low, value)) {
-        storeNumber(at, high);
-        storeNumber(at + kWord, low);
-        return;
-    }
-    ExactSum sum = sumAt(state.view(), place);
-    sum.add(value);
-    setSum(state, place, sum);
-}
-
-ExactSum AggregateOperator::sumAt(const KeyStateView& state, SumPlace place)
-{
-    const auto value = loadNumber<double>(state.fixed + place.at);
-    const auto low = loadNumber<double>(state.fixed + place.at + kWord);
-    if (std::isnan(low)) {
-        const Result<ExactSum> wide = ExactSum::unpack(value, sectionOf(state.rest, place.section));
-        FS_CHECK(wide.ok());
-        return *wide;
-    }
-    ExactSum sum(value);
-    sum.add(low);
-    return sum;
-}
-
-void AggregateOperator::setSum(const KeyState& state, SumPlace place, const ExactSum& sum) const
-{
-    const Bytes rest = sum.packRest();
-    const bool wide = rest.size() == ExactSum::kWideBytes;
-    storeNumber(state.fixed() + place.at, sum.value());
-    storeNumber(state.fixed() + place.at + kWord, wide ? kNone : sum.rest());
-    if (wide || !state.rest().empty())
-        setSection(state.restToWrite(), sections_, place.section, wide ? BytesView(rest) : "");
-}
-
-void AggregateOperator::mergeSum(const KeyState& state, const KeyStateView& other,
-                                 SumPlace place) const
-{
-    ExactSum sum = sumAt(state.view(), place);
-    sum.add(sumAt(other, place));
-    setSum(state, place, sum);
-}
-
 void AggregateOperator::merge(const KeyState& state, const KeyStateView& other) const
 {
     for (const Part& part : parts_) {
@@ -238,11 +157,11 @@ void AggregateOperator::merge(const KeyState& state, const KeyStateView& other) 
         const BytesView section = sectionOf(other.rest, part.section);
         switch (part.call.function) {
             case AggregateFunction::kStddev:
-                mergeSum(state, other, {part.at + 3 * kWord, part.section + 1});
+                sumOf(part, 1).merge(state, other);
                 [[fallthrough]];
             case AggregateFunction::kSum:
             case AggregateFunction::kAvg:
-                mergeSum(state, other, {part.at + kWord, part.section});
+                sumOf(part).merge(state, other);
                 [[fallthrough]];
             case AggregateFunction::kCount:
                 storeNumber(at, loadNumber<std::uint64_t>(at) + loadNumber<std::uint64_t>(theirs));
@@ -273,29 +192,25 @@ void AggregateOperator::merge(const KeyState& state, const KeyStateView& other) 
     }
 }
 
-Cell AggregateOperator::cellOf(const KeyStateView& state, const Part& part)
+Cell AggregateOperator::cellOf(const KeyStateView& state, const Part& part) const
 {
     const char* const at = state.fixed + part.at;
     const BytesView section = sectionOf(state.rest, part.section);
     const auto count = [at] { return loadNumber<std::uint64_t>(at); };
-    const SumPlace place{part.at + kWord, part.section};
     switch (part.call.function) {
         case AggregateFunction::kCount:
             return count();
-        case AggregateFunction::kSum: {
+        case AggregateFunction::kSum:
             if (count() == 0) return {};
-            // The low part alone says whether the high one is all.
-            return Number{loadNumber<double>(at + kWord), loadNumber<double>(at + 2 * kWord) != 0};
-        }
+            return sumOf(part).value(state);
         case AggregateFunction::kAvg:
             if (count() == 0) return {};
-            return Number{loadNumber<double>(at + kWord) / static_cast<double>(count()), true};
-        case AggregateFunction::kStddev: {
+            return Number{sumOf(part).value(state).value / static_cast<double>(count()), true};
+        case AggregateFunction::kStddev:
             if (count() < 2) return {};
-            const ExactSum squares = sumAt(state, {part.at + 3 * kWord, part.section + 1});
-            return Number{deviation(sumAt(state, place), squares, static_cast<double>(count())),
+            return Number{deviation(sumOf(part).doubles(state), sumOf(part, 1).doubles(state),
+                                    static_cast<double>(count())),
                           true};
-        }
         case AggregateFunction::kMin:
         case AggregateFunction::kMax: {
             const auto best = loadNumber<double>(at);
@@ -327,15 +242,6 @@ void AggregateOperator::appendResult(const KeyStateView& state, std::vector<Cell
         row.push_back(cellOf(state, part));
 }
 
-Status AggregateOperator::checkSum(const KeyStateView& state, SumPlace place)
-{
-    if (!std::isnan(loadNumber<double>(state.fixed + place.at + kWord))) return {};
-    const auto value = loadNumber<double>(state.fixed + place.at);
-    FS_TRY(const ExactSum sum, ExactSum::unpack(value, sectionOf(state.rest, place.section)));
-    static_cast<void>(sum);
-    return {};
-}
-
 Status AggregateOperator::check(const KeyStateView& state) const
 {
     const Error damaged{Errc::kCorrupt, "packed state has an entry that no records lead to"};
@@ -344,11 +250,11 @@ Status AggregateOperator::check(const KeyStateView& state) const
         const BytesView section = sectionOf(state.rest, part.section);
         switch (part.call.function) {
             case AggregateFunction::kStddev:
-                FS_TRY_STATUS(checkSum(state, {part.at + 3 * kWord, part.section + 1}));
+                FS_TRY_STATUS(sumOf(part, 1).check(state));
                 [[fallthrough]];
             case AggregateFunction::kSum:
             case AggregateFunction::kAvg:
-                FS_TRY_STATUS(checkSum(state, {part.at + kWord, part.section}));
+                FS_TRY_STATUS(sumOf(part).check(state));
                 break;
             case AggregateFunction::kFirst:
             case AggregateFunction::kLast:

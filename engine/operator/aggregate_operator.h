@@ -3,8 +3,8 @@
 // text, and sketches. All but first and last do not depend on the order of the records, and none on
 // the number of shards. Pure.
 #include "engine/model/aggregates.h"
-#include "engine/operator/exact_sum.h"
 #include "engine/operator/keyed_operator.h"
+#include "engine/operator/stored_sum.h"
 
 #include <cstddef>
 #include <memory>
@@ -20,6 +20,15 @@ public:
     const std::vector<std::string>& columns() const override { return columns_; }
     BytesView initial() const override { return initial_; }
     void apply(const KeyState& state, const RecordView& record, Emitter* out) const override;
+    bool takesFrames() const override { return true; }
+    void applyFrame(KeyedFrame& frame, Emitter* out) const override;
+    // apply() without a row, for either Record of keyed_frame.h.
+    template <class Record>
+    void add(const KeyState& state, const Record& record) const
+    {
+        for (const Part& part : parts_)
+            addTo(state, part, record);
+    }
     void merge(const KeyState& state, const KeyStateView& other) const override;
     void result(const KeyStateView& state, std::vector<Cell>& row) const override;
     void appendResult(const KeyStateView& state, std::vector<Cell>& row) const;
@@ -32,20 +41,49 @@ private:
         std::size_t at = 0;       // of its first byte in the fixed part
         std::size_t section = 0;  // the first of those it has in the rest
     };
-    // Two doubles in the fixed part; what they cannot hold stands in a section.
-    struct SumPlace {
-        std::size_t at = 0;
-        std::size_t section = 0;
-    };
 
+    template <class Record>
+    void addTo(const KeyState& state, const Part& part, const Record& record) const
+    {
+        char* const at = state.fixed() + part.at;
+        const AggregateFunction function = part.call.function;
+        if (takesText(function)) {
+            if (const auto text = record.text(numbers_, part.call.field))
+                applyText(state, part, record.offset(), *text);
+            return;
+        }
+        if (function == AggregateFunction::kCount) return addOne(at);
+        const double number = record.number(part.call.field);
+        if (std::isnan(number)) return;
+        if (function == AggregateFunction::kMin || function == AggregateFunction::kMax)
+            return storeNumber(at, better(function, loadNumber<double>(at), number));
+        if (function != AggregateFunction::kSum && function != AggregateFunction::kAvg)
+            return applyNumber(state, part, number);
+        addOne(at);
+        const std::optional<Decimal> decimal = record.decimal(part.call.field);
+        if (!decimal) return sumOf(part).add(state, number);
+        if (!sumOf(part).addInPlace(state.fixed(), billionthsOf(*decimal)))
+            sumOf(part).add(state, billionthsOf(*decimal));
+    }
+    static void addOne(char* at) { storeNumber(at, loadNumber<std::uint64_t>(at) + 1); }
+    // The extreme of the two; `best` is a NaN while there is none.
+    static double better(AggregateFunction function, double best, double value)
+    {
+        const bool keeps = function == AggregateFunction::kMin ? best <= value : best >= value;
+        return keeps ? best : value;
+    }
+    // The sum of the values; with `index` 1 that of their squares.
+    StoredSum sumOf(const Part& part, std::size_t index = 0) const
+    {
+        return StoredSum(
+            {part.at + (1 + 2 * index) * sizeof(double), part.section + index, sections_});
+    }
+
+    void applyColumns(KeyedFrame& frame) const;
+    // Of stddev and quantile.
     void applyNumber(const KeyState& state, const Part& part, double number) const;
     void applyText(const KeyState& state, const Part& part, Offset offset, BytesView text) const;
-    void addTo(const KeyState& state, SumPlace place, double value) const;
-    static ExactSum sumAt(const KeyStateView& state, SumPlace place);
-    void setSum(const KeyState& state, SumPlace place, const ExactSum& sum) const;
-    void mergeSum(const KeyState& state, const KeyStateView& other, SumPlace place) const;
-    static Status checkSum(const KeyStateView& state, SumPlace place);
-    static Cell cellOf(const KeyStateView& state, const Part& part);
+    Cell cellOf(const KeyStateView& state, const Part& part) const;
 
     std::vector<Part> parts_;
     std::vector<std::string> columns_;

@@ -27,15 +27,15 @@ void CostMeter::begin()
     records_ = 0;
 }
 
-void CostMeter::add(const RecordView& record)
+void CostMeter::add(RecordClass recordClass, std::uint32_t records)
 {
-    const RecordClass recordClass = recordClassOf(record.type, record.raw.size());
     if (recordClass != lastClass_) {
         lastIndex_ = indexOf(recordClass);
         lastClass_ = recordClass;
     }
-    if (counts_[lastIndex_]++ == 0) present_.push_back(static_cast<std::uint8_t>(lastIndex_));
-    ++records_;
+    if (counts_[lastIndex_] == 0) present_.push_back(static_cast<std::uint8_t>(lastIndex_));
+    counts_[lastIndex_] += records;
+    records_ += records;
 }
 
 std::size_t CostMeter::indexOf(RecordClass recordClass)

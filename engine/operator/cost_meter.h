@@ -17,7 +17,7 @@ class CostMeter {
 public:
     // Of a frame, or of another try of it.
     void begin();
-    void add(const RecordView& record);
+    void add(RecordClass recordClass, std::uint32_t records);
     // The frame's records are applied and have taken `cost`.
     void end(Nanos cost);
 

@@ -80,7 +80,7 @@ KeyEntry* KeyTable::find(BytesView key, std::uint64_t hash) const
     for (std::size_t at = tag & mask; slots_[at].entry != kFree; at = (at + 1) & mask) {
         if (slots_[at].tag != tag) continue;
         KeyEntry* const entry = entryOf(slots_[at].entry);
-        if (entry->key() == key) return entry;
+        if (entry->hasKey(key)) return entry;
     }
     return nullptr;
 }
@@ -164,6 +164,28 @@ void KeyTable::fetchEntry(std::uint64_t hash) const
     const auto* const entry = reinterpret_cast<const char*>(entryOf(slots_[at].entry));
     __builtin_prefetch(entry, 1);
     __builtin_prefetch(entry + kCacheLine, 1);
+}
+
+void KeyTable::findCandidates(std::span<const std::uint64_t> hashes,
+                              std::span<const std::uint32_t> rows,
+                              std::span<KeyEntry*> entries) const
+{
+    if (slots_.empty()) return std::fill(entries.begin(), entries.end(), nullptr);
+    const std::size_t mask = slots_.size() - 1;
+    const Slot* const slots = slots_.data();
+    for (const std::uint32_t row : rows)
+        __builtin_prefetch(&slots[tagOf(hashes[row]) & mask]);
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        const std::uint32_t tag = tagOf(hashes[rows[i]]);
+        std::size_t at = tag & mask;
+        while (slots[at].tag != tag && slots[at].entry != kFree)
+            at = (at + 1) & mask;
+        entries[i] = nullptr;
+        if (slots[at].entry == kFree) continue;
+        entries[i] = entryOf(slots[at].entry);
+        __builtin_prefetch(entries[i], 1);
+        __builtin_prefetch(reinterpret_cast<const char*>(entries[i]) + kCacheLine, 1);
+    }
 }
 
 KeyTable::Place KeyTable::end() const

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -26,6 +27,21 @@ struct KeyEntry {
     std::uint32_t changedIn : 29 = 0;  // number of the pack that is to hold its newest change
 
     BytesView key() const { return {reinterpret_cast<const char*>(this + 1), keyLength}; }
+    // As key() == other, without a call for short keys.
+    bool hasKey(BytesView other) const
+    {
+        const std::size_t length = other.size();
+        if (length != keyLength) return false;
+        const auto differ = [this, other]<class Word>(Word, std::size_t at) {
+            return loadNumber<Word>(key().data() + at) ^ loadNumber<Word>(other.data() + at);
+        };
+        if (length > 16 || length == 0) return key() == other;
+        if (length >= 8)
+            return (differ(std::uint64_t{}, 0) | differ(std::uint64_t{}, length - 8)) == 0;
+        if (length >= 4)
+            return (differ(std::uint32_t{}, 0) | differ(std::uint32_t{}, length - 4)) == 0;
+        return (differ(char{}, 0) | differ(char{}, length / 2) | differ(char{}, length - 1)) == 0;
+    }
     const char* fixed() const { return key().data() + (keyLength + 7U) / 8 * 8; }
     char* fixed() { return const_cast<char*>(std::as_const(*this).fixed()); }
     KeyStateView state() const { return {fixed(), rest ? BytesView(*rest) : BytesView{}}; }
@@ -62,6 +78,11 @@ public:
     // arrive, the entry.
     void fetchPlace(std::uint64_t hash) const;
     void fetchEntry(std::uint64_t hash) const;
+
+    // For each of `rows`, the first entry that may have the key of hashes[row], or null; it begins
+    // to fetch them.
+    void findCandidates(std::span<const std::uint64_t> hashes, std::span<const std::uint32_t> rows,
+                        std::span<KeyEntry*> entries) const;
 
     // Behind the newest entry.
     Place end() const;

@@ -70,6 +70,8 @@ private:
     std::size_t begin_ = 0;
 };
 
+struct KeyedFrame;
+
 class KeyedOperator {
 public:
     static constexpr std::int64_t kNever = kNeverMs;
@@ -85,6 +87,10 @@ public:
     // on this record; nothing of its frame is then applied.
     virtual void apply(const KeyState& state, const RecordView& record, Emitter* out) const = 0;
 
+    // All data records of a frame, with the same effect as catchUp() and apply() for each. Only for
+    // operators that cannot fail on a record; asked only where takesFrames().
+    virtual bool takesFrames() const { return false; }
+    virtual void applyFrame(KeyedFrame&, Emitter*) const { FS_CHECK(false); }
     // The stream time at which the key wants onTime(), as its state says.
     virtual std::int64_t wakeAt(const KeyStateView&) const { return kNever; }
     // Called with wakeAt() once the stream time has come there: soon, and in any case before the

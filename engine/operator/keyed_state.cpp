@@ -1,5 +1,6 @@
 #include "engine/operator/keyed_state.h"
 
+#include "engine/operator/key_emitter.h"
 #include "engine/wire/little_endian.h"
 
 #include <algorithm>
@@ -17,6 +18,7 @@ namespace {
 constexpr std::size_t kHeadBytes = 2 * sizeof(std::uint32_t);
 // What an entry has room for. A full pack forgets all numbers, long before one comes again.
 constexpr std::uint32_t kPackNumberMax = (1U << 29U) - 1;
+constexpr std::size_t kUndoBytesKept = 1U << 20U;  // between two frames
 
 void appendEntry(Bytes& out, BytesView key, BytesView fixed, BytesView rest)
 {
@@ -64,39 +66,6 @@ KeyFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared)
         return !own(key) || gone(key);
     };
 }
-
-// Says to which key and record the rows of one call belong.
-class KeyedState::KeyEmitter final : public Emitter {
-public:
-    KeyEmitter(KeyedState& state, RowTaker* rows, Offset offset, BytesView key)
-        : state_(state), rows_(rows), offset_(offset), key_(key)
-    {
-    }
-    void emit(const std::vector<Cell>& row) override
-    {
-        constexpr std::size_t kCellBytes = 9;
-        // The final row will say it all.
-        if (early_ && state_.rowBytes_ > kRowBytesMax / 2) return;
-        state_.rowBytes_ += key_.size() + (row.size() + 2) * kCellBytes;
-        for (const Cell& cell : row)
-            if (const auto* text = std::get_if<BytesView>(&cell)) state_.rowBytes_ += text->size();
-        rows_->take(offset_, key_, row);
-    }
-    void put(const RowMark& mark, const std::vector<Cell>& row) override
-    {
-        early_ = mark.kind == RowKind::kEarly;
-        state_.final_.put(key_, mark, row);
-    }
-    bool listens() const override { return rows_ != nullptr; }
-    Emitter* orNull() { return rows_ == nullptr && state_.open_.empty() ? nullptr : this; }
-
-private:
-    KeyedState& state_;
-    RowTaker* rows_;
-    Offset offset_;
-    BytesView key_;
-    bool early_ = false;  // the row that was put last
-};
 
 KeyedState::KeyedState(const KeyedOperator& keyed)
     : operator_(keyed),
@@ -154,7 +123,8 @@ void KeyedState::beginFrame()
         erase(entry);
     }
     undo_.clear();
-    undoFixed_.clear();
+    undoBytes_.clear();
+    if (undoBytes_.capacity() > kUndoBytesKept) undoBytes_.shrink_to_fit();
     final_.beginFrame();
     rowBytes_ = 0;
 }
@@ -162,39 +132,57 @@ void KeyedState::beginFrame()
 void KeyedState::touch(Entry& entry, bool added)
 {
     if (entry.touched) return;
+    entry.touched = 1;
+    remember(entry, added);
+}
+
+void KeyedState::remember(Entry& entry, bool added)
+{
+    const bool marked = entry.changedIn != packNumber_;
+    if (marked) markChanged(entry);
+    const BytesView rest = entry.state().rest;
+    undo_.push_back({&entry, rest.size(), added, marked});
+    undoBytes_.append(entry.fixed(), fixedBytes_).append(rest);
+}
+
+void KeyedState::markChanged(Entry& entry)
+{
     if (packing_ && packing_->lacks(entry)) {
         pack(packing_->out, entry, fixedBytes_, side_);
         cutOff(packing_->out, packing_->parts);
     }
-    entry.touched = 1;
-    const bool marked = entry.changedIn != packNumber_;
-    undo_.push_back(
-        {&entry, entry.rest ? std::make_unique<Bytes>(*entry.rest) : nullptr, added, marked});
-    undoFixed_.append(entry.fixed(), fixedBytes_);
-    if (marked) changed_.push_back(&entry);
+    changed_.push_back(&entry);
     entry.changedIn = packNumber_ & kPackNumberMax;
+}
+
+std::int64_t KeyedState::beginChange(const Entry& entry)
+{
+    const KeyStateView state = entry.state();
+    keyBytes_ -= state.rest.size();
+    if (!open_.empty()) operator_.measure(state, false, open_);
+    return operator_.wakeAt(state);
+}
+
+void KeyedState::endChange(Entry& entry, std::int64_t wakeBefore, std::optional<std::uint64_t> hash)
+{
+    const KeyStateView state = entry.state();
+    keyBytes_ += state.rest.size();
+    if (!open_.empty()) operator_.measure(state, true, open_);
+    const std::int64_t wake = operator_.wakeAt(state);
+    if (wake != wakeBefore && wake != kNeverMs)
+        timers_.add(entry, wake, hash ? *hash : keyHash(entry.key()));
 }
 
 template <class Change>
 void KeyedState::changeState(Entry& entry, Change&& change)
 {
-    const std::int64_t before = operator_.wakeAt(entry.state());
-    keyBytes_ -= entry.state().rest.size();
-    if (!open_.empty()) operator_.measure(entry.state(), false, open_);
     // Also when the operator fails half-way: what it has changed is taken back from there.
     struct Keep {
         KeyedState& all;
         Entry& entry;
         std::int64_t before;
-        ~Keep() noexcept(false)
-        {
-            const KeyStateView state = entry.state();
-            all.keyBytes_ += state.rest.size();
-            if (!all.open_.empty()) all.operator_.measure(state, true, all.open_);
-            const std::int64_t after = all.operator_.wakeAt(state);
-            if (after != before && after != kNeverMs) all.timers_.add(entry, after);
-        }
-    } const keep{*this, entry, before};
+        ~Keep() noexcept(false) { all.endChange(entry, before, std::nullopt); }
+    } const keep{*this, entry, beginChange(entry)};
     change(KeyState(entry.fixed(), entry.rest));
 }
 
@@ -244,17 +232,19 @@ void KeyedState::takeBack()
         Undo& last = undo_.back();
         Entry& entry = *last.entry;
         if (last.marked) changed_.pop_back();
-        const std::size_t at = (undo_.size() - 1) * fixedBytes_;
+        const std::size_t at = undoBytes_.size() - fixedBytes_ - last.restBytes;
         changeState(entry, [&](const KeyState&) {
-            std::memcpy(entry.fixed(), undoFixed_.data() + at, fixedBytes_);
-            entry.rest = std::move(last.rest);
+            std::memcpy(entry.fixed(), undoBytes_.data() + at, fixedBytes_);
+            entry.rest = last.restBytes == 0
+                             ? nullptr
+                             : std::make_unique<Bytes>(undoBytes_, at + fixedBytes_);
         });
+        undoBytes_.resize(at);
         entry.touched = 0;
         if (last.marked) entry.changedIn = 0;
         if (last.added) erase(entry);
     }
     final_.takeBack();
-    undoFixed_.clear();
 }
 
 void KeyedState::beginPack(Pack what)

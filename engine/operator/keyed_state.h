@@ -11,6 +11,7 @@
 #include "engine/operator/final_rows.h"
 #include "engine/operator/key_table.h"
 #include "engine/operator/keyed_operator.h"
+#include "engine/operator/row_taker.h"
 #include "engine/operator/timer_queue.h"
 
 #include <cstdint>
@@ -22,12 +23,7 @@
 
 namespace foreshard {
 
-// Takes the rows of many keys.
-class RowTaker {
-public:
-    virtual ~RowTaker() = default;
-    virtual void take(Offset offset, BytesView key, const std::vector<Cell>& row) = 0;
-};
+class RecordColumns;
 
 // Which keys are wanted.
 using KeyFilter = std::function<bool(BytesView key)>;
@@ -60,6 +56,24 @@ public:
     {
         apply(record, keyHash(record.key), rows);
     }
+    // Memory for applyFrame(), which may serve many states.
+    struct FrameScratch {
+        struct Touched {
+            KeyEntry* entry = nullptr;
+            std::uint64_t hash = 0;
+            bool added = false;
+            std::int64_t wakeMs = 0;  // before the frame
+        };
+        std::vector<std::uint32_t> rows;  // afterwards: the data records
+        std::vector<std::uint64_t> hashes;
+        std::vector<KeyEntry*> entries;
+        std::vector<Touched> touched;
+    };
+    // As apply() for each data record. A plain aggregate keeps no undo here, so its frame cannot be
+    // taken back. False: the frame comes near the limits above and was taken back; apply() then
+    // finds the record that passes them, if any. REQUIRES: keyed().takesFrames(), and nothing was
+    // applied since beginFrame().
+    bool applyFrame(const RecordColumns& records, FrameScratch& scratch, RowTaker* rows);
     // Where apply() will look for the key; asked ahead of need, memory is fetched meanwhile.
     const KeyTable& table() const { return table_; }
     // The stream time has come to `timeMs`: calls the keys that wait for it in the order of
@@ -117,10 +131,10 @@ public:
 
 private:
     using Entry = KeyEntry;
-    // Its fixed part stands in undoFixed_, at the same place.
+    // Its fixed part and its rest are in undoBytes_, in the same order.
     struct Undo {
         Entry* entry = nullptr;
-        std::unique_ptr<Bytes> rest;
+        std::size_t restBytes = 0;
         bool added = false;
         bool marked = false;  // as changed
     };
@@ -156,6 +170,12 @@ private:
     void erase(Entry& entry);
     // The entry is about to change. `added`: for this.
     void touch(Entry& entry, bool added);
+    void remember(Entry& entry, bool added);  // for takeBack()
+    void markChanged(Entry& entry);           // for the next pack
+    void findEntries(const RecordColumns& records, FrameScratch& scratch);
+    // Around a change of the entry's state; the first returns what the key waits for.
+    std::int64_t beginChange(const Entry& entry);
+    void endChange(Entry& entry, std::int64_t wakeBefore, std::optional<std::uint64_t> hash);
     // Calls `change` with the entry's state, and then keeps timers and figures true to it.
     template <class Change>
     void changeState(Entry& entry, Change&& change);
@@ -171,7 +191,7 @@ private:
     std::unique_ptr<Packing> packing_;
     std::unique_ptr<Cutting> cutting_;
     std::vector<Undo> undo_;  // as long as the frame
-    Bytes undoFixed_;
+    Bytes undoBytes_;
     TimerQueue timers_;
     FinalRows final_;
     std::vector<OperatorFigures> open_;  // of the keys, by member of an OperatorSet

@@ -27,6 +27,14 @@ public:
     // In the dead-letter log: not to be given to the operator.
     bool skips(Offset offset) const { return !dead_.empty() && dead_.contains(offset); }
     void skip(Offset offset) { dead_.insert(offset); }
+    // Whether the frame's records must pass run() one by one.
+    bool watches(const FrameHeader& frame) const
+    {
+        const auto dead = dead_.lower_bound(frame.firstOffset);
+        const auto suspect = suspects_.lower_bound(frame.firstOffset);
+        return !spec_.poison.empty() || (dead != dead_.end() && *dead <= frame.lastOffset)
+               || (suspect != suspects_.end() && suspect->first <= frame.lastOffset);
+    }
     bool knowsAll(const std::vector<RecordPlace>& dead) const
     {
         return std::all_of(dead.begin(), dead.end(),

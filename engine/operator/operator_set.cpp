@@ -4,6 +4,7 @@
 #include "engine/model/plain_text.h"
 #include "engine/operator/aggregate_operator.h"
 #include "engine/operator/item_operator.h"
+#include "engine/operator/keyed_frame.h"
 #include "engine/operator/operator_layout.h"
 #include "engine/operator/sections.h"
 #include "engine/operator/user_operator.h"
@@ -57,8 +58,8 @@ Status checkColumns(const OperatorPlan& plan, const KeyedOperator& keyed, const 
 class OperatorSet::MemberEmitter final : public Emitter {
 public:
     MemberEmitter(const OperatorSet& set, std::size_t member, Emitter* out,
-                  const RecordView* record)
-        : set_(set), member_(member), out_(out), record_(record)
+                  const RecordView* record, const KeyedFrame* frame = nullptr)
+        : set_(set), member_(member), out_(out), record_(record), frame_(frame)
     {
     }
     void emit(const std::vector<Cell>& row) override { put({}, row); }
@@ -71,7 +72,9 @@ public:
         const bool several = set_.members_.size() > 1;
         if (several) wide.front() = BytesView(set_.job_.operators[member_].name);
         if (set_.timed_) wide[several ? 1 : 0] = BytesView(nameOf(mark.kind));
-        if (mark.kind == RowKind::kLate) wide.back() = lineOf(*record_);
+        if (mark.kind == RowKind::kLate)
+            wide.back() = frame_ != nullptr ? frame_->records.line(frame_->rows[frame_->current])
+                                            : lineOf(*record_);
         for (std::size_t i = 0; i < row.size(); ++i)
             wide[set_.members_[member_].places.at(i)] = row[i];
         out_->emit(wide);
@@ -84,6 +87,7 @@ private:
     std::size_t member_;
     Emitter* out_;
     const RecordView* record_;
+    const KeyedFrame* frame_;  // in place of record_
 };
 
 OperatorSet::OperatorSet(Job job, std::vector<std::unique_ptr<KeyedOperator>> operators)
@@ -135,6 +139,28 @@ void OperatorSet::apply(const KeyState& state, const RecordView& record, Emitter
     for (std::size_t i = 0; i < members_.size(); ++i) {
         MemberEmitter rows(*this, i, out, &record);
         change(state, i, [&](const KeyState& own) { member(i).apply(own, record, rows.orNull()); });
+    }
+}
+
+bool OperatorSet::takesFrames() const
+{
+    return std::ranges::all_of(members_,
+                               [](const Member& one) { return one.keyed->takesFrames(); });
+}
+
+void OperatorSet::applyFrame(KeyedFrame& frame, Emitter* out) const
+{
+    if (members_.size() == 1) {
+        MemberEmitter rows(*this, 0, out, nullptr, &frame);
+        return member(0).applyFrame(frame, rows.orNull());
+    }
+    // The rows of several operators are ordered by record.
+    Bytes moreValues;
+    for (frame.current = 0; frame.current < frame.size(); ++frame.current) {
+        const RecordView record = frame.records.row(frame.rows[frame.current], moreValues);
+        const KeyState state = frame.state(frame.current);
+        catchUp(*this, state, record.streamTimeMs, out);
+        apply(state, record, out);
     }
 }
 

@@ -24,6 +24,8 @@ public:
     const std::vector<std::string>& columns() const override { return columns_; }
     BytesView initial() const override { return initial_; }
     void apply(const KeyState& state, const RecordView& record, Emitter* out) const override;
+    bool takesFrames() const override;
+    void applyFrame(KeyedFrame& frame, Emitter* out) const override;
     std::int64_t wakeAt(const KeyStateView& state) const override;
     void onTime(const KeyState& state, std::int64_t ms, Emitter* out) const override;
     bool isSpent(const KeyStateView& state) const override;

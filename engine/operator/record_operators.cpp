@@ -1,6 +1,6 @@
 // The operators that put out records, not aggregates: join, dedup, and the top list of each key.
-#include "engine/model/more_values.h"
 #include "engine/operator/item_operator.h"
+#include "engine/operator/keyed_frame.h"
 #include "engine/wire/output_codec.h"
 
 #include <algorithm>
@@ -21,18 +21,20 @@ protected:
             if (field.source == source) columns_.push_back(field.column);
     }
     // What is put out of a record.
-    void select(const RecordView& record, std::size_t source, std::vector<Cell>& row) const
+    template <class Record>
+    void select(const Record& record, std::size_t source, std::vector<Cell>& row) const
     {
         for (const SelectedField& field : plan_.selected) {
             if (field.source != source) continue;
             const std::optional<BytesView> text =
                 field.text == SelectedField::kWholeRecord
-                    ? lineOf(record)
-                    : textIn(record.moreValues, plan_.aggregates.numbers.size(), field.text);
+                    ? record.line()
+                    : record.text(plan_.aggregates.numbers.size(), field.text);
             row.push_back(text ? Cell(*text) : Cell{});
         }
     }
-    Bytes packSelected(const RecordView& record, std::size_t source) const
+    template <class Record>
+    Bytes packSelected(const Record& record, std::size_t source) const
     {
         std::vector<Cell> cells;
         select(record, source, cells);
@@ -48,9 +50,10 @@ protected:
                && std::ssize(cells)
                       == std::count_if(plan_.selected.begin(), plan_.selected.end(), own);
     }
-    bool isLate(const RecordView& record) const
+    template <class Record>
+    bool isLate(const Record& record) const
     {
-        return record.eventTimeMs < record.streamTimeMs - plan_.latenessMs;
+        return record.eventTimeMs() < record.streamTimeMs() - plan_.latenessMs;
     }
     // From a record's time to when no other can come that is near enough to it.
     std::int64_t stay() const { return plan_.spanMs + plan_.latenessMs + 1; }
@@ -69,20 +72,21 @@ protected:
 
 // A list for each source; the body of an item says whether it has had a partner. A pair is put out
 // with the later of its records (a symmetric join: Wilschut and Apers, 1991).
-class Join final : public RecordOperator {
+class Join final : public FrameOperator<Join, RecordOperator> {
 public:
     Join(const OperatorPlan& plan, const std::vector<std::string>& sources)
-        : RecordOperator(plan, {8, 2, 1})
+        : FrameOperator(plan, ItemLayout{8, 2, 1})
     {
         addColumns(sources[0] + ".event_time", 0);
         addColumns(sources[1] + ".event_time", 1);
     }
 
-    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    template <class Record>
+    void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
         if (isLate(record)) return out->put({RowKind::kLate}, {});
-        const std::int64_t time = record.eventTimeMs;
-        const std::size_t side = record.source == 0 ? 0 : 1;
+        const std::int64_t time = record.eventTimeMs();
+        const std::size_t side = record.source() == 0 ? 0 : 1;
         SortedItems own(layout_, state, side);
         const std::size_t at = own.from(time + 1);
         own.insert(at, time);
@@ -97,7 +101,7 @@ public:
             if (side == 0) append(own, at, row);
             append(others, i, row);
             if (side == 1) append(own, at, row);
-            putFinal(out, record.streamTimeMs, row);
+            putFinal(out, record.streamTimeMs(), row);
         }
     }
 
@@ -127,17 +131,18 @@ private:
 };
 
 // The items are the times of the records that have passed.
-class Dedup final : public RecordOperator {
+class Dedup final : public FrameOperator<Dedup, RecordOperator> {
 public:
-    explicit Dedup(const OperatorPlan& plan) : RecordOperator(plan, {8, 1, 0})
+    explicit Dedup(const OperatorPlan& plan) : FrameOperator(plan, ItemLayout{8, 1, 0})
     {
         addColumns("event_time", 0);
     }
 
-    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    template <class Record>
+    void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
         if (isLate(record)) return out->put({RowKind::kLate}, {});
-        const std::int64_t time = record.eventTimeMs;
+        const std::int64_t time = record.eventTimeMs();
         SortedItems passed(layout_, state);
         const std::size_t i = passed.from(time - plan_.spanMs + 1);
         if (i < passed.size() && passed.order(i) < time + plan_.spanMs)
@@ -146,7 +151,7 @@ public:
         bringForward(state, kWake, time + stay());
         std::vector<Cell> row = {EventTime{time}};
         select(record, 0, row);
-        putFinal(out, record.streamTimeMs, row);
+        putFinal(out, record.streamTimeMs(), row);
     }
     void onTime(const KeyState& state, std::int64_t ms, Emitter*) const override
     {
@@ -158,17 +163,18 @@ private:
 };
 
 // The items are the best records, the best first; of equal ones the earlier.
-class TopRecords final : public RecordOperator {
+class TopRecords final : public FrameOperator<TopRecords, RecordOperator> {
 public:
-    explicit TopRecords(const OperatorPlan& plan) : RecordOperator(plan, {8, 1, 0})
+    explicit TopRecords(const OperatorPlan& plan) : FrameOperator(plan, ItemLayout{8, 1, 0})
     {
         columns_ = {"rank"};
         addColumns(plan.by, 0);
     }
 
-    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    template <class Record>
+    void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
-        const double value = numberOf(record, plan_.numbers.front());
+        const double value = record.number(plan_.numbers.front());
         if (std::isnan(value)) return;
         const std::int64_t order = ~sortable(std::bit_cast<std::int64_t>(value + 0.0));
         SortedItems best(layout_, state);

@@ -15,9 +15,9 @@ constexpr auto kLater = [](const TimerQueue::Timer& a, const TimerQueue::Timer& 
 
 }  // namespace
 
-void TimerQueue::add(KeyEntry& entry, std::int64_t ms)
+void TimerQueue::add(KeyEntry& entry, std::int64_t ms, std::uint64_t hash)
 {
-    heap_.push_back({ms, keyHash(entry.key()), &entry});
+    heap_.push_back({ms, hash, &entry});
     std::push_heap(heap_.begin(), heap_.end(), kLater);
 }
 

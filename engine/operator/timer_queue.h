@@ -22,8 +22,8 @@ public:
     // Borrows the operator.
     explicit TimerQueue(const KeyedOperator& keyed) : operator_(keyed) {}
 
-    // The key has come to wait for this time.
-    void add(KeyEntry& entry, std::int64_t ms);
+    // The key, whose keyHash() is given, has come to wait for this time.
+    void add(KeyEntry& entry, std::int64_t ms, std::uint64_t hash);
     // The earliest one; null: no key waits. Valid until the next call.
     const Timer* next();
     void removeIf(const std::function<bool(BytesView key)>& leaves);

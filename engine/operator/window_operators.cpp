@@ -1,6 +1,7 @@
 // Tumbling, sliding and session windows over event time, with any aggregates inside.
 #include "engine/operator/aggregate_operator.h"
 #include "engine/operator/item_operator.h"
+#include "engine/operator/keyed_frame.h"
 
 #include <algorithm>
 
@@ -51,13 +52,14 @@ protected:
         if (rest) panes.setBytes(i, *rest);
     }
     // The record counts for item i, which then ends at `end`.
-    void add(const KeyState& state, std::size_t i, std::int64_t end, const RecordView& record) const
+    template <class Record>
+    void add(const KeyState& state, std::size_t i, std::int64_t end, const Record& record) const
     {
         SortedItems panes(layout_, state);
         mark(panes, i, end, true);
-        change(panes, i, [&](const KeyState& own) { inner_.apply(own, record, nullptr); });
+        change(panes, i, [&](const KeyState& own) { inner_.add(own, record); });
         if (plan_.earlyMs == 0) return;
-        bringForward(state, kEarly, floorTo(record.streamTimeMs, plan_.earlyMs) + plan_.earlyMs);
+        bringForward(state, kEarly, floorTo(record.streamTimeMs(), plan_.earlyMs) + plan_.earlyMs);
         bringForward(state, kWake, timeOf(state.view(), kEarly));
     }
     std::vector<Cell> rowOf(std::int64_t start, std::int64_t end,
@@ -98,15 +100,16 @@ protected:
 // A record goes into one pane, however many windows it is in; a window is merged from its panes
 // when it closes (Li et al., "No pane, no gain", 2005). Time is cut wherever a window begins or
 // ends (Krishnamurthy et al., "On-the-fly sharing for streamed aggregation", 2006).
-class Windows final : public PaneOperator {
+class Windows final : public FrameOperator<Windows, PaneOperator> {
 public:
-    explicit Windows(const OperatorPlan& plan) : PaneOperator(plan, 3) {}
+    explicit Windows(const OperatorPlan& plan) : FrameOperator(plan, 3U) {}
 
-    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    template <class Record>
+    void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
-        const std::int64_t watermark = record.streamTimeMs - plan_.latenessMs;
-        const std::int64_t last = floorTo(record.eventTimeMs, plan_.everyMs);
-        std::int64_t first = plan_.everyMs == plan_.spanMs ? last : firstWith(record.eventTimeMs);
+        const std::int64_t watermark = record.streamTimeMs() - plan_.latenessMs;
+        const std::int64_t last = floorTo(record.eventTimeMs(), plan_.everyMs);
+        std::int64_t first = plan_.everyMs == plan_.spanMs ? last : firstWith(record.eventTimeMs());
         const std::int64_t start = std::max(last, first - plan_.everyMs + plan_.spanMs);
         if (first + plan_.spanMs <= watermark) {
             out->put({RowKind::kLate}, {});
@@ -182,14 +185,15 @@ private:
 
 // Records that are at most `gap` apart are one session, which ends `gap` behind the last of them
 // (Akidau et al., "The Dataflow Model", 2015). No record that is in time touches a closed one.
-class Sessions final : public PaneOperator {
+class Sessions final : public FrameOperator<Sessions, PaneOperator> {
 public:
-    explicit Sessions(const OperatorPlan& plan) : PaneOperator(plan, 2) {}
+    explicit Sessions(const OperatorPlan& plan) : FrameOperator(plan, 2U) {}
 
-    void apply(const KeyState& state, const RecordView& record, Emitter* out) const override
+    template <class Record>
+    void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
-        const std::int64_t time = record.eventTimeMs;
-        if (time < record.streamTimeMs - plan_.latenessMs) return out->put({RowKind::kLate}, {});
+        const std::int64_t time = record.eventTimeMs();
+        if (time < record.streamTimeMs() - plan_.latenessMs) return out->put({RowKind::kLate}, {});
         SortedItems sessions(layout_, state);
         std::int64_t end = time + plan_.spanMs;
         std::size_t i = sessions.from(time + 1);

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::uint32_t kHotPerMille = 20;
 constexpr std::uint32_t kHotCountMin = 64;  // fewer sightings say nothing about a share
+constexpr std::uint32_t kGroupSlots = 32;
 
 Error tableError(const std::string& cause)
 {
@@ -21,7 +22,7 @@ Error tableError(const std::string& cause)
 
 struct SlotTable {
     std::vector<ShardId> owners;
-    std::map<std::uint32_t, SharedSlot> shared;
+    std::map<std::uint32_t, std::vector<ShardId>> shared;
 };
 
 Result<SlotTable> slotTable(const std::vector<ShardAssignment>& shards)
@@ -49,12 +50,24 @@ Result<SlotTable> slotTable(const std::vector<ShardAssignment>& shards)
                 std::fill(&first, &first + (range.last - range.first), shard.shard);
                 continue;
             }
-            std::vector<ShardId>& inTurn = table.shared[range.first].shards;
+            std::vector<ShardId>& inTurn = table.shared[range.first];
             if (inTurn.empty()) inTurn.push_back(first);
             inTurn.push_back(shard.shard);
         }
     }
     return table;
+}
+
+std::vector<ShardId> groupOwners(const SlotTable& table)
+{
+    std::vector<ShardId> groups;
+    for (auto first = table.owners.begin(); first != table.owners.end(); first += kGroupSlots) {
+        const bool one = std::count(first, first + kGroupSlots, *first) == kGroupSlots;
+        groups.push_back(one ? *first : kNoShard);
+    }
+    for (const auto& [slot, shards] : table.shared)
+        groups[slot / kGroupSlots] = kNoShard;
+    return groups;
 }
 
 }  // namespace
@@ -66,6 +79,9 @@ Status Sharder::assign(const std::vector<ShardAssignment>& shards, RoutingMode m
     if (shards.empty()) return tableError("it has no shard");
     if (mode == RoutingMode::kKeyed) {
         FS_TRY(SlotTable table, slotTable(shards));
+        highest_ =
+            std::ranges::max(shards, {}, [](const auto& one) { return one.shard.value; }).shard;
+        groupOwners_ = groupOwners(table);
         owners_ = std::move(table.owners);
         shared_ = std::move(table.shared);
         mode_ = mode;
@@ -82,28 +98,47 @@ Status Sharder::assign(const std::vector<ShardAssignment>& shards, RoutingMode m
     const std::size_t medium = n < 3 ? n : 2 * n / 3;
     const Pool rest{n == 1 ? 0 : low, n};  // of one or two shards
     pools_ = {Pool{0, low}, n < 3 ? rest : Pool{low, medium}, n < 3 ? rest : Pool{medium, n}};
+    highest_ = ids.back();
     shards_ = std::move(ids);
     mode_ = mode;
     return {};
 }
 
-ShardId Sharder::shardOf(const RecordView& record, std::uint64_t hash, int costBucket)
+void Sharder::route(const Rows& rows, std::span<ShardId> shards)
 {
-    const bool data = record.kind == RecordKind::kData;
-    const std::uint32_t slot = data ? slotOfHash(hash) : slotOfNoKey_;
-    if (mode_ == RoutingMode::kKeyed) {
-        FS_CHECK(owners_.size() == kSlotCount);
-        if (mutant(Mutant::kSlotOffByOne) && slot > 0) return owners_[slot - 1];
-        const auto shared = shared_.empty() ? shared_.end() : shared_.find(slot);
-        if (shared == shared_.end()) return owners_[slot];
-        const std::vector<ShardId>& turns = shared->second.shards;
-        return turns[shared->second.next++ % turns.size()];
-    }
+    if (mode_ == RoutingMode::kKeyed) return routeByKey(rows, shards);
     FS_CHECK(!shards_.empty());
+    for (std::size_t row = 0; row < shards.size(); ++row)
+        shards[row] = routeByClass(rows, row);
+}
+
+void Sharder::routeByKey(const Rows& rows, std::span<ShardId> shards) const
+{
+    FS_CHECK(owners_.size() == kSlotCount);
+    std::map<std::uint32_t, std::uint64_t> turns;  // taken, by slot
+    for (std::size_t row = 0; row < shards.size(); ++row) {
+        const bool data = rows.kinds[row] == RecordKind::kData;
+        std::uint32_t slot = data ? slotOfHash(rows.hashes[row]) : slotOfNoKey_;
+        if (mutant(Mutant::kSlotOffByOne) && slot > 0) --slot;
+        shards[row] = groupOwners_[slot / kGroupSlots];
+        if (shards[row] != kNoShard) continue;
+        const auto shared = shared_.find(slot);
+        shards[row] =
+            shared == shared_.end()
+                ? owners_[slot]
+                : shared->second[(rows.firstTurn + turns[slot]++) % shared->second.size()];
+    }
+}
+
+ShardId Sharder::routeByClass(const Rows& rows, std::size_t row)
+{
+    const bool data = rows.kinds[row] == RecordKind::kData;
+    const std::uint64_t hash = rows.hashes[row];
+    const std::uint32_t slot = data ? slotOfHash(hash) : slotOfNoKey_;
     LoadClass loadClass = LoadClass::kLow;
     if (data) {
         count(hash);
-        loadClass = classOf(hash, costBucket);
+        loadClass = classOf(hash, rows.costs[row].bucket);
     }
     const Pool pool = pools_[static_cast<std::size_t>(loadClass)];
     return shards_[pool.first + std::size_t{slot} * (pool.last - pool.first) / kSlotCount];

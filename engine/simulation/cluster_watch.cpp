@@ -109,6 +109,7 @@ void ClusterWatch::onSealed(const std::string& from, const std::string& to, Byte
     if (!head.ok()) return;
     switch (static_cast<WireType>(head->type)) {
         case WireType::kFrame:
+        case WireType::kColumnFrame:
             if (from == "edge") onFrame(to, sealed, head->crc);
             return;
         case WireType::kSubscribe:

@@ -107,7 +107,7 @@ std::string describe(const Message& message)
 std::string describeSealed(BytesView sealed)
 {
     const Result<EnvelopeHead> head = peekEnvelope(sealed);
-    if (head.ok() && head->type == static_cast<std::uint16_t>(WireType::kFrame)) {
+    if (head.ok() && isFrameType(head->type)) {
         if (const Result<FrameHeader> frame = decodeFrameHeader(sealed); frame.ok())
             return lineOf("Frame", *frame);
     }

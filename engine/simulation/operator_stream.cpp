@@ -115,7 +115,7 @@ std::int64_t readStream(const RandomStream& stream,
     std::int64_t timeMs = kNoTime;
     for (bool end = false; !end;) {
         Source::Batch batch = source->read(1U << 20U, world.now()).value();
-        for (RecordView& record : batch.parsed.records) {
+        for (RecordView record : batch.parsed.records) {
             record.streamTimeMs = timeMs = std::max(timeMs, record.streamTimeMs);
             visit(record);
         }

@@ -1,5 +1,6 @@
 #include "engine/simulation/sim_engine.h"
 
+#include "engine/env/workers.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/simulation/scripted_forecaster.h"
 
@@ -57,8 +58,21 @@ EngineOptions SimEngine::engineOptions() const
     edge.backlogBytesMax = shape.backlogBytesMax;
     edge.batchBytes = shape.batchBytes;
     edge.frameBytes = shape.frameBytes;
-    constexpr std::size_t kParts = 3;
-    if (options_.seed % 2 == 1) edge.parser = std::make_shared<PartsInTurn>(kParts, 1);
+    // Every other seed has several workers, whose blocks overtake each other and the routes.
+    constexpr std::size_t kWorkers = 3;
+    constexpr Nanos kWorkerDelayMax = 2ms;
+    if (options_.seed % 2 == 1) {
+        edge.makeWorkers = [delay = kWorkerDelayMax](Env& env) {
+            return std::make_unique<StrandWorkers>(env.strand, kWorkers, &env.random, delay);
+        };
+    }
+    // Every fourth begins as a cluster does that is not fully upgraded.
+    if (options_.seed % 4 == 2) {
+        constexpr Nanos kUpgradedAfter = 3s;
+        edge.mayWriteColumns = [&world = world_, at = World::kStart + kUpgradedAfter] {
+            return world.now() >= at;
+        };
+    }
 
     ControlOptions& control = engine.control;
     control.dataDirectory = options_.dataDirectory;

@@ -1,5 +1,7 @@
 fs_add_module(engine_source
     SOURCES
+        column_shaper.cpp
+        csv_columns.cpp
         csv_format.cpp
         csv_syntax.cpp
         decompressor.cpp
@@ -11,6 +13,7 @@ fs_add_module(engine_source
         file_names.cpp
         file_reader.cpp
         file_set_source.cpp
+        json_columns.cpp
         json_scan.cpp
         jsonl_format.cpp
         lines_format.cpp
@@ -22,6 +25,7 @@ fs_add_module(engine_source
         readable.cpp
         record_parser.cpp
         row_reader.cpp
+        row_scan.cpp
         row_shaper.cpp
         shop_script.cpp
         shop_stream.cpp
@@ -35,6 +39,8 @@ fs_add_module(engine_source
         text_input.cpp
         text_source.cpp
         utf8.cpp
+        value_fields.cpp
         warped_source.cpp
     DEPENDS fs_engine_model fs_engine_env fs_engine_wire fs_engine_expression
-    PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::XXHASH PkgConfig::ZSTD PkgConfig::ZLIB ${CCTZ_LIBRARY})
+    PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::XXHASH PkgConfig::ZSTD PkgConfig::ZLIB ${CCTZ_LIBRARY}
+        PkgConfig::SIMDJSON ${HIGHWAY_LIBRARY})

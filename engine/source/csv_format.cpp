@@ -6,6 +6,7 @@
 // A quote that never closes, or that seems to close only within a later row, costs the lines up to
 // its own; reading goes on with the line behind. So the bytes from the row's start decide, whatever
 // the chunks.
+#include "engine/source/csv_columns.h"
 #include "engine/source/csv_syntax.h"
 #include "engine/source/field_values.h"
 #include "engine/source/nearest_name.h"
@@ -13,6 +14,7 @@
 #include "engine/source/value_fields.h"
 
 #include <algorithm>
+#include <bitset>
 #include <optional>
 #include <string>
 #include <utility>
@@ -43,7 +45,8 @@ public:
           keyFields_(std::move(keyFields)),
           dialect_(dialect),
           syntax_(dialect),
-          values_(std::move(values))
+          values_(std::move(values)),
+          shaper_(values_.columnShaper(schema, EmptyFields::kEmptyText))
     {
     }
 
@@ -52,6 +55,10 @@ public:
     Status takeColumns(const std::vector<std::string>& names);
     Status readHeader(BytesView raw) override;
     RejectReason parse(BytesView raw, RecordView& record, ParsedBatch& out) override;
+    FieldCounts fields() const override { return values_.fields(); }
+    std::optional<RowSyntax> rowSyntax() const override;
+    bool mayBeHeader(BytesView row) const override;
+    void parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out) override;
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<CsvFormat>(*this);
@@ -74,6 +81,7 @@ private:
     Dialect dialect_;
     CsvSyntax syntax_;
     Bytes header_;  // its line, where no row could look the same
+    std::bitset<256> headerBytes_;
     std::size_t columns_ = 0;
     std::size_t key_ = 0;
     Column time_, type_;
@@ -82,6 +90,8 @@ private:
     std::vector<std::size_t> valueColumns_;  // of values_
     std::vector<bool> ofKey_;                // likewise
     std::vector<CsvField> fields_;           // of the row being parsed
+    std::optional<ColumnShaper> shaper_;
+    std::vector<std::size_t> inputColumns_;  // of shaper_
 };
 
 // The row end when a quote never closes: behind the line that holds the quote, if that has come.
@@ -215,6 +225,11 @@ Status CsvFormat::findValues(const std::vector<std::string>& names)
         valueColumns_.push_back(*column);
         ofKey_.push_back(values_.shapes() && std::ranges::count(keyFields_, values_.name(i)) > 0);
     }
+    inputColumns_.clear();
+    for (std::size_t i = 0; shaper_ && i < shaper_->inputNames().size(); ++i) {
+        FS_TRY(const Column column, find(shaper_->inputNames()[i], names));
+        inputColumns_.push_back(*column);
+    }
     return {};
 }
 
@@ -255,6 +270,8 @@ Status CsvFormat::takeColumns(const std::vector<std::string>& names)
             header_ += name + syntax_.delimiter();
         header_.pop_back();
     }
+    for (const char c : header_)
+        headerBytes_.set(static_cast<unsigned char>(c));
     if (values_.shapes()) {
         const auto value = std::find(names.begin(), names.end(), schema_.valueField);
         if (value != names.end()) value_ = static_cast<std::size_t>(value - names.begin());
@@ -273,6 +290,32 @@ Status CsvFormat::takeColumns(const std::vector<std::string>& names)
     if (values_.numbers() > 0) value_ = valueColumns_.front();
     key_ = **key;
     return {};
+}
+
+std::optional<RowSyntax> CsvFormat::rowSyntax() const
+{
+    // The scan relies on a delimiter and a quote that are no part of a line end or a character.
+    const auto isUsual = [](char c) { return c == '\t' || (c >= ' ' && c <= '~'); };
+    const char quote = dialect_.quote.value_or('"');
+    const bool usual = isUsual(dialect_.delimiter) && isUsual(quote) && quote > ' '
+                       && dialect_.quote != dialect_.delimiter;
+    if (dialect_.escape || !usual || columns_ == 0) return std::nullopt;
+    return RowSyntax{dialect_.delimiter, dialect_.quote};
+}
+
+bool CsvFormat::mayBeHeader(BytesView row) const
+{
+    if (row.size() - header_.size() > 2) return false;
+    return std::ranges::all_of(withoutLineEnd(row), [this](char c) {
+        return headerBytes_[static_cast<unsigned char>(c)];
+    });
+}
+
+void CsvFormat::parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out)
+{
+    if (!shaper_) return RecordFormat::parseColumns(block, paths, out);
+    readCsvColumns(block, {syntax_, columns_, inputColumns_}, paths, shaper_->inputs(), out.arena);
+    shaper_->shape(block, paths, out);
 }
 
 RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& out)

@@ -21,6 +21,7 @@ public:
     }
 
     char delimiter() const { return delimiter_; }
+    std::optional<char> quote() const { return quote_; }
     // Cuts `line` (without its end) at its delimiters.
     RejectReason split(BytesView line, std::vector<CsvField>& fields) const;
     // The field's text: itself, or a copy in `arena` without doubled quotes and escapes.

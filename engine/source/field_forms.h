@@ -15,6 +15,8 @@ public:
     static Result<FieldForms> of(const Dialect& dialect);
 
     bool isNull(BytesView text) const;
+    bool hasNullWords() const { return !dialect_.nulls.empty(); }
+    bool hasPlainTimes() const { return zone_ == nullptr; }
     bool hasPlainNumbers() const { return dialect_.hasPlainNumbers(); }
     // "1.234,5" as "1234.5"; nothing when it is no number of this dialect.
     std::optional<BytesView> plainNumber(BytesView text, ByteArena& arena) const;

@@ -109,7 +109,7 @@ Result<FileReader*> FileShelf::open(FileLedger::Number number, const FileMark& m
     FS_TRY(reader->head_, readExactly(*text, 0, kPeekBytes).during(path));
     if (!mark.head.all.begins(reader->head_)) return changedError(path, 0, mark.head.all.bytes);
     FS_TRY(auto parser, makeParser(schema_, format_));
-    if (help_.runner != nullptr) parser->readInParts(*help_.runner);
+    parser->deferFields(help_.deferBytesMin);
     reader->stored_.insideLongLine = mark.insideLongLine;
     FS_TRY(reader->source_,
            TextSource::open({path, 0, finishAtEnd_}, std::move(text), std::move(parser),

@@ -110,10 +110,10 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
         FS_TRY(position_.cursor, ledger_.cursor(number));
         break;
     }
-    for (RecordView& record : batch.parsed.records) {
-        record.offset = position_.nextOffset++;
-        position_.byte += record.raw.size();
-    }
+    batch.parsed.records.renumber(position_.nextOffset);
+    position_.nextOffset += batch.parsed.records.size();
+    for (const BytesView raw : batch.parsed.records.raw)
+        position_.byte += raw.size();
     pacer_.take(batch.parsed.records.size());
     batch.after = position_;
     if (now >= nextSight_ || batch.end) batch.sight = sight(now);
@@ -237,7 +237,9 @@ Result<ParsedBatch> FileSetSource::readFile(Turn turn, std::size_t bytesMax, std
     watches_.erase(turn.number);
     // Only a record makes that durable.
     if (parsed.records.empty()) {
-        reject(parsed.records.emplace_back(), RejectReason::kComment);
+        RecordView note;
+        reject(note, RejectReason::kComment);
+        parsed.records.append(note);
         parsed.lines = {mark.line};
     }
     return parsed;
@@ -252,13 +254,14 @@ ParsedBatch FileSetSource::giveUp(Number number)
     // Only a file that was being written can have grown unseen.
     const bool overwritten = !mark.rotated() && (mark.cut || mark.superseded);
     if (mark.skipped || (mark.finished && !overwritten)) return parsed;
-    RecordView& note = parsed.records.emplace_back();
+    RecordView note;
     note.raw = parsed.arena.store(printable(mark.file.path.empty() ? uri_ : mark.file.path)
         + " was cut, replaced or removed when " + std::to_string(mark.line)
         + " of its lines were read, and no whole copy was found: if it had more they are lost, and "
           "what is there now counts as new\n");
     reject(note, RejectReason::kLostInput);
     countRejected(note, true, parsed);
+    parsed.records.append(note);
     parsed.lines = {++mark.line};
     return parsed;
 }

@@ -6,6 +6,7 @@
 // value. Where a number is wanted, only null is none: anything else but a number rejects the
 // record.
 #include "engine/source/field_values.h"
+#include "engine/source/json_columns.h"
 #include "engine/source/json_scan.h"
 #include "engine/source/record_format.h"
 #include "engine/source/value_fields.h"
@@ -95,7 +96,9 @@ public:
           hasTime_(!schema.timeField.empty()),
           values_(std::move(values)),
           scan_(paths(schema, values_)),
-          seen_(std::make_shared<ValuesSeen>(values_.count()))
+          seen_(std::make_shared<ValuesSeen>(values_.count())),
+          shaper_(items ? std::nullopt : values_.columnShaper(schema, EmptyFields::kMissing)),
+          columns_(shaper_ ? shaper_->inputNames() : std::vector<std::string>{})
     {
     }
 
@@ -110,6 +113,12 @@ public:
         return {};
     }
     RejectReason parse(BytesView raw, RecordView& record, ParsedBatch& out) override;
+    FieldCounts fields() const override { return values_.fields(); }
+    std::optional<RowSyntax> rowSyntax() const override
+    {
+        return items_ ? std::nullopt : std::optional(RowSyntax{});
+    }
+    void parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out) override;
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<JsonlFormat>(*this);
@@ -130,6 +139,7 @@ private:
     std::optional<BytesView> valueText(std::size_t i) const;
     RejectReason shape(RecordView& record, ParsedBatch& out);
     void noteValues();
+    void noteColumns(std::span<const RowPath> paths);
 
     bool items_;  // records end with their braces, not with their lines
     bool hasTime_;
@@ -137,6 +147,8 @@ private:
     JsonScan scan_;
     std::shared_ptr<ValuesSeen> seen_;
     bool allSeen_ = false;
+    std::optional<ColumnShaper> shaper_;
+    JsonColumns columns_;
 };
 
 RejectReason readKey(const JsonScan::Captured& key)
@@ -182,6 +194,29 @@ void JsonlFormat::noteValues()
         allSeen_ = allSeen_ && seen_->each[i];
     }
     seen_->anyRecord = true;
+}
+
+void JsonlFormat::noteColumns(std::span<const RowPath> paths)
+{
+    const std::vector<std::string>& names = shaper_->inputNames();
+    for (std::size_t i = 0; i < values_.count(); ++i) {
+        const auto input = std::ranges::find(names, values_.name(i)) - names.begin();
+        const TextColumn& column = shaper_->inputs()[static_cast<std::size_t>(input)];
+        for (std::size_t row = 0; row < paths.size() && !seen_->each[i]; ++row)
+            if (paths[row] == RowPath::kFast && !isNull(column[row])) seen_->each[i] = true;
+    }
+    if (std::ranges::find(paths, RowPath::kFast) != paths.end()) seen_->anyRecord = true;
+}
+
+void JsonlFormat::parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out)
+{
+    if (!shaper_) return RecordFormat::parseColumns(block, paths, out);
+    const auto rows = std::span(out.records.raw).subspan(block.firstRecord, paths.size());
+    columns_.read(rows, 0, paths, shaper_->inputs(), out.arena);
+    // As in parse(): with a RowShaper every readable row counts, else only accepted rows do.
+    if (values_.shapes()) noteColumns(paths);
+    shaper_->shape(block, paths, out);
+    if (!values_.shapes()) noteColumns(paths);
 }
 
 std::string JsonlFormat::absentField() const

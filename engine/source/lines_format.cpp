@@ -56,6 +56,7 @@ public:
         return {};
     }
     RejectReason parse(BytesView raw, RecordView& record, ParsedBatch& out) override;
+    FieldCounts fields() const override { return values_.fields(); }
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<LinesFormat>(*this);

@@ -15,21 +15,30 @@ struct Feed {
     StoredStream stored;
     std::unique_ptr<Source> source;
     SourcePosition position;  // behind what was taken; `latestMs` is its own
-    Source::Batch batch;
+    // Shared with the merged batches, whose records point into it.
+    std::shared_ptr<Source::Batch> batch = std::make_shared<Source::Batch>();
     std::size_t next = 0;  // in it
+    BytesView unhashed;    // taken, and not yet in the fingerprint
     SourcePart part;
 
-    const RecordView* head() const
-    {
-        return next < batch.parsed.records.size() ? &batch.parsed.records[next] : nullptr;
-    }
-    bool silent() const { return head() == nullptr && !batch.end; }
+    const RecordColumns& records() const { return batch->parsed.records; }
+    bool hasRecord() const { return next < records().size(); }
+    bool silent() const { return !hasRecord() && !batch->end; }
     // What is not applied need not wait for its turn.
     std::int64_t turn() const
     {
-        if (head() == nullptr) return kNeverMs;
-        return head()->kind == RecordKind::kData ? head()->eventTimeMs : kNoTime;
+        if (!hasRecord()) return kNeverMs;
+        return records().isData(next) ? records().eventTimes[next] : kNoTime;
     }
+
+    // Adjacent rows are hashed together.
+    void hashLater(BytesView raw)
+    {
+        if (raw.begin() != unhashed.end()) hashNow();
+        unhashed = unhashed.empty() ? raw : BytesView(unhashed.begin(), raw.end());
+    }
+    void hashNow() { stored.fingerprint.add(std::exchange(unhashed, {})); }
+
     void readCursor(NumberReader& cursor)
     {
         for (std::uint64_t* number : {&position.byte, &position.line, &position.hash})
@@ -82,21 +91,29 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
     std::int64_t heldBackAtMs = kNeverMs;
     for (Feed& feed : feeds_) {
         if (feed.silent()) {
-            FS_TRY(feed.batch, feed.source->read(bytesMax, now));
+            FS_TRY(Batch read, feed.source->read(bytesMax, now));
+            if (read.sight) feed.part = read.sight->parts.front();
+            batch.parsed.invalidUtf8 += read.parsed.invalidUtf8;
+            batch.parsed.slowRows += read.parsed.slowRows;
+            feed.batch = std::make_shared<Batch>(std::move(read));
             feed.next = 0;
-            if (feed.batch.sight) feed.part = feed.batch.sight->parts.front();
-            batch.parsed.invalidUtf8 += feed.batch.parsed.invalidUtf8;
         }
+        batch.parsed.borrowed.push_back(feed.batch);
+        const RecordColumns& records = feed.records();
+        RecordColumns& merged = batch.parsed.records;
+        merged.setFields({std::max(merged.numbers.size(), records.numbers.size()),
+                          std::max(merged.texts.size(), records.texts.size())});
         if (batch.parsed.absentField.empty())
-            batch.parsed.absentField = feed.batch.parsed.absentField;
+            batch.parsed.absentField = feed.batch->parsed.absentField;
         if (feed.silent()) heldBackAtMs = std::min(heldBackAtMs, feed.position.latestMs);
         if (feed.silent() && waits_) recordsMax = 0;
     }
     const auto earlier = [](const Feed& a, const Feed& b) { return a.turn() < b.turn(); };
     const std::uint64_t end = position_.byte + bytesMax;
+    batch.parsed.records.renumber(position_.nextOffset);
     while (batch.parsed.records.size() < recordsMax && position_.byte < end) {
         Feed& feed = *std::min_element(feeds_.begin(), feeds_.end(), earlier);
-        if (feed.head() == nullptr) break;
+        if (!feed.hasRecord()) break;
         take(feed, heldBackAtMs, batch.parsed);
         if (feed.silent()) break;
     }
@@ -104,10 +121,11 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
     batch.end = true;
     position_.cursor.clear();
     batch.sight.emplace().unit = "bytes";
-    for (const Feed& feed : feeds_) {
+    for (Feed& feed : feeds_) {
+        feed.hashNow();
         feed.writeCursor(position_.cursor);
         batch.sight->parts.push_back(feed.part);
-        batch.end = batch.end && feed.batch.end && feed.head() == nullptr;
+        batch.end = batch.end && feed.batch->end && !feed.hasRecord();
     }
     batch.after = position_;
     return batch;
@@ -115,19 +133,30 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
 
 void MergedSource::take(Feed& feed, std::int64_t heldBackAtMs, ParsedBatch& out)
 {
-    RecordView& record = out.records.emplace_back(*feed.head());
-    out.lines.push_back(feed.batch.parsed.lines[feed.next++]);
-    for (BytesView* bytes : {&record.raw, &record.key, &record.type, &record.moreValues})
-        *bytes = out.arena.store(*bytes);
-    record.offset = position_.nextOffset;
-    record.source = static_cast<std::uint8_t>(&feed - feeds_.data());
-    feed.position.latestMs = std::max(feed.position.latestMs, record.streamTimeMs);
-    record.streamTimeMs = std::min(record.streamTimeMs, heldBackAtMs);
-    countRejected(record, !feed.stored.insideLongLine, out);
-    feed.stored.insideLongLine = endsInsideLongLine(record);
-    feed.stored.fingerprint.add(record.raw);
-    pass(feed.position, record.raw, {});
-    pass(position_, record.raw, {});
+    const RecordColumns& from = feed.records();
+    const std::vector<std::uint64_t>& lines = feed.batch->parsed.lines;
+    const std::size_t row = feed.next++;
+    const std::size_t to = out.records.size();
+    out.records.append(from, row);
+    out.lines.push_back(lines[row]);
+    out.records.sources.set(to, static_cast<std::uint8_t>(&feed - feeds_.data()));
+    feed.position.latestMs = std::max(feed.position.latestMs, from.streamTimes[row]);
+    out.records.streamTimes.set(to, std::min(from.streamTimes[row], heldBackAtMs));
+
+    const bool rowStart = !std::exchange(feed.stored.insideLongLine, false);
+    if (!from.isData(row)) {
+        const RecordView record = from[row];
+        countRejected(record, rowStart, out);
+        feed.stored.insideLongLine = endsInsideLongLine(record);
+    }
+    const BytesView raw = from.raw[row];
+    feed.hashLater(raw);
+    const std::uint64_t passed = feed.hasRecord() ? lines[row + 1] - lines[row] : lineFeeds(raw);
+    for (SourcePosition* position : {&feed.position, &position_}) {
+        position->byte += raw.size();
+        position->line += passed;
+        ++position->nextOffset;
+    }
 }
 
 }  // namespace
@@ -160,6 +189,7 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
         FS_TRY(const SourceUri uri, parseSourceUri(schema.sources[i].uri));
         if (uri.kind != SourceKind::kFile) return noFile;
         help.only = i;
+        help.deferBytesMin = SIZE_MAX;  // merging needs the event times
         FS_TRY(feed.source,
                openSource(schema, disk, feed.position, 0, &feed.stored, finishAtEnd, help));
         if (!feed.source->replayable()) return noFile;

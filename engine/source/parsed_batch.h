@@ -4,12 +4,14 @@
 #include "engine/base/bytes.h"
 #include "engine/base/time.h"
 #include "engine/model/record.h"
+#include "engine/model/record_columns.h"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <functional>
 #include <iterator>
 #include <memory>
 #include <string>
@@ -26,7 +28,7 @@ struct SourceTiming {
 
 // Move-only; the views in `records` stay valid as long as the batch or what it was moved into.
 struct ParsedBatch {
-    std::vector<RecordView> records;    // by offset; their `raw` joined is the input
+    RecordColumns records;              // by offset; their `raw` joined is the input
     std::vector<BytesView> pieces;      // that input, as it lies in the arena
     std::vector<std::uint64_t> lines;   // per record: the line it starts on, from 1
     std::uint64_t rejected = 0;         // rejected rows; a row over the limit counts once
@@ -40,18 +42,17 @@ struct ParsedBatch {
     std::string origin;       // the file or partition that `lines` count in; empty: the only one
     ByteArena arena;
 
-    // Adds what `part` has counted and owns, but none of its records.
-    void join(ParsedBatch part)
+    std::uint64_t slowRows = 0;                              // that the row parser has read
+    std::vector<std::shared_ptr<const void>> borrowed = {};  // other owners of the records' bytes
+    // See SourceHelp::deferBytesMin. Until readFields() has run these steps, only offsets, raw
+    // bytes, lines and the reasons that cutting found are there.
+    std::vector<std::function<void(ParsedBatch&)>> deferred = {};
+
+    // Any thread, also while the source reads on.
+    void readFields()
     {
-        rejected += part.rejected;
-        invalidUtf8 += part.invalidUtf8;
-        rejectedLines += part.rejectedLines;
-        filtered += part.filtered;
-        blankLines += part.blankLines;
-        timesUnreadable += part.timesUnreadable;
-        for (std::size_t i = 0; i < byReason.size(); ++i)
-            byReason[i] += part.byReason[i];
-        arena.join(std::move(part.arena));
+        for (const auto& step : std::exchange(deferred, {}))
+            step(*this);
     }
 };
 

@@ -4,10 +4,14 @@
 #include "engine/base/result.h"
 #include "engine/model/record.h"
 #include "engine/source/parsed_batch.h"
+#include "engine/source/row_block.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 
 namespace foreshard {
@@ -53,6 +57,21 @@ public:
     // Counts an unreadable time in out.timesUnreadable. RecordParser checks that the key is UTF-8.
     // REQUIRES: `raw` outlives the arena.
     virtual RejectReason parse(BytesView raw, RecordView& record, ParsedBatch& out) = 0;
+    // The fields that parse() packs into a record, where it has a column for each.
+    virtual FieldCounts fields() const { return {}; }
+
+    // The vector path. Nothing: only findEnd() can cut these rows.
+    virtual std::optional<RowSyntax> rowSyntax() const { return std::nullopt; }
+    // Whether a row that the scan has cut must go to findEnd() and parse() after all.
+    virtual bool mayBeHeader(BytesView /*row*/) const { return false; }
+    // As parse(), for the kFast rows of the block; rows that it cannot decide become kSlow.
+    // REQUIRES: those rows are valid UTF-8 without NUL.
+    virtual void parseColumns(const RowBlock& /*block*/, std::span<RowPath> paths,
+                              ParsedBatch& /*out*/)
+    {
+        std::ranges::fill(paths, RowPath::kSlow);
+    }
+
     // The same format for another thread.
     virtual std::unique_ptr<RecordFormat> copy() const = 0;
     // A field that is asked for and that no record had, be it read here or by a copy; empty: there

@@ -10,6 +10,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kNone = BytesView::npos;
+constexpr std::size_t kBlockBytesMax = std::size_t{1} << 30U;  // positions have 32 bits
 
 Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, RecordFormatKind kind,
                                                  std::size_t source)
@@ -97,11 +98,15 @@ Status RecordParser::checkHead(bool end)
 Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, std::size_t cutsMax)
 {
     // Cut first, so that the bytes of all records move into the batch in one piece.
-    cuts_.clear();
+    RowBlock block;
     const BytesView pending = BytesView(pending_).substr(begin_);
+    const std::size_t rowsMax =
+        std::min(cutsMax, recordsMax - std::min(recordsMax, out.records.size()));
     std::size_t used = 0;
-    while (used < pending.size() && cuts_.size() < cutsMax
-           && out.records.size() + cuts_.size() < recordsMax) {
+    while (used < std::min(pending.size(), kBlockBytesMax) && block.rows.rows() < rowsMax) {
+        scanRows(pending.substr(0, kBlockBytesMax), rowsMax - block.rows.rows(), block);
+        used = block.rows.endOf(block.rows.rows());
+        if (used == pending.size() || block.rows.rows() == rowsMax) break;
         RowCut cut = nextCut(pending.substr(used), end);
         if (cut.length == 0) break;
         if (cut.reason == kOtherHeader) {
@@ -117,19 +122,47 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
                    && pending[used + cut.length - 1] != '\n') {
             cut.reason = RejectReason::kTornRow;
         }
-        cuts_.push_back(cut);
+        cut.oneLine = cut.oneLine && scanner_ != nullptr;
+        block.add(cut);
         used += cut.length;
     }
     if (used == 0) return {};
-    const BytesView block = handOver(used, out.arena);
-    out.pieces.push_back(block);
-    if (kind_ == RecordFormatKind::kJson) noteArray(block);
-    const RejectReason first = cuts_.front().reason;
-    if (headerPending_ && first != RejectReason::kComment && first != RejectReason::kTornRow)
-        return readHeader(block, cuts_.front(), out);
-    readRows(block, out);
-    out.absentField = rows_.format().absentField();
+    block.text = handOver(used, out.arena);
+    out.pieces.push_back(block.text);
+    if (kind_ == RecordFormatKind::kJson) noteArray(block.text);
+    if (headerPending_) {
+        const RejectReason reason = block.slowCuts.front().cut.reason;
+        if (reason != RejectReason::kComment && reason != RejectReason::kTornRow)
+            return readHeader(std::move(block), out);
+    }
+    readRows(std::move(block), out);
     return {};
+}
+
+void RecordParser::scanRows(BytesView pending, std::size_t rowsMax, RowBlock& block)
+{
+    const bool atRowStart = scan_.at == 0 && !insideLongLine_ && !behindFinishedLine_;
+    if (scanner_ == nullptr || headerPending_ || !atRowStart) return;
+    const RecordFormat& format = rows_.format();
+    const std::optional<RowSyntax> syntax = format.rowSyntax();
+    if (!syntax) return;
+    // Rows after one that fails the checks are scanned again. Short steps at first bound that work.
+    RowBorders& rows = block.rows;
+    const bool comments = !dialect_.comment.empty();
+    for (std::size_t step = 4; rowsMax > 0; step *= 2) {
+        const std::size_t first = rows.rows();
+        const std::size_t wanted = std::min(step, rowsMax);
+        scanner_->scan(pending, *syntax, wanted, rows);
+        for (std::size_t row = first, begin = rows.endOf(first); row < rows.rows(); ++row) {
+            const BytesView text(pending.data() + begin, rows.endOf(row + 1) - begin);
+            begin += text.size();
+            if (text.size() > recordBytesMax_ || format.mayBeHeader(text)
+                || (comments && isComment(text, false)))
+                return rows.truncate(row);
+        }
+        if (rows.rows() - first < wanted) return;
+        rowsMax -= wanted;
+    }
 }
 
 void RecordParser::noteArray(BytesView block)
@@ -219,8 +252,10 @@ RowCut RecordParser::grownLine(BytesView window, bool end)
     return cut;
 }
 
-Status RecordParser::readHeader(BytesView raw, const RowCut& cut, ParsedBatch& out)
+Status RecordParser::readHeader(RowBlock block, ParsedBatch& out)
 {
+    const BytesView raw = block.text;
+    const RowCut cut = block.slowCuts.front().cut;
     if (cut.reason == RejectReason::kTooLong)
         return Error{Errc::kInvalid,
                      "csv header cannot be read: the first line is longer than the record "
@@ -228,8 +263,9 @@ Status RecordParser::readHeader(BytesView raw, const RowCut& cut, ParsedBatch& o
     // It also explains a header with bad quotes.
     FS_TRY_STATUS(rows_.format().readHeader(raw));
     headerPending_ = false;
+    readers_.clear();
     if (!dialect_.header) {
-        readRows(raw, out);
+        readRows(std::move(block), out);
         return {};
     }
     RecordView record;
@@ -237,57 +273,25 @@ Status RecordParser::readHeader(BytesView raw, const RowCut& cut, ParsedBatch& o
     record.kind = RecordKind::kHeader;
     record.reason = cut.reason;
     record.raw = raw;
-    out.records.push_back(record);
+    out.records.append(record);
     out.lines.push_back(position_.line + 1);
     pass(position_, raw, cut);
     return {};
 }
 
-void RecordParser::readRows(BytesView block, ParsedBatch& out)
+void RecordParser::readRows(RowBlock block, ParsedBatch& out)
 {
-    const std::size_t before = out.records.size();
-    out.records.resize(before + cuts_.size());
-    out.lines.resize(before + cuts_.size());
-    const auto records = std::span(out.records).subspan(before);
-    const auto lines = std::span(out.lines).subspan(before);
-    const std::size_t parts =
-        runner_ == nullptr ? 1
-                           : std::min(runner_->partsMax(), cuts_.size() / runner_->recordsMin());
-    if (parts > 1) return readParts(parts, block, records, lines, out);
-    rows_.read(block, cuts_, position_, records, lines, out);
-}
-
-void RecordParser::readParts(std::size_t parts, BytesView block, std::span<RecordView> records,
-                             std::span<std::uint64_t> lines, ParsedBatch& out)
-{
-    while (parts_.size() < parts)
-        parts_.push_back({RowReader(rows_.format().copy())});
-    for (std::size_t i = 0; i < parts; ++i) {
-        Part& part = parts_[i];
-        part.firstCut = cuts_.size() * i / parts;
-        part.block = block;
-        part.position = position_;
-        for (std::size_t cut = part.firstCut; cut < cuts_.size() * (i + 1) / parts; ++cut) {
-            pass(position_, block.substr(0, cuts_[cut].length), cuts_[cut]);
-            block.remove_prefix(cuts_[cut].length);
-        }
-        part.block.remove_suffix(block.size());
-    }
-    runner_->run(parts, [&](std::size_t i) {
-        Part& part = parts_[i];
-        const std::size_t count = cuts_.size() * (i + 1) / parts - part.firstCut;
-        part.rows.read(part.block, std::span(cuts_).subspan(part.firstCut, count), part.position,
-                       records.subspan(part.firstCut, count), lines.subspan(part.firstCut, count),
-                       part.out);
-    });
-    for (std::size_t i = 0; i < parts; ++i)
-        out.join(std::exchange(parts_[i].out, {}));
+    appendRows(block, rows_.format().fields(), position_, out);
+    if (block.text.size() < deferBytesMin_) return rows_.readFields(block, out);
+    out.deferred.emplace_back(
+        [reader = readers_.lend(rows_), rows = std::make_shared<RowBlock>(std::move(block))](
+            ParsedBatch& batch) { reader->readFields(*rows, batch); });
 }
 
 Status RecordParser::resumeAt(const SourcePosition& position, BytesView headerLine, Before before)
 {
     FS_CHECK(pending_.empty());
-    parts_.clear();  // they may know another header
+    readers_.clear();  // they may know another header
     position_ = position;
     insideLongLine_ = before == Before::kLongLine;
     behindFinishedLine_ = before == Before::kFinishedLine && kind_ != RecordFormatKind::kJson;

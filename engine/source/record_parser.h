@@ -15,7 +15,7 @@
 #include "engine/model/record.h"
 #include "engine/source/dialect.h"
 #include "engine/source/parsed_batch.h"
-#include "engine/source/part_runner.h"
+#include "engine/source/reader_pool.h"
 #include "engine/source/record_format.h"
 #include "engine/source/row_reader.h"
 #include "engine/source/source_uri.h"
@@ -46,9 +46,10 @@ public:
     RecordParser(std::unique_ptr<RecordFormat> format, RecordFormatKind kind,
                  std::size_t recordBytesMax, Dialect dialect = {});
 
-    // From now on several threads find the fields, where there are enough records at once. What
-    // comes out is the same. `runner` outlives the parser.
-    void readInParts(PartRunner& runner) { runner_ = &runner; }
+    // See SourceHelp::deferBytesMin.
+    void deferFields(std::size_t blockBytesMin) { deferBytesMin_ = blockBytesMin; }
+    // In place of the fastest one. Null: the row parser cuts and reads every row.
+    void useScanner(const RowScanner* scanner) { scanner_ = scanner; }
 
     // Appends the records that `data` completes to `out`, until that holds `recordsMax`; what is
     // left stays pending for the next call. With `end`, what has no line end is a record too.
@@ -89,28 +90,19 @@ public:
     std::size_t pendingBytes() const { return pending_.size() - begin_; }
 
 private:
-    // Of one thread.
-    struct Part {
-        RowReader rows;
-        std::size_t firstCut = 0;
-        BytesView block = {};
-        SourcePosition position = {};
-        ParsedBatch out = {};
-    };
-
     Status takeHead(bool end, ParsedBatch& out, std::size_t recordsMax);
     Status checkHead(bool end);
     Status take(bool end, ParsedBatch& out, std::size_t recordsMax, std::size_t cutsMax);
+    // Adds up to `rowsMax` rows of `pending` to the block by the vector scan.
+    void scanRows(BytesView pending, std::size_t rowsMax, RowBlock& block);
     BytesView handOver(std::size_t used, ByteArena& arena);
     RowCut nextCut(BytesView pending, bool end);
     bool isComment(BytesView text, bool beforeHeader) const;
     std::size_t commentsLength(BytesView start) const;
     RowCut grownLine(BytesView window, bool end);
-    Status readHeader(BytesView raw, const RowCut& cut, ParsedBatch& out);
+    Status readHeader(RowBlock block, ParsedBatch& out);
     void noteArray(BytesView block);
-    void readRows(BytesView block, ParsedBatch& out);
-    void readParts(std::size_t parts, BytesView block, std::span<RecordView> records,
-                   std::span<std::uint64_t> lines, ParsedBatch& out);
+    void readRows(RowBlock block, ParsedBatch& out);
 
     RowReader rows_;
     RecordFormatKind kind_;
@@ -126,9 +118,9 @@ private:
     Bytes pending_;
     std::size_t begin_ = 0;     // of the first pending byte
     ScanState scan_;            // of the first pending record
-    std::vector<RowCut> cuts_;  // of the feed under way
-    PartRunner* runner_ = nullptr;
-    std::vector<Part> parts_;  // made when they are needed first
+    const RowScanner* scanner_ = &rowScanners().front();
+    std::size_t deferBytesMin_ = kNoLimit;
+    ReaderPool readers_;
 };
 
 // `source`: which of several. kInvalid: a field, pattern or limit that makes no sense for the

@@ -2,12 +2,29 @@
 
 #include "engine/source/utf8.h"
 
+#include <algorithm>
 #include <cstring>
+#include <utility>
 
 namespace foreshard {
 namespace {
 
 constexpr std::size_t kTypeBytesMax = 255;  // see RecordView
+
+bool isCleanText(BytesView text) { return text.find('\0') == BytesView::npos && isUtf8(text); }
+
+// Whether the scan has cut the same rows, and all of them are plain rows.
+bool agrees(const RowBlock& scanned, std::span<const RowCut> cuts, const RecordFormat& format)
+{
+    if (scanned.rows.rows() != cuts.size()) return false;
+    for (std::size_t row = 0, at = 0; row < cuts.size(); at += cuts[row++].length) {
+        if (scanned.rows.endOf(row + 1) != at + cuts[row].length
+            || cuts[row].reason != RejectReason::kNone
+            || format.mayBeHeader(scanned.text.substr(at, cuts[row].length)))
+            return false;
+    }
+    return true;
+}
 
 }  // namespace
 
@@ -52,27 +69,112 @@ void pass(SourcePosition& position, BytesView raw, const RowCut& cut)
     ++position.nextOffset;
 }
 
-void RowReader::read(BytesView block, std::span<const RowCut> cuts, SourcePosition& position,
-                     std::span<RecordView> records, std::span<std::uint64_t> lines,
+void appendRows(RowBlock& block, FieldCounts fields, SourcePosition& position, ParsedBatch& out)
+{
+    RecordColumns& records = out.records;
+    const std::size_t first = block.firstRecord = records.size();
+    const std::size_t rows = block.rows.rows();
+    if (first == 0) records.firstOffset = position.nextOffset;
+    records.setFields(fields);
+    records.raw.resize(first + rows);
+    out.lines.resize(first + rows);
+
+    BytesView* const raw = records.raw.data() + first;
+    std::uint64_t* const lines = out.lines.data() + first;
+    const std::uint32_t* const borders = block.rows.borders.data();
+    const std::uint32_t* const rowEnds = block.rows.rowEnds.data();
+    const char* begin = block.text.data();
+    std::uint64_t line = position.line;
+    auto slow = block.slowCuts.begin();
+    for (std::size_t row = 0; row < rows; ++row) {
+        const char* const end = block.text.data() + borders[rowEnds[row] - 1] + 1;
+        raw[row] = BytesView(std::exchange(begin, end), end);
+        lines[row] = ++line;
+        if (slow == block.slowCuts.end() || slow->row != row) continue;
+        line += lineFeeds(raw[row]) - 1;
+        if (slow->cut.reason != RejectReason::kNone) {
+            records.kinds.set(first + row, RecordKind::kRejected);
+            records.reasons.set(first + row, slow->cut.reason);
+        }
+        ++slow;
+    }
+    position.byte += block.text.size();
+    position.line = line;
+    position.nextOffset += rows;
+}
+
+void RowReader::read(BytesView text, std::span<const RowCut> cuts, SourcePosition& position,
                      ParsedBatch& out)
 {
-    plain_ = isPlainAscii(block);
-    for (std::size_t i = 0; i < cuts.size(); ++i) {
-        const RowCut& cut = cuts[i];
-        const BytesView raw = block.substr(0, cut.length);
-        RecordView& record = records[i];
-        record.offset = position.nextOffset;
-        record.raw = raw;
-        record.reason = cut.reason;
-        if (cut.reason == RejectReason::kNone) parseFields(record, out);
-        if (record.reason != RejectReason::kNone) {
-            reject(record, record.reason);
-            countRejected(record, cut.rowStart, out);
-        }
-        lines[i] = position.line + 1;
-        pass(position, raw, cut);
-        block.remove_prefix(cut.length);
+    RowBlock block;
+    block.text = text;
+    if (const std::optional<RowSyntax> syntax = format_->rowSyntax())
+        rowScanners().front().scan(text, *syntax, cuts.size(), block.rows);
+    if (!agrees(block, cuts, *format_)) {
+        block.rows.truncate(0);
+        for (const RowCut& cut : cuts)
+            block.add(cut);
     }
+    appendRows(block, format_->fields(), position, out);
+    readFields(block, out);
+}
+
+void RowReader::choosePaths(const RowBlock& block, const RecordColumns& records)
+{
+    paths_.assign(block.rows.rows(), RowPath::kFast);
+    const BytesView* const raw = records.raw.data() + block.firstRecord;
+    plain_ = block.rows.plainAscii;
+    for (const auto& [row, cut] : block.slowCuts) {
+        if (cut.reason != RejectReason::kNone || !cut.oneLine) paths_[row] = RowPath::kSlow;
+        plain_ = plain_ && isPlainAscii(raw[row]);
+    }
+    // Scanned rows end with a line feed. A row that was cut elsewhere may end inside a character.
+    if (!plain_ && block.slowCuts.empty()) plain_ = isCleanText(block.text);
+    for (std::size_t row = 0; !plain_ && row < paths_.size(); ++row)
+        if (!isCleanText(raw[row])) paths_[row] = RowPath::kSlow;
+}
+
+void RowReader::readFields(const RowBlock& block, ParsedBatch& out)
+{
+    RecordColumns& records = out.records;
+    choosePaths(block, records);
+    format_->parseColumns(block, paths_, out);
+
+    const std::size_t first = block.firstRecord;
+    const auto filtered = std::ranges::count(paths_, RowPath::kFiltered);
+    if (filtered > 0) {
+        RecordKind* const kinds = records.kinds.materialize(first + paths_.size()) + first;
+        RejectReason* const reasons = records.reasons.materialize(first + paths_.size()) + first;
+        for (std::size_t row = 0; row < paths_.size(); ++row) {
+            const bool dropped = paths_[row] == RowPath::kFiltered;
+            kinds[row] = dropped ? RecordKind::kRejected : kinds[row];
+            reasons[row] = dropped ? RejectReason::kFiltered : reasons[row];
+        }
+        out.filtered += static_cast<std::uint64_t>(filtered);
+    }
+    auto slow = block.slowCuts.begin();
+    for (std::size_t row = 0; row < paths_.size(); ++row) {
+        if (paths_[row] != RowPath::kSlow) continue;
+        while (slow != block.slowCuts.end() && slow->row < row)
+            ++slow;
+        const bool piece = slow != block.slowCuts.end() && slow->row == row && !slow->cut.rowStart;
+        readSlowRow(first + row, !piece, out);
+    }
+    out.absentField = format_->absentField();
+}
+
+void RowReader::readSlowRow(std::size_t row, bool rowStart, ParsedBatch& out)
+{
+    RecordView record;
+    record.raw = out.records.raw[row];
+    record.reason = out.records.reasons[row];
+    if (record.reason == RejectReason::kNone) parseFields(record, out);
+    if (record.reason != RejectReason::kNone) {
+        reject(record, record.reason);
+        countRejected(record, rowStart, out);
+    }
+    out.records.setParsed(row, record);
+    ++out.slowRows;
 }
 
 void RowReader::parseFields(RecordView& record, ParsedBatch& out)

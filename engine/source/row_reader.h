@@ -1,10 +1,11 @@
 #pragma once
-// RowReader finds the fields of rows that RecordParser has cut out of a stream. Several may read
-// parts of one block at the same time, each on its own thread. Pure.
+// RowReader reads the fields of rows that were cut out of a stream: by column where the format
+// can, and the remaining rows one at a time. For one thread at a time. Pure.
 #include "engine/base/bytes.h"
 #include "engine/model/record.h"
 #include "engine/source/parsed_batch.h"
 #include "engine/source/record_format.h"
+#include "engine/source/row_block.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,13 +13,6 @@
 #include <span>
 
 namespace foreshard {
-
-struct RowCut {
-    std::size_t length = 0;
-    RejectReason reason = RejectReason::kNone;  // why these bytes are no record
-    bool rowStart = true;                       // false: a further piece of a long line
-    bool oneLine = false;                       // it certainly lies on one line
-};
 
 std::uint64_t lineFeeds(BytesView raw);
 bool endsInsideLongLine(const RecordView& record);
@@ -31,6 +25,10 @@ void reject(RecordView& record, RejectReason reason);
 // `rowStart`: see RowCut.
 void countRejected(const RecordView& record, bool rowStart, ParsedBatch& out);
 
+// Appends the block's rows to `out` without their fields, sets block.firstRecord, and moves
+// `position` past them. REQUIRES: block.text outlives the records.
+void appendRows(RowBlock& block, FieldCounts fields, SourcePosition& position, ParsedBatch& out);
+
 class RowReader {
 public:
     explicit RowReader(std::unique_ptr<RecordFormat> format) : format_(std::move(format)) {}
@@ -38,17 +36,20 @@ public:
     const RecordFormat& format() const { return *format_; }
     RecordFormat& format() { return *format_; }
 
-    // `block` is the rows of `cuts`, joined, and begins at `position`, which moves behind it. Fills
-    // one of `records` and of `lines` for each; what is counted, and bytes that are not in the
-    // block, go to `out`. REQUIRES: `block` outlives the records, and all are as many.
-    void read(BytesView block, std::span<const RowCut> cuts, SourcePosition& position,
-              std::span<RecordView> records, std::span<std::uint64_t> lines, ParsedBatch& out);
+    // Fills in the records that appendRows() has added for the block, and counts them.
+    void readFields(const RowBlock& block, ParsedBatch& out);
+    // Both steps, for rows whose ends are known: `text` is the rows of `cuts`, joined.
+    void read(BytesView text, std::span<const RowCut> cuts, SourcePosition& position,
+              ParsedBatch& out);
 
 private:
+    void choosePaths(const RowBlock& block, const RecordColumns& records);
+    void readSlowRow(std::size_t row, bool rowStart, ParsedBatch& out);
     void parseFields(RecordView& record, ParsedBatch& out);
 
     std::unique_ptr<RecordFormat> format_;
-    bool plain_ = false;  // the block is ASCII without a NUL
+    std::vector<RowPath> paths_;  // of the block's rows
+    bool plain_ = false;          // the block is valid UTF-8 without a NUL
 };
 
 }  // namespace foreshard

@@ -49,6 +49,28 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     return shaper;
 }
 
+ColumnPlan RowShaper::columnPlan() const
+{
+    const auto columnStep = [](const Step& step) {
+        return ColumnPlan::Step{ColumnExpression(step.expression), step.places, step.forWhere};
+    };
+    ColumnPlan plan;
+    plan.inputs = inputs_;
+    for (const Step& let : lets_)
+        plan.lets.push_back(columnStep(let));
+    if (where_) plan.where = columnStep(*where_);
+    plan.key = key_;
+    plan.numbers = numbers_;
+    plan.texts = texts_;
+    plan.time = time_;
+    plan.type = type_;
+    plan.timed = timed_;
+    plan.required = required_;
+    plan.nullKeyIsEmpty = empty_ == EmptyFields::kEmptyText;
+    plan.forms = forms_;
+    return plan;
+}
+
 Status RowShaper::addSteps(const StreamSchema& schema)
 {
     for (const std::string& let : schema.lets) {

@@ -4,6 +4,7 @@
 // finds inputs(). Pure; for one thread at a time, a copy is for another one.
 #include "engine/expression/expression.h"
 #include "engine/model/job.h"
+#include "engine/source/column_shaper.h"
 #include "engine/source/field_forms.h"
 #include "engine/source/parsed_batch.h"
 
@@ -35,6 +36,9 @@ public:
     }
     // Fills in key, times, type and values.
     RejectReason shape(RecordView& record, ByteArena& arena);
+    // The same steps for ColumnShaper.
+    ColumnPlan columnPlan() const;
+    FieldCounts fields() const { return {numbers_.size(), texts_.size()}; }
     // The record shaped last counts, with an unknown time.
     bool timeUnreadable() const { return timeUnreadable_; }
 
@@ -45,7 +49,7 @@ private:
         std::vector<std::size_t> places = {};
         bool forWhere = false;  // else it is not evaluated for a row that is left out
     };
-    static constexpr std::size_t kAbsent = SIZE_MAX;
+    static constexpr std::size_t kAbsent = ColumnPlan::kAbsent;
 
     Status addSteps(const StreamSchema& schema);
     // In row_, for who comes behind so many lets.

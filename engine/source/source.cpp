@@ -31,7 +31,7 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
     options.writersChange =
         help.doors != nullptr && help.doors->follow && !request.finishAtEnd && uri.path != "-";
     FS_TRY(auto parser, makeParser(request.schema, uri.format, which).during(name));
-    if (help.runner != nullptr) parser->readInParts(*help.runner);
+    parser->deferFields(help.deferBytesMin);
     if (uri.kind == SourceKind::kPushed) {
         FS_CHECK(help.pushed != nullptr);
         return openPushed(name, std::move(parser), *help.pushed, request.resumeAt,

@@ -1,7 +1,7 @@
 #pragma once
 // Where records come from: a file, standard input or the synthetic stream. A source numbers its
-// records and says, with every batch, from where a later run would go on. It lives on the edge's
-// strand; it reads no clock and touches the disk through Disk alone.
+// records and says, with every batch, from where a later run would go on. One thread at a time uses
+// it; it reads no clock and touches the disk through Disk alone.
 #include "engine/base/bytes.h"
 #include "engine/base/result.h"
 #include "engine/base/time.h"
@@ -9,7 +9,6 @@
 #include "engine/model/record.h"
 #include "engine/model/source_snapshot.h"
 #include "engine/source/parsed_batch.h"
-#include "engine/source/part_runner.h"
 #include "engine/source/source_fingerprint.h"
 
 #include <cstddef>
@@ -38,8 +37,9 @@ struct StoredStream {
 
 // What a source may use beside the disk; all outlives it.
 struct SourceHelp {
-    PushQueue* pushed = nullptr;   // where zmq: takes what producers push
-    PartRunner* runner = nullptr;  // null: the fields of all records are found on one thread
+    PushQueue* pushed = nullptr;  // where zmq: takes what producers push
+    // The fields of blocks of this size and more are left to ParsedBatch::readFields().
+    std::size_t deferBytesMin = SIZE_MAX;
     std::optional<std::size_t> only = {};  // of several sources this one alone
     const SourceDoors* doors = nullptr;    // null: one file, by its position, and no broker
 };

@@ -327,7 +327,7 @@ Result<Source::Batch> SynthSource::read(std::size_t bytesMax, Instant now)
             countRejected(record, true, batch.parsed);
         }
         bytes += record.raw.size();
-        batch.parsed.records.push_back(record);
+        batch.parsed.records.append(record);
         batch.parsed.lines.push_back(++position_.line);
         position_.byte += record.raw.size();
         ++position_.nextOffset;

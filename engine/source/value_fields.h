@@ -14,11 +14,6 @@
 
 namespace foreshard {
 
-struct FieldCounts {
-    std::size_t numbers = 0;
-    std::size_t texts = 0;
-};
-
 // `field(i)` is the text of field i, the numbers first, or nothing when the record has none. An
 // empty one counts as missing: a number is NaN then; one that cannot be read rejects the record.
 template <class Field>
@@ -73,6 +68,15 @@ public:
     // read() finds key, time and type as well, among these fields; their texts must live as long as
     // the record.
     bool shapes() const { return shaper_.has_value(); }
+
+    // What read() packs into a record.
+    FieldCounts fields() const
+    {
+        return shaper_ ? shaper_->fields() : FieldCounts{numbers(), list_.texts.size()};
+    }
+    // For the vector path; nothing where the dialect's numbers need the row parser. REQUIRES: the
+    // arguments of of().
+    std::optional<ColumnShaper> columnShaper(const StreamSchema& schema, EmptyFields empty) const;
 
     // `field`: see readFields().
     template <class Field>

@@ -9,6 +9,7 @@ target_include_directories(fs_wire_schema SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_D
 target_link_libraries(fs_wire_schema PUBLIC CapnProto::capnp)
 
 fs_add_module(engine_wire
-    SOURCES decoder.cpp encoder.cpp envelope.cpp output_codec.cpp record_codec.cpp senders.cpp
+    SOURCES column_decoder.cpp column_encoder.cpp column_frame.cpp
+        decoder.cpp encoder.cpp envelope.cpp output_codec.cpp record_codec.cpp senders.cpp
     DEPENDS fs_engine_model
     PRIVATE_DEPENDS fs_wire_schema)

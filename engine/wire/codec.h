@@ -86,6 +86,13 @@ enum class WireType : std::uint16_t {
 Bytes encode(const Message& message);
 Result<Message> decode(BytesView envelope);
 
+constexpr bool isFrameType(std::uint16_t type)
+{
+    return type == static_cast<std::uint16_t>(WireType::kFrame)
+           || type == static_cast<std::uint16_t>(WireType::kColumnFrame);
+}
+
+// The format of the records decides which of the two types is written; decoding takes both.
 Bytes encodeFrame(const Frame& frame);
 Result<Frame> decodeFrame(BytesView envelope);
 // The same without a copy of the records.

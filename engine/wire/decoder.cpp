@@ -1,6 +1,7 @@
 // The half of codec.h that decodes.
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/codec.h"
+#include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_reader.h"
 
@@ -119,6 +120,25 @@ Result<Message> decodeMessage(const EnvelopeView& envelope)
     }
 }
 
+// `take` is given the records. They lie in `envelope` if that is aligned, else in a temporary copy.
+template <class Take>
+Status readFrame(BytesView envelope, FrameHeader& header, Take take)
+{
+    FS_TRY(const EnvelopeView opened, openEnvelope(envelope));
+    if (!isFrameType(opened.type)) return unsupported(opened.type);
+    if (opened.type == typeNumber(WireType::kColumnFrame)) {
+        BytesView records;
+        FS_TRY_STATUS(readColumnFrame(opened.payload, header, records));
+        take(records);
+        return {};
+    }
+    return readPayload<schema::Frame>(opened.payload, [&](auto root, Damage& damage) {
+        read(root.getHeader(), header, damage);
+        const capnp::Data::Reader records = root.getRecords();
+        take(BytesView(reinterpret_cast<const char*>(records.begin()), records.size()));
+    });
+}
+
 }  // namespace
 
 Result<Message> decode(BytesView envelope)
@@ -127,30 +147,31 @@ Result<Message> decode(BytesView envelope)
     return decodeMessage(opened);
 }
 
-Result<Frame> decodeFrame(BytesView envelope) { return decodeAs<Frame>(envelope); }
+Result<Frame> decodeFrame(BytesView envelope)
+{
+    Frame frame;
+    const auto copy = [&frame](BytesView records) { frame.records = records; };
+    FS_TRY_STATUS(readFrame(envelope, frame.header, copy));
+    return frame;
+}
 
 Result<SharedFrame> openFrame(SharedBytes envelope)
 {
-    FS_TRY(const BytesView payload, payloadOf<Frame>(envelope));
     // Else the records would be those of a copy that is gone; but long strings begin at such a
     // place, and the head of an envelope is two words.
-    FS_CHECK(reinterpret_cast<std::uintptr_t>(payload.data()) % alignof(capnp::word) == 0);
+    const auto address = reinterpret_cast<std::uintptr_t>(BytesView(envelope).data());
+    FS_CHECK(address % alignof(capnp::word) == 0);
     SharedFrame frame;
-    FS_TRY_STATUS(readPayload<schema::Frame>(payload, [&](auto root, Damage& damage) {
-        read(root.getHeader(), frame.header, damage);
-        const capnp::Data::Reader records = root.getRecords();
-        frame.records = {reinterpret_cast<const char*>(records.begin()), records.size()};
-    }));
+    const auto borrow = [&frame](BytesView records) { frame.records = records; };
+    FS_TRY_STATUS(readFrame(envelope, frame.header, borrow));
     frame.bytes = std::move(envelope);
     return frame;
 }
 
 Result<FrameHeader> decodeFrameHeader(BytesView envelope)
 {
-    FS_TRY(const BytesView payload, payloadOf<Frame>(envelope));
     FrameHeader header;
-    FS_TRY_STATUS(readPayload<schema::Frame>(
-        payload, [&](auto root, Damage& damage) { read(root.getHeader(), header, damage); }));
+    FS_TRY_STATUS(readFrame(envelope, header, [](BytesView) {}));
     return header;
 }
 

@@ -2,6 +2,8 @@
 #include "engine/base/made_bytes.h"
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/codec.h"
+#include "engine/wire/column_codec.h"
+#include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_writer.h"
 
@@ -45,6 +47,10 @@ Bytes encode(const Message& message)
 // As encodeAs(), but built where it stays: most of all bytes are frames.
 Bytes encodeFrame(const Frame& frame)
 {
+    if (isColumnar(frame.records)) {
+        const auto copy = [&frame](char* to) { frame.records.copy(to, frame.records.size()); };
+        return UnsealedFrame(frame.records.size(), copy).seal(frame.header);
+    }
     // More than it needs.
     const std::size_t wordsOfHeader =
         64 + frame.header.sourceAfter.cursor.size() / sizeof(capnp::word);

@@ -33,18 +33,28 @@ void store(Bytes& out, std::size_t at, Number value)
 
 }  // namespace
 
-Bytes sealInPlace(std::uint16_t type, Bytes envelope)
+std::uint32_t beginSeal(std::uint16_t type, Bytes& envelope, std::size_t upTo)
 {
-    FS_CHECK(envelope.size() >= kEnvelopeHeadBytes);
-    envelope.resize((envelope.size() + 7U) & ~std::size_t{7}, '\0');
     const std::size_t payloadLength = envelope.size() - kEnvelopeHeadBytes;
     FS_CHECK(payloadLength <= std::numeric_limits<std::uint32_t>::max());
     store(envelope, 0, kEnvelopeMagic);
     store(envelope, kTypeAt, type);
     store(envelope, kFlagsAt, std::uint16_t{0});
     store(envelope, kLengthAt, static_cast<std::uint32_t>(payloadLength));
-    const BytesView view = envelope;
-    store(envelope, kCrcAt, envelopeCrc(view, view.substr(kEnvelopeHeadBytes)));
+    const BytesView view = BytesView(envelope).substr(0, upTo);
+    return envelopeCrc(view, view.substr(kEnvelopeHeadBytes));
+}
+
+void finishSeal(Bytes& envelope, std::size_t from, std::uint32_t crc)
+{
+    store(envelope, kCrcAt, crc32c(BytesView(envelope).substr(from), crc));
+}
+
+Bytes sealInPlace(std::uint16_t type, Bytes envelope)
+{
+    FS_CHECK(envelope.size() >= kEnvelopeHeadBytes);
+    envelope.resize((envelope.size() + 7U) & ~std::size_t{7}, '\0');
+    store(envelope, kCrcAt, beginSeal(type, envelope, envelope.size()));
     return envelope;
 }
 

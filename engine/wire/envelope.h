@@ -21,6 +21,12 @@ Bytes seal(std::uint16_t type, BytesView payload);
 // The same without a copy: `envelope` holds kEnvelopeHeadBytes bytes of room, then the payload.
 Bytes sealInPlace(std::uint16_t type, Bytes envelope);
 
+// The same in two steps, for an envelope whose end is filled in later. beginSeal() writes the head
+// and returns the checksum up to byte `upTo`; finishSeal() continues it from there. REQUIRES: the
+// size is a multiple of 8 and does not change between the two.
+std::uint32_t beginSeal(std::uint16_t type, Bytes& envelope, std::size_t upTo);
+void finishSeal(Bytes& envelope, std::size_t from, std::uint32_t crc);
+
 // Borrows from the bytes it was opened from.
 struct EnvelopeView {
     std::uint16_t type = 0;

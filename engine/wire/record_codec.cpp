@@ -1,5 +1,6 @@
 #include "engine/wire/record_codec.h"
 
+#include "engine/wire/column_codec.h"
 #include "engine/wire/little_endian.h"
 
 #include <limits>
@@ -68,11 +69,26 @@ Bytes RecordPacker::take()
     return std::exchange(packed_, std::move(next));
 }
 
+RecordUnpacker::RecordUnpacker(BytesView packed) : packed_(packed)
+{
+    if (!isColumnar(packed)) return;
+    columns_ = std::make_unique<RecordColumns>();
+    status_ = decodeRecords(packed, *columns_);
+}
+
+RecordUnpacker::~RecordUnpacker() = default;
+
 bool RecordUnpacker::next(RecordView& out)
 {
+    if (columns_) {
+        if (position_ == columns_->size()) return false;
+        out = columns_->row(position_++, moreValues_);
+        return true;
+    }
     if (!status_.ok() || position_ == packed_.size()) return false;
     NumberReader reader(packed_.substr(position_));
     RecordView record;
+    record.decimals = false;
     record.offset = reader.take<std::uint64_t>();
     record.eventTimeMs = reader.take<std::int64_t>();
     record.value = reader.take<double>();

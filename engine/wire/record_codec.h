@@ -1,12 +1,13 @@
 #pragma once
-// The packed form of the records inside a frame; FORMAT.md gives the bytes. Flat and without a
-// schema, because a record is touched millions of times a second and never changes shape.
+// The records of a frame, one at a time. RecordPacker writes the row layout of format 2, which a
+// cluster uses until all its machines read format 3 (column_codec.h). FORMAT.md gives the bytes.
 #include "engine/base/bytes.h"
 #include "engine/base/result.h"
 #include "engine/model/record.h"
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 
 namespace foreshard {
 
@@ -24,10 +25,14 @@ private:
     std::uint32_t count_ = 0;
 };
 
-// Walks over packed records; the views it gives live as long as `packed` does.
+class RecordColumns;
+
+// Walks over the records of either format. The views it gives live as long as `packed` does;
+// moreValues only until the next record.
 class RecordUnpacker {
 public:
-    explicit RecordUnpacker(BytesView packed) : packed_(packed) {}
+    explicit RecordUnpacker(BytesView packed);
+    ~RecordUnpacker();
 
     // False at the end or at the first damage; status() tells which.
     bool next(RecordView& out);
@@ -38,7 +43,9 @@ private:
     bool damaged(const char* what);
 
     BytesView packed_;
-    std::size_t position_ = 0;
+    std::unique_ptr<RecordColumns> columns_;  // of format 3
+    Bytes moreValues_;
+    std::size_t position_ = 0;  // a byte of packed_, or a row of columns_
     Status status_;
 };
 

@@ -5,6 +5,7 @@
 #include "engine/predict/model_manifest.h"
 #include "engine/source/record_parser.h"
 #include "engine/source/source_uri.h"
+#include "tests/engine/source/same_records.h"
 #include "tests/fuzz/fuzz_target.h"
 
 #include <CLI/CLI.hpp>
@@ -60,8 +61,7 @@ public:
     void inPieces(SplitMix64 random) const
     {
         const auto parser = make();
-        PartsInTurn runner(3, 1);
-        parser->readInParts(runner);
+        parser->deferFields(random.below(32));
         ParsedBatch parsed;
         Status status;
         for (BytesView rest = data_; status.ok();) {
@@ -72,11 +72,27 @@ public:
         }
         FS_CHECK(status.ok() == status_.ok());
         if (!status.ok()) return;
+        parsed.readFields();
         FS_CHECK(parsed.records.size() == whole_.records.size());
         for (std::size_t i = 0; i < parsed.records.size(); ++i)
             checkSame(parsed.records[i], whole_.records[i]);
         FS_CHECK(parsed.lines == whole_.lines && parsed.rejected == whole_.rejected);
         FS_CHECK(parsed.invalidUtf8 == whole_.invalidUtf8 && parser->position() == end_);
+    }
+
+    // The vector path gives what the row parser gives, on every instruction set.
+    void byEveryScanner() const
+    {
+        const auto compare = [this](const RowScanner* scanner) {
+            const auto parser = make();
+            parser->useScanner(scanner);
+            ParsedBatch parsed;
+            FS_CHECK(parser->feed(data_, true, parsed).ok() == status_.ok());
+            FS_CHECK(!status_.ok() || test::differenceOf(parsed, whole_).empty());
+        };
+        compare(nullptr);
+        for (const RowScanner& scanner : rowScanners().subspan(1))
+            compare(&scanner);
     }
 
     // Nor on where it was interrupted.
@@ -131,6 +147,7 @@ void runStream(BytesView input)
     const Parsing parsing(kFormat, limit, input.substr(2));
     parsing.inPieces(random);
     parsing.resumed(random);
+    parsing.byEveryScanner();
 }
 
 std::vector<Bytes> csvSeeds()

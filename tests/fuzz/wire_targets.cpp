@@ -2,6 +2,7 @@
 // would turn nearly every input away, so inputs are payloads that are sealed here first.
 #include "engine/base/check.h"
 #include "engine/wire/codec.h"
+#include "engine/wire/column_codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/record_codec.h"
 #include "engine/wire/senders.h"
@@ -76,7 +77,17 @@ void walk(BytesView packed)
     RecordPacker packer;
     while (records.next(record))
         packer.add(record);
-    if (records.status().ok()) FS_CHECK(packer.take() == packed);
+    if (!records.status().ok()) return;
+    const Bytes rows = packer.take();
+    FS_CHECK(isColumnar(packed) || rows == packed);
+    if (!isColumnar(packed)) return;
+    // Columns have several encodings; encoding them again must keep the records.
+    RecordColumns columns;
+    FS_CHECK(decodeRecords(packed, columns).ok());
+    const Bytes again = encodeRecords(columns);
+    for (RecordUnpacker decoded(again); decoded.next(record);)
+        packer.add(record);
+    FS_CHECK(packer.take() == rows);
 }
 
 void runFrame(BytesView input)
@@ -127,6 +138,17 @@ Bytes packedRecords()
     return packer.take();
 }
 
+Bytes packedColumns()
+{
+    const Bytes rows = packedRecords();
+    RecordColumns columns;
+    FS_CHECK(decodeRecords(rows, columns).ok());
+    columns.setFields({2, 1});
+    columns.numbers[1].set(0, 1.0 / 3);
+    columns.texts[0].set(0, columns.raw[0].substr(4, 4));
+    return encodeRecords(columns);
+}
+
 std::vector<Bytes> frameSeeds()
 {
     Frame frame;
@@ -136,7 +158,8 @@ std::vector<Bytes> frameSeeds()
     frame.header.firstOffset = 7;
     frame.header.lastOffset = 8;
     frame.records = packedRecords();
-    return {opened(encodeFrame(frame)), opened(encodeFrame(Frame{}))};
+    return {opened(encodeFrame(frame)), opened(encodeFrame({frame.header, packedColumns()})),
+            opened(encodeFrame(Frame{}))};
 }
 
 ControlSnapshot controlSnapshot()
@@ -218,7 +241,10 @@ std::vector<FuzzTarget> wireTargets()
         {"machines", runMachines, machineSeeds},
         {"frame", runFrame, frameSeeds},
         {"disk-record", runDiskRecord, diskRecordSeeds},
-        {"records", walk, [] { return std::vector<Bytes>{packedRecords()}; }},
+        {"records", walk,
+         [] {
+             return std::vector<Bytes>{packedRecords(), packedColumns()};
+         }},
     };
 }
 

@@ -5,6 +5,7 @@ gives its rows and the lines of its late records.
 """
 import collections
 import datetime
+import decimal
 import math
 import re
 import statistics
@@ -45,7 +46,10 @@ def one_aggregate(call, records):
     if name == "stddev":
         exact = statistics.stdev(numbers)
         return Near(exact * (1 - 1e-12), exact * (1 + 1e-12))
-    return {"sum": math.fsum, "avg": statistics.fmean, "min": min, "max": max}[name](numbers)
+    if name in ("sum", "avg"):
+        total = float(sum(decimal.Decimal(0 if text == "-" else text) for text in texts))
+        return total if name == "sum" else total / len(texts)
+    return {"min": min, "max": max}[name](numbers)
 
 
 def aggregated(calls, records):

@@ -21,6 +21,7 @@ fs_add_module(engine_env_real
         side_thread.cpp
         strand_thread.cpp
         system_random.cpp
+        worker_pool.cpp
         write_times.cpp
         zmq_mailbox.cpp
         zmq_network.cpp

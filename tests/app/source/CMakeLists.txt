@@ -1,3 +1,1 @@
 fs_add_test(tst_cost_trial SOURCES tst_cost_trial.cpp DEPENDS fs_app_engine)
-fs_add_test(tst_parser_threads SOURCES tst_parser_threads.cpp DEPENDS fs_app_engine)
-fs_add_test(tst_read_ahead SOURCES tst_read_ahead.cpp DEPENDS fs_app_engine)

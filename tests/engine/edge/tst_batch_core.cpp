@@ -60,10 +60,24 @@ BatchCore assigned()
     return core;
 }
 
+RecordColumns columnsOf(const std::vector<RecordView>& records)
+{
+    RecordColumns columns;
+    for (const RecordView& record : records)
+        columns.append(record);
+    return columns;
+}
+
+BatchCore::Cut cutAll(BatchCore& core, const std::vector<RecordView>& records)
+{
+    RecordColumns columns = columnsOf(records);
+    return core.take(cutBlock(columns, core.routing(false)), kNoTime);
+}
+
 std::vector<RecordView> unpack(const BoxFrame& frame)
 {
     std::vector<RecordView> records;
-    RecordUnpacker unpacker(frame.frame.records);
+    RecordUnpacker unpacker(frame.unsealed.records());
     RecordView record;
     while (unpacker.next(record))
         records.push_back(record);
@@ -81,7 +95,7 @@ private Q_SLOTS:
     {
         BatchCore core = assigned();
         const Records records(200);
-        const BatchCore::Cut cut = core.cut(records.all);
+        const BatchCore::Cut cut = cutAll(core, records.all);
         std::set<Offset> seen;
         for (const BoxFrame& frame : cut.frames) {
             const FrameHeader& header = frame.frame.header;
@@ -100,7 +114,7 @@ private Q_SLOTS:
     void frame_hasTheBoxAndEpochOfItsShardsOwner()
     {
         BatchCore core = assigned();
-        const BatchCore::Cut cut = core.cut(Records(50).all);
+        const BatchCore::Cut cut = cutAll(core, Records(50).all);
         for (const BoxFrame& frame : cut.frames) {
             const ShardId shard = frame.frame.header.shard;
             QCOMPARE(frame.box, BoxId{10 + shard.value});
@@ -110,17 +124,17 @@ private Q_SLOTS:
     void frame_isCut_byTheRecordThatFillsIt_andAtTheEndOfTheBatch()
     {
         BatchCore core = assigned();
-        const BatchCore::Cut cut = core.cut(Records(200).all);
+        const BatchCore::Cut cut = cutAll(core, Records(200).all);
         std::map<ShardId, std::vector<std::size_t>> sizes;
         for (const BoxFrame& frame : cut.frames)
-            sizes[frame.frame.header.shard].push_back(frame.frame.records.size());
+            sizes[frame.frame.header.shard].push_back(frame.unsealed.records().size());
         QCOMPARE(sizes.size(), std::size_t{2});
         for (const auto& [shard, of] : sizes) {
             QVERIFY(of.size() > 2);
             for (std::size_t i = 0; i + 1 < of.size(); ++i)
-                QVERIFY(of[i] >= kFrameBytes && of[i] < kFrameBytes + 100);
+                QVERIFY(of[i] > kFrameBytes - 50 && of[i] < kFrameBytes + 50);
         }
-        QVERIFY(core.cut({}).frames.empty());  // nothing is left over
+        QVERIFY(cutAll(core, {}).frames.empty());  // nothing is left over
     }
     void keyWithMostOfAShardsRecords_isNamed()
     {
@@ -130,7 +144,7 @@ private Q_SLOTS:
             records.all[i].key = "hot";
         const ShardId shard{slotOf("hot") / (kSlotCount / 2)};
         const auto report = [&] {
-            core.cut(records.all);
+            cutAll(core, records.all);
             return core.closeTick(100ms).at(shard.value);
         };
         report();  // by now it knows the slot
@@ -143,7 +157,7 @@ private Q_SLOTS:
         BatchCore core = assigned();
         Records records(50);
         records.all[7].kind = RecordKind::kRejected;
-        const BatchCore::Cut cut = core.cut(records.all);
+        const BatchCore::Cut cut = cutAll(core, records.all);
         for (const BoxFrame& frame : cut.frames) {
             const std::vector<RecordView> inside = unpack(frame);
             IndexedRecords wanted;
@@ -156,13 +170,56 @@ private Q_SLOTS:
             QVERIFY(frame.indexed.keyHashes == wanted.keyHashes);
         }
     }
+    void block_mustBeCutAgain_onlyWhenSlotsChangeTheirShard()
+    {
+        BatchCore core = assigned();
+        const Records records(50);
+        RecordColumns columns = columnsOf(records.all);
+        CutBlock block = cutBlock(columns, core.routing(false));
+        const CutBlock other = cutBlock(columns, core.routing(false));
+        RouteTable routes = twoShards();
+        routes.shards[0].epoch = Epoch{99};
+        QVERIFY(core.assign(routes).ok() && core.isCurrent(block));
+        QCOMPARE(core.take(std::move(block), kNoTime).frames.front().frame.header.epoch, Epoch{99});
+
+        std::swap(routes.shards[0].slots, routes.shards[1].slots);
+
+        QVERIFY(core.assign(routes).ok() && !core.isCurrent(other));
+    }
+
+    void streamTime_isTheRunningMaximum_raisedByEarlierBlocks_inBothFormats()
+    {
+        BatchCore core = assigned();
+        Records records(4);
+        const std::int64_t times[] = {10, 40, 20, 50};
+        for (RecordView& record : records.all) {
+            record.key = "same";
+            record.eventTimeMs = record.streamTimeMs = times[record.offset];
+        }
+        RecordColumns columns = columnsOf(records.all);
+        CutBlock block = cutBlock(columns, core.routing(true));
+        QCOMPARE(block.times.streamMs, std::int64_t{50});
+
+        BatchCore::Cut cut = core.take(std::move(block), 30);
+
+        const std::vector<RecordView> asColumns = unpack(cut.frames.at(0));
+        rewriteAsRows(cut.frames);
+        RecordUnpacker asRows(cut.frames.at(0).frame.records);
+        RecordView record;
+        for (const std::int64_t wanted : {30, 40, 40, 50}) {
+            QVERIFY(asRows.next(record) && !record.decimals);
+            QCOMPARE(record.streamTimeMs, wanted);
+            QCOMPARE(asColumns.at(record.offset).streamTimeMs, wanted);
+        }
+    }
+
     void rejectedRecords_areKept_butNotCounted()
     {
         BatchCore core = assigned();
         Records records(3);
         records.all[1].kind = RecordKind::kRejected;
         records.all[2].kind = RecordKind::kHeader;
-        const BatchCore::Cut cut = core.cut(records.all);
+        const BatchCore::Cut cut = cutAll(core, records.all);
         QCOMPARE(cut.dataRecords, std::uint64_t{1});
         std::uint32_t kept = 0;
         for (const BoxFrame& frame : cut.frames)
@@ -189,10 +246,10 @@ private Q_SLOTS:
         Records records(4);
         for (RecordView& record : records.all)
             record.key = "same";
-        core.cut(records.all);
+        cutAll(core, records.all);
         const std::size_t shard = slotOf("same") / (kSlotCount / 2);
         QCOMPARE(core.closeTick(100ms)[shard].tick.topKeyShare, kOneNode);
-        core.cut(Records(100).all);
+        cutAll(core, Records(100).all);
         QVERIFY(core.closeTick(100ms)[shard].tick.topKeyShare < kOneNode / 10);
     }
     void load_isWhatTheRecordsCost_onceThatIsKnown()
@@ -202,11 +259,11 @@ private Q_SLOTS:
         for (RecordView& record : records.all)
             record.key = "same";
         const std::size_t shard = slotOf("same") / (kSlotCount / 2);
-        core.cut(records.all);
+        cutAll(core, records.all);
         QCOMPARE(core.closeTick(100ms)[shard].tick.actual, 0);
         const RecordView& one = records.all.front();
         core.price({{recordClassOf(one.type, one.raw.size()), 1e7, 100}});
-        core.cut(records.all);
+        cutAll(core, records.all);
         QCOMPARE(core.closeTick(100ms)[shard].tick.actual, kOneNode / 10 * 4);
     }
     void tableWithAGap_isRefused_andTheFormerStays()
@@ -215,7 +272,7 @@ private Q_SLOTS:
         RouteTable gap = twoShards();
         gap.shards.pop_back();
         QCOMPARE(core.assign(gap).error().code, Errc::kInvalid);
-        QCOMPARE(core.cut(Records(50).all).dataRecords, std::uint64_t{50});
+        QCOMPARE(cutAll(core, Records(50).all).dataRecords, std::uint64_t{50});
     }
     void stamp_numbersEachShardOnBehindTheBoxes()
     {
@@ -252,4 +309,5 @@ private Q_SLOTS:
 };
 
 QTEST_GUILESS_MAIN(BatchCoreTest)
+#include "engine/wire/record_codec.h"
 #include "tst_batch_core.moc"

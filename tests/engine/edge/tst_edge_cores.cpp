@@ -54,14 +54,6 @@ ReadStep step(const ReadState& state, bool spaceIsLow = false)
     return ReadGate(1000).next(state, [spaceIsLow] { return spaceIsLow; });
 }
 
-RecordView recordOf(BytesView type, BytesView raw)
-{
-    RecordView record;
-    record.type = type;
-    record.raw = raw;
-    return record;
-}
-
 // Rows 2 and 5 are rejected, row 4 is blank.
 ParsedBatch someRejected()
 {
@@ -290,10 +282,10 @@ private Q_SLOTS:
     void arrivals_countByCost_andSayTheirLoad()
     {
         ShardArrivals arrivals(kShard);
-        arrivals.add(recordOf("view", "12345"), {1e7F, 0}, 1);
-        arrivals.add(recordOf("report", "123"), {4e7F, 3}, 2);
-        arrivals.add(recordOf("view", "1"), {}, 1);
-        arrivals.add(recordOf("view", "1"), {}, 1);
+        arrivals.add({{1, 0, 0, 1}, {5, 0, 0, 3}, 5e7});
+        arrivals.add({{2}, {2}, 0});
+        arrivals.noteSlot(2);
+        arrivals.noteSlot(1);
         const ShardTick tick = arrivals.closeTick(100ms);
         QCOMPARE(tick.shard, kShard);
         QCOMPARE(tick.records, 4U);
@@ -307,7 +299,8 @@ private Q_SLOTS:
     void nextTick_beginsWithNothing_theSumGoesOn()
     {
         ShardArrivals arrivals(kShard);
-        arrivals.add(recordOf("view", "12345"), {1e7F, 0}, 1);
+        arrivals.add({{1}, {5}, 1e7});
+        arrivals.noteSlot(1);
         arrivals.closeTick(100ms);
         const ShardTick tick = arrivals.closeTick(Nanos{0});
         QCOMPARE(tick.shard, kShard);

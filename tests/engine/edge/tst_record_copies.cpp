@@ -1,5 +1,5 @@
-// Between the file and the state a record is copied twice: into the pack of its shard and into the
-// frame, which is written, kept and applied from where it lies. Counted by a memcpy of its own.
+// Between the file and the state a record is copied once: into the frame, which is written, kept
+// and applied from where it lies. Counted by a memcpy of its own.
 #include "engine/box/box_store.h"
 #include "engine/edge/batch_core.h"
 #include "engine/env/real/posix_disk.h"
@@ -56,7 +56,7 @@ class RecordCopiesTest final : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
-    void record_isCopiedTwice_fromTheFileToTheState();
+    void record_isCopiedOnce_fromTheFileToTheState();
 };
 
 namespace {
@@ -101,9 +101,10 @@ public:
     OneShard(const OneShard&) = delete;
     OneShard& operator=(const OneShard&) = delete;
 
-    void take(const Source::Batch& batch)
+    void take(Source::Batch& batch)
     {
-        BatchCore::Cut cut = batches_.cut(batch.parsed.records);
+        BatchCore::Cut cut =
+            batches_.take(cutBlock(batch.parsed.records, batches_.routing(false)), kNoTime);
         std::promise<Status> durable;
         onStrand([&] {
             stampFrames(cut.frames, boxes_->core(), {batch.after, 1, batch.due, 0});
@@ -151,7 +152,7 @@ private:
 
 }  // namespace
 
-void RecordCopiesTest::record_isCopiedTwice_fromTheFileToTheState()
+void RecordCopiesTest::record_isCopiedOnce_fromTheFileToTheState()
 {
     const QTemporaryDir folder;
     const StreamSchema schema = schemaOf(folder.filePath(QStringLiteral("in.csv")));
@@ -162,7 +163,7 @@ void RecordCopiesTest::record_isCopiedTwice_fromTheFileToTheState()
     std::uint64_t bytes = 0;
     copied = 0;
     for (bool end = false; !end;) {
-        const Source::Batch batch = source->read(1U << 20U, Instant{1}).value();
+        Source::Batch batch = source->read(1U << 20U, Instant{1}).value();
         end = batch.end;
         for (const RecordView& record : batch.parsed.records)
             bytes += record.raw.size();
@@ -170,8 +171,9 @@ void RecordCopiesTest::record_isCopiedTwice_fromTheFileToTheState()
     }
     const double copies = static_cast<double>(copied) / static_cast<double>(bytes);
     QCOMPARE(shard.state.keys(), std::uint64_t{100});
-    QVERIFY2(copies > 1 && copies < 2.2, qPrintable(QString::number(copies)));
+    QVERIFY2(copies > 0.9 && copies < 1.2, qPrintable(QString::number(copies)));
 }
 
 QTEST_GUILESS_MAIN(RecordCopiesTest)
+#include "engine/wire/record_codec.h"
 #include "tst_record_copies.moc"

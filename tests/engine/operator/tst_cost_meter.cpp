@@ -43,7 +43,7 @@ void feed(CostMeter& meter, SplitMix64& random, int frames, double factor = 1)
             std::size_t kind = 0;
             for (; draw >= kKinds[kind].share; ++kind)
                 draw -= kKinds[kind].share;
-            meter.add(recordOf(kKinds[kind].type));
+            addOne(meter, recordOf(kKinds[kind].type));
             nanos += kKinds[kind].nanos * factor;
         }
         nanos *= 0.8 + 0.4 * random.unit();
@@ -65,6 +65,11 @@ double costOf(const std::map<RecordClass, double>& costs, const std::string& typ
     return found == costs.end() ? -1 : found->second;
 }
 
+void addOne(CostMeter& meter, const RecordView& record)
+{
+    meter.add(recordClassOf(record.type, record.raw.size()), 1);
+}
+
 }  // namespace
 
 class CostMeterTest : public QObject {
@@ -79,7 +84,7 @@ private Q_SLOTS:
         for (int i = 0; i < 3; ++i) {
             meter.begin();
             for (int record = 0; record < 10; ++record)
-                meter.add(recordOf(""));
+                addOne(meter, recordOf(""));
             meter.end(5us);
         }
         const auto costs = meter.costs();
@@ -109,11 +114,11 @@ private Q_SLOTS:
         SplitMix64 random(2);
         CostMeter meter;
         meter.begin();
-        meter.add(recordOf("view"));
+        addOne(meter, recordOf("view"));
         meter.end(1ms);
         meter.begin();
-        meter.add(recordOf("order"));
-        meter.add(recordOf("view"));
+        addOne(meter, recordOf("order"));
+        addOne(meter, recordOf("view"));
         meter.end(1us);
         double sum = 0;
         for (const RecordCost& cost : meter.costs()) {
@@ -143,15 +148,15 @@ private Q_SLOTS:
         for (int frame = 0; frame < 200; ++frame) {
             meter.begin();
             for (int i = 0; i < 50; ++i)
-                meter.add(recordOf(std::to_string(++type)));
-            meter.add(recordOf("again"));
+                addOne(meter, recordOf(std::to_string(++type)));
+            addOne(meter, recordOf("again"));
             meter.end(51us);
             if (frame % 20 == 0) QVERIFY(meter.costs().size() <= kRecordClassesMax);
         }
         for (int i = 0; i < 20; ++i)
             static_cast<void>(meter.costs());  // what was seen once is forgotten
         meter.begin();
-        meter.add(recordOf("late"));
+        addOne(meter, recordOf("late"));
         meter.end(1us);
         QVERIFY(costOf(costsOf(meter), "late") > 0);
     }
@@ -160,9 +165,9 @@ private Q_SLOTS:
     {
         CostMeter meter;
         meter.begin();
-        meter.add(recordOf("view"));
+        addOne(meter, recordOf("view"));
         meter.begin();
-        meter.add(recordOf("order"));
+        addOne(meter, recordOf("order"));
         meter.end(1us);
         QCOMPARE(meter.costs().size(), std::size_t{1});
     }

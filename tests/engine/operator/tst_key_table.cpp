@@ -1,7 +1,6 @@
-// The table of a shard's keys against std::map, and the walk over records that looks ahead into it.
+// The table of a shard's keys against std::map.
 #include "engine/model/key_hash.h"
 #include "engine/operator/key_table.h"
-#include "engine/operator/records_ahead.h"
 
 #include <QtTest>
 
@@ -24,15 +23,6 @@ std::uint64_t numberIn(const KeyEntry& entry)
     return number;
 }
 
-RecordView recordOf(BytesView key, Offset offset)
-{
-    RecordView record;
-    record.offset = offset;
-    record.key = key;
-    record.raw = "raw";
-    return record;
-}
-
 }  // namespace
 
 class TstKeyTable : public QObject {
@@ -43,8 +33,8 @@ private Q_SLOTS:
     void hashesThatCollide_areToldApartByTheirKeys();
     void keyLongerThanABlock_isFoundAndSoAreItsNeighbours();
     void aWalk_endsWhereTheTableEndedWhenItBegan();
-    void recordsAhead_giveEveryRecordInOrder();
-    void recordsAhead_stopAtDamageBehindTheLastWholeRecord();
+    void candidates_areTheEntriesOfKnownKeys();
+    void hasKey_seesEveryByteOfAnyLength();
 };
 
 void TstKeyTable::anyOrderOfChanges_isWhatAMapSays()
@@ -133,42 +123,32 @@ void TstKeyTable::aWalk_endsWhereTheTableEndedWhenItBegan()
     }
 }
 
-void TstKeyTable::recordsAhead_giveEveryRecordInOrder()
+void TstKeyTable::candidates_areTheEntriesOfKnownKeys()
 {
     KeyTable table(kInitial);
-    for (const std::uint64_t count : {0U, 1U, 7U, 16U, 17U, 100U}) {
-        RecordPacker packer;
-        for (std::uint64_t i = 0; i < count; ++i)
-            packer.add(recordOf("k" + std::to_string(i % 5), i));
-        const Bytes packed = packer.take();
-        RecordsAhead records(packed, table);
-        for (std::uint64_t i = 0; i < count; ++i) {
-            const RecordsAhead::Item* const item = records.next();
-            QVERIFY(item != nullptr);
-            QCOMPARE(item->record.offset, i);
-            QCOMPARE(item->hash, keyHash("k" + std::to_string(i % 5)));
-            if (table.find(item->record.key, item->hash) == nullptr)
-                table.add(item->record.key, item->hash);
-        }
-        QVERIFY(records.next() == nullptr);
-        QVERIFY(records.next() == nullptr);
-        QVERIFY(records.status().ok());
-    }
+    const std::vector<std::uint64_t> hashes = {keyHash("a"), keyHash("b"), keyHash("c")};
+    const std::vector<std::uint32_t> rows = {2, 1, 2};
+    std::vector<KeyEntry*> entries(rows.size());
+    table.findCandidates(hashes, rows, entries);
+    QVERIFY(entries == std::vector<KeyEntry*>(3, nullptr));
+
+    table.add("a", hashes[0]);
+    KeyEntry* const known = &table.add("c", hashes[2]);
+    table.findCandidates(hashes, rows, entries);
+
+    QVERIFY(entries == std::vector<KeyEntry*>({known, nullptr, known}));
 }
 
-void TstKeyTable::recordsAhead_stopAtDamageBehindTheLastWholeRecord()
+void TstKeyTable::hasKey_seesEveryByteOfAnyLength()
 {
-    const KeyTable table(kInitial);
-    RecordPacker packer;
-    for (std::uint64_t i = 0; i < 20; ++i)
-        packer.add(recordOf("k", i));
-    const Bytes packed = packer.take();
-    RecordsAhead records(BytesView(packed).substr(0, packed.size() - 1), table);
-    std::size_t seen = 0;
-    while (records.next() != nullptr)
-        ++seen;
-    QCOMPARE(seen, std::size_t{19});
-    QVERIFY(!records.status().ok());
+    KeyTable table(kInitial);
+    for (std::size_t length = 0; length < 40; ++length) {
+        const Bytes key(length, 'k');
+        const KeyEntry& entry = table.add(key, keyHash(key));
+        QVERIFY(entry.hasKey(key) && !entry.hasKey(key + 'k'));
+        for (std::size_t at = 0; at < length; ++at)
+            QVERIFY(!entry.hasKey(Bytes(key).replace(at, 1, "x")));
+    }
 }
 
 QTEST_GUILESS_MAIN(TstKeyTable)

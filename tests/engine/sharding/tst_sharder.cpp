@@ -39,9 +39,13 @@ int bucketOf(const RecordView& record)
     return record.type == "report" ? 3 : record.type == "search" ? 1 : 0;
 }
 
-ShardId shardOf(Sharder& sharder, const RecordView& record)
+ShardId shardOf(Sharder& sharder, const RecordView& record, std::uint64_t turn = 0)
 {
-    return sharder.shardOf(record, keyHash(record.key), bucketOf(record));
+    const std::uint64_t hash = keyHash(record.key);
+    const CostTable::Cost cost{0, static_cast<std::uint8_t>(bucketOf(record))};
+    ShardId shard;
+    sharder.route({{&hash, 1}, {&cost, 1}, SparseColumn(record.kind), turn}, {&shard, 1});
+    return shard;
 }
 
 }  // namespace
@@ -139,9 +143,16 @@ void SharderTest::slotOfSeveralShards_givesThemItsRecordsInTurn()
     }
     Sharder sharder;
     QVERIFY(sharder.assign(table, RoutingMode::kKeyed).ok());
+    std::vector<std::uint64_t> hashes;
+    for (std::uint32_t i = 0; i < 12; ++i)
+        hashes.insert(hashes.end(), {keyHash("hot"), keyHash("cold")});
+    std::vector<ShardId> shards(hashes.size());
+    sharder.route({hashes, std::vector<CostTable::Cost>(hashes.size()), SparseColumn<RecordKind>()},
+                  shards);
     for (std::uint32_t i = 0; i < 12; ++i) {
-        QVERIFY(shardOf(sharder, recordOf("hot", "view")) == ShardId{1 + i % 3});
-        QVERIFY(shardOf(sharder, recordOf("cold", "view")) == ShardId{0});
+        QVERIFY(shards[2 * i] == ShardId{1 + i % 3});
+        QVERIFY(shards[2 * i + 1] == ShardId{0});
+        QVERIFY(shardOf(sharder, recordOf("hot", "view"), i) == ShardId{1 + i % 3});
     }
     // A shard with other slots besides cannot share.
     table[1].slots.push_back({slot + 1, slot + 2});

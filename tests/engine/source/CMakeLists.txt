@@ -5,3 +5,5 @@ fs_add_test(tst_record_parser SOURCES tst_record_parser.cpp parser_cases.cpp DEP
 fs_add_test(tst_source SOURCES tst_source.cpp DEPENDS fs_engine_edge)
 fs_add_test(tst_synth SOURCES tst_synth.cpp DEPENDS fs_engine_source)
 fs_add_test(tst_shop SOURCES tst_shop.cpp DEPENDS fs_engine_source)
+fs_add_test(tst_json_columns SOURCES tst_json_columns.cpp DEPENDS fs_engine_source)
+fs_add_test(tst_vector_path SOURCES tst_vector_path.cpp DEPENDS fs_engine_source)

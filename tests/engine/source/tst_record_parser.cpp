@@ -35,7 +35,7 @@ ParsedBatch parsedWhole(const Case& one)
     return status.ok() ? std::move(out) : ParsedBatch{};
 }
 
-Bytes joined(const std::vector<RecordView>& records)
+Bytes joined(const RecordColumns& records)
 {
     Bytes all;
     for (const RecordView& record : records)
@@ -90,8 +90,8 @@ private Q_SLOTS:
     void records_goOn_fromEveryBoundary_data() { records_areWhatTheTableSays_data(); }
     void records_goOn_fromEveryBoundary();
     void randomBytes_areKeptVerbatim_andResumeAnywhere();
-    void records_areTheSame_inParts_data() { records_areWhatTheTableSays_data(); }
-    void records_areTheSame_inParts();
+    void records_areTheSame_onEveryInstructionSet_data() { records_areWhatTheTableSays_data(); }
+    void records_areTheSame_onEveryInstructionSet();
     void invalidUtf8_outsideTheKey_isCountedAndKept();
     void lineOverTheLimit_countsAsOneReject();
     void endlessLine_takesBoundedMemory();
@@ -128,9 +128,8 @@ void RecordParserTest::records_areTheSame_whateverTheChunks()
     const Case one = allCases()[std::size_t(index)];
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         SplitMix64 random(seed);
-        PartsInTurn runner(2 + seed % 3, 1 + seed % 2);
         const auto parser = parserOf(one);
-        if (seed > 20) parser->readInParts(runner);
+        if (seed > 20) parser->deferFields(seed % 3 * 10);
         ParsedBatch out;
         for (BytesView rest = one.input; !rest.empty();) {
             const std::size_t length = std::min<std::size_t>(1 + random.below(seed), rest.size());
@@ -141,6 +140,7 @@ void RecordParserTest::records_areTheSame_whateverTheChunks()
             rest.remove_prefix(length);
         }
         QVERIFY(parser->feed({}, true, out).ok());
+        out.readFields();
         QVERIFY(wordsFor(out) == one.expected);
         QVERIFY(joined(out.records) == one.input);
         QCOMPARE(parser->position().byte, std::uint64_t(one.input.size()));
@@ -216,17 +216,18 @@ void RecordParserTest::randomBytes_areKeptVerbatim_andResumeAnywhere()
     }
 }
 
-void RecordParserTest::records_areTheSame_inParts()
+void RecordParserTest::records_areTheSame_onEveryInstructionSet()
 {
     QFETCH(int, index);
     const Case one = allCases()[std::size_t(index)];
     const ParsedBatch whole = parsedWhole(one);
-    for (std::size_t parts = 2; parts < 8; ++parts) {
-        PartsInTurn runner(parts, 1);
+    for (const RowScanner& scanner : rowScanners()) {
         const auto parser = parserOf(one);
-        parser->readInParts(runner);
+        parser->useScanner(&scanner);
+        parser->deferFields(0);
         ParsedBatch out;
         QVERIFY(parser->feed(one.input, true, out).ok());
+        out.readFields();
         QVERIFY(wordsFor(out) == one.expected);
         QVERIFY(joined(out.records) == one.input);
         QVERIFY(sameCounts(out, whole));

@@ -1,0 +1,60 @@
+#pragma once
+// The per-record half of the edge, which runs on a worker: it hashes the keys of a block, routes
+// its records, and encodes one or more frames for each shard. What it returns leaves the edge's
+// strand work per frame only. Pure.
+#include "engine/box/box_frame.h"
+#include "engine/model/load.h"
+#include "engine/model/record_columns.h"
+#include "engine/sharding/sharder.h"
+
+#include <memory>
+#include <vector>
+
+namespace foreshard {
+
+// The edge's tables at one moment.
+struct Routing {
+    std::shared_ptr<Sharder> sharder;
+    std::shared_ptr<const CostTable> costs;
+    std::uint64_t frameBytes = 0;  // a frame ends with the record that reaches this size
+    bool timed = false;            // records get stream times
+};
+
+// The data records of one frame.
+struct FrameLoad {
+    std::uint32_t records[std::extent_v<decltype(ShardTick::types)>] = {};  // by cost bucket
+    std::uint32_t bytes[std::extent_v<decltype(ShardTick::types)>] = {};
+    double nanos = 0;  // that they are expected to cost
+};
+
+// A data record that stands for `records` of its slot.
+struct SlotSample {
+    ShardId shard;
+    std::uint32_t slot = 0;
+    std::uint32_t records = 0;
+    float nanos = 0;  // of one
+    BytesView key;
+};
+
+// Within one block; the edge raises them by what earlier blocks have reached.
+struct BlockTimes {
+    std::int64_t latestMs = kNoTime;  // the latest event time
+    std::int64_t streamMs = kNoTime;  // the stream time at its end
+};
+
+struct CutBlock {
+    // By shard, and in order within each. They lack box, epoch, numbers and stamps.
+    std::vector<BoxFrame> frames;
+    std::vector<FrameLoad> loads;  // of each frame
+    std::vector<SlotSample> samples;
+    BlockTimes times;
+    std::shared_ptr<const Sharder> sharder;  // that routed it
+};
+
+// Turns the stream times that the source allows into their running maximum.
+BlockTimes accumulateStreamTimes(RecordColumns& records);
+
+// The samples point into `records`. May be repeated with other tables.
+CutBlock cutBlock(RecordColumns& records, const Routing& routing);
+
+}  // namespace foreshard

@@ -1,0 +1,61 @@
+#include "engine/edge/source_reader.h"
+
+#include <utility>
+
+namespace foreshard {
+
+SourceReader::SourceReader(Disk& disk, const EdgeOptions& options)
+    : disk_(disk), options_(options), memory_(disk, options.dataDirectory)
+{
+}
+
+Status SourceReader::open(BoxStore& boxes, PushQueue* pushed)
+{
+    // The fields of a smaller block are not worth a copy of the parser.
+    constexpr std::size_t kDeferredShare = 16;
+    const SourcePosition& position = boxes.sourcePosition();
+    byte_ = position.byte;
+    FS_TRY_STATUS(memory_.load(boxes, options_.schema.recordBytesMax));
+    const SourceHelp help{pushed, options_.batchBytes / kDeferredShare, {}, options_.doors.get()};
+    FS_TRY(source_, openSource(options_.schema, disk_, position, options_.ratePerSecond,
+                               &memory_.stored(), options_.finishAtEnd, help));
+    if (options_.wrapSource) source_ = options_.wrapSource(std::move(source_));
+    return {};
+}
+
+Result<Source::Batch> SourceReader::next(Instant now)
+{
+    if (held_) return *std::exchange(held_, std::nullopt);
+    Result<Source::Batch> batch = source_->read(options_.batchBytes, now);
+    if (batch.ok()) return batch;
+    const Error& error = batch.error();
+    const bool named = error.message.starts_with(options_.schema.source);
+    if (named) return Error{error.code, "read " + error.message};
+    return error.during("read " + options_.schema.source);
+}
+
+SourceReader::Read SourceReader::read(Instant now)
+{
+    Read read;
+    Result<Source::Batch> batch = next(now);
+    if (!batch.ok()) {
+        read.status = batch.error();
+        return read;
+    }
+    read.openRowLine = source_->openRowLine();
+    read.continues = source_->continues();
+    if (!batch->parsed.records.empty()) {
+        const Status taken = memory_.take(*batch, byte_, *source_);
+        if (!taken.ok() && taken.error().code == Errc::kNoSpace) {
+            read.heldFor = taken.error().message;
+            held_ = std::move(*batch);
+            return read;
+        }
+        if (!taken.ok()) read.status = taken.error().during("take a batch");
+        read.bytes = batch->after.byte - std::exchange(byte_, batch->after.byte);
+    }
+    read.batch = std::move(*batch);
+    return read;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,83 @@
+#include "engine/node/frame_applier.h"
+
+#include "engine/model/key_hashes.h"
+#include "engine/operator/keyed_state.h"
+#include "engine/wire/column_codec.h"
+
+namespace foreshard {
+
+struct FrameApplier::Scratch {
+    RecordColumns records;
+    KeyedState::FrameScratch keys;
+    std::vector<RecordClass> classes;
+    Bytes moreValues;
+};
+
+FrameApplier::FrameApplier(const OperatorSpec& spec, CostMeter& costs)
+    : spec_(spec), costs_(costs), scratch_(std::make_unique<Scratch>())
+{
+}
+
+FrameApplier::~FrameApplier() = default;
+
+std::optional<FrameApplier::Done> FrameApplier::apply(const SharedFrame& frame, const Shard& shard)
+{
+    // The envelope's checksum held, so records that do not decode were encoded wrongly here.
+    const Status decoded = decodeRecords(frame.records, scratch_->records);
+    FS_CHECK(decoded.ok());
+    scratch_->records.classify(scratch_->classes);
+    if (shard.state.keyed().takesFrames() && !spec_.work && !shard.guard.watches(frame.header)) {
+        begin(frame.header, shard);
+        if (const std::optional<Done> done = applyAtOnce(shard)) return done;
+    }
+    begin(frame.header, shard);
+    return applyOneByOne(shard);
+}
+
+void FrameApplier::begin(const FrameHeader& header, const Shard& shard)
+{
+    shard.state.beginFrame();
+    shard.guard.begin(header);
+    shard.outputs.begin();
+    costs_.begin();
+}
+
+std::optional<FrameApplier::Done> FrameApplier::applyAtOnce(const Shard& shard)
+{
+    if (!shard.state.applyFrame(scratch_->records, scratch_->keys, shard.outputs.rows()))
+        return std::nullopt;
+    const std::vector<std::uint32_t>& rows = scratch_->keys.rows;
+    const RecordClass* const classes = scratch_->classes.data();
+    for (std::size_t first = 0, end = 0; first < rows.size(); first = end) {
+        while (end < rows.size() && classes[rows[end]] == classes[rows[first]])
+            ++end;
+        costs_.add(classes[rows[first]], static_cast<std::uint32_t>(end - first));
+    }
+    return Done{rows.size()};
+}
+
+std::optional<FrameApplier::Done> FrameApplier::applyOneByOne(const Shard& shard)
+{
+    const RecordColumns& records = scratch_->records;
+    std::vector<std::uint64_t>& hashes = scratch_->keys.hashes;
+    hashKeys(records.keys, records.size(), hashes);
+    for (const std::uint64_t hash : hashes)
+        shard.state.table().fetchPlace(hash);
+
+    constexpr std::size_t kRowsAhead = 8;
+    Done done;
+    for (std::uint32_t row = 0; row < records.size(); ++row) {
+        if (row + kRowsAhead < records.size())
+            shard.state.table().fetchEntry(hashes[row + kRowsAhead]);
+        if (!records.isData(row) || shard.guard.skips(records.offset(row))) continue;
+        const RecordView record = records.row(row, scratch_->moreValues);
+        const auto apply = [&] { shard.state.apply(record, hashes[row], shard.outputs.rows()); };
+        if (!shard.guard.run(record, row, apply)) return std::nullopt;
+        costs_.add(scratch_->classes[row], 1);
+        done.declaredCost += spec_.declaredCost(record);
+        ++done.records;
+    }
+    return done;
+}
+
+}  // namespace foreshard

@@ -1,0 +1,171 @@
+#include "engine/source/column_shaper.h"
+
+#include "engine/model/plain_text.h"
+#include "engine/source/field_values.h"
+#include "engine/source/short_numbers.h"
+#include "engine/source/utf8.h"
+
+#include <algorithm>
+#include <limits>
+
+namespace foreshard {
+namespace {
+
+// Of the key and all texts of a row together. The row parser has the exact limit, which is higher.
+constexpr std::size_t kTextBytesMax = 16U << 20U;
+
+// Calls `read` for each kFast row; the row becomes kSlow when it returns false.
+template <class Read>
+void forFastRows(std::span<RowPath> paths, Read read)
+{
+    for (std::size_t row = 0; row < paths.size(); ++row)
+        if (paths[row] == RowPath::kFast && !read(row)) paths[row] = RowPath::kSlow;
+}
+
+bool mayLoadWord(BytesView field, BytesView block)
+{
+    return liesWithin({field.data(), 1 + sizeof(std::uint64_t)}, block);
+}
+
+}  // namespace
+
+ColumnShaper::ColumnShaper(ColumnPlan plan)
+    : plan_(std::move(plan)), columns_(plan_.lets.size() + plan_.inputs.size())
+{
+}
+
+void ColumnShaper::shape(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out)
+{
+    const Target target{block.text, paths, block.firstRecord, out};
+    if (plan_.forms.hasNullWords()) applyNullWords(target);
+    computeLets(true, target);
+    if (plan_.where) plan_.where->expression.filter(fieldsOf(*plan_.where), paths);
+    computeLets(false, target);
+
+    if (plan_.key.size() == 1)
+        readKeys(target);
+    else
+        joinKeys(target);
+    readTimes(target);
+    readTexts(plan_.type, UINT8_MAX, out.records.types, target);
+    for (std::size_t field = 0; field < plan_.numbers.size(); ++field)
+        readNumbers(field, target);
+    const std::size_t bytesMax = kTextBytesMax / (plan_.texts.size() + 1);
+    for (std::size_t field = 0; field < plan_.texts.size(); ++field)
+        readTexts(plan_.texts[field], bytesMax, out.records.texts[field], target);
+}
+
+std::vector<const TextColumn*> ColumnShaper::fieldsOf(const ColumnPlan::Step& step) const
+{
+    std::vector<const TextColumn*> fields;
+    for (const std::size_t place : step.places)
+        fields.push_back(&columns_[place]);
+    return fields;
+}
+
+void ColumnShaper::applyNullWords(const Target& target)
+{
+    for (TextColumn& column : inputs()) {
+        forFastRows(target.paths, [&](std::size_t row) {
+            if (plan_.forms.isNull(column[row])) column[row] = kNullText;
+            return true;
+        });
+    }
+}
+
+void ColumnShaper::computeLets(bool forWhere, const Target& target)
+{
+    for (std::size_t i = 0; i < plan_.lets.size(); ++i) {
+        ColumnPlan::Step& let = plan_.lets[i];
+        if (let.forWhere != forWhere) continue;
+        let.expression.compute(fieldsOf(let), target.paths, columns_[i], target.out.arena);
+    }
+}
+
+void ColumnShaper::readKeys(const Target& target)
+{
+    const BytesView* const from = columns_[plan_.key.front()].data();
+    BytesView* const to = target.out.records.keys.materialize(target.end()) + target.first;
+    const std::size_t bytesMax = kTextBytesMax / (plan_.texts.size() + 1);
+    const bool computed = plan_.key.front() < plan_.lets.size();
+    const bool mayBeNull = plan_.nullKeyIsEmpty;
+    forFastRows(target.paths, [=](std::size_t row) {
+        const BytesView key = to[row] = from[row];
+        return (mayBeNull || !isNull(key)) && key.size() <= bytesMax && (!computed || isUtf8(key));
+    });
+}
+
+void ColumnShaper::joinKeys(const Target& target)
+{
+    BytesView* const to = target.out.records.keys.materialize(target.end()) + target.first;
+    Bytes key;
+    forFastRows(target.paths, [&](std::size_t row) {
+        key.clear();
+        for (const std::size_t place : plan_.key) {
+            const BytesView part = columns_[place][row];
+            if (isNull(part) && !plan_.nullKeyIsEmpty) return false;
+            key.append(csvField(part)) += ',';
+        }
+        key.pop_back();
+        to[row] = target.out.arena.store(key);
+        return key.size() <= kTextBytesMax / (plan_.texts.size() + 1) && isUtf8(key);
+    });
+}
+
+void ColumnShaper::readTimes(const Target& target)
+{
+    if (plan_.time == ColumnPlan::kAbsent) {
+        if (plan_.timed) forFastRows(target.paths, [](std::size_t) { return false; });
+        return;
+    }
+    RecordColumns& records = target.out.records;
+    const BytesView* const from = columns_[plan_.time].data();
+    std::int64_t* const to = records.eventTimes.materialize(target.end()) + target.first;
+    std::int64_t* const streamTimes =
+        plan_.timed ? records.streamTimes.materialize(target.end()) + target.first : nullptr;
+    const bool usualForms = plan_.forms.hasPlainTimes();
+    forFastRows(target.paths, [&](std::size_t row) {
+        std::optional<std::int64_t> ms = usualForms ? readShortEpoch(from[row]) : std::nullopt;
+        if (!ms && !isNull(from[row])) ms = plan_.forms.time(from[row]);
+        if (!ms) return false;
+        to[row] = *ms;
+        if (streamTimes == nullptr) return true;
+        streamTimes[row] = *ms;
+        return isEventTime(*ms);
+    });
+}
+
+void ColumnShaper::readNumbers(std::size_t field, const Target& target)
+{
+    NumberColumn& to = target.out.records.numbers[field];
+    to.materialize(target.end());
+    const std::size_t place = plan_.numbers[field];
+    const BytesView* const from = place == ColumnPlan::kAbsent ? nullptr : columns_[place].data();
+    const bool required = field == 0 && plan_.required;
+    forFastRows(target.paths, [&](std::size_t row) {
+        const BytesView text = from == nullptr ? kNullText : from[row];
+        if (const auto decimal = readShortDecimal(text, mayLoadWord(text, target.text))) {
+            to.set(target.first + row, *decimal);
+            return true;
+        }
+        double value = std::numeric_limits<double>::quiet_NaN();
+        if (trimmed(text).empty() ? required : readValue(text, value) != RejectReason::kNone)
+            return false;
+        to.set(target.first + row, value);
+        return true;
+    });
+}
+
+void ColumnShaper::readTexts(std::size_t place, std::size_t bytesMax, SparseColumn<BytesView>& to,
+                             const Target& target)
+{
+    if (place == ColumnPlan::kAbsent) return;
+    const BytesView* const from = columns_[place].data();
+    BytesView* const texts = to.materialize(target.end()) + target.first;
+    forFastRows(target.paths, [=](std::size_t row) {
+        texts[row] = from[row].empty() ? kNullText : from[row];
+        return from[row].size() <= bytesMax;
+    });
+}
+
+}  // namespace foreshard

@@ -1,0 +1,80 @@
+"""Blocks that are parsed by several workers give the results and the stream of one worker."""
+import collections
+import decimal
+import json
+import os
+import random
+import subprocess
+import unittest
+
+from program import PROGRAM, ProgramTest, rows_of
+
+ROWS = 150_000  # several blocks
+
+
+def draw_rows(seed):
+    draw = random.Random(seed)
+    for i in range(ROWS):
+        key = f"c{int(draw.paretovariate(0.7)) % 5000}"
+        amount = "n/a" if draw.random() < 0.001 else f"{draw.randrange(-999, 99999) / 100:.2f}"
+        note = draw.choice(['say "hi"', "two\nlines"]) if draw.random() < 0.002 else "x" * (i % 20)
+        yield key, 1_700_000_000_000 + 10 * i - draw.randrange(3000), amount, note
+
+
+def quoted(text):
+    return '"' + text.replace('"', '""') + '"'
+
+
+class DataPath(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.rows = list(draw_rows(1))
+        self.append("in.csv", "k,t,amount,note",
+                    *(f"{k},{t},{amount},{quoted(note)}" for k, t, amount, note in self.rows))
+
+    def run_on(self, processors, data, *arguments):
+        """The report. There is a worker for each processor that the program may use."""
+        done = subprocess.run(
+            [PROGRAM, "run", "--data", data, "--predictor", "off", "--until-end", "--report", "-",
+             "--key", "k", *arguments],
+            cwd=self.folder, capture_output=True, text=True, timeout=120,
+            preexec_fn=lambda: os.sched_setaffinity(0, processors))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
+    def test_one_worker_and_several_give_the_same_results_and_stream(self):
+        allowed = os.sched_getaffinity(0)
+        job = ["--source", "csv:in.csv", "--time", "t", "--let", "cents=amount*100",
+               "--where", "amount > 5", "--agg", "count,sum(amount),max(cents),last(note)",
+               "--operator", "window:sliding?size=60s&every=20s&lateness=1s"]
+        outcomes = []
+        for data, processors in [("one", {min(allowed)}), ("all", allowed)]:
+            report = self.run_on(processors, data, *job)
+            self.assertGreater(report["operators"][0]["late"], 0)
+            self.assertEqual(self.call("rebuild", "--data", data).stdout, self.read("in.csv"))
+            outcomes.append((self.call("results", "--data", data).stdout,
+                             report["operators"][0]["late"], report["source"]["rejects"]["lines"],
+                             report["source"]["filtered"]))
+        self.assertEqual(outcomes[0], outcomes[1])
+
+    def test_decimals_sum_exactly_and_few_rows_take_the_slow_path(self):
+        self.append("in.jsonl", *(json.dumps({"k": k, "amount": amount, "note": note})
+                                  for k, _, amount, note in self.rows))
+        sums = collections.defaultdict(decimal.Decimal)
+        for key, _, amount, _ in self.rows:
+            if amount != "n/a":
+                sums[key] += decimal.Decimal(amount)
+        for source, slow in [("csv:in.csv", lambda row: row[2] == "n/a" or "\n" in row[3]),
+                             ("jsonl:in.jsonl", lambda row: row[2] == "n/a")]:
+            data = source.split(":")[0]
+            report = self.run_on(os.sched_getaffinity(0), data, "--source", source,
+                                 "--agg", "sum(amount)")["source"]
+            results = rows_of(self.call("results", "--data", data).stdout)[1:]
+            self.assertEqual({key: decimal.Decimal(total) for key, total in results}, sums)
+            self.assertIn(report["instruction_set"],
+                          ["AVX-512", "AVX2", "SSE4", "SSSE3", "NEON", "portable"])
+            self.assertEqual(report["slow_path_rows"], sum(map(slow, self.rows)))
+
+
+if __name__ == "__main__":
+    unittest.main()
