@@ -37,8 +37,10 @@
 namespace foreshard {
 namespace {
 
-// What an ending waits for a forecast that is on its way.
+// How long the destructor waits for the model, for programs that continue after their engine.
 constexpr Nanos kModelPatience = 1s;
+// Opening LibTorch costs about a second of CPU time, which a shorter run should not pay.
+constexpr Nanos kModelLoadDelay = 3s;
 
 // Per shard, so that all of them together stay below a quarter of a gigabyte, or 1 GiB with the
 // greatest number of shards.
@@ -156,7 +158,12 @@ NodeJob EngineHost::nodeJob() const
 
 EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options)) {}
 
-EngineHost::~EngineHost() { close(); }
+EngineHost::~EngineHost()
+{
+    if (close()) return;
+    learner_.end(kModelPatience);
+    model_.end(kModelPatience);
+}
 
 void EngineHost::stopStrands()
 {
@@ -177,6 +184,7 @@ void EngineHost::stopStrands()
 bool EngineHost::close()
 {
     model_.callOff();  // so that the predictor's strand comes back from it
+    learner_.callOff();
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
     if (disk_) disk_->endWork();
@@ -192,8 +200,8 @@ bool EngineHost::close()
     sealDirectory(began);
     lock_.reset();
     // The model comes last: nothing else depends on it.
-    const bool idle = learner_.end(kModelPatience);
-    return model_.end(kModelPatience) && idle;
+    const bool idle = learner_.end(Nanos{0});
+    return model_.end(Nanos{0}) && idle;
 }
 
 void EngineHost::sealDirectory(bool began)
@@ -521,7 +529,12 @@ Status EngineHost::startPredictor()
     predictorStrand_->post([this] {
         auto model = predictorModel({*disk_, model_, learner_, options_.modelPath,
                                      options_.modulePaths, options_.modelKeys});
-        parts_->startPredictor(*predictorEnv_, std::move(model));
+        // Missing or damaged files fail without LibTorch, so even a short run reports them. The
+        // console has chosen the moment itself.
+        const bool delayed = !options_.predictorWaits
+                             && readModel(*disk_, options_.modelPath, options_.modelKeys).ok();
+        parts_->startPredictor(*predictorEnv_, std::move(model),
+                               delayed ? kModelLoadDelay : Nanos{0});
     });
     return {};
 }

@@ -11,6 +11,8 @@ namespace {
 
 constexpr int kNice =
     15;  // a lesson takes a second or two of one processor, and nobody waits for it
+// Higher priority than a lesson: no other thread can open a library while LibTorch is opened.
+constexpr int kPreloadNice = 10;
 
 }  // namespace
 
@@ -22,6 +24,14 @@ std::unique_ptr<ForecastModel> predictorModel(const PredictorPlace& place)
                          return asked.run(std::move(work), patience);
                      },
                      modelCage(), place.keys};
+    // Not on the thread that answers: a thread cannot raise its priority again.
+    options.model.preload = [&learns = place.learns](std::function<void()> work, Nanos patience) {
+        auto lowered = [work = std::move(work)] {
+            setpriority(PRIO_PROCESS, 0, kPreloadNice);
+            work();
+        };
+        return learns.run(std::move(lowered), patience);
+    };
     options.background = [&learns = place.learns](std::function<void()> work) {
         auto politely = [work = std::move(work)] {
             setpriority(PRIO_PROCESS, 0, kNice);  // of this thread alone

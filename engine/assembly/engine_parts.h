@@ -61,7 +61,7 @@ public:
     // Everything but the predictor, in order; the first error ends it.
     Status start();
     // On the predictor's strand. Without it the reactive estimate decides.
-    void startPredictor(Env& env, std::unique_ptr<ForecastModel> model);
+    void startPredictor(Env& env, std::unique_ptr<ForecastModel> model, Nanos loadDelay = {});
     // dropControl() ends control without any message, as a crash would; startControlAgain() starts
     // a fresh one on the same log, on the strand of `env`. Edge and nodes live on.
     void dropControl() { control_->drop(); }

@@ -28,7 +28,11 @@ Status PredictorService::start()
         options_.name, env_.strand,
         lifetime_.guard([this](const std::string& from, Bytes bytes) { onMessage(from, bytes); })));
     isOpen_ = true;
-    env_.strand.post(lifetime_.guard([this] { load(); }));
+    Strand::Task loading = lifetime_.guard([this] { load(); });
+    if (options_.loadDelay > Nanos{0})
+        env_.strand.postAfter(options_.loadDelay, std::move(loading));
+    else
+        env_.strand.post(std::move(loading));
     return {};
 }
 

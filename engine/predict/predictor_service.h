@@ -20,6 +20,8 @@ public:
     struct Options {
         std::string name = "predictor";
         LogSink log;
+        // Until the model is loaded, requests only extend the history of the features.
+        Nanos loadDelay{0};
     };
 
     // `env` must outlive it. Call everything on env.strand.
@@ -28,8 +30,8 @@ public:
     PredictorService(const PredictorService&) = delete;
     PredictorService& operator=(const PredictorService&) = delete;
 
-    // Opens the name and begins to load the model. A model that cannot be loaded is no error here:
-    // the answers say why there is no forecast.
+    // Opens the name and loads the model after Options::loadDelay. A model that cannot be loaded is
+    // no error here: the answers say why there is no forecast.
     Status start();
 
 private:

@@ -11,11 +11,16 @@ namespace {
 constexpr Nanos kLoadPatience = 65s;
 constexpr Nanos kForecastPatience = 2s;
 
+bool runsCaged(const TorchForecaster::Options& options, const VerifiedModel& files)
+{
+    return options.cage && !isShipped(files.manifest);
+}
+
 }  // namespace
 
 Result<AskModel> startModel(const TorchForecaster::Options& options, VerifiedModel files)
 {
-    if (options.cage && !isShipped(files.manifest)) {
+    if (runsCaged(options, files)) {
         const auto caged = std::make_shared<CagedModel>(options.cage, std::move(files.bytes));
         FS_TRY_STATUS(caged->load().during(options.modelPath));
         AskModel ask = [caged](const std::vector<float>& rows) { return caged->predict(rows); };
@@ -80,6 +85,11 @@ Status TorchForecaster::load()
     auto files = readModel(disk_, options_.modelPath, options_.keys);
     if (!files.ok()) return files.error();
     const std::string title = files->title();
+    if (options_.preload && !runsCaged(options_, *files)) {
+        // The module stays open. startModel() opens it again and reports any failure.
+        auto open = [paths = options_.modulePaths] { static_cast<void>(TorchModule::open(paths)); };
+        static_cast<void>(options_.preload(std::move(open), kLoadPatience));
+    }
     const auto work = std::make_shared<Work>(
         Work{{options_.modelPath, options_.modulePaths, nullptr, options_.cage, {}},
              std::move(files).value(),

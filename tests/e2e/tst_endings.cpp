@@ -70,12 +70,13 @@ void EndingsTest::run_withAModelThatNeverLoads_endsWithItsSourceAndLeavesAWholeD
     for (int i = 0; i < 3000; ++i)
         csv += "k" + QByteArray::number(i % 7) + ',' + QByteArray::number(1) + '\n';
     QVERIFY(write(path(QStringLiteral("/in.csv")), csv));
-    RunningProgram program({QStringLiteral("run"), QStringLiteral("--source"),
-                            QStringLiteral("csv:") + path(QStringLiteral("/in.csv")),
-                            QStringLiteral("--key"), QStringLiteral("key"),
-                            QStringLiteral("--value"), QStringLiteral("value"),
-                            QStringLiteral("--data"), path(QStringLiteral("/data")),
-                            QStringLiteral("--until-end"), QStringLiteral("--model"), model});
+    // Six seconds, so that the run ends while the model is loading: that begins after three.
+    RunningProgram program(
+        {QStringLiteral("run"), QStringLiteral("--rate"), QStringLiteral("500"),
+         QStringLiteral("--source"), QStringLiteral("csv:") + path(QStringLiteral("/in.csv")),
+         QStringLiteral("--key"), QStringLiteral("key"), QStringLiteral("--value"),
+         QStringLiteral("value"), QStringLiteral("--data"), path(QStringLiteral("/data")),
+         QStringLiteral("--until-end"), QStringLiteral("--model"), model});
     QVERIFY(program.waitForEnd(30'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.exitCode == 0 && outcome.signal == 0, qPrintable(described(outcome)));
