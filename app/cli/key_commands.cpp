@@ -70,6 +70,18 @@ void addListenOptions(CLI::App& command, WireSecurity& security)
     security.refused = [](const std::string& text) { say(text, Tone::kWarning); };
 }
 
+WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoint)
+{
+    if (!security.keys.empty() || security.insecure) return security;
+    if (!checkEndpoint("--listen", endpoint).ok() || !isLoopbackTcp(endpoint)) return security;
+    say("--listen " + endpoint
+            + " has no keys: every user of this machine can connect: give --keys DIR or use "
+              "ipc://PATH; --insecure silences this warning",
+        Tone::kWarning);
+    security.insecureEndpoint = endpoint;
+    return security;
+}
+
 void addKeysCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<KeyFlags>();
