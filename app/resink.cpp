@@ -5,6 +5,7 @@
 #include "app/source_guard.h"
 #include "engine/archive/output_replay.h"
 #include "engine/archive/proof_range.h"
+#include "engine/checkpoint/checkpoint_store.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_io.h"
@@ -19,6 +20,7 @@
 #include "engine/sink/sink_file.h"
 #include "engine/sink/store_session.h"
 #include "engine/wire/codec.h"
+#include "engine/wire/little_endian.h"
 
 #include <fcntl.h>
 #include <filesystem>
@@ -225,6 +227,38 @@ Result<std::uint64_t> pour(const std::function<Status(const OutputReplay::Take&)
     return rows;
 }
 
+// The newest frame with outputs, according to the shard's newest checkpoint; 0: not known.
+FrameNo lastOutputFrame(Disk& disk, const DataDirectory& data, const CheckpointInfo* newest)
+{
+    if (newest == nullptr) return 0;
+    const Result<Bytes> outputs = CheckpointStore::loadOutputs(disk, data, *newest);
+    if (!outputs.ok()) return 0;
+    NumberReader reader(*outputs);  // node/FORMAT.md
+    reader.take<std::uint32_t>();   // version
+    reader.take<std::uint32_t>();   // frames
+    return reader.take<FrameNo>();
+}
+
+// After a migration from format 1, a shard may expect the sink to hold a later frame than its last
+// one with rows. An empty batch advances the sink to that frame.
+Status replayAll(Disk& disk, const DataDirectory& data, const ControlState& known,
+                 const std::function<Status(const OutputReplay::Take&)>& replay,
+                 const OutputReplay::Take& take)
+{
+    std::map<ShardId, FrameNo> written;
+    FS_TRY_STATUS(replay([&](OutputBatch batch) {
+        written[batch.shard] = batch.n;
+        return take(std::move(batch));
+    }));
+    for (const auto& [id, shard] : known.assignment.shards) {
+        OutputBatch empty;
+        empty.shard = id;
+        empty.n = lastOutputFrame(disk, data, known.checkpoints.newest(id));
+        if (empty.n > written[id]) FS_TRY_STATUS(take(std::move(empty)));
+    }
+    return {};
+}
+
 // `inUse`: the next engine would write to it, whether this ends or not.
 Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
                                 std::uint64_t stream, bool inUse)
@@ -247,8 +281,9 @@ Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const 
     FS_TRY(const Write write, openAnew(disk, uri, {stream, layout, {}}, options));
     if (inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
     WorkCount work(options.watch);
+    const auto all = [&](const auto& take) { return replay.all(*archive, take, work); };
     const auto outputs = [&](const OutputReplay::Take& take) {
-        return archive ? replay.all(*archive, take, work)
+        return archive ? replayAll(disk, data, known, all, take)
                        : replay.results(disk, data, layout, take);
     };
     return pour(outputs, layout, write);
