@@ -7,6 +7,7 @@
 #include "app/repository_binding.h"
 #include "app/sink_binding.h"
 #include "app/source_binding.h"
+#include "engine/cluster/format_policy.h"
 #include "engine/consensus/role_text.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
@@ -271,6 +272,7 @@ Status MachineHost::openMember()
         keeper.raft = member_->raft ? &member_->raft->raft() : nullptr;
         keeper.resign = [this] { member_->etcd->resign(); };
         keeper.committed = [this](const Roster& roster) {
+            if (edge_ && roster.dataFormat >= kColumnFormat) edge_->writesColumns = true;
             doorStrand_.post([this, roster] { door_->adopt(roster); });
         };
         keeper.answer = [this](const std::string& to, const RosterAnswered& answered) {
@@ -468,6 +470,7 @@ Status MachineHost::startEngine(Term term)
                 edge_->seats->freeze(*still.node, doorStrand_.now() + still.span);
             });
         });
+    options.edge.mayWriteColumns = [this] { return edge_->writesColumns.load(); };
     options.control.log = options_.log;
     options.control.member = member_->log;
     options.control.machines = [this] { return member_->keeper->machines(); };
