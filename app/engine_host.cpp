@@ -1,5 +1,6 @@
 #include "app/engine_host.h"
 
+#include "app/data_format.h"
 #include "app/engine_sink_door.h"
 #include "app/member_binding.h"
 #include "app/predictor_model.h"
@@ -36,8 +37,10 @@
 namespace foreshard {
 namespace {
 
-// What an ending waits for a forecast that is on its way.
+// How long the destructor waits for the model, for programs that continue after their engine.
 constexpr Nanos kModelPatience = 1s;
+// Opening LibTorch costs about a second of CPU time, which a shorter run should not pay.
+constexpr Nanos kModelLoadDelay = 3s;
 
 // Per shard, so that all of them together stay below a quarter of a gigabyte, or 1 GiB with the
 // greatest number of shards.
@@ -155,7 +158,12 @@ NodeJob EngineHost::nodeJob() const
 
 EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options)) {}
 
-EngineHost::~EngineHost() { close(); }
+EngineHost::~EngineHost()
+{
+    if (close()) return;
+    learner_.end(kModelPatience);
+    model_.end(kModelPatience);
+}
 
 void EngineHost::stopStrands()
 {
@@ -176,6 +184,7 @@ void EngineHost::stopStrands()
 bool EngineHost::close()
 {
     model_.callOff();  // so that the predictor's strand comes back from it
+    learner_.callOff();
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
     if (disk_) disk_->endWork();
@@ -191,8 +200,8 @@ bool EngineHost::close()
     sealDirectory(began);
     lock_.reset();
     // The model comes last: nothing else depends on it.
-    const bool idle = learner_.end(kModelPatience);
-    return model_.end(kModelPatience) && idle;
+    const bool idle = learner_.end(Nanos{0});
+    return model_.end(Nanos{0}) && idle;
 }
 
 void EngineHost::sealDirectory(bool began)
@@ -217,6 +226,7 @@ Status EngineHost::prepareDirectory()
     const std::string& data = options_.control.dataDirectory;
     FS_TRY_STATUS(
         checkFileLimit(options_.control.reserveBytes).during("use data directory " + data));
+    FS_TRY_STATUS(prepareDataFormat(data, options_.control.log));
     disk_->keepPrivate(data);
     FS_TRY_STATUS(disk_->createDirectories(data).during("use data directory " + data));
     FS_TRY(lock_, disk_->lock(DataDirectory(data).lock()).during("use data directory " + data));
@@ -236,7 +246,7 @@ Status EngineHost::prepareDirectory()
     }
     FS_TRY(options_.members,
            bindMembers(*disk_, data, options_.members, !options_.membersEndpoint.empty()));
-    return {};
+    return stampDataFormat(*disk_, data);
 }
 
 Status EngineHost::bindDirectory()
@@ -516,7 +526,12 @@ Status EngineHost::startPredictor()
     predictorStrand_->post([this] {
         auto model = predictorModel({*disk_, model_, learner_, options_.modelPath,
                                      options_.modulePaths, options_.modelKeys});
-        parts_->startPredictor(*predictorEnv_, std::move(model));
+        // Missing or damaged files fail without LibTorch, so even a short run reports them. The
+        // console has chosen the moment itself.
+        const bool delayed = !options_.predictorWaits
+                             && readModel(*disk_, options_.modelPath, options_.modelKeys).ok();
+        parts_->startPredictor(*predictorEnv_, std::move(model),
+                               delayed ? kModelLoadDelay : Nanos{0});
     });
     return {};
 }
