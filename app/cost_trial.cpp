@@ -41,7 +41,7 @@ public:
     void add(const RecordView& record)
     {
         if (record.eventTimeMs >= frameAt_ + kFrameMs) endFrame(record.eventTimeMs);
-        meter_.add(record);
+        meter_.add(recordClassOf(record.type, record.raw.size()), 1);
         nanos_ += record.value * kNanosPerUnit;
         all_ += record.value;
         ++records_;

@@ -1,5 +1,6 @@
 #include "app/bench/engine_benches.h"
 
+#include "app/bench/disk_limit.h"
 #include "app/bench/json_limit.h"
 #include "app/bench/operator_benches.h"
 #include "app/bench/peer.h"
@@ -208,6 +209,9 @@ Status runLatency(Bench& bench)
     FS_TRY_STATUS(bench.folder.mustHold(3 * passes * stream.records() * BenchStream::kRecordBytes));
     FS_TRY_STATUS(stream.writeCsv(file.csvPath, passes));
     for (std::uint32_t i = 0; i < bench.options.rounds; ++i) {
+        FS_TRY(DiskRound bare, smallCommits(bench.path("bare"), seconds / 3));
+        bench.report.addLatency("bare_fdatasync_round_" + std::to_string(i + 1),
+                                std::move(bare.commitMicros));
         for (const std::uint64_t rate : {std::uint64_t{100'000}, half}) {
             const std::string name = rate == half ? "half_of_most" : "100000_a_second";
             FS_TRY(const EngineRound round, steady(bench, file, seconds, [rate](RunWords& words) {
@@ -221,7 +225,7 @@ Status runLatency(Bench& bench)
     }
     bench.report.note(
         "latency: from when a record was due to when it was applied, durable by "
-        "then; open loop");
+        "then; open loop; bare_fdatasync: 4 KiB appended to a file and synced");
     return {};
 }
 

@@ -18,6 +18,7 @@
 #include "engine/repository/open_repository.h"
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_identity.h"
+#include "engine/source/source.h"
 #include "engine/source/source_uri.h"
 
 #include <array>

@@ -154,7 +154,8 @@ void AggregateOperator::merge(const KeyState& state, const KeyStateView& other) 
     for (const Part& part : parts_) {
         char* const at = state.fixed() + part.at;
         const char* const theirs = other.fixed + part.at;
-        const BytesView section = sectionOf(other.rest, part.section);
+        const BytesView section =
+            other.rest.empty() ? other.rest : sectionOf(other.rest, part.section);
         switch (part.call.function) {
             case AggregateFunction::kStddev:
                 sumOf(part, 1).merge(state, other);
@@ -195,7 +196,7 @@ void AggregateOperator::merge(const KeyState& state, const KeyStateView& other) 
 Cell AggregateOperator::cellOf(const KeyStateView& state, const Part& part) const
 {
     const char* const at = state.fixed + part.at;
-    const BytesView section = sectionOf(state.rest, part.section);
+    const BytesView section = state.rest.empty() ? state.rest : sectionOf(state.rest, part.section);
     const auto count = [at] { return loadNumber<std::uint64_t>(at); };
     switch (part.call.function) {
         case AggregateFunction::kCount:

@@ -87,11 +87,17 @@ void FinalRows::put(BytesView key, const RowMark& mark, const std::vector<Cell>&
     ++figures.closed;
     Log& log = logs_[mark.member];
     const std::size_t before = log.newest.size();
-    appendEntry(log.newest, key, [&] {
-        appendNumber(log.newest, mark.member);
-        appendNumber(log.newest, mark.keptUntilMs);
-        packCells(log.newest, cells);
-    });
+    // As appendEntry(), with fewer appends.
+    constexpr std::size_t kLengthBytes = 2 * sizeof(std::uint32_t);
+    log.newest.append(kLengthBytes + key.size() + 1 + sizeof mark.keptUntilMs, '\0');
+    packCells(log.newest, cells);
+    char* const entry = log.newest.data() + before;
+    char* const rest = std::copy(key.begin(), key.end(), entry + kLengthBytes);
+    storeNumber(entry, kMark | static_cast<std::uint32_t>(key.size()));
+    storeNumber(entry + sizeof kMark,
+                static_cast<std::uint32_t>(log.newest.data() + log.newest.size() - rest));
+    storeNumber(rest, mark.member);
+    storeNumber(rest + 1, mark.keptUntilMs);
     log.ofFrame += log.newest.size() - before;
     log.keptUntilMs = std::max(log.keptUntilMs, mark.keptUntilMs);
 }

@@ -52,11 +52,17 @@ public:
     // Cuts its end off, or adds zeros. Gives where it begins now.
     char* resizeRest(std::size_t size) const
     {
+        // Room for an item or two, so that a new key's first records do not move its bytes.
+        constexpr std::size_t kFirstCapacity = 95;
         const std::size_t had = rest().size();
         const std::size_t kept = std::min(had, size);
         Bytes& all = restToWrite();
-        all.replace(begin_ + kept, had - kept, size - kept, '\0');
-        if (all.size() < all.capacity() / 4) all.shrink_to_fit();
+        if (all.empty() && size > all.capacity()) all.reserve(std::max(size, kFirstCapacity));
+        if (begin_ == 0)
+            all.resize(size);
+        else
+            all.replace(begin_ + kept, had - kept, size - kept, '\0');
+        if (all.capacity() > kFirstCapacity && all.size() < all.capacity() / 4) all.shrink_to_fit();
         if (begin_ > 0) storeNumber(length(), static_cast<std::uint32_t>(size));
         return all.data() + begin_;
     }

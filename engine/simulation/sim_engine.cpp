@@ -10,6 +10,8 @@ namespace foreshard::sim {
 namespace {
 
 constexpr Nanos kOperatorTimeout = 1s;
+constexpr std::size_t kWorkers = 3;
+constexpr Nanos kWorkerDelayMax = 2ms;
 
 }  // namespace
 
@@ -59,11 +61,10 @@ EngineOptions SimEngine::engineOptions() const
     edge.batchBytes = shape.batchBytes;
     edge.frameBytes = shape.frameBytes;
     // Every other seed has several workers, whose blocks overtake each other and the routes.
-    constexpr std::size_t kWorkers = 3;
-    constexpr Nanos kWorkerDelayMax = 2ms;
     if (options_.seed % 2 == 1) {
-        edge.makeWorkers = [delay = kWorkerDelayMax](Env& env) {
-            return std::make_unique<StrandWorkers>(env.strand, kWorkers, &env.random, delay);
+        edge.makeWorkers = [](Env& env) {
+            return std::make_unique<StrandWorkers>(env.strand, kWorkers, &env.random,
+                                                   kWorkerDelayMax);
         };
     }
     // Every fourth begins as a cluster does that is not fully upgraded.

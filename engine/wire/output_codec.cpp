@@ -2,6 +2,7 @@
 
 #include "engine/wire/little_endian.h"
 
+#include <algorithm>
 #include <limits>
 #include <string>
 #include <utility>
@@ -18,33 +19,38 @@ enum class Tag : std::uint8_t {
     kTime = 4
 };
 
-struct CellPacker {
-    Bytes& packed;
+struct CellSize {
+    std::size_t operator()(std::monostate) const { return 1; }
+    std::size_t operator()(BytesView text) const { return 1 + sizeof(std::uint32_t) + text.size(); }
+    template <class Word>
+    std::size_t operator()(const Word&) const
+    {
+        return 1 + sizeof(std::uint64_t);
+    }
+};
 
-    void operator()(std::monostate) { tag(Tag::kNothing); }
-    void operator()(std::uint64_t whole)
-    {
-        tag(Tag::kWhole);
-        appendNumber(packed, whole);
-    }
-    void operator()(const Number& number)
-    {
-        tag(Tag::kNumber);
-        appendNumber(packed, number.value);
-    }
+// Writes where CellSize has made room.
+struct CellPacker {
+    char*& to;
+
+    void operator()(std::monostate) { *to++ = static_cast<char>(Tag::kNothing); }
+    void operator()(std::uint64_t whole) { put(Tag::kWhole, whole); }
+    void operator()(const Number& number) { put(Tag::kNumber, number.value); }
     void operator()(BytesView text)
     {
-        tag(Tag::kText);
         FS_CHECK(text.size() <= std::numeric_limits<std::uint32_t>::max());
-        appendNumber(packed, static_cast<std::uint32_t>(text.size()));
-        packed.append(text);
+        put(Tag::kText, static_cast<std::uint32_t>(text.size()));
+        to = std::copy(text.begin(), text.end(), to);
     }
-    void operator()(EventTime time)
+    void operator()(EventTime time) { put(Tag::kTime, time.ms); }
+
+    template <class Plain>
+    void put(Tag tag, Plain value)
     {
-        tag(Tag::kTime);
-        appendNumber(packed, time.ms);
+        *to = static_cast<char>(tag);
+        storeNumber(to + 1, value);
+        to += 1 + sizeof value;
     }
-    void tag(Tag tag) { packed += static_cast<char>(tag); }
 };
 
 Cell takeCell(NumberReader& reader, bool& known)
@@ -69,8 +75,13 @@ Cell takeCell(NumberReader& reader, bool& known)
 
 void packCells(Bytes& out, const std::vector<Cell>& cells)
 {
+    std::size_t bytes = 0;
     for (const Cell& cell : cells)
-        std::visit(CellPacker{out}, cell);
+        bytes += std::visit(CellSize{}, cell);
+    out.append(bytes, '\0');
+    char* to = out.data() + out.size() - bytes;
+    for (const Cell& cell : cells)
+        std::visit(CellPacker{to}, cell);
 }
 
 bool unpackCells(BytesView packed, std::vector<Cell>& cells)
