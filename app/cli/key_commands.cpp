@@ -5,6 +5,7 @@
 #include "app/model_keys.h"
 #include "app/wire_keys.h"
 #include "engine/env/real/zmq_network.h"
+#include "engine/model/endpoint.h"
 
 #include <memory>
 #include <string>
