@@ -94,6 +94,17 @@ void awaitNodes(Env& control, const RosterKeeper& keeper, const std::function<bo
               [&] { return (EngineHost::runOn(control, look).ok() && all) || stopAsked(); });
 }
 
+Status bindEdgeDirectory(Disk& disk, const EngineHostOptions& engine, const Roster& roster)
+{
+    const std::string& data = engine.control.dataDirectory;
+    FS_TRY_STATUS(bindSource(disk, data, engine.edge.schema, engine.adoptSource));
+    FS_TRY_STATUS(bindSink(disk, engine, roster.cluster));
+    const std::string secret = DataDirectory(data).sinkSecret();
+    if (engine.sink.kind == SinkUri::Kind::kZmq && !disk.readWhole(secret).ok())
+        FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));
+    return {};
+}
+
 // With --ack local the boxes may hold what was acknowledged and is nowhere else.
 Status finishCopy(EngineHost& engine, const Roster& roster, const std::atomic<bool>& leads)
 {
@@ -247,11 +258,7 @@ Status MachineHost::openEdge()
     const Roster& roster = now_.roster;
     const std::string& data = options_.folder.path;
     FS_TRY(const EngineHostOptions engine, engineOptions(roster));
-    FS_TRY_STATUS(bindSource(*disk_, data, engine.edge.schema, engine.adoptSource));
-    FS_TRY_STATUS(bindSink(*disk_, engine, roster.cluster));
-    const std::string secret = DataDirectory(data).sinkSecret();
-    if (engine.sink.kind == SinkUri::Kind::kZmq && !disk_->readWhole(secret).ok())
-        FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));
+    FS_TRY_STATUS(bindEdgeDirectory(*disk_, engine, roster));
     FS_TRY(const SourceUri source, parseSourceUri(engine.edge.schema.source));
     if (source.kind == SourceKind::kPushed) {
         const std::string& endpoint = options_.producers.empty() ? source.path : options_.producers;

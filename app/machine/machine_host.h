@@ -81,8 +81,9 @@ private:
         std::unique_ptr<EngineMonitor> monitor;
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};
         OutageWatch outage;
-        std::atomic<bool> writesColumns{false};  // by the newest committed roster
         ReplicaKnown known;  // when it began
+        // Follows the newest committed roster.
+        std::atomic<bool> writesColumns{false};
     };
     struct Predictor {
         StrandThread strand{"fs-predictor"};
