@@ -5,13 +5,13 @@
 #include "app/source_guard.h"
 #include "engine/archive/output_replay.h"
 #include "engine/archive/proof_range.h"
-#include "engine/checkpoint/checkpoint_store.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_io.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"
+#include "engine/migration/sink_frames.h"
 #include "engine/operator/operator_layout.h"
 #include "engine/operator/operator_set.h"
 #include "engine/sink/closed_files.h"
@@ -20,7 +20,6 @@
 #include "engine/sink/sink_file.h"
 #include "engine/sink/store_session.h"
 #include "engine/wire/codec.h"
-#include "engine/wire/little_endian.h"
 
 #include <fcntl.h>
 #include <filesystem>
@@ -227,38 +226,6 @@ Result<std::uint64_t> pour(const std::function<Status(const OutputReplay::Take&)
     return rows;
 }
 
-// The newest frame with outputs, according to the shard's newest checkpoint; 0: not known.
-FrameNo lastOutputFrame(Disk& disk, const DataDirectory& data, const CheckpointInfo* newest)
-{
-    if (newest == nullptr) return 0;
-    const Result<Bytes> outputs = CheckpointStore::loadOutputs(disk, data, *newest);
-    if (!outputs.ok()) return 0;
-    NumberReader reader(*outputs);  // node/FORMAT.md
-    reader.take<std::uint32_t>();   // version
-    reader.take<std::uint32_t>();   // frames
-    return reader.take<FrameNo>();
-}
-
-// After a migration from format 1, a shard may expect the sink to hold a later frame than its last
-// one with rows. An empty batch advances the sink to that frame.
-Status replayAll(Disk& disk, const DataDirectory& data, const ControlState& known,
-                 const std::function<Status(const OutputReplay::Take&)>& replay,
-                 const OutputReplay::Take& take)
-{
-    std::map<ShardId, FrameNo> written;
-    FS_TRY_STATUS(replay([&](OutputBatch batch) {
-        written[batch.shard] = batch.n;
-        return take(std::move(batch));
-    }));
-    for (const auto& [id, shard] : known.assignment.shards) {
-        OutputBatch empty;
-        empty.shard = id;
-        empty.n = lastOutputFrame(disk, data, known.checkpoints.newest(id));
-        if (empty.n > written[id]) FS_TRY_STATUS(take(std::move(empty)));
-    }
-    return {};
-}
-
 // `inUse`: the next engine would write to it, whether this ends or not.
 Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
                                 std::uint64_t stream, bool inUse)
@@ -278,12 +245,20 @@ Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const 
         FS_TRY(archive, Archive::open(disk, data));
     }
     FS_TRY_STATUS(archive ? replay.checkFrames(*archive) : replay.checkSettled());
+    std::map<ShardId, RaisedFrame> raised;
+    if (archive) {
+        FS_TRY(raised, framesToRaise(disk, data, known, replay, *archive));
+    }
     FS_TRY(const Write write, openAnew(disk, uri, {stream, layout, {}}, options));
     if (inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
     WorkCount work(options.watch);
-    const auto all = [&](const auto& take) { return replay.all(*archive, take, work); };
     const auto outputs = [&](const OutputReplay::Take& take) {
-        return archive ? replayAll(disk, data, known, all, take)
+        const auto renumbered = [&](OutputBatch batch) {
+            const auto last = raised.find(batch.shard);
+            if (last != raised.end() && last->second.from == batch.n) batch.n = last->second.to;
+            return take(std::move(batch));
+        };
+        return archive ? replay.all(*archive, renumbered, work)
                        : replay.results(disk, data, layout, take);
     };
     return pour(outputs, layout, write);

@@ -14,6 +14,10 @@
 namespace foreshard {
 namespace {
 
+constexpr std::size_t kFrameBytes = 64U << 10U;  // of records, after which a frame is cut
+
+using FramesByShard = std::map<ShardId, std::vector<Frame>>;
+
 struct RoutedRecord {
     Format1Record record;
     ShardId shard;
@@ -54,7 +58,6 @@ public:
     {
         std::deque<Frame> oldFrames;
         std::vector<RoutedRecord> records;
-        std::map<ShardId, Frame> frames;
         for (const Format1Frame& entry : entries) {
             FS_TRY(oldFrames.emplace_back(),
                    readFormat1Frame(disk_, old_.path, entry, open_[entry.box]));
@@ -62,19 +65,23 @@ public:
             for (const Format1Record& record : unpacked)
                 records.push_back({record, owners_.ownerOf(record.isData ? record.key : BytesView{},
                                                            entry.shard)});
-            // A sink ignores frame numbers that it has seen, so a shard that would fall behind its
-            // old numbers gets an empty frame.
-            if (result_.shards.at(entry.shard).lastFrame < entry.n) frames[entry.shard] = {};
         }
         std::ranges::sort(records, {}, [](const RoutedRecord& one) { return one.record.offset; });
         const FrameHeader& batch = oldFrames.front().header;
-        if (old_.trimmed() && batch.batch == old_.firstBatch) {
+        const bool startsTrimmed = old_.trimmed() && batch.batch == old_.firstBatch;
+        if (startsTrimmed)
             result_.begin = result_.end = batch.sourceAfter.nextOffset - records.size();
-            for (const auto& [id, shard] : result_.shards)
-                frames[id] = {};  // readers take the start of the stream from every box
-        }
+        FramesByShard frames;
         for (const RoutedRecord& one : records)
             FS_TRY_STATUS(addRecord(frames[one.shard], one));
+        // A sink ignores frame numbers that it has seen, so no shard may fall behind its old ones.
+        for (const Format1Frame& entry : entries)
+            addEmptyFrames(frames, entry.shard, entry.n);
+        // Readers take the start of a trimmed stream from every box.
+        if (startsTrimmed) {
+            for (const auto& [id, shard] : result_.shards)
+                addEmptyFrames(frames, id, shard.lastFrame + 1);
+        }
         return writeBatch(batch, frames);
     }
 
@@ -88,7 +95,14 @@ public:
     }
 
 private:
-    Status addRecord(Frame& frame, const RoutedRecord& routed)
+    void addEmptyFrames(FramesByShard& frames, ShardId shard, FrameNo upTo) const
+    {
+        std::vector<Frame>& own = frames[shard];
+        while (result_.shards.at(shard).lastFrame + own.size() < upTo)
+            own.emplace_back();
+    }
+
+    Status addRecord(std::vector<Frame>& frames, const RoutedRecord& routed)
     {
         const Format1Record& record = routed.record;
         if (record.offset != result_.end)
@@ -96,12 +110,14 @@ private:
                                          + old_.path.boxes()
                                          + ": restore the data directory from a copy"};
         ++result_.end;
+        if (frames.empty() || frames.back().records.size() >= kFrameBytes) frames.emplace_back();
+        Frame& frame = frames.back();
         result_.crc = crc32c(record.raw, result_.crc);
         if (const auto letter = result_.deadLetters.find(record.offset);
             letter != result_.deadLetters.end()) {
             RecordPlace& place = letter->second.place;
             place.shard = routed.shard;
-            place.n = result_.shards.at(routed.shard).lastFrame + 1;
+            place.n = result_.shards.at(routed.shard).lastFrame + frames.size();
             place.index = frame.header.records;
         }
         if (frame.header.records++ == 0) frame.header.firstOffset = record.offset;
@@ -110,29 +126,40 @@ private:
         return {};
     }
 
-    Status writeBatch(const FrameHeader& batch, std::map<ShardId, Frame>& frames)
+    Status writeBatch(const FrameHeader& batch, FramesByShard& frames)
     {
         result_.lastWallMs = batch.wallMs;
+        std::uint32_t parts = 0;
+        for (const auto& [id, own] : frames)
+            parts += static_cast<std::uint32_t>(own.size());
         std::uint32_t part = 0;
-        for (auto& [id, frame] : frames) {
-            const ShardAssignment& owner = old_.assignment.shards.at(id);
-            ConvertedBoxes::ShardEnd& end = result_.shards.at(id);
-            FrameHeader& header = frame.header;
-            header.shard = id;
-            header.epoch = owner.epoch;
-            header.n = ++end.lastFrame;
-            header.batch = batch.batch;
-            header.part = part++;
-            header.parts = static_cast<std::uint32_t>(frames.size());
-            if (header.records == 0) header.firstOffset = header.lastOffset = result_.end - 1;
-            header.sourceAfter.byte = batch.sourceAfter.byte;
-            header.sourceAfter.line = batch.sourceAfter.line;
-            header.sourceAfter.nextOffset = batch.sourceAfter.nextOffset;
-            header.wallMs = batch.wallMs;
-            header.dueAt = batch.dueAt;
-            end.offset = header.lastOffset + 1;
-            FS_TRY_STATUS(writers_.at(owner.box).append(encodeFrame(frame)));
+        for (auto& [id, own] : frames) {
+            for (Frame& frame : own) {
+                frame.header.shard = id;
+                frame.header.part = part++;
+                frame.header.parts = parts;
+                FS_TRY_STATUS(writeFrame(batch, frame));
+            }
         }
+        return {};
+    }
+
+    Status writeFrame(const FrameHeader& batch, Frame& frame)
+    {
+        FrameHeader& header = frame.header;
+        const ShardAssignment& owner = old_.assignment.shards.at(header.shard);
+        ConvertedBoxes::ShardEnd& end = result_.shards.at(header.shard);
+        header.epoch = owner.epoch;
+        header.n = ++end.lastFrame;
+        header.batch = batch.batch;
+        if (header.records == 0) header.firstOffset = header.lastOffset = result_.end - 1;
+        header.sourceAfter.byte = batch.sourceAfter.byte;
+        header.sourceAfter.line = batch.sourceAfter.line;
+        header.sourceAfter.nextOffset = batch.sourceAfter.nextOffset;
+        header.wallMs = batch.wallMs;
+        header.dueAt = batch.dueAt;
+        end.offset = header.lastOffset + 1;
+        FS_TRY_STATUS(writers_.at(owner.box).append(encodeFrame(frame)));
         return {};
     }
 

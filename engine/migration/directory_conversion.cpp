@@ -10,6 +10,7 @@
 #include "engine/migration/box_conversion.h"
 #include "engine/migration/format1_shard.h"
 #include "engine/migration/segment_writer.h"
+#include "engine/migration/sink_frames.h"
 #include "engine/source/source_file.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -113,6 +114,7 @@ private:
     Status writeStreamFiles()
     {
         FS_TRY_STATUS(disk_.writeWhole(target_.schema(), encodeSchema(old_.schema)));
+        FS_TRY_STATUS(disk_.writeWhole(target_.at(kMigratedMarker), {}));
         const Result<Bytes> prefix = disk_.readWhole(old_.path.sourcePrefix());
         if (!prefix.ok()) return prefix.error().code == Errc::kNotFound ? Status{} : prefix.error();
         constexpr std::uint32_t kPrefixMagic = 0x58505346;  // "FSPX", see source/FORMAT.md
@@ -130,7 +132,9 @@ private:
         if (std::ranges::none_of(old_.checkpoints.all(), afterEnd)
             && std::ranges::none_of(oldLastFrames_, behind))
             return {};
-        return Error{Errc::kGap, old_.path.boxes() + " lacks frames that a checkpoint contains: restore the data directory from a copy"};
+        return Error{Errc::kGap, old_.path.boxes()
+                                     + " lacks frames that a checkpoint contains: restore the "
+                                       "data directory from a copy"};
     }
 
     CheckpointInfo checkpointOf(const ShardAssignment& shard) const

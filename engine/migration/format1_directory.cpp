@@ -4,7 +4,6 @@
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/wire/codec.h"
-#include "engine/wire/format1_schema.h"
 #include "engine/wire/little_endian.h"
 
 #include <algorithm>
@@ -196,7 +195,7 @@ Result<Format1Directory> readFormat1Directory(Disk& disk, const DataDirectory& p
 {
     Format1Directory old{path};
     FS_TRY(const Bytes schema, disk.readWhole(path.schema()));
-    FS_TRY(old.schema, decodeFormat1Schema(schema).during("read " + path.schema()));
+    FS_TRY(old.schema, decodeSchema(schema).during("read " + path.schema()));
     FS_TRY_STATUS(checkFormat1Seal(disk, path));
     old.sealed = isSealed(disk, path);
     const Result<Bytes> sink = disk.readWhole(path.sinkBinding());

@@ -10,6 +10,5 @@ target_link_libraries(fs_wire_schema PUBLIC CapnProto::capnp)
 
 fs_add_module(engine_wire
     SOURCES decoder.cpp encoder.cpp envelope.cpp output_codec.cpp record_codec.cpp senders.cpp
-        format1_schema.cpp
     DEPENDS fs_engine_model
     PRIVATE_DEPENDS fs_wire_schema)
