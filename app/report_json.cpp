@@ -220,14 +220,18 @@ Json movesJson(const ClusterSnapshot& snapshot)
 }
 
 // Null when nothing was measured.
-Json latencyJson(const LatencySnapshot& latency)
+Json percentilesJson(const LatencySnapshot& latency)
 {
-    if (latency.max == 0) return nullptr;
     return {{"p50", latency.p50},
             {"p90", latency.p90},
             {"p99", latency.p99},
             {"p999", latency.p999},
             {"max", latency.max}};
+}
+
+Json latencyJson(const LatencySnapshot& latency)
+{
+    return latency.max == 0 ? Json(nullptr) : percentilesJson(latency);
 }
 
 // What an engine that has ended does in a second says nothing any more; what it did does.
@@ -251,7 +255,8 @@ void addTotals(Json& json, const ClusterSnapshot& s)
     json["bytes_per_second"] = s.bytesPerSecond;
     if (isOver(s) && s.uptimeSeconds > 0)
         json["bytes_per_second"] = static_cast<double>(s.source.bytesIn) / s.uptimeSeconds;
-    json["latency_us"] = latencyJson(s.latencyOfRun);
+    // Always an object, as in the first release: all zero when nothing was measured.
+    json["latency_us"] = percentilesJson(s.latencyOfRun);
     json["latency_10s_us"] = latencyJson(s.latency);
     json["output_latency_us"] = latencyJson(s.outputLatencyOfRun);
     json["output_latency_10s_us"] = latencyJson(s.outputLatency);

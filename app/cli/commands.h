@@ -43,6 +43,9 @@ void addManualCommands(CLI::App& app, int& exitCode);  // completion, manual
 // --keys; for a command that listens --insecure, too, and who is turned away is said.
 void addDialOptions(CLI::App& command, WireSecurity& security);
 void addListenOptions(CLI::App& command, WireSecurity& security);
+// Lets `--listen ENDPOINT` on the loopback work without keys, and warns of it unless --insecure is
+// given. Other endpoints of the command are not affected.
+WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoint);
 
 // Arms the crash point that FORESHARD_CRASH_AT names, if any. REQUIRES: no other thread runs.
 Status armCrashPointFromEnvironment();

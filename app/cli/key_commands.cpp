@@ -5,6 +5,7 @@
 #include "app/model_keys.h"
 #include "app/wire_keys.h"
 #include "engine/env/real/zmq_network.h"
+#include "engine/model/endpoint.h"
 
 #include <memory>
 #include <string>
@@ -68,6 +69,18 @@ void addListenOptions(CLI::App& command, WireSecurity& security)
     command.add_flag("--insecure", security.insecure,
                      "without --keys, listen at tcp://127.0.0.1 for every user of this machine");
     security.refused = [](const std::string& text) { say(text, Tone::kWarning); };
+}
+
+WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoint)
+{
+    if (!security.keys.empty() || security.insecure) return security;
+    if (!checkEndpoint("--listen", endpoint).ok() || !isLoopbackTcp(endpoint)) return security;
+    say("--listen " + endpoint
+            + " has no keys: every user of this machine can connect: give --keys DIR or use "
+              "ipc://PATH; --insecure silences this warning",
+        Tone::kWarning);
+    security.insecureEndpoint = endpoint;
+    return security;
 }
 
 void addKeysCommand(CLI::App& app, int& exitCode)

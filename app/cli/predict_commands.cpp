@@ -76,7 +76,7 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
             return std::max(0, code);
         }
     }
-    ZmqNetwork network(flags.security);
+    ZmqNetwork network(withKeylessListen(flags.security, flags.listen));
     Env env{strand, disk, network, random};
     std::unique_ptr<PredictorService> service;
     Status started;

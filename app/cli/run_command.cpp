@@ -318,6 +318,7 @@ std::string noRestartReason(const std::string& source)
 Result<EngineHostOptions> optionsOf(RunFlags& flags)
 {
     takeFirstSource(flags.words);
+    flags.words.security = withKeylessListen(flags.words.security, flags.words.listen);
     FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.maxRejects));
     FS_TRY(flags.lateLimit, RowLimit::parse("--max-late", flags.maxLate));
     FS_TRY_STATUS(useScenario(flags.words));

@@ -99,7 +99,7 @@ int serveSink(const SinkFlags& flags)
     PosixDisk disk;
     SystemRandom random;
     StrandThread strand("fs-sink");
-    ZmqNetwork network(flags.security);
+    ZmqNetwork network(withKeylessListen(flags.security, flags.listen));
     const LogSink log = [](LogLevel level, std::string_view text) { say(text, toneOf(level)); };
     Result<SinkDoor::Options> identity = sinkIdentity(*uri, flags.identity, log);
     if (!identity.ok()) return reportError(identity.error());

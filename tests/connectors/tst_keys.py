@@ -201,7 +201,9 @@ class Keys(SinkTest):
     def test_what_would_not_be_safe_is_refused(self):
         def refusal(endpoint, *more):
             return self.finish(*STREAM, "--listen", endpoint, *more, code=2).stderr
-        self.assertIn("--insecure", refusal(self.endpoint))
+        self.assertIn("--insecure", refusal(self.endpoint, "--members", "3", "--members-at",
+                                            self.endpoint.replace("127.0.0.1", "localhost")))
+        self.assertIn("--keys", refusal("tcp://192.0.2.1:7070"))
         self.assertIn("--keys", refusal("tcp://192.0.2.1:7070", "--insecure"))
         self.assertIn("--keys", self.call("ctl", "--connect", "tcp://192.0.2.1:7070", "status",
                                           code=2).stderr)

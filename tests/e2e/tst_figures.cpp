@@ -148,8 +148,11 @@ void FiguresTest::simulate_asJson_writesItsKeysAsAllOthers()
     for (const QByteArray& line : lines) {
         const QJsonObject json = parseJson(line);
         QVERIFY(json.contains(u"virtual_seconds"_s));
-        for (const QString& key : json.keys())
-            QCOMPARE(key, key.toLower());
+        // A key with capitals is only the first release's alias of a snake_case one.
+        for (const QString& key : json.keys()) {
+            const QString snake = QString(key).replace(QRegularExpression(u"([A-Z])"_s), u"_\\1"_s);
+            QCOMPARE(json[snake.toLower()], json[key]);
+        }
     }
 }
 

@@ -118,7 +118,7 @@ Result<std::string> bindable(const std::string& endpoint, const WireSecurity& se
         return Error{Errc::kInvalid, what + ": this is a name: give an address in digits"};
     if (!security.keys.empty()) return address.text();
     if (!isLoopback(address.host)) return needsKeys(what);
-    if (security.insecure) return address.text();
+    if (security.insecure || endpoint == security.insecureEndpoint) return address.text();
     return Error{Errc::kInvalid,
                  "every user of this machine could come in: give --keys DIR (see `foreshard keys`) "
                  "or --insecure, or use ipc://path"}
@@ -190,6 +190,11 @@ void waitForAny(std::vector<ZmqReceiver::Dealer>& dealers)
 }
 
 }  // namespace
+
+bool isLoopbackTcp(const std::string& endpoint)
+{
+    return endpoint.starts_with(kTcp) && isLoopback(TcpAddress(endpoint).host);
+}
 
 class ZmqNetwork::Impl {
 public:

@@ -39,7 +39,11 @@ struct WireSecurity {
     // Who was turned away, and why: every 10 s at most for each listed key, and for all the others
     // together. Called on the network's thread; may be empty.
     std::function<void(const std::string&)> refused = {};
+    std::string insecureEndpoint = {};  // the same as `insecure`, for this endpoint only
 };
+
+// REQUIRES: checkEndpoint() accepts it.
+bool isLoopbackTcp(const std::string& endpoint);
 
 class ZmqNetwork final : public Network {
 public:
