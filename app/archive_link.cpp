@@ -1,5 +1,6 @@
 #include "app/archive_link.h"
 
+#include "app/data_format.h"
 #include "app/kept_history.h"
 #include "engine/archive/locate.h"
 #include "engine/env/real/lock_probe.h"
@@ -25,6 +26,7 @@ constexpr std::size_t kPastMax = 1200;  // not yet taken
 
 Result<std::unique_ptr<ArchiveLink>> ArchiveLink::open(const DataDirectory& dataDirectory)
 {
+    FS_TRY_STATUS(prepareDataFormat(dataDirectory));
     std::unique_ptr<ArchiveLink> link(new ArchiveLink(dataDirectory));
     Status status = link->readAgain();
     for (int i = 1; i < kTries && !status.ok() && link->busy(); ++i)
@@ -36,6 +38,7 @@ Result<std::unique_ptr<ArchiveLink>> ArchiveLink::open(const DataDirectory& data
 
 Status ArchiveLink::readAgain()
 {
+    FS_TRY_STATUS(checkDataFormat(disk_, dataDirectory_));  // a newer engine may have started
     FS_TRY(const DirectorySight sight, look());
     HistoryPicture told = readHistoryPicture(dataDirectory_.history(), samplesUntilMs_);
     const WallMillis samplesUntilMs = told.samplesUntilMs;

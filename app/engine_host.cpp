@@ -1,5 +1,6 @@
 #include "app/engine_host.h"
 
+#include "app/data_format.h"
 #include "app/engine_sink_door.h"
 #include "app/member_binding.h"
 #include "app/parser_threads.h"
@@ -226,6 +227,7 @@ Status EngineHost::prepareDirectory()
     const std::string& data = options_.control.dataDirectory;
     FS_TRY_STATUS(
         checkFileLimit(options_.control.reserveBytes).during("use data directory " + data));
+    FS_TRY_STATUS(prepareDataFormat(data, options_.control.log));
     disk_->keepPrivate(data);
     FS_TRY_STATUS(disk_->createDirectories(data).during("use data directory " + data));
     FS_TRY(lock_, disk_->lock(DataDirectory(data).lock()).during("use data directory " + data));
@@ -245,7 +247,7 @@ Status EngineHost::prepareDirectory()
     }
     FS_TRY(options_.members,
            bindMembers(*disk_, data, options_.members, !options_.membersEndpoint.empty()));
-    return {};
+    return stampDataFormat(*disk_, data);
 }
 
 Status EngineHost::bindDirectory()

@@ -11,6 +11,7 @@
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"
+#include "engine/migration/sink_frames.h"
 #include "engine/operator/operator_layout.h"
 #include "engine/operator/operator_set.h"
 #include "engine/sink/closed_files.h"
@@ -244,11 +245,20 @@ Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const 
         FS_TRY(archive, Archive::open(disk, data));
     }
     FS_TRY_STATUS(archive ? replay.checkFrames(*archive) : replay.checkSettled());
+    std::map<ShardId, RaisedFrame> raised;
+    if (archive) {
+        FS_TRY(raised, framesToRaise(disk, data, known, replay, *archive));
+    }
     FS_TRY(const Write write, openAnew(disk, uri, {stream, layout, {}}, options));
     if (inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
     WorkCount work(options.watch);
     const auto outputs = [&](const OutputReplay::Take& take) {
-        return archive ? replay.all(*archive, take, work)
+        const auto renumbered = [&](OutputBatch batch) {
+            const auto last = raised.find(batch.shard);
+            if (last != raised.end() && last->second.from == batch.n) batch.n = last->second.to;
+            return take(std::move(batch));
+        };
+        return archive ? replay.all(*archive, renumbered, work)
                        : replay.results(disk, data, layout, take);
     };
     return pour(outputs, layout, write);

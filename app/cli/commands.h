@@ -47,6 +47,9 @@ void addListenOptions(CLI::App& command, WireSecurity& security);
 // given. Other endpoints of the command are not affected.
 WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoint);
 
+// prepareDataFormat(), with a note on standard error when it migrates.
+Status prepareDataFormatAloud(const std::string& data);
+
 // Arms the crash point that FORESHARD_CRASH_AT names, if any. REQUIRES: no other thread runs.
 Status armCrashPointFromEnvironment();
 

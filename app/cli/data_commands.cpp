@@ -333,6 +333,9 @@ int verifyProof(const std::string& path, const std::string& data, const std::str
     if (!text.ok()) return reportError(text.error());
     const Result<Proof> proof = Proof::parse(*text);
     if (!proof.ok()) return reportError(proof.error().during(path));
+    if (const Status format = stream.empty() ? prepareDataFormatAloud(data) : Status{};
+        !format.ok())
+        return reportError(format.error());
     ProgressLine progress("verify", "bytes", errorScreen());
     const Status status = stream.empty() ? checkProof(disk, data, *proof, progress.watch())
                                          : checkStream(disk, *proof, stream);

@@ -2,6 +2,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/config_file.h"
 #include "app/cli/usage_advice.h"
+#include "app/data_format.h"
 #include "app/program_paths.h"
 #include "app/unused_directory.h"
 #include "engine/env/real/last_words.h"
@@ -74,6 +75,11 @@ bool writeOut(const std::string& text)
 
 int printOut(const std::string& text) { return writeOut(text) ? 0 : reportError(noOutput()); }
 
+Status prepareDataFormatAloud(const std::string& data)
+{
+    return prepareDataFormat(data, [](LogLevel, std::string_view text) { say(text, Tone::kNote); });
+}
+
 Status checkDataFolder(const std::string& data)
 {
     constexpr const char* kNextStep = ": give the directory that `run --data` was given";
@@ -88,6 +94,7 @@ Status checkDataFolder(const std::string& data)
         return Error{Errc::kNotFound,
                      data + " holds no stream: it is missing or no folder" + kNextStep};
     }
+    FS_TRY_STATUS(prepareDataFormatAloud(data));
     PosixDisk disk;
     if (!tookNoStream(disk, data)) return {};
     return Error{Errc::kNotFound,

@@ -3,6 +3,7 @@
 // member is handed on to the one there as soon as it has the whole log.
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
+#include "app/data_format.h"
 #include "engine/consensus/member_door.h"
 #include "engine/consensus/role_text.h"
 #include "engine/control/log/control_member.h"
@@ -137,9 +138,11 @@ Status serveMember(const MemberFlags& flags)
     FS_TRY_STATUS(disk.createDirectories(flags.data).during("use data directory " + flags.data));
     FS_TRY(const std::shared_ptr<void> lock,
            disk.lock(DataDirectory(flags.data).lock()).during("use data directory " + flags.data));
+    FS_TRY_STATUS(checkDataFormat(disk, flags.data));
     SystemRandom random;
     FS_TRY(const MemberDoor::Names names, bindName(disk, flags, random.next() | 1U));
     FS_TRY_STATUS(checkMadeByThisVersion(disk, flags.data));
+    FS_TRY_STATUS(stampDataFormat(disk, flags.data));
     disk.startThreads();
     ZmqNetwork network(flags.security);
     StrandThread strand("fs-member");

@@ -338,6 +338,9 @@ int run(RunFlags& flags)
         const Error& error = options.error();
         return reportError({error.code, flags.configPlace(error.message) + error.message});
     }
+    // The engine would do it too, but silently and with signals blocked.
+    if (const Status format = prepareDataFormatAloud(flags.words.data); !format.ok())
+        return reportError(format.error());
     blockSignals();  // not before: a script may hang when it is tried
     // A service has no end, and other lines say more.
     const bool seen = flags.words.untilEnd && !flags.summary && !flags.verbose;

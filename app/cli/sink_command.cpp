@@ -133,6 +133,8 @@ int serveSink(const SinkFlags& flags)
 
 int runResink(ResinkOptions options)
 {
+    if (const Status format = prepareDataFormatAloud(options.data); !format.ok())
+        return reportError(format.error());
     ProgressLine progress("resink", "bytes", errorScreen());
     options.watch = progress.watch();
     options.log = [&progress](LogLevel level, std::string_view text) {

@@ -1,5 +1,6 @@
 #include "app/machine/machine_folder.h"
 
+#include "app/data_format.h"
 #include "app/private_file.h"
 #include "app/wire_keys.h"
 #include "engine/base/hex.h"
@@ -13,6 +14,7 @@ Result<std::string> MachineFolder::prepare() const
 {
     PosixDisk disk;
     disk.keepPrivate(path);
+    FS_TRY_STATUS(checkDataFormat(disk, path));
     FS_TRY(std::vector<std::string> names, disk.list(path).during("use data directory " + path));
     std::erase_if(names, [](const std::string& name) {
         return name == "keys" || name == "joining" || name == "lost+found";
@@ -33,6 +35,7 @@ Result<std::string> MachineFolder::prepare() const
 Result<Membership> MachineFolder::read() const
 {
     PosixDisk disk;
+    FS_TRY_STATUS(checkDataFormat(disk, path));
     const Result<Bytes> sealed = disk.readWhole(rosterFile());
     if (!sealed.ok() && sealed.error().code == Errc::kNotFound)
         return Error{Errc::kInvalid, path + " belongs to no cluster: run `foreshard cluster init` "

@@ -1,5 +1,6 @@
 #include "app/machine/machine_host.h"
 
+#include "app/data_format.h"
 #include "app/predictor_model.h"
 #include "app/private_file.h"
 #include "app/program_paths.h"
@@ -158,6 +159,7 @@ Status MachineHost::open()
                      "commands of others on: leave it out here"};
     disk_->keepPrivate(folder.path);
     FS_TRY(lock_, disk_->lock(data.lock()).during("use data directory " + folder.path));
+    FS_TRY_STATUS(stampDataFormat(*disk_, data));
     disk_->startThreads();
     CrashHandler::install({});
     wires_ = std::make_shared<ZmqNetwork>(WireSecurity{

@@ -21,7 +21,8 @@ struct CrashPointName {
     std::string_view where;  // what has been done, and what has not, when it is passed
 };
 
-// Every point there is. tests/e2e/tst_crash_points kills a process at each of them.
+// Every point there is. tests/e2e/tst_crash_points kills a process at each of them, and
+// tests/compatibility/tst_migration at those of the migration.
 inline constexpr auto kCrashPoints = std::to_array<CrashPointName>({
     {"write.before", "a file is about to be appended to"},
     {"write.half", "half of the bytes of an append are in the file"},
@@ -64,6 +65,16 @@ inline constexpr auto kCrashPoints = std::to_array<CrashPointName>({
     {"truncate.sent", "the edge is told what it may give up"},
     {"assign.sent", "a node is told to take a shard over"},
     {"routes.sent", "the edge is told the owners"},
+    {"migration.begun", "the work folder of a migration exists and is empty"},
+    {"migration.box.written", "a converted buffer box is written"},
+    {"migration.checkpoints.written", "the converted checkpoints are written and not listed"},
+    {"migration.written", "all converted files are written and not verified"},
+    {"migration.verified", "the converted files are verified, the old ones still count"},
+    {"migration.committed", "the converted files count, none of them is in place"},
+    {"migration.old.moved", "an old file is moved away, its replacement is not in place"},
+    {"migration.new.moved", "a converted file is in place"},
+    {"migration.installed", "all converted files are in place, the old ones are not removed"},
+    {"migration.old.removed", "the old files are removed, the work folder is not"},
 });
 
 // Made from a literal while compiling; a name that is not in the table does not compile.

@@ -86,6 +86,13 @@ Result<std::uint64_t> sinkStreamOf(Disk& disk, const std::string& path)
     return progress.stream;
 }
 
+Result<SinkProgress> parseSinkProgress(BytesView file)
+{
+    FS_TRY(SinkProgress progress, decodeSinkProgress(file));
+    if (progress.stream != 0 && progress.columns.empty()) progress.columns = "count\nsum\nmin\nmax";
+    return progress;
+}
+
 SinkFile::SinkFile(Env& env, Options options) : env_(env), options_(std::move(options)) {}
 
 Result<std::unique_ptr<SinkFile>> SinkFile::open(Env& env, Options options,
@@ -110,7 +117,7 @@ Status SinkFile::openFiles()
     const Result<Bytes> noted = env_.disk.readWhole(sinkProgressPath(path()));
     if (!noted.ok() && noted.error().code != Errc::kNotFound) return noted.error();
     if (noted.ok()) {
-        Result<SinkProgress> progress = decodeSinkProgress(*noted);
+        Result<SinkProgress> progress = parseSinkProgress(*noted);
         if (!progress.ok()) return progress.error().during("read " + sinkProgressPath(path()));
         progress_ = std::move(progress).value();
         if (!file.ok() && progress_.bytes > 0)

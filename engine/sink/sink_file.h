@@ -19,6 +19,8 @@
 namespace foreshard {
 
 std::string sinkProgressPath(const std::string& path);
+// Decodes a progress file; one of data format 1 gets the columns that it does not name.
+Result<SinkProgress> parseSinkProgress(BytesView file);
 // Of the last bytes before `position`, as the progress file keeps it.
 Result<std::uint32_t> sinkTailCrc(const File& file, std::uint64_t position);
 

@@ -61,7 +61,7 @@ private:
                     false);
             return {};
         }
-        Result<SinkProgress> progress = decodeSinkProgress(*bytes);
+        Result<SinkProgress> progress = parseSinkProgress(*bytes);
         if (progress.ok())
             progress_ = std::move(progress).value();
         else

@@ -141,6 +141,7 @@ void CrashPointsTest::point_whereTheProcessIsKilled_losesAndRepeatsNothing_data(
     for (const CrashPointName& point : kCrashPoints) {
         // Only the file of a sink is made in place; tst_sinks kills the program there.
         if (point.name.starts_with("create.")) continue;
+        if (point.name.starts_with("migration.")) continue;  // tst_migration covers each of them
         std::set<int> passings{laterPassing(point.name)};
         if (qEnvironmentVariableIsSet("FORESHARD_E2E_FULL")) passings.insert(1);
         for (const int passing : passings) {

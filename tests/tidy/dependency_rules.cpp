@@ -62,6 +62,8 @@ const FolderTable& allowedFolders()
         };
         table["cluster"] = kBelowControl;
         table["cluster"].insert({"control", "consensus"});
+        table["migration"] = kBelowArchive;
+        table["migration"].insert("archive");
         table["assembly"] = kBelowArchive;
         table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
         table["simulation"] = table["assembly"];
@@ -163,7 +165,8 @@ const std::vector<LibraryHome>& libraryHomes()
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",
           "engine/broker/broker_address.cpp", "engine/sink/real/file_publisher.cpp",
-          "engine/repository/folder_store.cpp", "app/", "tests/", "resources/examples/"}},
+          "engine/repository/folder_store.cpp", "engine/migration/migration.cpp", "app/", "tests/",
+          "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;

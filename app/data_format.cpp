@@ -1,0 +1,63 @@
+#include "app/data_format.h"
+
+#include "engine/env/real/posix_disk.h"
+#include "engine/env/real/system_random.h"
+#include "engine/migration/migration.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace foreshard {
+namespace {
+
+constexpr std::string_view kStampStart = "foreshard data format ";
+
+// 0: there is no stamp.
+Result<std::uint32_t> stampedFormat(Disk& disk, const DataDirectory& data)
+{
+    // A path that cannot be listed is reported by the command, which knows what it is for.
+    const Result<std::vector<std::string>> names = disk.list(data.path());
+    if (!names.ok() || std::ranges::count(*names, DataDirectory::names().formatStamp()) == 0)
+        return 0U;
+    FS_TRY(const Bytes stamp, disk.readWhole(data.formatStamp()));
+    std::uint32_t format = 0;
+    if (stamp.starts_with(kStampStart))
+        std::from_chars(stamp.data() + kStampStart.size(), stamp.data() + stamp.size(), format);
+    if (format > kDataFormat)
+        return Error{Errc::kUnsupported,
+                     "open " + data.path() + ": it has data format " + std::to_string(format)
+                         + ", and this program reads formats up to " + std::to_string(kDataFormat)
+                         + ": use the newer foreshard that wrote it"};
+    if (format != 0) return format;
+    return Error{Errc::kCorrupt, "read " + data.formatStamp()
+                                     + ": it names no data format: restore the file from a copy"};
+}
+
+}  // namespace
+
+Status checkDataFormat(Disk& disk, const DataDirectory& data)
+{
+    FS_TRY_STATUS(stampedFormat(disk, data));
+    return {};
+}
+
+Status prepareDataFormat(const DataDirectory& data, const LogSink& log)
+{
+    PosixDisk disk;
+    FS_TRY(const std::uint32_t format, stampedFormat(disk, data));
+    if (format != 0 || !needsMigration(disk, data)) return {};
+    if (log) log(LogLevel::kInfo, data.path() + " has data format 1: migrating it");
+    disk.keepPrivate(data.path());
+    SystemRandom random;
+    return migrateDataDirectory(disk, random, data);
+}
+
+Status stampDataFormat(Disk& disk, const DataDirectory& data)
+{
+    FS_TRY(const std::uint32_t format, stampedFormat(disk, data));
+    if (format == kDataFormat) return {};
+    return disk.writeWhole(data.formatStamp(),
+                           std::string(kStampStart) + std::to_string(kDataFormat) + '\n');
+}
+
+}  // namespace foreshard
