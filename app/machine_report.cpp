@@ -13,7 +13,7 @@ namespace foreshard {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using Row = std::array<std::string, 8>;
+using Row = std::array<std::string, 9>;
 
 std::string cell(const std::string& text) { return text.empty() ? "-" : printable(text); }
 
@@ -40,6 +40,7 @@ Json machinesJson(const ClusterSnapshot& snapshot)
                             {"roles", machine.roles},
                             {"version", machine.version},
                             {"protocol", machine.protocol},
+                            {"data_format", machine.dataFormat},
                             {"last_heard_ms", machine.lastHeardMs},
                             {"leads", machine.leads}});
     }
@@ -50,11 +51,12 @@ std::string machinesTable(const ClusterSnapshot& snapshot)
 {
     if (snapshot.machines.empty()) return {};
     std::vector<Row> rows = {
-        {"machine", "address", "host", "zone", "roles", "version", "protocol", "state"}};
+        {"machine", "address", "host", "zone", "roles", "version", "protocol", "format", "state"}};
     for (const MachineSnapshot& one : snapshot.machines) {
         rows.push_back({cell(one.name), cell(one.address), cell(one.place.host),
                         cell(one.place.zone), cell(one.roles), cell(one.version),
                         one.protocol == 0 ? "-" : std::to_string(one.protocol),
+                        one.dataFormat == 0 ? "-" : std::to_string(one.dataFormat),
                         stateOf(one, snapshot.uptimeSeconds)});
     }
     std::array<std::size_t, std::tuple_size_v<Row>> widths{};

@@ -10,6 +10,7 @@
 #include "app/sink_binding.h"
 #include "app/source_binding.h"
 #include "engine/base/hex.h"
+#include "engine/cluster/format_policy.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/repository.h"
 #include "engine/model/endpoint.h"
@@ -23,6 +24,7 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <sstream>
 #include <unistd.h>
 
@@ -305,13 +307,28 @@ std::string healthOf(const ClusterSnapshot& snapshot)
     return meaning.empty() ? text : text + printable(meaning) + '\n';
 }
 
+std::string statusText(const ClusterSnapshot& snapshot, const Roster& roster, bool json)
+{
+    const std::uint32_t format = formatMeant(roster.dataFormat);
+    if (json) {
+        auto document = nlohmann::ordered_json::parse(statusJson(snapshot));
+        document["data_format"] = format;
+        return document.dump(2) + '\n';
+    }
+    std::string text =
+        machinesTable(snapshot) + "the cluster writes data format " + std::to_string(format);
+    if (format < kDataFormat)
+        text +=
+            ", and " + std::to_string(kDataFormat) + " once every machine is upgraded and running";
+    return text + '\n' + healthOf(snapshot);
+}
+
 Status status(ClusterFlags& flags)
 {
     FS_TRY(const Membership here, flags.folder.read());
     const Result<ClusterSnapshot> snapshot = askStatus(flags.folder, kStatusPatience);
     if (snapshot.ok()) {
-        writeOut(flags.json ? statusJson(*snapshot)
-                            : machinesTable(*snapshot) + healthOf(*snapshot));
+        writeOut(statusText(*snapshot, here.roster, flags.json));
         return {};
     }
     // Afterwards: a process that starts again in place is without the lock for a moment.

@@ -7,6 +7,7 @@
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"
+#include "engine/model/data_directory.h"
 #include "engine/wire/cluster_codec.h"
 
 #include <filesystem>
@@ -70,7 +71,8 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
         if (answered == nullptr || answered->id != id) return std::nullopt;
         return *answered;
     };
-    const Bytes question = encodeMachineMessage({kProtocol, roster.cluster, RosterAsked{id, wish}});
+    const Bytes question =
+        encodeMachineMessage({kProtocol, roster.cluster, RosterAsked{id, wish, kDataFormat}});
     FS_TRY(const std::optional<RosterAnswered> answered,
            ask<RosterAnswered>({keys.path}, dials, question, patience, read));
     if (!answered) {

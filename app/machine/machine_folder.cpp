@@ -4,11 +4,34 @@
 #include "app/private_file.h"
 #include "app/wire_keys.h"
 #include "engine/base/hex.h"
+#include "engine/cluster/format_policy.h"
 #include "engine/cluster/roster_core.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/wire/cluster_codec.h"
+#include "engine/wire/envelope.h"
 
 namespace foreshard {
+namespace {
+
+// Programs of format 2 ignore the format stamp and Roster::dataFormat, but refuse to start with a
+// roster file of this envelope type. Its payload is that of WireType::kRoster.
+constexpr std::uint16_t kGuardedRosterType = 141;
+
+Bytes encodeRosterFile(const Roster& roster)
+{
+    Bytes plain = encodeRoster(roster);
+    if (roster.dataFormat < kColumnFormat) return plain;
+    return seal(kGuardedRosterType, openEnvelope(plain).value().payload);
+}
+
+Result<Roster> decodeRosterFile(BytesView file)
+{
+    const Result<EnvelopeView> envelope = openEnvelope(file);
+    if (!envelope.ok() || envelope->type != kGuardedRosterType) return decodeRoster(file);
+    return decodeRoster(seal(static_cast<std::uint16_t>(WireType::kRoster), envelope->payload));
+}
+
+}  // namespace
 
 Result<std::string> MachineFolder::prepare() const
 {
@@ -41,7 +64,8 @@ Result<Membership> MachineFolder::read() const
         return Error{Errc::kInvalid, path + " belongs to no cluster: run `foreshard cluster init` "
                                             "or `foreshard cluster join` with this --data first"};
     FS_TRY_STATUS(sealed);
-    FS_TRY(Roster roster, decodeRoster(*sealed).during("read " + rosterFile()));
+    FS_TRY(Roster roster, decodeRosterFile(*sealed).during("read " + rosterFile()));
+    FS_TRY_STATUS(checkReadsFormat(roster, path, kDataFormat));
     FS_TRY(const CurvePair own, keys().ownKey());
     const Machine* self = machineWithKey(roster, toHex(own.open));
     if (self == nullptr || disk.readWhole(leftMark()).ok())
@@ -54,7 +78,7 @@ Result<Membership> MachineFolder::read() const
 Status MachineFolder::keep(const Roster& roster) const
 {
     FS_TRY_STATUS(allowMachines(keys(), keysOf(roster)));
-    return writePrivate(rosterFile(), encodeRoster(roster));
+    return writePrivate(rosterFile(), encodeRosterFile(roster));
 }
 
 std::string endpointOf(const KeyFolder& keys, const Machine& machine)

@@ -7,6 +7,7 @@
 #include "app/repository_binding.h"
 #include "app/sink_binding.h"
 #include "app/source_binding.h"
+#include "engine/cluster/format_policy.h"
 #include "engine/consensus/role_text.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
@@ -91,6 +92,17 @@ void awaitNodes(Env& control, const RosterKeeper& keeper, const std::function<bo
     };
     waitUntil(OutageWatch::kLateComers,
               [&] { return (EngineHost::runOn(control, look).ok() && all) || stopAsked(); });
+}
+
+Status bindEdgeDirectory(Disk& disk, const EngineHostOptions& engine, const Roster& roster)
+{
+    const std::string& data = engine.control.dataDirectory;
+    FS_TRY_STATUS(bindSource(disk, data, engine.edge.schema, engine.adoptSource));
+    FS_TRY_STATUS(bindSink(disk, engine, roster.cluster));
+    const std::string secret = DataDirectory(data).sinkSecret();
+    if (engine.sink.kind == SinkUri::Kind::kZmq && !disk.readWhole(secret).ok())
+        FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));
+    return {};
 }
 
 // With --ack local the boxes may hold what was acknowledged and is nowhere else.
@@ -246,11 +258,7 @@ Status MachineHost::openEdge()
     const Roster& roster = now_.roster;
     const std::string& data = options_.folder.path;
     FS_TRY(const EngineHostOptions engine, engineOptions(roster));
-    FS_TRY_STATUS(bindSource(*disk_, data, engine.edge.schema, engine.adoptSource));
-    FS_TRY_STATUS(bindSink(*disk_, engine, roster.cluster));
-    const std::string secret = DataDirectory(data).sinkSecret();
-    if (engine.sink.kind == SinkUri::Kind::kZmq && !disk_->readWhole(secret).ok())
-        FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));
+    FS_TRY_STATUS(bindEdgeDirectory(*disk_, engine, roster));
     FS_TRY(const SourceUri source, parseSourceUri(engine.edge.schema.source));
     if (source.kind == SourceKind::kPushed) {
         const std::string& endpoint = options_.producers.empty() ? source.path : options_.producers;
@@ -271,6 +279,7 @@ Status MachineHost::openMember()
         keeper.raft = member_->raft ? &member_->raft->raft() : nullptr;
         keeper.resign = [this] { member_->etcd->resign(); };
         keeper.committed = [this](const Roster& roster) {
+            if (edge_ && roster.dataFormat >= kColumnFormat) edge_->writesColumns = true;
             doorStrand_.post([this, roster] { door_->adopt(roster); });
         };
         keeper.answer = [this](const std::string& to, const RosterAnswered& answered) {
@@ -468,6 +477,7 @@ Status MachineHost::startEngine(Term term)
                 edge_->seats->freeze(*still.node, doorStrand_.now() + still.span);
             });
         });
+    options.edge.mayWriteColumns = [this] { return edge_->writesColumns.load(); };
     options.control.log = options_.log;
     options.control.member = member_->log;
     options.control.machines = [this] { return member_->keeper->machines(); };

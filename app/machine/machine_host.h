@@ -82,6 +82,8 @@ private:
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};
         OutageWatch outage;
         ReplicaKnown known;  // when it began
+        // Follows the newest committed roster.
+        std::atomic<bool> writesColumns{false};
     };
     struct Predictor {
         StrandThread strand{"fs-predictor"};

@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/consensus/raft_member.h"
 #include "engine/model/addresses.h"
+#include "engine/model/data_directory.h"
 #include "engine/model/plain_text.h"
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/envelope.h"
@@ -86,6 +87,7 @@ MachineDoor::MachineDoor(Env& env, Options options, Heard heard)
     hello_.process = env.random.next() | 1U;
     hello_.version = options_.version;
     hello_.marks = options_.marks;
+    hello_.dataFormat = kDataFormat;
     predictorElsewhere_ = countOf(table_.roster(), MachineRole::kPredictor) > 0;
 }
 
@@ -201,6 +203,10 @@ void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
 
 void MachineDoor::take(const Machine& sender, const std::string& from, MachineBody body)
 {
+    if (const auto* hello = std::get_if<Hello>(&body)) table_.reads(sender, hello->dataFormat);
+    // All of its messages, so that it gets neither shards nor votes.
+    if (const Status reads = table_.checkFormat(sender); !reads.ok())
+        return heard_.refused(reads.error().message);
     const bool allowed = std::visit(
         Overloaded{[&](const Hello& hello) {
                        onHello(sender, from, hello);

@@ -1,5 +1,7 @@
 #include "engine/cluster/machine_table.h"
 
+#include "engine/cluster/format_policy.h"
+
 #include <algorithm>
 
 namespace foreshard {
@@ -47,6 +49,18 @@ bool MachineTable::heard(const Machine& machine, const std::string& way, const H
     return true;
 }
 
+void MachineTable::reads(const Machine& machine, std::uint32_t format)
+{
+    peers_[machine.key].dataFormat = formatMeant(format);
+}
+
+Status MachineTable::checkFormat(const Machine& machine) const
+{
+    const auto peer = peers_.find(machine.key);
+    if (peer == peers_.end() || peer->second.dataFormat == 0) return {};
+    return checkReadsFormat(roster_, machine.name, peer->second.dataFormat);
+}
+
 std::string MachineTable::wayTo(const Machine& machine) const
 {
     const auto peer = peers_.find(machine.key);
@@ -79,6 +93,7 @@ std::vector<MachineSnapshot> MachineTable::snapshot(const std::string& leaderKey
         if (peer == peers_.end()) continue;
         one.version = peer->second.version;
         one.protocol = peer->second.protocol;
+        one.dataFormat = peer->second.dataFormat;
         if (peer->second.process != 0)
             one.lastHeardMs = static_cast<std::int64_t>(toMillis(now - peer->second.heard));
     }

@@ -28,6 +28,10 @@ public:
     {
         peers_[machine.key].protocol = protocol;
     }
+    // `format`: Hello::dataFormat.
+    void reads(const Machine& machine, std::uint32_t format);
+    // kUnsupported: its last Hello named an older data format than the cluster writes.
+    Status checkFormat(const Machine& machine) const;
     // By which its last Hello came; empty: none did.
     std::string wayTo(const Machine& machine) const;
     // The first with this role that was heard lately; null: none.
@@ -42,6 +46,7 @@ private:
         bool ended = false;
         std::string version;
         std::uint32_t protocol = 0;
+        std::uint32_t dataFormat = 0;  // 0: not known
     };
 
     Roster roster_;

@@ -2,6 +2,7 @@
 
 #include "engine/base/hex.h"
 #include "engine/base/overloaded.h"
+#include "engine/model/data_directory.h"
 #include "engine/model/endpoint.h"
 
 #include <algorithm>
@@ -227,6 +228,7 @@ Result<Roster> founded(Roster blank, Machine first)
     if (!first.is(MachineRole::kEdge))
         return Error{Errc::kInvalid, "the first machine leads the cluster: give it the role edge"};
     blank.version = 1;
+    blank.dataFormat = kDataFormat;
     FS_TRY_STATUS(setSettings(blank, Bytes(blank.settings)));
     FS_TRY_STATUS(add(blank, std::move(first)));
     return blank;
@@ -253,6 +255,7 @@ Roster seenBy(Roster roster, const Machine* machine)
     Roster seen;
     seen.cluster = roster.cluster;
     seen.version = roster.version;
+    seen.dataFormat = roster.dataFormat;
     seen.machines = std::move(roster.machines);
     return seen;
 }

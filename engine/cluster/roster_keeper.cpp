@@ -1,6 +1,7 @@
 #include "engine/cluster/roster_keeper.h"
 
 #include "engine/base/overloaded.h"
+#include "engine/cluster/format_policy.h"
 #include "engine/cluster/roster_core.h"
 #include "engine/wire/cluster_codec.h"
 
@@ -68,7 +69,18 @@ void RosterKeeper::tick()
     }
     const bool first = log_.state().index == 0 && log_.journal().isSettled();
     if (first) return propose(options_.roster, [] {});
-    if (isReady()) settleMembers();
+    if (!isReady()) return;
+    settleMembers();
+    upgradeFormat();
+}
+
+void RosterKeeper::upgradeFormat()
+{
+    const std::optional<Roster> next = withUpgradedFormat(*logged_, machines_);
+    if (!next) return;
+    propose(*next, [this, format = std::to_string(next->dataFormat)] {
+        options_.audit("every machine reads data format " + format + ": the cluster now writes it");
+    });
 }
 
 // Looked at, not watched: a member that is far behind gets a snapshot in place of the entries.
@@ -106,6 +118,10 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
         return options_.answer(from, {asked.id, next.error(), {}});
     }
     const auto* joins = std::get_if<JoinAsked>(&asked.wish);
+    if (joins != nullptr) {
+        const Status reads = checkReadsFormat(*logged_, joins->machine.name, asked.dataFormat);
+        if (!reads.ok()) return options_.answer(from, {asked.id, reads.error(), {}});
+    }
     const Machine* reader = machineWithKey(*next, joins != nullptr ? joins->machine.key : key);
     const RosterAnswered answered{asked.id, {}, seenBy(*next, reader)};
     if (next->version == logged_->version) return options_.answer(from, answered);

@@ -51,6 +51,7 @@ private:
     // True once the machine is no member of the Raft log, for good.
     bool letGo(const Machine& machine);
     void settleMembers();
+    void upgradeFormat();
 
     Strand& strand_;
     ReplicatedLog& log_;

@@ -68,6 +68,8 @@ struct Roster {
     std::string replica;      // of the buffer boxes; empty: they have one copy
     bool localAck = false;    // the source is acknowledged before the replica has a record
     Bytes sinkSecret;         // by which a sink in another process knows every edge
+    // The format in which the cluster writes frames. It never falls; 0 stands for format 2.
+    std::uint32_t dataFormat = 0;
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 
@@ -140,6 +142,7 @@ using RosterWish = std::variant<JoinAsked, LeaveAsked, InviteAsked, SettingsAske
 struct RosterAsked {
     std::uint64_t id = 0;
     RosterWish wish;
+    std::uint32_t dataFormat = 0;  // of the asking program, as in Hello
 };
 struct RosterAnswered {
     std::uint64_t id = 0;

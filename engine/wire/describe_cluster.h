@@ -39,6 +39,7 @@ FS_MESSAGE(Roster)
     FS_DETAIL(replica, Replica);
     FS_DETAIL(localAck, LocalAck);
     FS_DETAIL(sinkSecret, SinkSecret);
+    FS_DETAIL(dataFormat, DataFormat);
 }
 
 FS_DESCRIBE(NodeLife)
@@ -135,6 +136,7 @@ FS_DESCRIBE(RosterAsked)
 {
     FS_DETAIL(id, Id);
     FS_DETAIL(wish, Wish);
+    FS_DETAIL(dataFormat, DataFormat);
 }
 
 FS_DESCRIBE(RosterAnswered)

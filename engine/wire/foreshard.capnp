@@ -1235,6 +1235,7 @@ struct Roster {
   replica @8 :Text;
   localAck @9 :Bool;
   sinkSecret @10 :Data;
+  dataFormat @11 :UInt32;
 }
 
 struct NodeLife {
@@ -1318,6 +1319,7 @@ struct RosterAsked {
     invite @3 :InviteAsked;
     settings @4 :Data;
   }
+  dataFormat @5 :UInt32;
 }
 
 struct RosterAnswered {

@@ -66,10 +66,10 @@ class Service:
 
 
 class Machine(Service):
-    def __init__(self, host, name, roles):
+    def __init__(self, host, name, roles, program=PROGRAM):
         self.data, self.roles = host.folder / name, roles
         self.control = "edge" in roles or "control" in roles
-        command = [PROGRAM, "serve", "--data", self.data, "--verbose"]
+        command = [program, "serve", "--data", self.data, "--verbose"]
         if self.control:
             command += ["--listen", f"tcp://{host.at('clients')}"]
         if "edge" in roles:
@@ -77,7 +77,7 @@ class Machine(Service):
         super().__init__(host, name, command)
 
     def call(self, *arguments, **how):
-        return self.host.run(PROGRAM, *arguments, "--data", self.data, **how)
+        return self.host.run(self.command[0], *arguments, "--data", self.data, **how)
 
     def identity(self):
         address = ("--address", self.host.at("machines")) if self.control else ()
@@ -131,6 +131,7 @@ class Feed(threading.Thread):
 class ClusterTest(ProgramTest):
     NAMESPACES = False
     DISK = None  # bytes of each host's own, in memory
+    program = PROGRAM  # with which new machines join and start
 
     def setUp(self):
         super().setUp()
@@ -181,7 +182,7 @@ class ClusterTest(ProgramTest):
 
     def add(self, host, roles, *flags, **settings):
         """The first one founds the cluster with `flags` and `settings`. It is not started yet."""
-        machine = Machine(host, f"m{len(self.machines)}", roles)
+        machine = Machine(host, f"m{len(self.machines)}", roles, self.program)
         if self.token:
             machine.call("cluster", "join", "--token", "-", *machine.identity(), *flags,
                          input=self.token)

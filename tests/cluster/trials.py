@@ -18,7 +18,8 @@ import time
 import unittest
 
 from hosts import has_namespaces
-from machines import REVIEWS, ClusterTest, Feed, delayed, is_live
+from machines import REVIEWS, ClusterTest, Feed, Machine, delayed, is_live
+from program import PROGRAM
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -334,6 +335,70 @@ class Throughput(Trial):
 
     def test_replicated_with_three_edges(self):
         self.compare("three nodes and edges, --ack replicated", ["edge,node"] * 3, True)
+
+
+@unittest.skipUnless(asked("OLD", ""), "FORESHARD_OLD names no program of data format 2")
+class Upgrade(ClusterTest):
+    """On the loopback, so it needs no root."""
+
+    def restart(self, machine, program):
+        if machine.runs():
+            self.assertEqual(machine.end(signal.SIGTERM), 0, machine.said()[-2000:])
+        machine.command[0] = program
+        machine.start()
+        self.whole()
+        self.goes_on()
+
+    def format_seen_by(self, machine):
+        def answer():
+            done = machine.call("cluster", "status", "--json", check=False)
+            return done.returncode == 0 and json.loads(done.stdout)["data_format"]
+        return self.wait_for(answer)
+
+    def assert_old_program_is_refused(self, machine, roster_before_switch):
+        machine.command[0] = self.program
+        self.assertEqual(machine.start().process.wait(60), 2)
+        self.wait_for(lambda: "written by another version" in machine.said())
+        # As if it had missed the switch.
+        (machine.data / "roster").write_bytes(roster_before_switch)
+        machine.start()
+        refusal = f"{machine.name} cannot take part in the cluster"
+        self.wait_for(lambda: any(refusal in one.said() for one in self.machines))
+        self.goes_on(without=[machine])
+        machine.end()
+        late = Machine(self.hosts(1)[0], "late", "node", self.program)
+        joined = late.call("cluster", "join", "--token", "-", *late.identity(), input=self.token,
+                           check=False)
+        self.assertEqual(joined.returncode, 2, joined.stderr)
+        self.assertIn("the cluster writes format 3: upgrade foreshard", joined.stderr)
+
+    def test_one_machine_at_a_time(self):
+        self.program = pathlib.Path(asked("OLD", "")).resolve()
+        hosts = self.hosts(4)
+        self.found(hosts, ["edge,node"] * 3 + ["node"], "--replica", self.jetstream(hosts[:1]))
+        feed = Feed(self, 300)
+        *edges, last = self.machines
+        for machine in edges:
+            self.restart(machine, PROGRAM)
+            self.assertEqual(self.format_seen_by(machine), 2)
+        tell("three of four machines are upgraded; one goes back and forth")
+        self.restart(edges[0], self.program)
+        self.restart(edges[0], PROGRAM)
+        last.end(signal.SIGTERM)
+        time.sleep(3)
+        self.assertEqual(self.format_seen_by(edges[0]), 2, "it switched without one machine")
+        rosters = {one: (one.data / "roster").read_bytes() for one in self.machines}
+        self.restart(last, PROGRAM)
+        self.wait_for(lambda: all(self.format_seen_by(one) == 3 for one in self.machines))
+        tell("the cluster writes format 3; its leader is killed")
+        leader = self.leader()
+        leader.end()
+        self.goes_on()
+        self.assertEqual(self.format_seen_by(self.leader()), 3)
+        self.assert_old_program_is_refused(leader, rosters[leader])
+        self.restart(leader, PROGRAM)
+        self.assert_exact(feed)
+        tell(f"{len(feed.lines)} records exact")
 
 
 if __name__ == "__main__":
