@@ -1,0 +1,101 @@
+"""The archived data directories of released programs, and what must hold for each of them."""
+import collections
+import csv
+import hashlib
+import io
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import tarfile
+import tempfile
+import unittest
+from typing import Any, Optional
+
+from program import PROGRAM
+
+RELEASED = pathlib.Path(__file__).resolve().with_name("released")
+STAMP = "foreshard data format 3\n"
+
+
+def cases_in(pattern: str) -> list[str]:
+    """As "ARCHIVE/CASE"."""
+    found = set()
+    for archive in RELEASED.glob(f"{pattern}.tar.xz"):
+        with tarfile.open(archive) as tar:
+            found |= {f"{archive.name.removesuffix('.tar.xz')}/{path.parts[0]}"
+                      for path in map(pathlib.PurePath, tar.getnames()) if path.name == "args"}
+    return sorted(found)
+
+
+class ReleasedTest(unittest.TestCase):
+    def unpack(self, case: str) -> None:
+        """Makes a fresh copy of the case the current one."""
+        archive, name = case.split("/")
+        scratch = pathlib.Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, scratch)
+        subprocess.run(["tar", "-xJf", RELEASED / f"{archive}.tar.xz", "-C", scratch,
+                        "--no-same-owner"], check=True)
+        for other in scratch.iterdir():
+            if other.name != name:
+                shutil.rmtree(other)
+        self.folder, self.data = scratch / name, scratch / name / "d"
+        self.arguments = (self.folder / "args").read_text().splitlines()
+
+    def call(self, *arguments: str, code: Optional[int] = 0, crash_at: str = "",
+             **how: Any) -> subprocess.CompletedProcess[str]:
+        crash = {"FORESHARD_CRASH_AT": crash_at} if crash_at else {}
+        with open(self.folder / "in.csv") as stream:
+            done = subprocess.run([PROGRAM, *arguments, "--data", "d"], cwd=self.folder,
+                                  stdin=stream, capture_output=True, text=True, timeout=120,
+                                  env={**os.environ, **crash}, **how)
+        if code is not None:
+            self.assertEqual(done.returncode, code, f"{arguments}: {done.stderr}")
+        return done
+
+    def resume(self, **how: Any) -> subprocess.CompletedProcess[str]:
+        return self.call("run", *self.arguments, "--until-end", "--adopt-source",
+                         "--predictor", "off", **how)
+
+    def files(self) -> dict[str, str]:
+        """A digest of each file but the lock, which names its last holder."""
+        return {str(path.relative_to(self.data)): hashlib.sha256(path.read_bytes()).hexdigest()
+                for path in self.data.rglob("*") if path.is_file() and path.name != "LOCK"}
+
+    def read(self, name: str) -> str:
+        return (self.folder / name).read_text()
+
+    def assert_resumes_exactly(self) -> None:
+        self.call("verify")
+        self.resume()
+        self.assertEqual(self.read("d/FORMAT"), STAMP)
+        self.call("verify")
+        self.assertEqual(self.call("results").stdout, self.read("results.csv"))
+        if (self.folder / "partial").exists():
+            begin = self.call("rebuild", code=3).stderr.split("--from ")[1].split()[0]
+            self.assertEqual(self.call("rebuild", "--from", begin).stdout.splitlines(),
+                             self.read("in.csv").splitlines()[int(begin):])
+        else:
+            self.assertEqual(self.call("rebuild").stdout, self.read("in.csv"))
+        if (self.folder / "sink.count").exists():
+            self.assert_sink_is_exact()
+
+    def assert_sink_is_exact(self, more_rows: int = 0) -> None:
+        """Each record has one row, and the rows of a key count up in stream order."""
+        name = "out.jsonl" if (self.folder / "out.jsonl").exists() else "out.csv"
+        lines = self.read(name).splitlines()
+        self.assertEqual(len(lines), int(self.read("sink.count")) + more_rows)
+        rows = list(map(json.loads, lines) if name == "out.jsonl" else csv.DictReader(lines))
+        self.assertEqual(len({row["offset"] for row in rows}), len(rows))
+        counts: collections.Counter[str] = collections.Counter()
+        sums = {}
+        for row in sorted(rows, key=lambda row: int(row["offset"])):
+            counts[row["key"]] += 1
+            self.assertEqual(int(row["count"]), counts[row["key"]], row)
+            sums[row["key"]] = float(row["sum"])
+        results = csv.DictReader(io.StringIO(self.call("results").stdout))
+        self.assertEqual(sums, {row["key"]: float(row["sum"]) for row in results})
+        checked = subprocess.run([PROGRAM, "sink", "--verify", name], cwd=self.folder,
+                                 capture_output=True, text=True)
+        self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)

@@ -1,0 +1,73 @@
+"""Every data directory in released/ still opens, and a newer format is refused."""
+import os
+import subprocess
+import unittest
+
+from program import PROGRAM
+from released_cases import STAMP, ReleasedTest, cases_in
+
+READERS = (["verify"], ["results"], ["rebuild"], ["locate", "--offset", "5"], ["rejects"],
+           ["deadletter"], ["history"])
+OTHERS = (["why", "--shard", "0"], ["rehearse", "move 0 1"], ["retry", "--rejects"], ["resink"],
+          ["serve"], ["member", "--number", "1", "--join", "ipc://engine"], ["cluster", "status"],
+          ["cluster", "leave"], ["cluster", "token"], ["cluster", "settings"])
+
+
+class ReleasedDirectories(ReleasedTest):
+    def test_each_resumes_to_the_results_of_an_uninterrupted_run(self):
+        cases = cases_in("*")
+        self.assertLessEqual({"77feb7e/finished", "accdd02/finished"}, set(cases))
+        for case in cases:
+            with self.subTest(case):
+                self.unpack(case)
+                self.assert_resumes_exactly()
+
+    def test_commands_that_only_read_change_nothing(self):
+        self.unpack("accdd02/finished")
+        before = self.files()
+        for command in READERS:
+            self.call(*command)
+        after = self.files()
+        self.assertEqual({name: after[name] for name in after if ".sqlite-" not in name}, before)
+
+    def test_engine_stamps_before_its_first_append(self):
+        self.unpack("accdd02/killed-with-sink")
+        self.resume(crash_at="control.commit.before:1", code=-9)
+        self.assertEqual(self.read("d/FORMAT"), STAMP)
+
+    def test_refused_start_does_not_stamp(self):
+        self.unpack("accdd02/finished")
+        self.call("run", "--source", "csv:in.csv", "--key", "item", "--until-end", code=2)
+        self.assertFalse((self.data / "FORMAT").exists())
+
+    def test_every_command_refuses_a_newer_format_by_name(self):
+        self.unpack("accdd02/killed-with-sink")
+        self.call("rebuild", "--proof", "proof.json")
+        (self.data / "FORMAT").write_text("foreshard data format 4\n")
+        before = self.files()
+        for command in (*READERS, *OTHERS, ["verify", "--proof", "proof.json"],
+                        ["run", *self.arguments, "--until-end"]):
+            with self.subTest(command[0]):
+                self.assertIn("it has data format 4, and this program reads formats up to 3",
+                              self.call(*command, code=2).stderr)
+        self.assertEqual(self.files(), before)
+
+    @unittest.skipUnless(PROGRAM.with_name("foreshard-console").exists(), "no console was built")
+    def test_console_refuses_a_newer_format_by_name(self):
+        self.unpack("accdd02/finished")
+        (self.data / "FORMAT").write_text("foreshard data format 4\n")
+        done = subprocess.run(
+            [PROGRAM.with_name("foreshard-console"), "--open", self.data], capture_output=True,
+            text=True, timeout=60,
+            env={**os.environ, "QT_QPA_PLATFORM": "offscreen", "XDG_CONFIG_HOME": self.folder})
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("it has data format 4", done.stderr)
+
+    def test_damaged_stamp_is_named(self):
+        self.unpack("accdd02/finished")
+        (self.data / "FORMAT").write_text("")
+        self.assertIn("d/FORMAT", self.call("verify", code=4).stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()

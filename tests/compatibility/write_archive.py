@@ -1,0 +1,112 @@
+"""Writes data directories with a released program, for tst_released_directories.
+
+Usage: write_archive.py FORESHARD ARCHIVE.tar.xz [CASE...]
+
+A case is a folder with the data directory `d`, the input `in.csv`, the flags `args`, and the
+`results.csv` of an uninterrupted run. `sink.count` has the number of lines that its sink must end
+with, and `partial` marks a stream whose start retention has removed.
+"""
+import dataclasses
+import pathlib
+import random
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+import time
+
+ROWS = 3000
+STREAM = "--source csv:in.csv --key customer --nodes 2 --shards 4 --policy fixed:200"
+QUIET = ["--predictor", "off", "--until-end"]
+SINK = "--value total --sink jsonl:out.jsonl"
+
+
+@dataclasses.dataclass
+class Case:
+    flags: str
+    killed: bool = False
+    first_run: str = ""  # flags of the archived run only
+
+
+CASES = {
+    "finished": Case("--value total"),
+    "killed-with-sink": Case(SINK, killed=True),
+    "trimmed": Case("--value total --retain-bytes 50000 --segment-bytes 16384",
+                    first_run="--rate 1000"),
+    "trimmed-killed": Case(f"{SINK} --retain-bytes 20000 --segment-bytes 16384", killed=True),
+    "moved-csv-sink": Case("--value total --sink csv:out.csv?mode=immediate", killed=True,
+                           first_run="--drill move:150"),
+    "few-keys": Case(f"{SINK} --key region", killed=True),
+    "no-value": Case("", killed=True),
+    "by-class": Case("--value total --routing class", killed=True),
+    "dead-letters": Case(f"{SINK} --operator aggregate?poison=throw:c40", killed=True),
+    "standard-input": Case("--value total --source csv:-", killed=True),
+    "compressed": Case("--value total --compress --segment-bytes 16384", first_run="--rate 2000"),
+    "windows-killed": Case("--time at --agg count,sum(total),distinct(item),last(item) "
+                           "--operator window:sliding?size=2m&every=1m&lateness=2s", killed=True),
+    "sessions": Case("--time at --value total --members 3 "
+                     "--operator window:session?gap=20s&lateness=5s"),
+}
+
+
+def input_text() -> str:
+    chance = random.Random(1)
+    lines = ["at,customer,region,item,total"]
+    for n in range(ROWS):
+        customer = 40 if n % 400 == 7 else int(chance.paretovariate(0.7)) % 40
+        total = "none" if n % 1000 == 500 else str(chance.randrange(4000) / 4)
+        lines.append(f"{1772359200000 + 250 * n},c{customer},r{n % 2},i{n % 30},{total}")
+    return "\n".join(lines) + "\n"
+
+
+def arguments_of(case: Case) -> list[str]:
+    own = case.flags.split()
+    stream = STREAM.split()
+    kept = [word for pair in zip(stream[::2], stream[1::2]) if pair[0] not in own for word in pair]
+    return kept + own
+
+
+def run(program: str, folder: pathlib.Path, flags: list[str], killed: bool) -> None:
+    with open(folder / "in.csv") as stream:
+        engine = subprocess.Popen([program, "run", "--data", "d", *flags, *QUIET], cwd=folder,
+                                  stdin=stream)
+    if killed:
+        time.sleep(2.5)
+        engine.kill()
+    if engine.wait() != (-9 if killed else 0):
+        sys.exit(f"write {folder.name}: the engine ended with {engine.returncode}: see its message")
+
+
+def write_case(program: str, folder: pathlib.Path, case: Case) -> None:
+    reference = folder / "reference"
+    reference.mkdir(parents=True)
+    arguments = arguments_of(case)
+    for place in (folder, reference):
+        (place / "in.csv").write_text(input_text())
+    (folder / "args").write_text("\n".join(arguments) + "\n")
+    run(program, reference, arguments, killed=False)
+    (folder / "results.csv").write_bytes(
+        subprocess.check_output([program, "results", "--data", reference / "d"]))
+    for sink in (reference / "out.jsonl", reference / "out.csv"):
+        if sink.exists():
+            (folder / "sink.count").write_text(f"{len(sink.read_bytes().splitlines())}\n")
+    shutil.rmtree(reference)
+    if "--retain-bytes" in arguments:
+        (folder / "partial").touch()
+    pace = ["--rate", "600"] if case.killed else []
+    run(program, folder, arguments + pace + case.first_run.split(), case.killed)
+
+
+def main(program: str, archive: str, *names: str) -> None:
+    with tempfile.TemporaryDirectory() as scratch, tarfile.open(archive, "w:xz") as tar:
+        for name in names or CASES:
+            folder = pathlib.Path(scratch, name)
+            write_case(str(pathlib.Path(program).resolve()), folder, CASES[name])
+            tar.add(folder, name)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
+    main(*sys.argv[1:])
