@@ -112,7 +112,7 @@ class Migration(ReleasedTest):
         rows = list(csv.DictReader(io.StringIO(self.read("in.csv"))))
         for offset in (2, 3000, 5990):
             expected = collections.Counter(row["customer"] for row in rows[:offset - 1]
-                                           if row["total"].replace(".", "").isdigit())
+                                           if (row["total"] or "").replace(".", "").isdigit())
             results = self.call("results", "--as-of", str(offset)).stdout
             self.assertEqual({row["key"]: int(row["count"])
                               for row in csv.DictReader(io.StringIO(results))}, expected)

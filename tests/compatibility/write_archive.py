@@ -41,7 +41,7 @@ CASES = {
     "no-value": Case("", killed=True),
     "by-class": Case("--value total --routing class", killed=True),
     "dead-letters": Case(f"{SINK} --operator aggregate?poison=throw:c40", killed=True),
-    "standard-input": Case("--value total --source -", killed=True),
+    "standard-input": Case("--value total --source csv:-", killed=True),
     "compressed": Case("--value total --compress --segment-bytes 16384", first_run="--rate 2000"),
     "windows-killed": Case("--time at --agg count,sum(total),distinct(item),last(item) "
                            "--operator window:sliding?size=2m&every=1m&lateness=2s", killed=True),
