@@ -40,7 +40,7 @@ namespace {
 // How long the destructor waits for the model, for programs that continue after their engine.
 constexpr Nanos kModelPatience = 1s;
 // Opening LibTorch costs about a second of CPU time, which a shorter run should not pay.
-constexpr Nanos kModelLoadDelay = 3s;
+constexpr Nanos kModelLoadDelay = 5s;
 
 // Per shard, so that all of them together stay below a quarter of a gigabyte, or 1 GiB with the
 // greatest number of shards.
@@ -308,6 +308,9 @@ EngineOptions EngineHost::engineOptions()
     engine.edge = options_.edge;
     engine.edge.makeWorkers = [](Env&) { return std::make_unique<WorkerPool>(); };
     engine.edge.batchBytes = batchBytes(options_.control.shards);
+    // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
+    // limited.
+    if (stream_ == 0) engine.edge.frameBytes *= 2;
     engine.operatorSpec = options_.operatorSpec;
     engine.operatorTimeout = options_.operatorTimeout;
     ControlOptions& control = engine.control;

@@ -12,7 +12,7 @@ namespace {
 constexpr int kNice =
     15;  // a lesson takes a second or two of one processor, and nobody waits for it
 // Higher priority than a lesson: no other thread can open a library while LibTorch is opened.
-constexpr int kPreloadNice = 10;
+constexpr int kPreloadNice = 14;
 
 }  // namespace
 

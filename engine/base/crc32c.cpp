@@ -35,6 +35,7 @@ std::uint32_t extendPortable(BytesView data, std::uint32_t crc)
 // it, which is linear in its bits: one look-up for each byte. (V. Gopal and others, "Fast CRC
 // Computation for iSCSI Polynomial Using CRC32 Instruction", Intel, 2011.)
 constexpr std::size_t kBlock = 1024;
+constexpr std::size_t kCacheLine = 64;
 
 class BehindBlock {
 public:
@@ -76,10 +77,17 @@ __attribute__((target("sse4.2"))) std::uint32_t extendBlocks(BytesView& data, st
         std::uint64_t second = 0;
         std::uint64_t third = 0;
         const char* const end = data.data() + kBlock;
-        for (const char* at = data.data(); at != end; at += sizeof(std::uint64_t)) {
-            first = __builtin_ia32_crc32di(first, wordAt(at));
-            second = __builtin_ia32_crc32di(second, wordAt(at + kBlock));
-            third = __builtin_ia32_crc32di(third, wordAt(at + 2 * kBlock));
+        // Three short streams defeat the processor's own prefetcher.
+        const char* ahead = data.data() + (data.size() >= 6 * kBlock ? 3 * kBlock : 0);
+        for (const char* line = data.data(); line != end; line += kCacheLine) {
+            for (int i = 0; i < 3; ++i, ahead += kCacheLine)
+                __builtin_prefetch(ahead);
+#pragma GCC unroll 8
+            for (const char* at = line; at != line + kCacheLine; at += sizeof(std::uint64_t)) {
+                first = __builtin_ia32_crc32di(first, wordAt(at));
+                second = __builtin_ia32_crc32di(second, wordAt(at + kBlock));
+                third = __builtin_ia32_crc32di(third, wordAt(at + 2 * kBlock));
+            }
         }
         const std::uint64_t two = kBehind(first) ^ second;
         crc = kBehind(two) ^ static_cast<std::uint32_t>(third);

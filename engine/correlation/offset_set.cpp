@@ -29,8 +29,10 @@ OffsetSet OffsetSet::of(const std::vector<Offset>& offsets, Offset base)
     auto half = halves.end();
     for (const Offset offset : offsets) {
         FS_CHECK(offset >= base);
-        if (half == halves.end() || half->first != highHalf(offset - base))
+        if (half == halves.end() || half->first != highHalf(offset - base)) {
             half = halves.try_emplace(highHalf(offset - base)).first;
+            if (halves.size() == 1) half->second.reserve(offsets.size());
+        }
         half->second.push_back(lowHalf(offset - base));
     }
     for (const auto& [high, lows] : halves) {

@@ -174,6 +174,13 @@ void SegmentIndexBuilder::addRecords(const FrameEntry& frame, const IndexedRecor
 
 SegmentIndex SegmentIndexBuilder::build(std::uint64_t segmentBytes)
 {
+    std::map<ShardId, std::size_t> records;
+    for (const FrameEntry& frame : frames_)
+        records[frame.shard] += frame.records;
+    for (const Kept& kept : kept_) {
+        const ShardId shard = frames_[kept.frame].shard;
+        offsets_[shard].reserve(records[shard]);
+    }
     for (Kept& kept : kept_)
         addRecords(frames_[kept.frame], std::exchange(kept.records, {}));
     SegmentIndex index;

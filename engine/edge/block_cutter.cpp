@@ -27,24 +27,35 @@ public:
     {
         hashKeys(records_.keys, rows_, hashes_);
         route();
-        sortByShard();
         weigh();
-        for (std::span<const std::uint32_t> rest = order_; !rest.empty();) {
-            const std::size_t count = rowsOfNextFrame(rest);
-            addFrame(rest.first(count), out);
-            rest = rest.subspan(count);
+        sortByShard();
+        for (std::size_t first = 0, end = 0; first < rows_; first = end) {
+            end = endOfFrame(first);
+            addFrame(first, end, out);
         }
         sample(out);
     }
 
 private:
+    // What the steps after sorting need of a row, in one place.
+    struct SortedRow {
+        std::uint64_t hash;
+        float nanos;
+        std::uint32_t rawBytes;
+        std::uint32_t weight;
+        std::uint8_t bucket;
+        bool data;
+    };
+
     void route();
-    void sortByShard();
     void weigh();
-    std::size_t rowsOfNextFrame(std::span<const std::uint32_t> rows) const;
-    void addFrame(std::span<const std::uint32_t> rows, CutBlock& out);
-    IndexedRecords indexOf(std::span<const std::uint32_t> rows);
-    FrameLoad loadOf(std::span<const std::uint32_t> rows) const;
+    void sortByShard();
+    void place(std::uint32_t row, std::size_t at);
+    // These take positions in the sorted order.
+    std::size_t endOfFrame(std::size_t first) const;
+    void addFrame(std::size_t first, std::size_t end, CutBlock& out);
+    IndexedRecords indexOf(std::size_t first, std::size_t end);
+    FrameLoad loadOf(std::size_t first, std::size_t end) const;
     void sample(CutBlock& out) const;
 
     const RecordColumns& records_;
@@ -57,6 +68,7 @@ private:
     std::vector<std::uint32_t> weights_;  // encoded bytes, about
 
     std::vector<std::uint32_t> order_;  // rows by shard
+    std::unique_ptr<SortedRow[]> sorted_;
     std::array<std::uint64_t, 512> recentKeys_{};
     ColumnEncoder encoder_;
 };
@@ -74,13 +86,24 @@ void BlockCutter::route()
     routing_.sharder->route({hashes_, costs_, records_.kinds, firstTurn}, shards_);
 }
 
+inline void BlockCutter::place(std::uint32_t row, std::size_t at)
+{
+    order_[at] = row;
+    sorted_[at] = {
+        hashes_[row],  costs_[row].nanos,  static_cast<std::uint32_t>(records_.raw[row].size()),
+        weights_[row], costs_[row].bucket, records_.isData(row)};
+}
+
 void BlockCutter::sortByShard()
 {
     order_.resize(rows_);
+    sorted_ = std::make_unique_for_overwrite<SortedRow[]>(rows_);
     const std::size_t ids = routing_.sharder->highestShard().value + std::size_t{1};
     if (ids > 16 * rows_) {
         std::iota(order_.begin(), order_.end(), 0U);
         std::ranges::stable_sort(order_, {}, [this](auto row) { return shards_[row].value; });
+        for (std::size_t at = 0; at < rows_; ++at)
+            place(order_[at], at);
         return;
     }
     std::vector<std::uint32_t> next(ids);
@@ -88,7 +111,7 @@ void BlockCutter::sortByShard()
         ++next[shard.value];
     std::exclusive_scan(next.begin(), next.end(), next.begin(), 0U);
     for (std::uint32_t row = 0; row < rows_; ++row)
-        order_[next[shards_[row].value]++] = row;
+        place(row, next[shards_[row].value]++);
 }
 
 void BlockCutter::weigh()
@@ -108,20 +131,25 @@ void BlockCutter::weigh()
     std::ranges::for_each(records_.texts, add);
 }
 
-std::size_t BlockCutter::rowsOfNextFrame(std::span<const std::uint32_t> rows) const
+std::size_t BlockCutter::endOfFrame(std::size_t first) const
 {
     const std::size_t fields = records_.numbers.size() + records_.texts.size();
-    const std::size_t most = std::min({rows.size(), kFrameRowsMax, kFrameCellsMax / fields});
-    const ShardId shard = shards_[rows.front()];
-    std::size_t count = 1;
-    for (std::uint64_t bytes = weights_[rows.front()];
-         count < most && bytes < routing_.frameBytes && shards_[rows[count]] == shard; ++count)
-        bytes += weights_[rows[count]];
-    return count;
+    const auto rows = std::span(order_).subspan(
+        first, std::min({rows_ - first, kFrameRowsMax, kFrameCellsMax / fields}));
+    const auto ofShard = [&](std::uint32_t row) { return shards_[row] == shards_[rows.front()]; };
+    const std::size_t most =
+        first
+        + static_cast<std::size_t>(std::ranges::partition_point(rows, ofShard) - rows.begin());
+    std::size_t end = first + 1;
+    for (std::uint64_t bytes = sorted_[first].weight; end < most && bytes < routing_.frameBytes;
+         ++end)
+        bytes += sorted_[end].weight;
+    return end;
 }
 
-void BlockCutter::addFrame(std::span<const std::uint32_t> rows, CutBlock& out)
+void BlockCutter::addFrame(std::size_t first, std::size_t end, CutBlock& out)
 {
+    const auto rows = std::span(order_).subspan(first, end - first);
     BoxFrame& frame = out.frames.emplace_back();
     FrameHeader& header = frame.frame.header;
     header.shard = shards_[rows.front()];
@@ -131,42 +159,52 @@ void BlockCutter::addFrame(std::span<const std::uint32_t> rows, CutBlock& out)
     header.eventTimeMs = records_.streamTimes[rows.back()];
     frame.unsealed =
         UnsealedFrame(encoder_.prepare(records_, rows), [this](char* to) { encoder_.write(to); });
-    frame.indexed = indexOf(rows);
-    out.loads.push_back(loadOf(rows));
+    frame.indexed = indexOf(first, end);
+    out.loads.push_back(loadOf(first, end));
 }
 
-IndexedRecords BlockCutter::indexOf(std::span<const std::uint32_t> rows)
+IndexedRecords BlockCutter::indexOf(std::size_t first, std::size_t end)
 {
     IndexedRecords indexed;
-    indexed.offsets.resize(rows.size());
-    indexed.keyHashes.resize(rows.size());
+    indexed.offsets.resize(end - first);
+    indexed.keyHashes.resize(end - first);
+    std::ranges::transform(std::span(order_).subspan(first, end - first), indexed.offsets.begin(),
+                           [this](std::uint32_t row) { return records_.offset(row); });
     // The index needs each key once; a small cache drops most repeats within the frame.
-    const std::uint64_t salt = SplitMix64(rows.front()).next();
+    const std::uint64_t salt = SplitMix64(first).next();
+    std::uint64_t* const hashes = indexed.keyHashes.data();
     std::size_t keys = 0;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-        const std::uint32_t row = rows[i];
-        indexed.offsets[i] = records_.offset(row);
-        if (!records_.isData(row) && records_.keys[row].empty()) continue;
-        const std::uint64_t hash = indexed.keyHashes[keys] = hashes_[row];
+    for (std::size_t at = first; at < end; ++at) {
+        if (!sorted_[at].data && records_.keys[order_[at]].empty()) continue;
+        const std::uint64_t hash = hashes[keys] = sorted_[at].hash;
         const std::uint64_t mark = hash ^ salt;
         keys += std::exchange(recentKeys_[hash % recentKeys_.size()], mark) == mark ? 0U : 1U;
     }
     indexed.keyHashes.resize(keys);
-    if (keys < rows.size() / 2) indexed.keyHashes.shrink_to_fit();
+    if (keys < (end - first) / 2) indexed.keyHashes.shrink_to_fit();
     return indexed;
 }
 
-FrameLoad BlockCutter::loadOf(std::span<const std::uint32_t> rows) const
+FrameLoad BlockCutter::loadOf(std::size_t first, std::size_t end) const
 {
     FrameLoad load;
+    // Most records are in the cheapest bucket, whose sums stay in registers.
+    std::uint32_t cheapRecords = 0;
+    std::uint32_t cheapBytes = 0;
     double nanos = 0;
-    for (const std::uint32_t row : rows) {
-        if (!records_.isData(row)) continue;
-        const CostTable::Cost cost = costs_[row];
-        ++load.records[cost.bucket];
-        load.bytes[cost.bucket] += static_cast<std::uint32_t>(records_.raw[row].size());
-        nanos += static_cast<double>(cost.nanos);
+    for (const SortedRow& row : std::span(&sorted_[first], end - first)) {
+        if (!row.data) continue;
+        nanos += static_cast<double>(row.nanos);
+        if (row.bucket == 0) {
+            ++cheapRecords;
+            cheapBytes += row.rawBytes;
+        } else {
+            ++load.records[row.bucket];
+            load.bytes[row.bucket] += row.rawBytes;
+        }
     }
+    load.records[0] = cheapRecords;
+    load.bytes[0] = cheapBytes;
     load.nanos = nanos;
     return load;
 }

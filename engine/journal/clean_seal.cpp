@@ -13,7 +13,10 @@
 namespace foreshard {
 namespace {
 
-constexpr std::uint32_t kVersion = 1;
+constexpr std::uint32_t kVersion = 2;
+// From version 2 on, in Entry::checked: the checksum covers the header and the last kTailBytes.
+constexpr std::uint64_t kTailOnly = std::uint64_t{1} << 63U;
+constexpr std::uint64_t kTailBytes = 4U << 20U;
 
 struct Entry {
     std::uint64_t bytes = 0;
@@ -23,14 +26,40 @@ struct Entry {
 };
 using Entries = std::map<std::string, Entry>;  // by path below the data directory
 
-// The newest segment of a journal is checked whole, an older one by length and header only: its
-// records are checked wherever they are used, and there may be terabytes of them.
-Result<Entry> entryOf(Disk& disk, const std::string& path, bool whole)
+enum class Extent : std::uint8_t {
+    kHeader,
+    kTail,  // where a mark proves the rest, else whole
+    kWhole
+};
+
+// Whether a mark in `tail`, which begins at `from`, says that all before it was durable.
+bool provesWhatPrecedes(BytesView tail, std::uint64_t from)
+{
+    for (std::size_t at = tail.size() - std::min(tail.size(), kMarkBytes); at > 0; at -= 8) {
+        if (loadNumber<std::uint32_t>(tail.data() + at) != kEnvelopeMagic) continue;
+        const Result<SegmentMark> mark = decodeMark(tail.substr(at, kMarkBytes));
+        if (mark.ok() && mark->position == from + at) return mark->durable >= from;
+    }
+    return false;
+}
+
+// An older segment of a journal is checked by length and header only: its records are checked
+// wherever they are used, and there may be terabytes of them. In the newest one, damage could pass
+// for a torn write, so the seal covers every byte that no mark proves.
+Result<Entry> entryOf(Disk& disk, const std::string& path, Extent extent)
 {
     FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
     Entry entry;
     entry.bytes = file->size();
-    entry.checked = whole ? entry.bytes : std::min(entry.bytes, kSegmentHeaderBytes);
+    if (extent == Extent::kTail && entry.bytes > 2 * kTailBytes && entry.bytes % 8 == 0) {
+        FS_TRY(const Bytes tail, file->read(entry.bytes - kTailBytes, kTailBytes));
+        if (tail.size() == kTailBytes && provesWhatPrecedes(tail, entry.bytes - kTailBytes)) {
+            FS_TRY(const Bytes header, file->read(0, kSegmentHeaderBytes));
+            return Entry{entry.bytes, crc32c(tail, crc32c(header)), kTailOnly | kTailBytes};
+        }
+    }
+    entry.checked =
+        extent == Extent::kHeader ? std::min(entry.bytes, kSegmentHeaderBytes) : entry.bytes;
     // In steps: a buffer for all of it would cost more than reading it.
     constexpr std::uint64_t kStep = 64U << 10U;
     for (std::uint64_t at = 0; at < entry.checked; at += kStep) {
@@ -41,10 +70,10 @@ Result<Entry> entryOf(Disk& disk, const std::string& path, bool whole)
     return entry;
 }
 
-Status addFile(Disk& disk, const DataDirectory& data, const std::string& name, bool whole,
+Status addFile(Disk& disk, const DataDirectory& data, const std::string& name, Extent extent,
                Entries& entries)
 {
-    const Result<Entry> entry = entryOf(disk, data.at(name), whole);
+    const Result<Entry> entry = entryOf(disk, data.at(name), extent);
     // Noted, so that one damaged file does not hide the others.
     const bool unreadable = !entry.ok() && entry.error().code == Errc::kCorrupt;
     if (!entry.ok() && !unreadable) return entry.error();
@@ -52,7 +81,8 @@ Status addFile(Disk& disk, const DataDirectory& data, const std::string& name, b
     return {};
 }
 
-Status addFolder(Disk& disk, const DataDirectory& data, const std::string& folder, Entries& entries)
+Status addFolder(Disk& disk, const DataDirectory& data, const std::string& folder, Extent ofNewest,
+                 Entries& entries)
 {
     FS_TRY(const std::vector<std::string> names, disk.list(data.at(folder)));
     std::string newest;
@@ -62,7 +92,8 @@ Status addFolder(Disk& disk, const DataDirectory& data, const std::string& folde
     for (const std::string& name : names) {
         const bool index = name.ends_with(".idx");
         if (!index && !name.ends_with(".seg")) continue;
-        FS_TRY_STATUS(addFile(disk, data, folder + "/" + name, index || name == newest, entries));
+        const Extent extent = index ? Extent::kWhole : name == newest ? ofNewest : Extent::kHeader;
+        FS_TRY_STATUS(addFile(disk, data, folder + "/" + name, extent, entries));
     }
     return {};
 }
@@ -75,29 +106,37 @@ bool hasRepository(Disk& disk, const DataDirectory& data)
 }
 
 // All journals, and what is known of the stream. No other file is sealed.
-Result<Entries> survey(Disk& disk, const DataDirectory& data)
+Result<Entries> survey(Disk& disk, const DataDirectory& data, bool tails)
 {
     const DataDirectory names = DataDirectory::names();
     Entries entries;
-    FS_TRY_STATUS(addFolder(disk, data, names.controlLog(), entries));
+    FS_TRY_STATUS(addFolder(disk, data, names.controlLog(), Extent::kWhole, entries));
     for (const std::string& above : {names.boxes(), names.checkpoints()}) {
         if (above == names.checkpoints() && hasRepository(disk, data)) continue;
         FS_TRY(const std::vector<std::string> numbers, disk.list(data.at(above)));
+        // Every start reads the newest segment of a box and checks each of its records.
+        const Extent extent = tails && above == names.boxes() ? Extent::kTail : Extent::kWhole;
         for (const std::string& number : numbers)
-            FS_TRY_STATUS(addFolder(disk, data, above + "/" + number, entries));
+            FS_TRY_STATUS(addFolder(disk, data, above + "/" + number, extent, entries));
     }
     for (const std::string& name :
          {names.schema(), names.sourcePrefix(), names.sourceFingerprint()}) {
-        const Status status = addFile(disk, data, name, true, entries);
+        const Status status = addFile(disk, data, name, Extent::kWhole, entries);
         if (!status.ok() && status.error().code != Errc::kNotFound) return status.error();
     }
     return entries;
 }
 
+bool hasTails(const Entries& entries)
+{
+    return std::ranges::any_of(entries,
+                               [](const auto& one) { return one.second.checked >= kTailOnly; });
+}
+
 Bytes encodeEntries(const Entries& entries)
 {
     Bytes payload;
-    appendNumber(payload, kVersion);
+    appendNumber(payload, hasTails(entries) ? kVersion : 1U);
     appendNumber(payload, static_cast<std::uint32_t>(entries.size()));
     for (const auto& [name, entry] : entries) {
         appendNumber(payload, entry.bytes);
@@ -173,7 +212,7 @@ void compare(Disk& disk, const DataDirectory& data, const std::string& name, con
 
 Status writeSeal(Disk& disk, const DataDirectory& dataDirectory)
 {
-    FS_TRY(const Entries entries, survey(disk, dataDirectory));
+    FS_TRY(const Entries entries, survey(disk, dataDirectory, true));
     for (const auto& [name, entry] : entries) {
         if (entry.unreadable) return damagedSegment(dataDirectory.at(name), 0, "it is unreadable");
     }
@@ -193,7 +232,7 @@ std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirec
     if (!bytes.ok()) return {{path, 0, bytes.error().code, bytes.error().message}};
     const Result<Entries> sealed = decodeEntries(*bytes);
     if (!sealed.ok()) return {{path, 0, sealed.error().code, sealed.error().message}};
-    const Result<Entries> now = survey(disk, dataDirectory);
+    const Result<Entries> now = survey(disk, dataDirectory, hasTails(*sealed));
     if (!now.ok()) return {{dataDirectory.path(), 0, now.error().code, now.error().message}};
     std::vector<SealProblem> problems;
     const bool cached = hasRepository(disk, dataDirectory);

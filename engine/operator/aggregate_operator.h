@@ -43,7 +43,8 @@ private:
     };
 
     template <class Record>
-    void addTo(const KeyState& state, const Part& part, const Record& record) const
+    [[gnu::always_inline]] void addTo(const KeyState& state, const Part& part,
+                                      const Record& record) const
     {
         char* const at = state.fixed() + part.at;
         const AggregateFunction function = part.call.function;
@@ -60,10 +61,10 @@ private:
         if (function != AggregateFunction::kSum && function != AggregateFunction::kAvg)
             return applyNumber(state, part, number);
         addOne(at);
-        const std::optional<Decimal> decimal = record.decimal(part.call.field);
-        if (!decimal) return sumOf(part).add(state, number);
-        if (!sumOf(part).addInPlace(state.fixed(), billionthsOf(*decimal)))
-            sumOf(part).add(state, billionthsOf(*decimal));
+        Decimal decimal;
+        if (!record.decimal(part.call.field, decimal)) return sumOf(part).add(state, number);
+        if (!sumOf(part).addInPlace(state.fixed(), billionthsOf(decimal)))
+            sumOf(part).add(state, billionthsOf(decimal));
     }
     static void addOne(char* at) { storeNumber(at, loadNumber<std::uint64_t>(at) + 1); }
     // The extreme of the two; `best` is a NaN while there is none.

@@ -44,6 +44,14 @@ struct KeyEntry {
     }
     const char* fixed() const { return key().data() + (keyLength + 7U) / 8 * 8; }
     char* fixed() { return const_cast<char*>(std::as_const(*this).fixed()); }
+    // Begins to fetch the first bytes of the rest; best when `rest` itself has arrived.
+    void prefetchRest() const
+    {
+        constexpr std::size_t kCacheLine = 64;
+        const std::size_t bytes = rest ? std::min(rest->size(), 8 * kCacheLine) : 0;
+        for (std::size_t at = 0; at < bytes; at += kCacheLine)
+            __builtin_prefetch(rest->data() + at, 1);
+    }
     KeyStateView state() const { return {fixed(), rest ? BytesView(*rest) : BytesView{}}; }
 };
 

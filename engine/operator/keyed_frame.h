@@ -24,6 +24,13 @@ struct KeyedFrame {
     KeyState state(std::size_t i) const { return {entries[i]->fixed(), entries[i]->rest}; }
 };
 
+inline bool toDecimal(double value, Decimal& out)
+{
+    const std::optional<Decimal> decimal = decimalOf(value);
+    if (decimal) out = *decimal;
+    return decimal.has_value();
+}
+
 class ColumnRecord {
 public:
     ColumnRecord(const RecordColumns& records, std::size_t row) : records_(records), row_(row) {}
@@ -39,13 +46,14 @@ public:
         return field < records_.numbers.size() ? records_.numbers[field][row_]
                                                : records_.number(field, row_);
     }
-    // Nothing: the number is to be summed as a double. REQUIRES: the record has it.
-    std::optional<Decimal> decimal(std::size_t field) const
+    // False: the number is to be summed as a double. REQUIRES: the record has it.
+    bool decimal(std::size_t field, Decimal& out) const
     {
-        if (!records_.decimals) return std::nullopt;
+        if (!records_.decimals) return false;
         if (field >= records_.numbers.size() || records_.numbers[field].holdsDoubles())
-            return decimalOf(number(field));
-        return Decimal{records_.numbers[field].cells()[row_], records_.numbers[field].scale()};
+            return toDecimal(number(field), out);
+        out = {records_.numbers[field].cells()[row_], records_.numbers[field].scale()};
+        return true;
     }
     std::optional<BytesView> text(std::size_t numberCount, std::size_t field) const
     {
@@ -67,9 +75,9 @@ public:
     std::uint8_t source() const { return record_.source; }
     BytesView line() const { return lineOf(record_); }
     double number(std::size_t field) const { return numberOf(record_, field); }
-    std::optional<Decimal> decimal(std::size_t field) const
+    bool decimal(std::size_t field, Decimal& out) const
     {
-        return record_.decimals ? decimalOf(number(field)) : std::nullopt;
+        return record_.decimals && toDecimal(number(field), out);
     }
     std::optional<BytesView> text(std::size_t numberCount, std::size_t field) const
     {

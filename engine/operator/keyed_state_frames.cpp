@@ -57,9 +57,11 @@ bool KeyedState::applyFrame(const RecordColumns& records, FrameScratch& scratch,
         return true;
     }
 
-    for (const FrameScratch::Touched& one : scratch.touched)
-        if (one.entry->rest) __builtin_prefetch(one.entry->rest->data(), 1);
-    for (FrameScratch::Touched& one : scratch.touched) {
+    constexpr std::size_t kKeysAhead = 6;
+    for (std::size_t i = 0; i < scratch.touched.size(); ++i) {
+        if (i + kKeysAhead < scratch.touched.size())
+            scratch.touched[i + kKeysAhead].entry->prefetchRest();
+        FrameScratch::Touched& one = scratch.touched[i];
         remember(*one.entry, one.added);
         one.wakeMs = beginChange(*one.entry);
     }

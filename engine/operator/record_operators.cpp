@@ -37,6 +37,7 @@ protected:
     Bytes packSelected(const Record& record, std::size_t source) const
     {
         std::vector<Cell> cells;
+        cells.reserve(plan_.selected.size());
         select(record, source, cells);
         Bytes packed;
         packCells(packed, cells);

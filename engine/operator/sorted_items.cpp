@@ -112,9 +112,18 @@ void SortedItems::closeGaps()
 {
     rest_ = state_.rest();
     std::size_t unused = 0;
-    for (std::size_t list = 0; list < layout_.lists; ++list)
-        unused += SortedItems(layout_, state_, list).word(kUnused);
+    std::size_t count = 0;
+    char* const heads = state_.fixed() + layout_.ownBytes;
+    for (std::size_t list = 0; list < layout_.lists; ++list) {
+        unused += loadNumber<std::uint32_t>(heads + 16 * list + 4 * kUnused);
+        count += loadNumber<std::uint32_t>(heads + 16 * list + 4 * kCount);
+    }
     if (3 * unused <= rest_.size()) return;
+    if (count == 0) {
+        std::memset(heads, 0, 16 * layout_.lists);
+        rest_ = {state_.resizeRest(0), 0};
+        return;
+    }
     Bytes tight;
     tight.reserve(rest_.size() - std::min(unused, rest_.size()));
     for (std::size_t list = 0; list < layout_.lists; ++list) {

@@ -1,7 +1,8 @@
 #pragma once
-// TimerQueue holds the keys of a shard that wait for a stream time: a binary heap, the earliest
-// first, then by the key's hash, so that ordering them looks at no entry. A timer that its key no
-// longer wants stays until its turn. Used on one thread.
+// TimerQueue holds the keys of a shard that wait for a stream time, the earliest first, then by the
+// key's hash, so that ordering them looks at no entry. New timers enter a heap, which is merged
+// into a sorted list when many fire: the list tells which states to prefetch. A timer that its key
+// no longer wants stays until its turn. Used on one thread.
 #include "engine/model/operator_figures.h"
 #include "engine/operator/key_table.h"
 #include "engine/operator/keyed_operator.h"
@@ -32,9 +33,13 @@ public:
 
 private:
     bool wanted(const Timer& timer) const;
+    std::size_t size() const { return heap_.size() + sorted_.size(); }
+    bool heapIsNext() const;
+    void pop();
 
     const KeyedOperator& operator_;
     std::vector<Timer> heap_;
+    std::vector<Timer> sorted_;  // the earliest last
 };
 
 }  // namespace foreshard

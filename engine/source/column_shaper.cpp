@@ -124,14 +124,17 @@ void ColumnShaper::readTimes(const Target& target)
     std::int64_t* const streamTimes =
         plan_.timed ? records.streamTimes.materialize(target.end()) + target.first : nullptr;
     const bool usualForms = plan_.forms.hasPlainTimes();
-    forFastRows(target.paths, [&](std::size_t row) {
-        std::optional<std::int64_t> ms = usualForms ? readShortEpoch(from[row]) : std::nullopt;
-        if (!ms && !isNull(from[row])) ms = plan_.forms.time(from[row]);
-        if (!ms) return false;
-        to[row] = *ms;
+    forFastRows(target.paths, [=, &forms = plan_.forms](std::size_t row) {
+        std::int64_t ms = 0;
+        if (!usualForms || !readShortEpoch(from[row], ms)) {
+            const auto time = isNull(from[row]) ? std::nullopt : forms.time(from[row]);
+            if (!time) return false;
+            ms = *time;
+        }
+        to[row] = ms;
         if (streamTimes == nullptr) return true;
-        streamTimes[row] = *ms;
-        return isEventTime(*ms);
+        streamTimes[row] = ms;
+        return isEventTime(ms);
     });
 }
 
@@ -142,16 +145,21 @@ void ColumnShaper::readNumbers(std::size_t field, const Target& target)
     const std::size_t place = plan_.numbers[field];
     const BytesView* const from = place == ColumnPlan::kAbsent ? nullptr : columns_[place].data();
     const bool required = field == 0 && plan_.required;
-    forFastRows(target.paths, [&](std::size_t row) {
+    const BytesView block = target.text;
+    const std::size_t first = target.first;
+    const std::size_t last = target.paths.size() - 1;
+    forFastRows(target.paths, [=, &to](std::size_t row) {
+        constexpr std::size_t kRowsAhead = 16;
         const BytesView text = from == nullptr ? kNullText : from[row];
-        if (const auto decimal = readShortDecimal(text, mayLoadWord(text, target.text))) {
-            to.set(target.first + row, *decimal);
+        if (from != nullptr) __builtin_prefetch(from[std::min(row + kRowsAhead, last)].data());
+        if (Decimal decimal; readShortDecimal(text, mayLoadWord(text, block), decimal)) {
+            to.set(first + row, decimal);
             return true;
         }
         double value = std::numeric_limits<double>::quiet_NaN();
         if (trimmed(text).empty() ? required : readValue(text, value) != RejectReason::kNone)
             return false;
-        to.set(target.first + row, value);
+        to.set(first + row, value);
         return true;
     });
 }

@@ -33,6 +33,9 @@ void readColumn(const RowBlock& block, const CsvLayout& layout, std::size_t fiel
     const std::size_t fromEnd = layout.fields - field;
     const std::optional<char> quote = layout.syntax.quote();
     for (std::size_t row = 0; row < paths.size(); ++row) {
+        constexpr std::size_t kRowsAhead = 16;
+        if (row + kRowsAhead < paths.size() && rowEnds[row + kRowsAhead] > fromEnd)
+            __builtin_prefetch(text + borders[rowEnds[row + kRowsAhead] - fromEnd - 1] + 1);
         if (paths[row] != RowPath::kFast) continue;
         const std::size_t border = rowEnds[row] - fromEnd;
         const char* const begin = text + (border == 0 ? 0 : borders[border - 1] + 1);

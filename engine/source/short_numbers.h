@@ -1,14 +1,14 @@
 #pragma once
 // Reads the most common forms of numbers and times eight digits at a time (Lemire, "Number parsing
-// at a gigabyte per second", 2021). Where these functions give nothing, field_values.h decides;
-// where they give a value, it is the same one. Pure.
+// at a gigabyte per second", 2021). Where these functions return false, field_values.h decides;
+// else they give the same value. They return no std::optional, which GCC passes through memory in
+// these loops. Pure.
 #include "engine/base/bytes.h"
 #include "engine/model/decimal.h"
 #include "engine/wire/little_endian.h"
 
 #include <bit>
 #include <cstdint>
-#include <optional>
 
 namespace foreshard {
 namespace short_numbers {
@@ -35,7 +35,7 @@ constexpr std::uint64_t padded(std::uint64_t word, std::size_t length)
     return word << (64 - 8 * length) | kZeros >> 8 >> (8 * length - 8);
 }
 
-inline std::optional<Decimal> readWord(std::uint64_t word, std::size_t length)
+inline bool readWord(std::uint64_t word, std::size_t length, Decimal& decimal)
 {
     word = padded(word, length);
     const std::uint64_t points = word ^ '.' * kEachByte;
@@ -43,60 +43,59 @@ inline std::optional<Decimal> readWord(std::uint64_t word, std::size_t length)
     unsigned scale = 0;
     if (found != 0) {
         const auto point = static_cast<unsigned>(std::countr_zero(found)) / 8;
-        if (point == 7) return std::nullopt;
+        if (point == 7) return false;
         const std::uint64_t whole = (std::uint64_t{1} << 8 * point) - 1;
         word = (word & whole) << 8U | (word & ~whole << 8U) | '0';
         scale = 7 - point;
     }
-    if (!allDigits(word)) return std::nullopt;
-    return Decimal{valueOfDigits(word), scale};
+    decimal = {valueOfDigits(word), scale};
+    return allDigits(word);
 }
 
-inline std::optional<Decimal> readBytes(BytesView text)
+inline bool readBytes(BytesView text, Decimal& decimal)
 {
     constexpr std::size_t kLengthMax = 16;
-    if (text.size() > kLengthMax || text.back() == '.') return std::nullopt;
-    Decimal decimal;
+    if (text.size() > kLengthMax || text.back() == '.') return false;
+    decimal = {};
     for (std::size_t i = 0; i < text.size(); ++i) {
         if (text[i] >= '0' && text[i] <= '9')
             decimal.digits = decimal.digits * 10 + (text[i] - '0');
         else if (text[i] == '.' && decimal.scale == 0)
             decimal.scale = static_cast<unsigned>(text.size() - 1 - i);
         else
-            return std::nullopt;
+            return false;
     }
-    if (decimal.digits >= kDecimalDigitsEnd || decimal.scale > kDecimalScaleMax)
-        return std::nullopt;
-    return decimal;
+    return decimal.digits < kDecimalDigitsEnd && decimal.scale <= kDecimalScaleMax;
 }
 
 }  // namespace short_numbers
 
 // [-]digits[.digits] within the limits of decimal.h. `mayLoadWord`: 8 bytes after the text's second
 // character may be read.
-inline std::optional<Decimal> readShortDecimal(BytesView text, bool mayLoadWord)
+inline bool readShortDecimal(BytesView text, bool mayLoadWord, Decimal& decimal)
 {
-    const bool minus = text.starts_with('-');
+    const bool minus = !text.empty() && text.front() == '-';
     text.remove_prefix(minus ? 1 : 0);
-    if (text.empty()) return std::nullopt;
-    std::optional<Decimal> decimal =
+    if (text.empty()) return false;
+    const bool read =
         mayLoadWord && text.size() <= sizeof(std::uint64_t)
-            ? short_numbers::readWord(loadNumber<std::uint64_t>(text.data()), text.size())
-            : short_numbers::readBytes(text);
-    if (decimal && minus) decimal->digits = -decimal->digits;
-    return decimal;
+            ? short_numbers::readWord(loadNumber<std::uint64_t>(text.data()), text.size(), decimal)
+            : short_numbers::readBytes(text, decimal);
+    if (minus) decimal.digits = -decimal.digits;
+    return read;
 }
 
 // Seconds (10 digits) or milliseconds (13 digits) since 1970, as milliseconds.
-inline std::optional<std::int64_t> readShortEpoch(BytesView text)
+inline bool readShortEpoch(BytesView text, std::int64_t& ms)
 {
     using namespace short_numbers;
-    if ((text.size() != 10 && text.size() != 13) || text.front() == '0') return std::nullopt;
+    if ((text.size() != 10 && text.size() != 13) || text.front() == '0') return false;
     const std::uint64_t high = padded(loadNumber<std::uint64_t>(text.data()), text.size() - 8);
     const auto low = loadNumber<std::uint64_t>(text.end() - 8);
-    if (!allDigits(high) || !allDigits(low)) return std::nullopt;
+    if (!allDigits(high) || !allDigits(low)) return false;
     const std::int64_t value = valueOfDigits(high) * 100'000'000 + valueOfDigits(low);
-    return text.size() == 10 ? value * 1000 : value;
+    ms = text.size() == 10 ? value * 1000 : value;
+    return true;
 }
 
 }  // namespace foreshard

@@ -127,15 +127,16 @@ std::size_t ColumnEncoder::prepare(const RecordColumns& records,
          {rows.size(), records.numbers.size(), records.texts.size(), first})
         putVarint(count);
 
-    rawBytes_ = 0;
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-        cells_[i] = static_cast<std::int64_t>(records.raw[rows[i]].size());
-        rawBytes_ += records.raw[rows[i]].size();
-    }
+    std::ranges::transform(rows, cells_.begin(), [raw = records.raw.data()](std::uint32_t row) {
+        return std::ssize(raw[row]);
+    });
+    rawBytes_ = static_cast<std::size_t>(std::reduce(cells_.begin(), cells_.end()));
     putVarint(rawBytes_);
     putCells(0);
+    std::int64_t* const skipped = cells_.data();
     for (std::size_t i = 0; i < rows.size(); ++i)
-        cells_[i] = static_cast<std::int64_t>(records.offset(rows[i]) - first - i);
+        skipped[i] = static_cast<std::int64_t>(rows[i] - rows[0] - i + records.skipped[rows[i]]
+                                               - records.skipped[rows[0]]);
     putCells(0);
     put(records.kinds, 0);
     put(records.reasons, 0);
@@ -161,8 +162,17 @@ void ColumnEncoder::write(char* to) const
 {
     to = std::copy_n(columns_.data(), used_, to);
     const BytesView* const raw = records_->raw.data();
-    for (const std::uint32_t row : rows_)
-        to = std::copy(raw[row].begin(), raw[row].end(), to);
+    constexpr std::size_t kRowsAhead = 8;
+    constexpr std::size_t kBytesAhead = 1024;
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+        const BytesView later = raw[rows_[std::min(i + kRowsAhead, rows_.size() - 1)]];
+        __builtin_prefetch(later.data());
+        __builtin_prefetch(later.data() + later.size() / 2);
+        __builtin_prefetch(later.data() + later.size());
+        __builtin_prefetch(to + kBytesAhead, 1);
+        __builtin_prefetch(to + kBytesAhead + 64, 1);
+        to = std::copy(raw[rows_[i]].begin(), raw[rows_[i]].end(), to);
+    }
     storeNumber(to, kNoTime);
 }
 

@@ -75,6 +75,21 @@ class DataPath(ProgramTest):
                           ["AVX-512", "AVX2", "SSE4", "SSSE3", "NEON", "portable"])
             self.assertEqual(report["slow_path_rows"], sum(map(slow, self.rows)))
 
+    def test_damage_anywhere_in_a_long_sealed_segment_is_refused(self):
+        self.append("long.csv", "k,note", *(f"{i % 99},{'x' * 200}" for i in range(100_000)))
+        job = ["--source", "csv:long.csv", "--key", "k", "--agg", "count", "--nodes", "1"]
+        self.finish(*job)
+        segment = next(self.folder.glob("data/box/0/*.seg"))
+        whole = segment.read_bytes()
+        for at in [len(whole) // 3, len(whole) - 1000]:
+            segment.write_bytes(whole[:at] + bytes([whole[at] ^ 1]) + whole[at + 1:])
+            self.call("verify", "--data", "data", code=4)
+            self.assertIn(segment.name, self.finish(*job, code=4).stderr)
+            self.assertEqual(segment.stat().st_size, len(whole))
+        segment.write_bytes(whole)
+        self.finish(*job)
+        self.assertEqual(self.call("rebuild", "--data", "data").stdout, self.read("long.csv"))
+
 
 if __name__ == "__main__":
     unittest.main()

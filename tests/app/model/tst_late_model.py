@@ -1,4 +1,4 @@
-"""An engine loads its model only after 3 s. These hold with and without LibTorch."""
+"""An engine loads its model only after 5 s. These hold with and without LibTorch."""
 import json
 import pathlib
 import shutil
@@ -42,7 +42,7 @@ class LateModel(ProgramTest):
         self.addCleanup(engine.wait)
         self.addCleanup(engine.kill)
         self.wait_for(lambda: LOAD_ENDED in self.read("log"))
-        self.assertGreater(time.monotonic() - began, 3)
+        self.assertGreater(time.monotonic() - began, 5)
         nice = {(task / "comm").read_text().strip():
                 int((task / "stat").read_text().rpartition(")")[2].split()[16])
                 for task in pathlib.Path(f"/proc/{engine.pid}/task").iterdir()}

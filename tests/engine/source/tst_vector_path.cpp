@@ -265,17 +265,17 @@ private Q_SLOTS:
                 text += random.chance(880) ? static_cast<char>('0' + random.below(10))
                                            : "....-/:e \xB0"[random.below(10)];
             const Bytes padded = text + "12345678,";
-            const auto decimal =
-                readShortDecimal(BytesView(padded).substr(0, text.size()), i % 2 == 0);
-            if (!decimal) continue;
+            Decimal decimal;
+            if (!readShortDecimal(BytesView(padded).substr(0, text.size()), i % 2 == 0, decimal))
+                continue;
             double value = 0;
             QVERIFY2(readValue(text, value) == RejectReason::kNone, text.c_str());
-            QVERIFY2(decimal->toDouble() == value, text.c_str());
+            QVERIFY2(decimal.toDouble() == value, text.c_str());
             // The double leads back to the same decimal.
             const Decimal again = decimalOf(value).value();
             QVERIFY2(
-                again.scale <= decimal->scale
-                    && again.digits * kPowersOfTen[decimal->scale - again.scale] == decimal->digits,
+                again.scale <= decimal.scale
+                    && again.digits * kPowersOfTen[decimal.scale - again.scale] == decimal.digits,
                 text.c_str());
             ++read;
         }
