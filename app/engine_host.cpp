@@ -67,7 +67,7 @@ Status checkFileLimit(std::uint64_t reserveBytes)
 std::uint64_t batchBytes(std::uint32_t shards)
 {
     constexpr std::uint64_t kForEach = 16U << 10U;
-    constexpr std::uint64_t kMin = 1U << 20U;
+    constexpr std::uint64_t kMin = 2U << 20U;
     constexpr std::uint64_t kMax = 16U << 20U;
     return std::clamp(shards * kForEach, kMin, kMax);
 }
@@ -310,7 +310,7 @@ EngineOptions EngineHost::engineOptions()
     engine.edge.batchBytes = batchBytes(options_.control.shards);
     // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
     // limited.
-    if (stream_ == 0) engine.edge.frameBytes *= 2;
+    if (stream_ == 0) engine.edge.frameBytes *= 4;
     engine.operatorSpec = options_.operatorSpec;
     engine.operatorTimeout = options_.operatorTimeout;
     ControlOptions& control = engine.control;

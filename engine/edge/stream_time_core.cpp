@@ -10,7 +10,6 @@ constexpr Nanos kQuiet = 50ms;  // without a record: none will bring the time so
 constexpr Nanos kTwiceAsMany = 250ms;
 constexpr std::int64_t kDoublingsMax = 12;
 constexpr std::uint64_t kTimersMin = 8;
-constexpr std::uint64_t kRecordsATimer = 16;
 constexpr std::uint64_t kTimersOfQuiet = 256;
 constexpr std::uint64_t kTimersMax = 32'768;
 
@@ -65,8 +64,8 @@ void StreamTimeCore::grant(FrameHeader& frame, Instant now)
     else if (!shard.behindSince)
         shard.behindSince = now;
     const std::int64_t doublings = (now - shard.behindSince.value_or(now)) / kTwiceAsMany;
-    const std::uint64_t least =
-        frame.records == 0 ? kTimersOfQuiet : kTimersMin + frame.records / kRecordsATimer;
+    // A record sets one timer at most, so a steady stream leaves no state waiting to be closed.
+    const std::uint64_t least = frame.records == 0 ? kTimersOfQuiet : kTimersMin + frame.records;
     frame.timers = static_cast<std::uint32_t>(
         ended_ ? kTimersMax : std::min(kTimersMax, least << std::min(doublings, kDoublingsMax)));
     shard.sent = frame.n;

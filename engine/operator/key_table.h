@@ -24,7 +24,8 @@ struct KeyEntry {
     std::uint32_t touched : 1 = 0;  // by this frame
     std::uint32_t gone : 1 = 0;     // erased: only its memory is left
     std::uint32_t side : 1 = 0;     // another than KeyedState's: the full pack under way lacks it
-    std::uint32_t changedIn : 29 = 0;  // number of the pack that is to hold its newest change
+    std::uint32_t inPack : 1 = 0;   // some pack holds it, so a delta must say when it is forgotten
+    std::uint32_t changedIn : 28 = 0;  // number of the pack that is to hold its newest change
 
     BytesView key() const { return {reinterpret_cast<const char*>(this + 1), keyLength}; }
     // As key() == other, without a call for short keys.
@@ -45,7 +46,8 @@ struct KeyEntry {
     const char* fixed() const { return key().data() + (keyLength + 7U) / 8 * 8; }
     char* fixed() { return const_cast<char*>(std::as_const(*this).fixed()); }
     // Begins to fetch the first bytes of the rest; best when `rest` itself has arrived.
-    void prefetchRest() const
+    // Always inlined: GCC drops calls to a function that only prefetches.
+    [[gnu::always_inline]] void prefetchRest() const
     {
         constexpr std::size_t kCacheLine = 64;
         const std::size_t bytes = rest ? std::min(rest->size(), 8 * kCacheLine) : 0;

@@ -17,7 +17,7 @@ namespace {
 // Of a packed entry: two lengths.
 constexpr std::size_t kHeadBytes = 2 * sizeof(std::uint32_t);
 // What an entry has room for. A full pack forgets all numbers, long before one comes again.
-constexpr std::uint32_t kPackNumberMax = (1U << 29U) - 1;
+constexpr std::uint32_t kPackNumberMax = (1U << 28U) - 1;
 constexpr std::size_t kUndoBytesKept = 1U << 20U;  // between two frames
 
 void appendEntry(Bytes& out, BytesView key, BytesView fixed, BytesView rest)
@@ -31,6 +31,7 @@ void pack(Bytes& out, KeyEntry& entry, std::size_t fixedBytes, std::uint32_t sid
 {
     appendEntry(out, entry.key(), {entry.fixed(), fixedBytes}, entry.state().rest);
     entry.changedIn = 0;
+    entry.inPack = 1;
     entry.side = side & 1U;
 }
 
@@ -81,6 +82,7 @@ KeyedState::Entry& KeyedState::add(BytesView key, std::uint64_t hash)
 {
     Entry& entry = table_.add(key, hash);
     entry.side = side_ & 1U;
+    entry.inPack = 0;
     // In the memory of a forgotten key it may be among the changed ones already.
     if (entry.changedIn != packNumber_) entry.changedIn = 0;
     keyBytes_ += key.size();
@@ -116,7 +118,7 @@ void KeyedState::beginFrame()
         Entry& entry = *undo.entry;
         entry.touched = 0;
         if (open_.empty() || !operator_.isSpent(entry.state())) continue;
-        if (spent_) {
+        if (spent_ && entry.inPack) {
             if (spent_->empty() || spent_->back().size() >= kPartBytes) spent_->emplace_back();
             appendEntry(spent_->back(), entry.key(), operator_.initial(), {});
         }
@@ -341,6 +343,7 @@ Status KeyedState::loadOne(const Packed& packed, char* fixed)
     FS_TRY_STATUS(operator_.check({fixed, packed.rest}));
     Entry* const found = table_.find(packed.key, packed.hash);
     Entry& entry = found == nullptr ? add(packed.key, packed.hash) : *found;
+    entry.inPack = 1;
     changeState(entry, [&](const KeyState&) {
         std::memcpy(entry.fixed(), fixed, fixedBytes_);
         entry.rest = packed.rest.empty() ? nullptr : std::make_unique<Bytes>(packed.rest);
@@ -370,6 +373,7 @@ void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
             Entry* const found = table_.find(key, hash);
             const bool both = found != nullptr && (!merged || merged(key));
             Entry& entry = found == nullptr ? add(key, hash) : *found;
+            entry.inPack = 1;
             changeState(entry, [&, &theirs = theirs](const KeyState& state) {
                 if (both) return operator_.merge(state, theirs);
                 std::memcpy(entry.fixed(), theirs.fixed, fixedBytes_);

@@ -14,7 +14,7 @@ constexpr auto kLater = [](const TimerQueue::Timer& a, const TimerQueue::Timer& 
 };
 
 // Each step needs the memory that the one before it has fetched.
-void prefetchStates(const std::vector<TimerQueue::Timer>& sorted)
+[[gnu::always_inline]] inline void prefetchStates(const std::vector<TimerQueue::Timer>& sorted)
 {
     constexpr std::size_t kStep = 4;
     constexpr std::size_t kCacheLine = 64;
