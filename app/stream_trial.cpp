@@ -44,7 +44,7 @@ Result<ParsedBatch> parse(const FileStart& file, const StreamSchema& schema, std
     const auto beyond =
         std::find_if(batch.records.begin(), batch.records.end(),
                      [&rows](const RecordView& record) { return isRow(record) && rows-- == 0; });
-    batch.records.erase(beyond, batch.records.end());
+    batch.records.raw.resize(beyond.row);
     return batch;
 }
 

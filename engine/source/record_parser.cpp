@@ -105,6 +105,7 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
     std::size_t used = 0;
     while (used < std::min(pending.size(), kBlockBytesMax) && block.rows.rows() < rowsMax) {
         scanRows(pending.substr(0, kBlockBytesMax), rowsMax - block.rows.rows(), block);
+        if (block.rows.endOf(block.rows.rows()) > used) scan_ = {};
         used = block.rows.endOf(block.rows.rows());
         if (used == pending.size() || block.rows.rows() == rowsMax) break;
         RowCut cut = nextCut(pending.substr(used), end);
@@ -141,7 +142,9 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
 
 void RecordParser::scanRows(BytesView pending, std::size_t rowsMax, RowBlock& block)
 {
-    const bool atRowStart = scan_.at == 0 && !insideLongLine_ && !behindFinishedLine_;
+    // A row that arrives in pieces is scanned again from its start, as long as that is cheap.
+    constexpr std::size_t kRescanBytesMax = 4096;
+    const bool atRowStart = scan_.at <= kRescanBytesMax && !insideLongLine_ && !behindFinishedLine_;
     if (scanner_ == nullptr || headerPending_ || !atRowStart) return;
     const RecordFormat& format = rows_.format();
     const std::optional<RowSyntax> syntax = format.rowSyntax();
