@@ -313,7 +313,8 @@ bool CsvFormat::mayBeHeader(BytesView row) const
 
 void CsvFormat::parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out)
 {
-    if (!shaper_) return RecordFormat::parseColumns(block, paths, out);
+    // Comments may come before the header, which names the columns.
+    if (!shaper_ || columns_ == 0) return RecordFormat::parseColumns(block, paths, out);
     readCsvColumns(block, {syntax_, columns_, inputColumns_}, paths, shaper_->inputs(), out.arena);
     shaper_->shape(block, paths, out);
 }
