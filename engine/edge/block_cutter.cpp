@@ -31,7 +31,8 @@ public:
         sortByShard();
         for (std::size_t first = 0, end = 0; first < rows_; first = end) {
             end = endOfFrame(first);
-            addFrame(first, end, out);
+            const std::size_t bytes = prepareFrame(first, end);
+            addFrame(first, end, bytes, out);
         }
         sample(out);
     }
@@ -53,7 +54,8 @@ private:
     void place(std::uint32_t row, std::size_t at);
     // These take positions in the sorted order.
     std::size_t endOfFrame(std::size_t first) const;
-    void addFrame(std::size_t first, std::size_t end, CutBlock& out);
+    std::size_t prepareFrame(std::size_t first, std::size_t& end);
+    void addFrame(std::size_t first, std::size_t end, std::size_t bytes, CutBlock& out);
     IndexedRecords indexOf(std::size_t first, std::size_t end);
     FrameLoad loadOf(std::size_t first, std::size_t end) const;
     void sample(CutBlock& out) const;
@@ -147,7 +149,20 @@ std::size_t BlockCutter::endOfFrame(std::size_t first) const
     return end;
 }
 
-void BlockCutter::addFrame(std::size_t first, std::size_t end, CutBlock& out)
+// Returns the encoded size. The weights are estimates, so a frame that would exceed the limit by
+// more than its last record is shortened.
+std::size_t BlockCutter::prepareFrame(std::size_t first, std::size_t& end)
+{
+    for (;;) {
+        const std::size_t rows = end - first;
+        const std::size_t bytes =
+            encoder_.prepare(records_, std::span(order_).subspan(first, rows));
+        if (rows == 1 || bytes <= routing_.frameBytes + sorted_[end - 1].weight) return bytes;
+        end = first + std::max<std::size_t>(1, rows * routing_.frameBytes / bytes);
+    }
+}
+
+void BlockCutter::addFrame(std::size_t first, std::size_t end, std::size_t bytes, CutBlock& out)
 {
     const auto rows = std::span(order_).subspan(first, end - first);
     BoxFrame& frame = out.frames.emplace_back();
@@ -157,8 +172,7 @@ void BlockCutter::addFrame(std::size_t first, std::size_t end, CutBlock& out)
     header.lastOffset = records_.offset(rows.back());
     header.records = static_cast<std::uint32_t>(rows.size());
     header.eventTimeMs = records_.streamTimes[rows.back()];
-    frame.unsealed =
-        UnsealedFrame(encoder_.prepare(records_, rows), [this](char* to) { encoder_.write(to); });
+    frame.unsealed = UnsealedFrame(bytes, [this](char* to) { encoder_.write(to); });
     frame.indexed = indexOf(first, end);
     out.loads.push_back(loadOf(first, end));
 }

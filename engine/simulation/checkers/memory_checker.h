@@ -36,8 +36,11 @@ public:
     }
 
 private:
-    static constexpr std::uint64_t kRecordHead = 36;  // packed (engine/wire/FORMAT.md)
-    static constexpr std::uint64_t kRowLeast = 3;     // of a simulated stream, with its line end
+    // Length, offset, kind, reason and key of a record (engine/wire/FORMAT.md). Rows that fill
+    // more columns are longer than kRowLeast, so fewer of them fit into a batch.
+    static constexpr std::uint64_t kRecordHead = 11;
+    static constexpr std::uint64_t kColumnHeads = 160;  // of one frame
+    static constexpr std::uint64_t kRowLeast = 3;       // of a simulated stream, with its line end
 
     // Key and type are cut out of the text, which is kept as well.
     static std::uint64_t packed(std::uint64_t records, std::uint64_t text)
@@ -56,7 +59,8 @@ private:
         const std::uint64_t asked = shape_.batchBytes + stream_.schema.recordBytesMax;
         const std::uint64_t text = std::min<std::uint64_t>(asked, stream_.input.size());
         const std::uint64_t records = packed(text / kRowLeast + 1, text);
-        return records + (records / shape_.frameBytes + shape_.shards) * frameHead_;
+        return records + records / shape_.frameBytes * frameHead_
+               + shape_.shards * (frameHead_ + kColumnHeads);
     }
 
     void within(const char* what, std::uint64_t bytes, std::uint64_t most)

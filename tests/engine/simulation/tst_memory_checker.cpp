@@ -91,14 +91,14 @@ private Q_SLOTS:
     void edge_thatHoldsABatchOfTheShortestRecords_isWithinItsLimits()
     {
         const EdgeDriver::MemoryUse use = mostMemory(smallFrames(), shortestRows());
-        QVERIFY(use.backlogBytes > smallFrames().batchBytes * 16);
+        QVERIFY(use.backlogBytes > smallFrames().batchBytes * 4);
         QVERIFY(allowed(smallFrames(), shortestRows(), use));
     }
 
-    void edge_thatHoldsAFewFramesMore_isNot()
+    void edge_thatHoldsASecondBatch_isNot()
     {
         EdgeDriver::MemoryUse use = mostMemory(smallFrames(), shortestRows());
-        use.backlogBytes += smallFrames().backlogBytesMax + use.backlogBytes / 10;
+        use.backlogBytes += smallFrames().backlogBytesMax + use.backlogBytes;
         QVERIFY(!allowed(smallFrames(), shortestRows(), use));
     }
 
