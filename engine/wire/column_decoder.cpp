@@ -229,7 +229,8 @@ Status decodeRecords(BytesView packed, RecordColumns& out)
             out.append(record);
         return rows.status();
     }
-    const char* const damage = ColumnDecoder(packed, out).decode();
+    const char* const damage = packed.size() % kWord != 0 ? "the length is no multiple of 8"
+                                                          : ColumnDecoder(packed, out).decode();
     if (damage == nullptr) return {};
     out.clear();
     return Error{Errc::kCorrupt, std::string("decode record columns: ") + damage
