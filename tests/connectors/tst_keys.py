@@ -201,8 +201,6 @@ class Keys(SinkTest):
     def test_what_would_not_be_safe_is_refused(self):
         def refusal(endpoint, *more):
             return self.finish(*STREAM, "--listen", endpoint, *more, code=2).stderr
-        self.assertIn("--insecure", refusal(self.endpoint, "--members", "3", "--members-at",
-                                            self.endpoint.replace("127.0.0.1", "localhost")))
         self.assertIn("--keys", refusal("tcp://192.0.2.1:7070"))
         self.assertIn("--keys", refusal("tcp://192.0.2.1:7070", "--insecure"))
         self.assertIn("--keys", self.call("ctl", "--connect", "tcp://192.0.2.1:7070", "status",
@@ -218,6 +216,9 @@ class Keys(SinkTest):
                                  ("a b", "eve/curve.pub", 2), ("eve", "eve/curve.key", 2)):
             self.call("keys", "allow", "engine", "viewer", name, file, code=code)
         self.assertEqual(len(self.call("keys", "list", "engine").stdout.splitlines()), len(ROLES))
+        # Last, because the data directory keeps its members.
+        self.assertIn("--insecure", refusal(self.endpoint, "--members", "3", "--members-at",
+                                            self.endpoint.replace("127.0.0.1", "localhost")))
 
 
 if __name__ == "__main__":

@@ -294,4 +294,5 @@ private Q_SLOTS:
 };
 
 QTEST_GUILESS_MAIN(RepositoryTest)
+#include "engine/operator/keyed_state.h"
 #include "tst_repository.moc"

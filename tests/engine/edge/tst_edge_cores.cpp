@@ -64,7 +64,7 @@ ParsedBatch someRejected()
     for (const RejectReason reason : reasons) {
         RecordView record;
         record.reason = reason;
-        parsed.records.push_back(record);
+        parsed.records.append(record);
         parsed.lines.push_back(parsed.records.size());
         if (reason != RejectReason::kNone) ++parsed.byReason[static_cast<std::size_t>(reason)];
     }
@@ -370,7 +370,7 @@ private Q_SLOTS:
     {
         SourceNotes notes;
         ParsedBatch batch;
-        batch.records.resize(3);
+        batch.records.raw.resize(3);
         batch.absentField = "ratng";
         notes.taken(batch);
         QVERIFY(notes.report().note.empty());  // it may come yet

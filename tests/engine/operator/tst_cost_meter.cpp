@@ -32,6 +32,11 @@ RecordView recordOf(const std::string& type, BytesView raw = "some raw bytes\n")
     return record;
 }
 
+void addOne(CostMeter& meter, const RecordView& record)
+{
+    meter.add(recordClassOf(record.type, record.raw.size()), 1);
+}
+
 // Frames of 100 drawn records, whose cost varies by a fifth beside what the records are worth.
 void feed(CostMeter& meter, SplitMix64& random, int frames, double factor = 1)
 {
@@ -63,11 +68,6 @@ double costOf(const std::map<RecordClass, double>& costs, const std::string& typ
 {
     const auto found = costs.find(recordClassOf(type, 15));
     return found == costs.end() ? -1 : found->second;
-}
-
-void addOne(CostMeter& meter, const RecordView& record)
-{
-    meter.add(recordClassOf(record.type, record.raw.size()), 1);
 }
 
 }  // namespace

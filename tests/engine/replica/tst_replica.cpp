@@ -468,7 +468,7 @@ private Q_SLOTS:
         Site site(nats_);
         site.b.options.checkPause = 20ms;
         site.b.follow();
-        VERIFY_OK(site.begin());
+        VERIFY_OK(site.begin(6000));  // the second segment must be a closed one
         QVERIFY(site.alike(site.a, site.b));
         flip(site.b.segment(1, 2), 1000);
         QVERIFY(site.b.logs("refilled from JetStream"));

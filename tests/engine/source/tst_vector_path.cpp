@@ -192,7 +192,7 @@ void compareWithRowParser(RecordFormatKind format, const RowScanner& scanner)
     for (std::uint64_t seed = 1; seed <= seeds(600); ++seed) {
         const RandomInput input(seed, format);
         const auto reference = makeParser(input.schema, format);
-        QVERIFY2(reference.ok(), reference.error().message.c_str());
+        if (!reference.ok()) QFAIL(reference.error().message.c_str());
         (*reference)->useScanner(nullptr);
         ParsedBatch wanted;
         const Status wantedStatus = (*reference)->feed(input.text, true, wanted);
