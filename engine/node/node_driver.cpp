@@ -59,8 +59,8 @@ Status NodeDriver::start()
         latency_,
         outputLatency_,
         clock_,
-        costs_,
-        applier_,
+        applying_.costs,
+        applying_.applier,
         [this](const char* to, const Message& message) { say(to, message); },
         [this](const Error& error) { fail(error); },
         [this](std::function<void()> piece) { packLater(std::move(piece)); },
@@ -370,7 +370,7 @@ void NodeDriver::sendReport(Instant now)
     }
     if (now - ticks_.costs >= kCostsEvery) {
         ticks_.costs = now;
-        report.costs = costs_.costs();
+        report.costs = applying_.costs.costs();
     }
     report.failure = failure_;
     env_.network.send(address_, "control", encode(report));

@@ -70,8 +70,11 @@ private:
     LatencyHistogram latency_;
     LatencyHistogram outputLatency_;
     WorkClock clock_;
-    CostMeter costs_;
-    FrameApplier applier_{options_.operatorSpec, costs_};
+    struct Applying {
+        explicit Applying(const OperatorSpec& spec) : applier(spec, costs) {}
+        CostMeter costs;
+        FrameApplier applier;
+    } applying_{options_.operatorSpec};
     std::unique_ptr<CheckpointStore> store_;
     std::optional<NodeContext> context_;
     std::map<ShardId, std::unique_ptr<ShardRunner>> shards_;

@@ -1,5 +1,6 @@
 #include "engine/operator/keyed_state.h"
 
+#include "engine/operator/key_changes.h"
 #include "engine/operator/key_emitter.h"
 #include "engine/wire/little_endian.h"
 
@@ -131,70 +132,58 @@ void KeyedState::beginFrame()
     rowBytes_ = 0;
 }
 
-void KeyedState::touch(Entry& entry, bool added)
+void KeyedState::Changes::touch(Entry& entry, bool added)
 {
     if (entry.touched) return;
     entry.touched = 1;
     remember(entry, added);
 }
 
-void KeyedState::remember(Entry& entry, bool added)
+void KeyedState::Changes::remember(Entry& entry, bool added)
 {
-    const bool marked = entry.changedIn != packNumber_;
+    const bool marked = entry.changedIn != all_.packNumber_;
     if (marked) markChanged(entry);
     const BytesView rest = entry.state().rest;
-    undo_.push_back({&entry, rest.size(), added, marked});
-    undoBytes_.append(entry.fixed(), fixedBytes_).append(rest);
+    all_.undo_.push_back({&entry, rest.size(), added, marked});
+    all_.undoBytes_.append(entry.fixed(), all_.fixedBytes_).append(rest);
 }
 
-void KeyedState::markChanged(Entry& entry)
+void KeyedState::Changes::markChanged(Entry& entry)
 {
-    if (packing_ && packing_->lacks(entry)) {
-        pack(packing_->out, entry, fixedBytes_, side_);
-        cutOff(packing_->out, packing_->parts);
+    if (all_.packing_ && all_.packing_->lacks(entry)) {
+        pack(all_.packing_->out, entry, all_.fixedBytes_, all_.side_);
+        cutOff(all_.packing_->out, all_.packing_->parts);
     }
-    changed_.push_back(&entry);
-    entry.changedIn = packNumber_ & kPackNumberMax;
+    all_.changed_.push_back(&entry);
+    entry.changedIn = all_.packNumber_ & kPackNumberMax;
 }
 
-std::int64_t KeyedState::beginChange(const Entry& entry)
+std::int64_t KeyedState::Changes::beginChange(const Entry& entry)
 {
     const KeyStateView state = entry.state();
-    keyBytes_ -= state.rest.size();
-    if (!open_.empty()) operator_.measure(state, false, open_);
-    return operator_.wakeAt(state);
+    all_.keyBytes_ -= state.rest.size();
+    if (!all_.open_.empty()) all_.operator_.measure(state, false, all_.open_);
+    return all_.operator_.wakeAt(state);
 }
 
-void KeyedState::endChange(Entry& entry, std::int64_t wakeBefore, std::optional<std::uint64_t> hash)
+void KeyedState::Changes::endChange(Entry& entry, std::int64_t wakeBefore,
+                                    std::optional<std::uint64_t> hash)
 {
     const KeyStateView state = entry.state();
-    keyBytes_ += state.rest.size();
-    if (!open_.empty()) operator_.measure(state, true, open_);
-    const std::int64_t wake = operator_.wakeAt(state);
+    all_.keyBytes_ += state.rest.size();
+    if (!all_.open_.empty()) all_.operator_.measure(state, true, all_.open_);
+    const std::int64_t wake = all_.operator_.wakeAt(state);
     if (wake != wakeBefore && wake != kNeverMs)
-        timers_.add(entry, wake, hash ? *hash : keyHash(entry.key()));
-}
-
-template <class Change>
-void KeyedState::changeState(Entry& entry, Change&& change)
-{
-    // Also when the operator fails half-way: what it has changed is taken back from there.
-    struct Keep {
-        KeyedState& all;
-        Entry& entry;
-        std::int64_t before;
-        ~Keep() noexcept(false) { all.endChange(entry, before, std::nullopt); }
-    } const keep{*this, entry, beginChange(entry)};
-    change(KeyState(entry.fixed(), entry.rest));
+        all_.timers_.add(entry, wake, hash ? *hash : keyHash(entry.key()));
 }
 
 void KeyedState::apply(const RecordView& record, std::uint64_t hash, RowTaker* rows)
 {
     Entry* const found = table_.find(record.key, hash);
     Entry& entry = found == nullptr ? add(record.key, hash) : *found;
-    touch(entry, found == nullptr);
+    Changes(*this).touch(entry, found == nullptr);
     KeyEmitter out(*this, rows, record.offset, entry.key());
-    changeState(entry, [&](const KeyState& state) {
+    Changes(*this).changeState(entry, [&](const KeyState& state) {
         if (record.streamTimeMs != kNoTime)
             catchUp(operator_, state, record.streamTimeMs, out.orNull());
         operator_.apply(state, record, out.orNull());
@@ -218,9 +207,9 @@ std::size_t KeyedState::passTime(std::int64_t timeMs, Offset offset, RowTaker* r
         const TimerQueue::Timer* const timer = timers_.next();
         if (timer == nullptr || timer->ms > timeMs) break;
         Entry& entry = *timer->entry;
-        touch(entry, false);
+        Changes(*this).touch(entry, false);
         KeyEmitter out(*this, rows, offset, entry.key());
-        changeState(entry, [&, ms = timer->ms](const KeyState& state) {
+        Changes(*this).changeState(entry, [&, ms = timer->ms](const KeyState& state) {
             operator_.onTime(state, ms, out.orNull());
         });
     }
@@ -235,7 +224,7 @@ void KeyedState::takeBack()
         Entry& entry = *last.entry;
         if (last.marked) changed_.pop_back();
         const std::size_t at = undoBytes_.size() - fixedBytes_ - last.restBytes;
-        changeState(entry, [&](const KeyState&) {
+        Changes(*this).changeState(entry, [&](const KeyState&) {
             std::memcpy(entry.fixed(), undoBytes_.data() + at, fixedBytes_);
             entry.rest = last.restBytes == 0
                              ? nullptr
@@ -344,7 +333,7 @@ Status KeyedState::loadOne(const Packed& packed, char* fixed)
     Entry* const found = table_.find(packed.key, packed.hash);
     Entry& entry = found == nullptr ? add(packed.key, packed.hash) : *found;
     entry.inPack = 1;
-    changeState(entry, [&](const KeyState&) {
+    Changes(*this).changeState(entry, [&](const KeyState&) {
         std::memcpy(entry.fixed(), fixed, fixedBytes_);
         entry.rest = packed.rest.empty() ? nullptr : std::make_unique<Bytes>(packed.rest);
     });
@@ -374,7 +363,7 @@ void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
             const bool both = found != nullptr && (!merged || merged(key));
             Entry& entry = found == nullptr ? add(key, hash) : *found;
             entry.inPack = 1;
-            changeState(entry, [&, &theirs = theirs](const KeyState& state) {
+            Changes(*this).changeState(entry, [&, &theirs = theirs](const KeyState& state) {
                 if (both) return operator_.merge(state, theirs);
                 std::memcpy(entry.fixed(), theirs.fixed, fixedBytes_);
                 entry.rest = theirs.rest.empty() ? nullptr : std::make_unique<Bytes>(theirs.rest);

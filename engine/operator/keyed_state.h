@@ -165,20 +165,11 @@ private:
         std::uint64_t hash = 0;
     };
     class KeyEmitter;
+    class Changes;
+    class WholeFrame;
 
     Entry& add(BytesView key, std::uint64_t hash);
     void erase(Entry& entry);
-    // The entry is about to change. `added`: for this.
-    void touch(Entry& entry, bool added);
-    void remember(Entry& entry, bool added);  // for takeBack()
-    void markChanged(Entry& entry);           // for the next pack
-    void findEntries(const RecordColumns& records, FrameScratch& scratch);
-    // Around a change of the entry's state; the first returns what the key waits for.
-    std::int64_t beginChange(const Entry& entry);
-    void endChange(Entry& entry, std::int64_t wakeBefore, std::optional<std::uint64_t> hash);
-    // Calls `change` with the entry's state, and then keeps timers and figures true to it.
-    template <class Change>
-    void changeState(Entry& entry, Change&& change);
     // `fixed`: room for an aligned copy.
     Status loadOne(const Packed& packed, char* fixed);
 

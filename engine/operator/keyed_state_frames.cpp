@@ -1,6 +1,7 @@
 // The part of KeyedState that applies whole frames: it looks up all keys first, so that their
 // memory arrives together, and does the bookkeeping once for each key instead of each record.
 #include "engine/model/key_hashes.h"
+#include "engine/operator/key_changes.h"
 #include "engine/operator/key_emitter.h"
 #include "engine/operator/keyed_frame.h"
 #include "engine/operator/keyed_state.h"
@@ -9,7 +10,19 @@
 
 namespace foreshard {
 
-void KeyedState::findEntries(const RecordColumns& records, FrameScratch& scratch)
+class KeyedState::WholeFrame {
+public:
+    explicit WholeFrame(KeyedState& all) : all_(all), changes_(all) {}
+    bool apply(const RecordColumns& records, FrameScratch& scratch, RowTaker* rows);
+
+private:
+    void findEntries(const RecordColumns& records, FrameScratch& scratch);
+
+    KeyedState& all_;
+    Changes changes_;
+};
+
+void KeyedState::WholeFrame::findEntries(const RecordColumns& records, FrameScratch& scratch)
 {
     scratch.rows.resize(records.size());
     std::size_t count = 0;
@@ -21,21 +34,21 @@ void KeyedState::findEntries(const RecordColumns& records, FrameScratch& scratch
     scratch.entries.resize(count);
     if (count == 0) return;
     hashKeys(records.keys, records.size(), scratch.hashes);
-    table_.findCandidates(scratch.hashes, scratch.rows, scratch.entries);
+    all_.table_.findCandidates(scratch.hashes, scratch.rows, scratch.entries);
 
-    const bool undoes = !open_.empty();
+    const bool undoes = !all_.open_.empty();
     for (std::size_t i = 0; i < count; ++i) {
         const BytesView key = records.keys[scratch.rows[i]];
         KeyEntry*& entry = scratch.entries[i];
         bool added = false;
         if (entry == nullptr || !entry->hasKey(key)) {
             const std::uint64_t hash = scratch.hashes[scratch.rows[i]];
-            entry = table_.find(key, hash);
+            entry = all_.table_.find(key, hash);
             added = entry == nullptr;
-            if (added) entry = &add(key, hash);
+            if (added) entry = &all_.add(key, hash);
         }
         if (!undoes) {
-            if (entry->changedIn != packNumber_) markChanged(*entry);
+            if (entry->changedIn != all_.packNumber_) changes_.markChanged(*entry);
         } else if (!entry->touched) {
             entry->touched = 1;
             __builtin_prefetch(entry->rest.get());
@@ -44,16 +57,17 @@ void KeyedState::findEntries(const RecordColumns& records, FrameScratch& scratch
     }
 }
 
-bool KeyedState::applyFrame(const RecordColumns& records, FrameScratch& scratch, RowTaker* rows)
+bool KeyedState::WholeFrame::apply(const RecordColumns& records, FrameScratch& scratch,
+                                   RowTaker* rows)
 {
-    FS_CHECK(undo_.empty());
+    FS_CHECK(all_.undo_.empty());
     scratch.touched.clear();
     findEntries(records, scratch);
     KeyedFrame frame{records, scratch.rows, scratch.entries};
-    KeyEmitter out(*this, rows, frame);
-    if (open_.empty()) {
-        operator_.applyFrame(frame, out.orNull());
-        keyBytes_ += static_cast<std::size_t>(frame.grownBytes);
+    KeyEmitter out(all_, rows, frame);
+    if (all_.open_.empty()) {
+        all_.operator_.applyFrame(frame, out.orNull());
+        all_.keyBytes_ += static_cast<std::size_t>(frame.grownBytes);
         return true;
     }
 
@@ -62,22 +76,27 @@ bool KeyedState::applyFrame(const RecordColumns& records, FrameScratch& scratch,
         if (i + kKeysAhead < scratch.touched.size())
             scratch.touched[i + kKeysAhead].entry->prefetchRest();
         FrameScratch::Touched& one = scratch.touched[i];
-        remember(*one.entry, one.added);
-        one.wakeMs = beginChange(*one.entry);
+        changes_.remember(*one.entry, one.added);
+        one.wakeMs = changes_.beginChange(*one.entry);
     }
     bool fits = true;
     try {
-        operator_.applyFrame(frame, out.orNull());
+        all_.operator_.applyFrame(frame, out.orNull());
     } catch (const std::length_error&) {
         fits = false;
     }
     for (const FrameScratch::Touched& one : scratch.touched) {
-        endChange(*one.entry, one.wakeMs, one.hash);
+        changes_.endChange(*one.entry, one.wakeMs, one.hash);
         // A key near the limit may have passed it within the frame.
         fits = fits && one.entry->state().rest.size() <= kKeyBytesMax / 2;
     }
-    if (!fits) takeBack();
+    if (!fits) all_.takeBack();
     return fits;
+}
+
+bool KeyedState::applyFrame(const RecordColumns& records, FrameScratch& scratch, RowTaker* rows)
+{
+    return WholeFrame(*this).apply(records, scratch, rows);
 }
 
 }  // namespace foreshard
