@@ -36,9 +36,9 @@ public:
     }
 
 private:
-    // Length, offset, kind, reason and key of a record (engine/wire/FORMAT.md). Rows that fill
+    // Length, offset, kind, reason and key of a short row (engine/wire/FORMAT.md). Rows that fill
     // more columns are longer than kRowLeast, so fewer of them fit into a batch.
-    static constexpr std::uint64_t kRecordHead = 11;
+    static constexpr std::uint64_t kRecordHead = 8;
     static constexpr std::uint64_t kColumnHeads = 160;  // of one frame
     static constexpr std::uint64_t kRowLeast = 3;       // of a simulated stream, with its line end
 

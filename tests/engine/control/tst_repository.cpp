@@ -4,6 +4,7 @@
 #include "engine/control/repository_keeper.h"
 #include "engine/node/shard_seam.h"
 #include "engine/operator/aggregate_operator.h"
+#include "engine/operator/keyed_state.h"
 #include "tests/engine/control/log/control_values.h"
 #include "tests/support/sim_rig.h"
 
@@ -294,5 +295,4 @@ private Q_SLOTS:
 };
 
 QTEST_GUILESS_MAIN(RepositoryTest)
-#include "engine/operator/keyed_state.h"
 #include "tst_repository.moc"

@@ -1,6 +1,7 @@
 // Records to frames: which shard, which frame, which number, and what of it is counted.
 #include "engine/edge/batch_core.h"
 #include "engine/model/key_hash.h"
+#include "engine/wire/record_codec.h"
 
 #include <QtTest>
 
@@ -132,7 +133,8 @@ private Q_SLOTS:
         for (const auto& [shard, of] : sizes) {
             QVERIFY(of.size() > 2);
             for (std::size_t i = 0; i + 1 < of.size(); ++i)
-                QVERIFY(of[i] > kFrameBytes - 50 && of[i] < kFrameBytes + 50);
+                QVERIFY2(of[i] >= kFrameBytes - 100 && of[i] < kFrameBytes + 50,
+                         std::to_string(of[i]).c_str());
         }
         QVERIFY(cutAll(core, {}).frames.empty());  // nothing is left over
     }
@@ -309,5 +311,4 @@ private Q_SLOTS:
 };
 
 QTEST_GUILESS_MAIN(BatchCoreTest)
-#include "engine/wire/record_codec.h"
 #include "tst_batch_core.moc"

@@ -10,6 +10,7 @@
 #include "engine/operator/operator_set.h"
 #include "engine/source/source.h"
 #include "engine/wire/codec.h"
+#include "engine/wire/record_codec.h"
 
 #include <QTemporaryDir>
 #include <QtTest>
@@ -175,5 +176,4 @@ void RecordCopiesTest::record_isCopiedOnce_fromTheFileToTheState()
 }
 
 QTEST_GUILESS_MAIN(RecordCopiesTest)
-#include "engine/wire/record_codec.h"
 #include "tst_record_copies.moc"

@@ -99,7 +99,8 @@ private Q_SLOTS:
     {
         EdgeDriver::MemoryUse use = mostMemory(smallFrames(), shortestRows());
         use.backlogBytes += smallFrames().backlogBytesMax + use.backlogBytes;
-        QVERIFY(!allowed(smallFrames(), shortestRows(), use));
+        QVERIFY2(!allowed(smallFrames(), shortestRows(), use),
+                 std::to_string(use.backlogBytes).c_str());
     }
 
     void limit_isNoMoreThanTheWholeStream()
