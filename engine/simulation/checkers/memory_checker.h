@@ -50,7 +50,9 @@ private:
     // A frame is cut once it is full, so its last record may lie over the limit.
     std::uint64_t frameMost() const
     {
-        return shape_.frameBytes + packed(1, stream_.schema.recordBytesMax) + frameHead_;
+        constexpr std::uint64_t kAllColumns = 36;  // of one record
+        return shape_.frameBytes + kAllColumns + 2 * std::uint64_t{stream_.schema.recordBytesMax}
+               + frameHead_;
     }
     // As many bytes of input as were asked for, and the record whose begin had come before. Of
     // every shard, full frames and one that is not.
