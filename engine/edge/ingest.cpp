@@ -7,6 +7,13 @@
 #include <utility>
 
 namespace foreshard {
+
+// A record takes up to four times as many bytes in a frame of format 2.
+static Routing forFormat(Routing routing, const EdgeOptions& options)
+{
+    if (options.mayWriteColumns && !options.mayWriteColumns()) routing.frameBytes /= 4;
+    return routing;
+}
 namespace {
 
 constexpr Nanos kIdle = 2ms;
@@ -78,7 +85,7 @@ void Ingest::readSoon(Nanos delay)
 void Ingest::goOn()
 {
     // A sharder that counts keys must see one block after the other.
-    Routing routing = batches_.routing(time_.on());
+    Routing routing = forFormat(batches_.routing(time_.on()), options_);
     const std::size_t blocks = pipeline_.blocks();
     const std::size_t blocksMax = routing.sharder->isSequential() ? 1 : pipeline_.workers() + 1;
     if (pipeline_.reading() || blocks >= blocksMax) return;
@@ -141,7 +148,7 @@ void Ingest::appendBlocks()
     while (!halted_ && pipeline_.front() != nullptr && batchesInFlight() < kBatchesInFlightMax) {
         const CutBlock& cut = pipeline_.front()->cut;
         if (!cut.frames.empty() && !batches_.isCurrent(cut))
-            return pipeline_.cutAgain(batches_.routing(time_.on()));
+            return pipeline_.cutAgain(forFormat(batches_.routing(time_.on()), options_));
         if (const Status status = append(*pipeline_.take()); !status.ok())
             return heard_.fail(status.error());
         if (!readScheduled_) readSoon(Nanos{0});
