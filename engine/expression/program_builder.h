@@ -1,6 +1,6 @@
 #pragma once
 // ProgramBuilder turns SQL operations into the instructions of a ColumnProgram. It knows no syntax.
-// After anything unsupported it goes on accepting calls, and finish() gives nothing.
+// After an unsupported operation, further calls are accepted and finish() returns no program.
 #include "engine/expression/column_program.h"
 
 #include <initializer_list>

@@ -1,7 +1,7 @@
 #pragma once
 // In a migrated directory, a shard may expect its sink to hold a later frame number than that of
-// its last frame with rows, because the sink got the numbers of format 1. A sink that is written
-// anew must end with the expected number.
+// its last frame with rows, because the sink got the numbers of format 1. A rewritten sink
+// must end with the expected number.
 #include "engine/archive/output_replay.h"
 
 #include <map>
