@@ -235,11 +235,13 @@ Outcome TimeTravelTest::restoreOldest(int shard, const QString& more) const
 
 void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
 {
-    const QStringList arguments =
-        runWords(QStringLiteral("--rate 4000 --keep-checkpoints 5 --listen "))
-        + QStringList{endpoint()};
+    // Slow enough that the stream outlasts all commands, also on a busy machine.
+    const auto atRate = [this](int rate) {
+        return runWords(QStringLiteral("--rate %1 --keep-checkpoints 5 --listen ").arg(rate))
+               + QStringList{endpoint()};
+    };
     {
-        RunningProgram program(arguments);
+        RunningProgram program(atRate(500));
         QTest::qWait(1500);
         for (const int shard : {0, 3, 5}) {
             const Outcome dry = restoreOldest(shard, QStringLiteral(" --dry-run"));
@@ -257,7 +259,7 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
         QVERIFY(program.waitForEnd(10'000));
     }
     QCOMPARE(ask(QStringLiteral("verify")).exitCode, 0);
-    RunningProgram program(arguments);
+    RunningProgram program(atRate(2000));
     QTest::qWait(700);
     const Outcome again = restoreOldest(2);
     QVERIFY2(again.exitCode == 0, qPrintable(described(again)));
@@ -271,7 +273,7 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
 
 void TimeTravelTest::restore_toWhatIsNotThere_isRefused()
 {
-    RunningProgram program(runWords(QStringLiteral("--rate 4000 --retain-bytes 60000 "
+    RunningProgram program(runWords(QStringLiteral("--rate 2000 --retain-bytes 60000 "
                                                    "--keep-checkpoints 200 --listen "))
                            + QStringList{endpoint()});
     // Until the first frames have passed the limit and their segments are removed.
@@ -388,7 +390,7 @@ void TimeTravelTest::proof_thatIsDamaged_isNamed()
 void TimeTravelTest::history_tellsWhatHappened_alsoAfterAKillAndDamage()
 {
     const QStringList arguments =
-        runWords(QStringLiteral("--rate 6000 --keep-checkpoints 4 --listen "))
+        runWords(QStringLiteral("--rate 1500 --keep-checkpoints 4 --listen "))
         + QStringList{endpoint()};
     {
         RunningProgram program(arguments);
