@@ -229,7 +229,9 @@ void SimulationTest::overstatedCheckpoints_whenPlanted_areNoticed()
 
 void SimulationTest::hiddenIncarnations_whenPlanted_areNoticed()
 {
-    QVERIFY(checkersThatNotice(changing(hideIncarnations), 12).contains("ownership"));
+    // It takes a node that starts again while messages of its earlier life are under way.
+    const std::uint64_t seed = firstThatNotices(changing(hideIncarnations), "ownership", 60);
+    QVERIFY(seed != 0);
 }
 
 void SimulationTest::forgottenFences_whenPlanted_areNoticed()
