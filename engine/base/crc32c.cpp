@@ -2,6 +2,10 @@
 
 #include <array>
 #include <cstring>
+#include <utility>
+#if defined(__x86_64__)
+#include <immintrin.h>
+#endif
 
 namespace foreshard {
 namespace {
@@ -34,7 +38,7 @@ std::uint32_t extendPortable(BytesView data, std::uint32_t crc)
 // What stands in front of a block counts in its sum like the same sum with a block of zeros behind
 // it, which is linear in its bits: one look-up for each byte. (V. Gopal and others, "Fast CRC
 // Computation for iSCSI Polynomial Using CRC32 Instruction", Intel, 2011.)
-constexpr std::size_t kBlock = 1024;
+constexpr std::size_t kBlock = 512;
 constexpr std::size_t kCacheLine = 64;
 
 class BehindBlock {
@@ -69,35 +73,63 @@ std::uint64_t wordAt(const char* at)
     return word;
 }
 
-__attribute__((target("sse4.2"))) std::uint32_t extendBlocks(BytesView& data, std::uint32_t crc)
+// x to the power of n, modulo the polynomial.
+constexpr std::uint32_t powerOfX(std::size_t n)
 {
+    std::uint32_t power = 1U << 31U;
+    for (; n > 0; --n)
+        power = (power >> 1U) ^ ((power & 1U) != 0 ? kPolynomial : 0U);
+    return power;
+}
+
+// Carry-less multiplication runs on other execution units than the CRC instruction, so it folds
+// three more blocks in the same time. (V. Gopal and others, "Fast CRC Computation for Generic
+// Polynomials Using PCLMULQDQ Instruction", Intel, 2009.)
+__attribute__((target("sse4.2,pclmul"))) std::uint32_t extendBlocks(BytesView& data,
+                                                                    std::uint32_t crc)
+{
+    constexpr std::size_t kLanes = 3;
+    constexpr std::size_t kLaneBytes = sizeof(__m128i);
+    constexpr std::size_t kFoldedBits = 8 * kLanes * kLaneBytes;
+    constexpr std::size_t kRound = 6 * kBlock;
+    constexpr std::array kFactors = {powerOfX(kFoldedBits + 31), powerOfX(kFoldedBits - 33)};
     static const BehindBlock kBehind;
-    for (; data.size() >= 3 * kBlock; data.remove_prefix(3 * kBlock)) {
-        std::uint64_t first = crc;
-        std::uint64_t second = 0;
-        std::uint64_t third = 0;
-        const char* const end = data.data() + kBlock;
-        // Three short streams defeat the processor's own prefetcher.
-        const char* ahead = data.data() + (data.size() >= 6 * kBlock ? 3 * kBlock : 0);
-        for (const char* line = data.data(); line != end; line += kCacheLine) {
-            for (int i = 0; i < 3; ++i, ahead += kCacheLine)
-                __builtin_prefetch(ahead);
-#pragma GCC unroll 8
-            for (const char* at = line; at != line + kCacheLine; at += sizeof(std::uint64_t)) {
-                first = __builtin_ia32_crc32di(first, wordAt(at));
-                second = __builtin_ia32_crc32di(second, wordAt(at + kBlock));
-                third = __builtin_ia32_crc32di(third, wordAt(at + 2 * kBlock));
+    const __m128i factors = _mm_set_epi64x(kFactors[1], kFactors[0]);
+    for (; data.size() >= kRound; data.remove_prefix(kRound)) {
+        const auto* folded = reinterpret_cast<const __m128i*>(data.data());
+        __m128i lanes[kLanes] = {};
+        __m128i seed = _mm_cvtsi32_si128(static_cast<int>(crc));
+        std::uint64_t streams[3] = {};
+        // Short streams defeat the processor's own prefetcher.
+        const char* ahead = data.data() + (data.size() >= 2 * kRound ? kRound : 0);
+        const char* const end = data.data() + 4 * kBlock;
+        for (const char* at = end - kBlock; at != end; at += kLaneBytes, ahead += 6 * kLaneBytes) {
+            __builtin_prefetch(ahead);
+            __builtin_prefetch(ahead + kCacheLine);
+#pragma GCC unroll 3
+            for (std::size_t i = 0; i < kLanes; ++i) {
+                lanes[i] = _mm_clmulepi64_si128(lanes[i], factors, 0x00)
+                           ^ _mm_clmulepi64_si128(lanes[i], factors, 0x11)
+                           ^ _mm_loadu_si128(folded++) ^ std::exchange(seed, __m128i{});
+                streams[i] = _mm_crc32_u64(streams[i], wordAt(at + i * kBlock));
+                streams[i] = _mm_crc32_u64(streams[i], wordAt(at + i * kBlock + 8));
             }
         }
-        const std::uint64_t two = kBehind(first) ^ second;
-        crc = kBehind(two) ^ static_cast<std::uint32_t>(third);
+        std::uint64_t sum = 0;
+        for (const __m128i lane : lanes) {
+            sum = _mm_crc32_u64(sum, static_cast<std::uint64_t>(lane[0]));
+            sum = _mm_crc32_u64(sum, static_cast<std::uint64_t>(lane[1]));
+        }
+        for (const std::uint64_t stream : streams)
+            sum = kBehind(sum) ^ stream;
+        crc = static_cast<std::uint32_t>(sum);
     }
     return crc;
 }
 
 __attribute__((target("sse4.2"))) std::uint32_t extendSse42(BytesView data, std::uint32_t crc)
 {
-    crc = extendBlocks(data, crc);
+    if (__builtin_cpu_supports("pclmul")) crc = extendBlocks(data, crc);
     std::uint64_t wide = crc;
     while (data.size() >= sizeof(std::uint64_t)) {
         wide = __builtin_ia32_crc32di(wide, wordAt(data.data()));

@@ -6,6 +6,9 @@
 #include <algorithm>
 #include <utility>
 #include <xxhash.h>
+#if defined(__x86_64__)
+#include <xxh_x86dispatch.h>  // the same hashes, with the widest vectors of this processor
+#endif
 
 namespace foreshard {
 namespace {
