@@ -67,10 +67,8 @@ EngineOptions SimEngine::engineOptions() const
                                                    kWorkerDelayMax);
         };
     }
-    // Every fourth begins as a cluster does that is not fully upgraded.
-    if (options_.seed % 4 == 2) {
-        constexpr Nanos kUpgradedAfter = 3s;
-        edge.mayWriteColumns = [&world = world_, at = World::kStart + kUpgradedAfter] {
+    if (shape.format2For > Nanos{0}) {
+        edge.mayWriteColumns = [&world = world_, at = World::kStart + shape.format2For] {
             return world.now() >= at;
         };
     }

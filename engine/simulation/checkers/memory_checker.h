@@ -36,22 +36,23 @@ public:
     }
 
 private:
-    // Length, offset, kind, reason and key of a short row (engine/wire/FORMAT.md). Rows that fill
-    // more columns are longer than kRowLeast, so fewer of them fit into a batch.
-    static constexpr std::uint64_t kRecordHead = 8;
-    static constexpr std::uint64_t kColumnHeads = 160;  // of one frame
-    static constexpr std::uint64_t kRowLeast = 3;       // of a simulated stream, with its line end
+    // What a record and a frame take beside their texts (engine/wire/FORMAT.md).
+    static constexpr std::uint64_t kRecordHead = 36;  // in format 2, or with all columns
+    // Length, offset, kind, reason and key of a short row. Rows that fill more columns are longer
+    // than kRowLeast, so fewer of them fit into a batch.
+    static constexpr std::uint64_t kShortRowColumns = 8;
+    static constexpr std::uint64_t kColumnHeads = 160;
+    static constexpr std::uint64_t kRowLeast = 3;  // of a simulated stream, with its line end
 
     // Key and type are cut out of the text, which is kept as well.
-    static std::uint64_t packed(std::uint64_t records, std::uint64_t text)
+    static std::uint64_t packed(std::uint64_t records, std::uint64_t head, std::uint64_t text)
     {
-        return records * kRecordHead + 2 * text;
+        return records * head + 2 * text;
     }
     // A frame is cut once it is full, so its last record may lie over the limit.
     std::uint64_t frameMost() const
     {
-        constexpr std::uint64_t kAllColumns = 36;  // of one record
-        return shape_.frameBytes + kAllColumns + 2 * std::uint64_t{stream_.schema.recordBytesMax}
+        return shape_.frameBytes + packed(1, kRecordHead, stream_.schema.recordBytesMax)
                + frameHead_;
     }
     // As many bytes of input as were asked for, and the record whose begin had come before. Of
@@ -60,7 +61,8 @@ private:
     {
         const std::uint64_t asked = shape_.batchBytes + stream_.schema.recordBytesMax;
         const std::uint64_t text = std::min<std::uint64_t>(asked, stream_.input.size());
-        const std::uint64_t records = packed(text / kRowLeast + 1, text);
+        const std::uint64_t head = shape_.format2For > Nanos{0} ? kRecordHead : kShortRowColumns;
+        const std::uint64_t records = packed(text / kRowLeast + 1, head, text);
         return records + records / shape_.frameBytes * frameHead_
                + shape_.shards * (frameHead_ + kColumnHeads);
     }
