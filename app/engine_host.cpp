@@ -337,6 +337,7 @@ EngineOptions EngineHost::engineOptions()
     node.outputs.stream = stream_;
     node.outputs.mode = options_.sink.mode;
     node.outputs.pendingBytesMax = outputBytesMax(control.shards);
+    node.sharesEdgeMemory = true;
     node.rssBytes = [] { return readProcessStats().rssBytes; };
     return engine;
 }

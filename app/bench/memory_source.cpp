@@ -1,7 +1,9 @@
 #include "app/bench/memory_source.h"
 
 #include "engine/env/real/posix_disk.h"
+#include "engine/model/record_gather.h"
 
+#include <array>
 #include <utility>
 
 namespace foreshard {
@@ -30,9 +32,11 @@ public:
                                         parsed.records.raw.end());
         batch.parsed.lines.assign(parsed.lines.begin() + std::ptrdiff_t(first), parsed.lines.end());
         batch.parsed.deferred.emplace_back([&from = parsed.records, first](ParsedBatch& out) {
-            out.records.raw.clear();
+            std::vector<PickedRow> picks;
+            picks.reserve(from.size());
             for (std::size_t row = first; row < from.size(); ++row)
-                out.records.append(from, row);
+                picks.push_back({0, static_cast<std::uint32_t>(row)});
+            gatherFields(std::array{&from}, picks, out.records);
         });
         for (const BytesView raw : batch.parsed.records.raw)
             after_.byte += raw.size();

@@ -35,7 +35,7 @@ bool outgrowsMemory(const BoxStore::Options& options, JournalPosition at, std::s
 void addToIndex(Box& box, BoxFrame& one, const FramePlace& place)
 {
     if (!box.indexWhole) return;
-    if (one.indexed.offsets.empty())
+    if (one.indexed.distances.empty())
         return box.index.add(one.frame.header, place, one.frame.records);
     box.index.add(one.frame.header, place, std::move(one.indexed));
 }
@@ -69,6 +69,15 @@ Bytes indexOf(const IndexedSegment& segment, SegmentIndexBuilder* builder)
     return scanned.ok() ? scanned->index.encode() : Bytes{};
 }
 
+void shrinkSealed(Disk& disk, const Boxes& boxes)
+{
+    for (const auto& [id, box] : boxes) {
+        for (const auto& [segment, bytes] : box.journal->segmentBytes()) {
+            if (segment != box.journal->currentSegment()) disk.shrink(box.journal->pathOf(segment));
+        }
+    }
+}
+
 }  // namespace
 
 Result<std::unique_ptr<BoxStore>> BoxStore::open(Env& env, Options options)
@@ -80,7 +89,7 @@ Result<std::unique_ptr<BoxStore>> BoxStore::open(Env& env, Options options)
     store->lastBatchFound_ = std::move(found.lastFrames);
     store->lastBatch_ = store->durableBatch_ = found.lastBatch;
     store->retention_.beginAt(found.wholeFrom);
-    store->shrinkSealed();
+    if (store->options_.compress) shrinkSealed(env.disk, store->boxes_);
     return store;
 }
 
@@ -278,17 +287,6 @@ void BoxStore::indexWritten(BoxId id, std::uint64_t segment, const std::string& 
 
 // What an earlier run has sealed and not compressed. Torn batches are cut off by now, so that no
 // sealed segment will be written to again.
-void BoxStore::shrinkSealed()
-{
-    if (!options_.compress) return;
-    for (const auto& [id, box] : boxes_) {
-        for (const auto& [segment, bytes] : box.journal->segmentBytes()) {
-            if (segment != box.journal->currentSegment())
-                env_.disk.shrink(box.journal->pathOf(segment));
-        }
-    }
-}
-
 Result<SharedBytes> BoxStore::read(const FrameEntry& frame)
 {
     if (const SharedBytes* cached = cache_.find(frame.shard, frame.n)) return *cached;

@@ -99,7 +99,7 @@ public:
     // See BoxCore: a shard whose frames are all gone starts behind its checkpoint.
     void startBehind(ShardId shard, FrameNo n);
     std::uint64_t diskBytes() const;
-    std::uint64_t cacheBytes() const { return cache_.bytes(); }
+    FrameCache& cache() { return cache_; }
     // Removes what the retention no longer covers. To be called now and then: age passes by itself.
     void applyRetention() { retention_.apply(span().counted); }
     // kCorrupt names a segment that was removed, moved or cut since it was written.
@@ -138,7 +138,6 @@ private:
     void finishBatches();
     void writeSeals();
     void indexWritten(BoxId id, std::uint64_t segment, const std::string& path);
-    void shrinkSealed();
     Status findTruncated(ShardId shard, FrameNo fromN, std::map<FrameNo, FrameEntry>& found);
 
     Env& env_;

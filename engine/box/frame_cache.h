@@ -1,6 +1,7 @@
 #pragma once
 // The newest sealed frames, so that a subscriber who keeps up is served without a disk. Bounded:
-// the oldest leave when it holds more than `bytesMax`, but for the newest of all.
+// the oldest leave when it holds more than `bytesMax`, but for the newest of all. Frames that are
+// applied leave earlier, because reusing their memory is much cheaper than touching fresh memory.
 #include "engine/base/ids.h"
 #include "engine/base/shared_bytes.h"
 
@@ -20,7 +21,7 @@ public:
         bytes_ += sealed.size();
         frames_[{shard, n}] = std::move(sealed);
         order_.emplace_back(shard, n);
-        while (bytes_ > bytesMax_ && order_.size() > 1) {
+        while (order_.size() > 1 && (bytes_ > bytesMax_ || oldestIsSpare())) {
             const auto oldest = frames_.find(order_.front());
             order_.pop_front();
             if (oldest == frames_.end()) continue;
@@ -28,6 +29,8 @@ public:
             frames_.erase(oldest);
         }
     }
+    // The shard's owner has applied its frames up to `n`.
+    void applied(ShardId shard, FrameNo n) { applied_[shard] = n; }
     // Null when the frame has left, or never came.
     const SharedBytes* find(ShardId shard, FrameNo n) const
     {
@@ -37,10 +40,20 @@ public:
     std::uint64_t bytes() const { return bytes_; }
 
 private:
+    bool oldestIsSpare() const
+    {
+        // So many bytes stay for followers, and for a replay after a move.
+        constexpr std::uint64_t kKeptBytes = 8U << 20U;
+        if (bytes_ <= kKeptBytes) return false;
+        const auto found = applied_.find(order_.front().first);
+        return found != applied_.end() && found->second >= order_.front().second;
+    }
+
     std::uint64_t bytesMax_;
     std::uint64_t bytes_ = 0;
     std::map<std::pair<ShardId, FrameNo>, SharedBytes> frames_;
     std::deque<std::pair<ShardId, FrameNo>> order_;  // as added
+    std::map<ShardId, FrameNo> applied_;
 };
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "engine/wire/little_endian.h"
 
+#include <algorithm>
 #include <roaring/roaring.h>
 #include <utility>
 
@@ -38,10 +39,30 @@ OffsetSet OffsetSet::of(const std::vector<Offset>& offsets, Offset base)
     for (const auto& [high, lows] : halves) {
         Bitmap bitmap(roaring_bitmap_of_ptr(lows.size(), lows.data()));
         FS_CHECK(bitmap != nullptr);
-        roaring_bitmap_run_optimize(bitmap.get());
         set.bitmaps_.emplace(high, std::move(bitmap));
     }
     return set;
+}
+
+void OffsetSet::add(std::uint64_t first, std::vector<std::uint32_t> steps)
+{
+    for (auto from = steps.begin(); from != steps.end();) {
+        const std::uint32_t high = highHalf(first + *from);
+        const auto to = std::partition_point(
+            from, steps.end(), [=](std::uint32_t step) { return highHalf(first + step) == high; });
+        std::for_each(from, to, [=](std::uint32_t& step) { step = lowHalf(first + step); });
+        Bitmap& bitmap = bitmaps_[high];
+        if (bitmap == nullptr) bitmap.reset(roaring_bitmap_create());
+        FS_CHECK(bitmap != nullptr);
+        roaring_bitmap_add_many(bitmap.get(), static_cast<std::size_t>(to - from), &*from);
+        from = to;
+    }
+}
+
+void OffsetSet::compress()
+{
+    for (const auto& [high, bitmap] : bitmaps_)
+        roaring_bitmap_run_optimize(bitmap.get());
 }
 
 bool OffsetSet::contains(std::uint64_t distance) const

@@ -23,6 +23,11 @@ public:
     // `base`.
     static OffsetSet of(const std::vector<Offset>& offsets, Offset base);
 
+    // Adds the distances `first` + each of `steps`. REQUIRES: `steps` ascend.
+    void add(std::uint64_t first, std::vector<std::uint32_t> steps);
+    // Once all are added.
+    void compress();
+
     bool contains(std::uint64_t distance) const;
     std::uint64_t size() const;
 

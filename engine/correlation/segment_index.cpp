@@ -136,53 +136,43 @@ SegmentIndexBuilder::SegmentIndexBuilder() : lately_(kLately)
 void SegmentIndexBuilder::add(const FrameHeader& header, const FramePlace& place,
                               BytesView packedRecords)
 {
-    IndexedRecords records;
+    const FrameEntry& frame = frames_.emplace_back(entryOf(header, place));
+    offsets_.try_emplace(frame.shard);
     RecordUnpacker unpacker(packedRecords);
     RecordView record;
     while (unpacker.next(record)) {
-        records.offsets.push_back(record.offset);
-        if (record.kind == RecordKind::kData || !record.key.empty())
-            records.keyHashes.push_back(keyHash(record.key));
+        addOffset(frame, record.offset);
+        if (record.kind == RecordKind::kData || !record.key.empty()) addKey(keyHash(record.key));
     }
     if (!unpacker.status().ok()) blind_ = true;
-    addRecords(frames_.emplace_back(entryOf(header, place)), records);
 }
 
 void SegmentIndexBuilder::add(const FrameHeader& header, const FramePlace& place,
                               IndexedRecords records)
 {
     constexpr std::size_t kKeptRecordsMin = 16;
-    frames_.push_back(entryOf(header, place));
-    if (records.offsets.size() < kKeptRecordsMin) return addRecords(frames_.back(), records);
-    kept_.push_back({frames_.size() - 1, std::move(records)});
-}
-
-void SegmentIndexBuilder::addRecords(const FrameEntry& frame, const IndexedRecords& records)
-{
-    auto& offsets = offsets_[frame.shard];
-    for (const Offset offset : records.offsets) {
-        // A record outside the offsets of its frame's header could not be found by frameOfOffset().
-        if (offset < frame.firstOffset || offset > frame.lastOffset) {
-            blind_ = true;
-        } else {
-            offsets.push_back(offset);
-        }
-    }
+    const FrameEntry& frame = frames_.emplace_back(entryOf(header, place));
+    offsets_.try_emplace(frame.shard);
+    if (records.distances.size() >= kKeptRecordsMin)
+        return kept_.push_back({frames_.size() - 1, std::move(records)});
+    for (const std::uint32_t distance : records.distances)
+        addOffset(frame, frame.firstOffset + distance);
     for (const std::uint64_t hash : records.keyHashes)
         addKey(hash);
 }
 
+void SegmentIndexBuilder::addOffset(const FrameEntry& frame, Offset offset)
+{
+    // A record outside the offsets of its frame's header could not be found by frameOfOffset().
+    if (offset < frame.firstOffset || offset > frame.lastOffset) {
+        blind_ = true;
+    } else {
+        offsets_[frame.shard].push_back(offset);
+    }
+}
+
 SegmentIndex SegmentIndexBuilder::build(std::uint64_t segmentBytes)
 {
-    std::map<ShardId, std::size_t> records;
-    for (const FrameEntry& frame : frames_)
-        records[frame.shard] += frame.records;
-    for (const Kept& kept : kept_) {
-        const ShardId shard = frames_[kept.frame].shard;
-        offsets_[shard].reserve(records[shard]);
-    }
-    for (Kept& kept : kept_)
-        addRecords(frames_[kept.frame], std::exchange(kept.records, {}));
     SegmentIndex index;
     index.frames_ = std::move(frames_);
     index.blind_ = blind_;
@@ -195,6 +185,15 @@ SegmentIndex SegmentIndexBuilder::build(std::uint64_t segmentBytes)
     }
     for (const auto& [shard, offsets] : offsets_)
         index.offsets_.emplace(shard, OffsetSet::of(offsets, index.firstOffset_));
+    for (Kept& kept : kept_) {
+        const FrameEntry& frame = index.frames_[kept.frame];
+        index.offsets_.at(frame.shard)
+            .add(frame.firstOffset - index.firstOffset_, std::move(kept.records.distances));
+        for (const std::uint64_t hash : kept.records.keyHashes)
+            addKey(hash);
+    }
+    for (auto& [shard, offsets] : index.offsets_)
+        offsets.compress();
     index.keyCount_ = keyHashes_.size();
     index.keys_ = BloomFilter(index.keyCount_);
     for (const std::uint64_t hash : keyHashes_)

@@ -55,7 +55,7 @@ private:
 
 // What an index wants of a frame's records when it is known without unpacking them.
 struct IndexedRecords {
-    std::vector<Offset> offsets;           // of each record
+    std::vector<std::uint32_t> distances;  // of each record's offset from the frame's first
     std::vector<std::uint64_t> keyHashes;  // keyHash() of each key, once or more
 };
 
@@ -80,7 +80,7 @@ private:
         IndexedRecords records;
     };
 
-    void addRecords(const FrameEntry& frame, const IndexedRecords& records);
+    void addOffset(const FrameEntry& frame, Offset offset);
     void addKey(std::uint64_t hash)
     {
         // Most keys come again soon: then the large set need not be touched.
@@ -95,7 +95,7 @@ private:
 
     std::vector<FrameEntry> frames_;
     std::vector<Kept> kept_;
-    std::map<ShardId, std::vector<Offset>> offsets_;
+    std::map<ShardId, std::vector<Offset>> offsets_;  // of the frames that are not kept
     tsl::robin_set<std::uint64_t, BesideSlot> keyHashes_;
     std::vector<std::uint64_t> lately_;  // by placeOf(): a hash of that place, or of another
     bool blind_ = false;

@@ -3,6 +3,7 @@
 #include "engine/base/split_mix.h"
 #include "engine/model/key_hashes.h"
 #include "engine/wire/column_codec.h"
+#include "engine/wire/record_codec.h"
 
 #include <algorithm>
 #include <array>
@@ -30,7 +31,8 @@ public:
         weigh();
         sortByShard();
         for (std::size_t first = 0, end = 0; first < rows_; first = end) {
-            end = endOfFrame(first);
+            end = endOfShard(first);
+            end = routing_.asRows ? endOfRowFrame(first, end) : endOfFrame(first, end);
             const std::size_t bytes = prepareFrame(first, end);
             addFrame(first, end, bytes, out);
         }
@@ -38,26 +40,17 @@ public:
     }
 
 private:
-    // What the steps after sorting need of a row, in one place.
-    struct SortedRow {
-        std::uint64_t hash;
-        float nanos;
-        std::uint32_t rawBytes;
-        std::uint32_t weight;
-        std::uint8_t bucket;
-        bool data;
-    };
-
     void route();
     void weigh();
     void sortByShard();
-    void place(std::uint32_t row, std::size_t at);
     // These take positions in the sorted order.
-    std::size_t endOfFrame(std::size_t first) const;
+    std::size_t endOfShard(std::size_t first) const;
+    std::size_t endOfFrame(std::size_t first, std::size_t most) const;
+    std::size_t endOfRowFrame(std::size_t first, std::size_t most) const;
     std::size_t prepareFrame(std::size_t first, std::size_t& end);
     void addFrame(std::size_t first, std::size_t end, std::size_t bytes, CutBlock& out);
-    IndexedRecords indexOf(std::size_t first, std::size_t end);
-    FrameLoad loadOf(std::size_t first, std::size_t end) const;
+    IndexedRecords indexOf(std::span<const std::uint32_t> rows);
+    FrameLoad loadOf(std::span<const std::uint32_t> rows) const;
     void sample(CutBlock& out) const;
 
     const RecordColumns& records_;
@@ -70,8 +63,8 @@ private:
     std::vector<std::uint32_t> weights_;  // encoded bytes, about
 
     std::vector<std::uint32_t> order_;  // rows by shard
-    std::unique_ptr<SortedRow[]> sorted_;
-    std::array<std::uint64_t, 512> recentKeys_{};
+    std::array<std::uint64_t, 1024> recentKeys_{};
+    std::vector<std::uint64_t> frameKeys_;
     ColumnEncoder encoder_;
 };
 
@@ -88,24 +81,13 @@ void BlockCutter::route()
     routing_.sharder->route({hashes_, costs_, records_.kinds, firstTurn}, shards_);
 }
 
-inline void BlockCutter::place(std::uint32_t row, std::size_t at)
-{
-    order_[at] = row;
-    sorted_[at] = {
-        hashes_[row],  costs_[row].nanos,  static_cast<std::uint32_t>(records_.raw[row].size()),
-        weights_[row], costs_[row].bucket, records_.isData(row)};
-}
-
 void BlockCutter::sortByShard()
 {
     order_.resize(rows_);
-    sorted_ = std::make_unique_for_overwrite<SortedRow[]>(rows_);
     const std::size_t ids = routing_.sharder->highestShard().value + std::size_t{1};
     if (ids > 16 * rows_) {
         std::iota(order_.begin(), order_.end(), 0U);
         std::ranges::stable_sort(order_, {}, [this](auto row) { return shards_[row].value; });
-        for (std::size_t at = 0; at < rows_; ++at)
-            place(order_[at], at);
         return;
     }
     std::vector<std::uint32_t> next(ids);
@@ -113,39 +95,57 @@ void BlockCutter::sortByShard()
         ++next[shard.value];
     std::exclusive_scan(next.begin(), next.end(), next.begin(), 0U);
     for (std::uint32_t row = 0; row < rows_; ++row)
-        place(row, next[shards_[row].value]++);
+        order_[next[shards_[row].value]++] = row;
 }
 
 void BlockCutter::weigh()
 {
     const std::size_t fixed = kRowColumnBytes + records_.numbers.size() + records_.texts.size();
     const BytesView* const raw = records_.raw.data();
+    const auto outside = [raw](BytesView text, std::size_t row) {
+        return liesWithin(text, raw[row]) ? 0 : text.size();
+    };
     weights_.resize(rows_);
-    for (std::size_t row = 0; row < rows_; ++row)
-        weights_[row] = static_cast<std::uint32_t>(fixed + raw[row].size());
+    records_.keys.withReader(rows_, [&](auto keyOf) {
+        for (std::size_t row = 0; row < rows_; ++row)
+            weights_[row] =
+                static_cast<std::uint32_t>(fixed + raw[row].size() + outside(keyOf(row), row));
+    });
     const auto add = [&](const SparseColumn<BytesView>& column) {
         for (std::size_t row = 0, end = column.stored(); row < end; ++row)
-            if (!liesWithin(column[row], raw[row]))
-                weights_[row] += static_cast<std::uint32_t>(column[row].size());
+            weights_[row] += static_cast<std::uint32_t>(outside(column[row], row));
     };
-    for (const auto* column : {&records_.keys, &records_.types, &records_.packedValues})
-        add(*column);
+    add(records_.types);
+    add(records_.packedValues);
     std::ranges::for_each(records_.texts, add);
 }
 
-std::size_t BlockCutter::endOfFrame(std::size_t first) const
+// Or earlier, where the format limits a frame's rows.
+std::size_t BlockCutter::endOfShard(std::size_t first) const
 {
     const std::size_t fields = records_.numbers.size() + records_.texts.size();
     const auto rows = std::span(order_).subspan(
         first, std::min({rows_ - first, kFrameRowsMax, kFrameCellsMax / fields}));
     const auto ofShard = [&](std::uint32_t row) { return shards_[row] == shards_[rows.front()]; };
-    const std::size_t most =
-        first
-        + static_cast<std::size_t>(std::ranges::partition_point(rows, ofShard) - rows.begin());
+    return first
+           + static_cast<std::size_t>(std::ranges::partition_point(rows, ofShard) - rows.begin());
+}
+
+std::size_t BlockCutter::endOfFrame(std::size_t first, std::size_t most) const
+{
     std::size_t end = first + 1;
-    for (std::uint64_t bytes = sorted_[first].weight; end < most && bytes < routing_.frameBytes;
-         ++end)
-        bytes += sorted_[end].weight;
+    for (std::uint64_t bytes = weights_[order_[first]]; end < most && bytes < routing_.frameBytes;)
+        bytes += weights_[order_[end++]];
+    return end;
+}
+
+std::size_t BlockCutter::endOfRowFrame(std::size_t first, std::size_t most) const
+{
+    RecordPacker packer;
+    Bytes moreValues;
+    std::size_t end = first;
+    while (end == first || (end < most && packer.bytes() < routing_.frameBytes))
+        packer.add(records_.row(order_[end++], moreValues));
     return end;
 }
 
@@ -157,7 +157,8 @@ std::size_t BlockCutter::prepareFrame(std::size_t first, std::size_t& end)
         const std::size_t rows = end - first;
         const std::size_t bytes =
             encoder_.prepare(records_, std::span(order_).subspan(first, rows));
-        if (rows == 1 || bytes <= routing_.frameBytes + sorted_[end - 1].weight) return bytes;
+        const bool fits = bytes <= routing_.frameBytes + weights_[order_[end - 1]];
+        if (fits || rows == 1 || routing_.asRows) return bytes;
         end = first + std::max<std::size_t>(1, rows * routing_.frameBytes / bytes);
     }
 }
@@ -173,50 +174,59 @@ void BlockCutter::addFrame(std::size_t first, std::size_t end, std::size_t bytes
     header.records = static_cast<std::uint32_t>(rows.size());
     header.eventTimeMs = records_.streamTimes[rows.back()];
     frame.unsealed = UnsealedFrame(bytes, [this](char* to) { encoder_.write(to); });
-    frame.indexed = indexOf(first, end);
-    out.loads.push_back(loadOf(first, end));
+    frame.indexed = indexOf(rows);
+    out.loads.push_back(loadOf(rows));
 }
 
-IndexedRecords BlockCutter::indexOf(std::size_t first, std::size_t end)
+IndexedRecords BlockCutter::indexOf(std::span<const std::uint32_t> rows)
 {
     IndexedRecords indexed;
-    indexed.offsets.resize(end - first);
-    indexed.keyHashes.resize(end - first);
-    std::ranges::transform(std::span(order_).subspan(first, end - first), indexed.offsets.begin(),
-                           [this](std::uint32_t row) { return records_.offset(row); });
+    FS_CHECK(records_.offset(rows.back()) - records_.offset(rows.front()) <= UINT32_MAX);
+    indexed.distances.resize(rows.size());
+    records_.skipped.withReader(rows_, [&](auto skippedAt) {
+        const std::uint64_t first = rows.front() + skippedAt(rows.front());
+        std::ranges::transform(rows, indexed.distances.begin(), [=](std::uint32_t row) {
+            return static_cast<std::uint32_t>(row + skippedAt(row) - first);
+        });
+    });
     // The index needs each key once; a small cache drops most repeats within the frame.
-    const std::uint64_t salt = SplitMix64(first).next();
-    std::uint64_t* const hashes = indexed.keyHashes.data();
-    std::size_t keys = 0;
-    for (std::size_t at = first; at < end; ++at) {
-        if (!sorted_[at].data && records_.keys[order_[at]].empty()) continue;
-        const std::uint64_t hash = hashes[keys] = sorted_[at].hash;
-        const std::uint64_t mark = hash ^ salt;
-        keys += std::exchange(recentKeys_[hash % recentKeys_.size()], mark) == mark ? 0U : 1U;
-    }
-    indexed.keyHashes.resize(keys);
-    if (keys < (end - first) / 2) indexed.keyHashes.shrink_to_fit();
+    const std::uint64_t salt = SplitMix64(rows.front()).next();
+    if (frameKeys_.size() < rows.size()) frameKeys_.resize(rows.size());
+    std::uint64_t* to = frameKeys_.data();
+    records_.kinds.withReader(rows_, [&, hashes = hashes_.data()](auto kindOf) {
+        for (const std::uint32_t row : rows) {
+            if (kindOf(row) != RecordKind::kData && records_.keys[row].empty()) continue;
+            const std::uint64_t hash = *to = hashes[row];
+            const std::uint64_t mark = hash ^ salt;
+            to += std::exchange(recentKeys_[hash % recentKeys_.size()], mark) == mark ? 0 : 1;
+        }
+    });
+    indexed.keyHashes.assign(frameKeys_.data(), to);
     return indexed;
 }
 
-FrameLoad BlockCutter::loadOf(std::size_t first, std::size_t end) const
+FrameLoad BlockCutter::loadOf(std::span<const std::uint32_t> rows) const
 {
     FrameLoad load;
     // Most records are in the cheapest bucket, whose sums stay in registers.
     std::uint32_t cheapRecords = 0;
     std::uint32_t cheapBytes = 0;
     double nanos = 0;
-    for (const SortedRow& row : std::span(&sorted_[first], end - first)) {
-        if (!row.data) continue;
-        nanos += static_cast<double>(row.nanos);
-        if (row.bucket == 0) {
-            ++cheapRecords;
-            cheapBytes += row.rawBytes;
-        } else {
-            ++load.records[row.bucket];
-            load.bytes[row.bucket] += row.rawBytes;
+    records_.kinds.withReader(rows_, [&, raw = records_.raw.data()](auto kindOf) {
+        for (const std::uint32_t row : rows) {
+            if (kindOf(row) != RecordKind::kData) continue;
+            const CostTable::Cost cost = costs_[row];
+            const auto bytes = static_cast<std::uint32_t>(raw[row].size());
+            nanos += static_cast<double>(cost.nanos);
+            if (cost.bucket == 0) {
+                ++cheapRecords;
+                cheapBytes += bytes;
+            } else {
+                ++load.records[cost.bucket];
+                load.bytes[cost.bucket] += bytes;
+            }
         }
-    }
+    });
     load.records[0] = cheapRecords;
     load.bytes[0] = cheapBytes;
     load.nanos = nanos;

@@ -16,8 +16,9 @@ namespace foreshard {
 struct Routing {
     std::shared_ptr<Sharder> sharder;
     std::shared_ptr<const CostTable> costs;
-    std::uint64_t frameBytes = 0;  // a frame ends with the record that reaches this size
+    std::uint64_t frameBytes = 0;  // a frame exceeds this size by one record at most
     bool timed = false;            // records get stream times
+    bool asRows = false;           // the frames will be rewritten in format 2, which is larger
 };
 
 // The data records of one frame.

@@ -103,6 +103,7 @@ void Delivery::onApplied(const Applied& applied)
     crashPoint("applied.received");
     if (!core_.confirm(shard, applied.n, lastDurable, env_.strand.now())) return;
     backlog_.settle(boxes_.core(), shard, applied.n);
+    boxes_.cache().applied(shard, applied.n);
     deliver(shard);
 }
 

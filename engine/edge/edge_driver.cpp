@@ -187,7 +187,7 @@ bool EdgeDriver::drained() const
 EdgeDriver::MemoryUse EdgeDriver::memoryUse() const
 {
     if (!delivery_) return {};
-    return {backlog_.bytes(), backlog_.bytesAtStart(), boxes_->cacheBytes(),
+    return {backlog_.bytes(), backlog_.bytesAtStart(), boxes_->cache().bytes(),
             delivery_->bytesInFlightMost()};
 }
 

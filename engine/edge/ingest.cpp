@@ -8,12 +8,6 @@
 
 namespace foreshard {
 
-// A record takes up to four times as many bytes in a frame of format 2.
-static Routing forFormat(Routing routing, const EdgeOptions& options)
-{
-    if (options.mayWriteColumns && !options.mayWriteColumns()) routing.frameBytes /= 4;
-    return routing;
-}
 namespace {
 
 constexpr Nanos kIdle = 2ms;
@@ -27,6 +21,13 @@ constexpr std::size_t kManyShards = 256;
 constexpr std::size_t kFewRecords = 512;
 // The disk is asked for its free space this often.
 constexpr Nanos kSpaceEvery = 20ms;
+
+Routing routingOf(const BatchCore& batches, const StreamTimeCore& time, const EdgeOptions& options)
+{
+    Routing routing = batches.routing(time.on());
+    routing.asRows = options.mayWriteColumns && !options.mayWriteColumns();
+    return routing;
+}
 
 }  // namespace
 
@@ -85,7 +86,7 @@ void Ingest::readSoon(Nanos delay)
 void Ingest::goOn()
 {
     // A sharder that counts keys must see one block after the other.
-    Routing routing = forFormat(batches_.routing(time_.on()), options_);
+    Routing routing = routingOf(batches_, time_, options_);
     const std::size_t blocks = pipeline_.blocks();
     const std::size_t blocksMax = routing.sharder->isSequential() ? 1 : pipeline_.workers() + 1;
     if (pipeline_.reading() || blocks >= blocksMax) return;
@@ -148,7 +149,7 @@ void Ingest::appendBlocks()
     while (!halted_ && pipeline_.front() != nullptr && batchesInFlight() < kBatchesInFlightMax) {
         const CutBlock& cut = pipeline_.front()->cut;
         if (!cut.frames.empty() && !batches_.isCurrent(cut))
-            return pipeline_.cutAgain(forFormat(batches_.routing(time_.on()), options_));
+            return pipeline_.cutAgain(routingOf(batches_, time_, options_));
         if (const Status status = append(*pipeline_.take()); !status.ok())
             return heard_.fail(status.error());
         if (!readScheduled_) readSoon(Nanos{0});

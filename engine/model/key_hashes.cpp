@@ -5,15 +5,19 @@
 
 namespace foreshard {
 
-void hashKeys(const SparseColumn<BytesView>& keys, std::size_t rows,
-              std::vector<std::uint64_t>& hashes)
+[[gnu::flatten]] void hashKeys(const SparseColumn<BytesView>& keys, std::size_t rows,
+                               std::vector<std::uint64_t>& hashes)
 {
     hashes.resize(rows);
     std::uint64_t* const to = hashes.data();
-    for (std::size_t row = 0; row < rows; ++row) {
-        const BytesView key = keys[row];
-        to[row] = XXH3_64bits(key.data(), key.size());
-    }
+    keys.withReader(rows, [=](auto keyOf) {
+        constexpr std::size_t kRowsAhead = 24;
+        for (std::size_t row = 0; row < rows; ++row) {
+            if (row + kRowsAhead < rows) __builtin_prefetch(keyOf(row + kRowsAhead).data());
+            const BytesView key = keyOf(row);
+            to[row] = XXH3_64bits(key.data(), key.size());
+        }
+    });
 }
 
 }  // namespace foreshard

@@ -38,7 +38,11 @@ public:
         setScaled(row, value);
     }
 
-    void materialize(std::size_t rows) { cells_.materialize(rows); }
+    // As SparseColumn's. The cells may be written with digits of scale(), while that stays.
+    std::int64_t* materialize(std::size_t rows, std::size_t rowsLater = 0)
+    {
+        return cells_.materialize(rows, rowsLater);
+    }
     // Empties the column and returns its cells, for a decoder to fill.
     SparseColumn<std::int64_t>& reset(unsigned scale)
     {

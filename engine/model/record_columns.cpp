@@ -77,10 +77,12 @@ void RecordColumns::classify(std::vector<RecordClass>& classes) const
         return all;
     }();
     classes.resize(size());
-    for (std::size_t row = 0; row < size(); ++row) {
-        const std::size_t bytes = raw[row].size();
-        const bool usual = row >= types.stored() && bytes < kWithoutType.size() * kStep;
-        classes[row] = usual ? kWithoutType[bytes / kStep] : recordClassOf(types[row], bytes);
+    RecordClass* const to = classes.data();
+    const BytesView* const rows = raw.data();
+    for (std::size_t row = 0, end = size(), typed = types.stored(); row < end; ++row) {
+        const std::size_t bytes = rows[row].size();
+        const bool usual = row >= typed && bytes < kWithoutType.size() * kStep;
+        to[row] = usual ? kWithoutType[bytes / kStep] : recordClassOf(types[row], bytes);
     }
 }
 
@@ -91,25 +93,6 @@ void RecordColumns::append(const RecordView& record)
     skipped.set(row, record.offset - firstOffset - row);
     raw.push_back(record.raw);
     setParsed(row, record);
-}
-
-void RecordColumns::append(const RecordColumns& from, std::size_t row)
-{
-    const std::size_t to = size();
-    if (to > 0) skipped.set(to, skipped[to - 1]);
-    raw.push_back(from.raw[row]);
-    kinds.set(to, from.kinds[row]);
-    reasons.set(to, from.reasons[row]);
-    sources.set(to, from.sources[row]);
-    eventTimes.set(to, from.eventTimes[row]);
-    streamTimes.set(to, from.streamTimes[row]);
-    keys.set(to, from.keys[row]);
-    types.set(to, from.types[row]);
-    for (std::size_t field = 0; field < from.numbers.size(); ++field)
-        if (!from.numbers[field].cells().empty()) numbers[field].set(to, from.numbers[field][row]);
-    for (std::size_t field = 0; field < from.texts.size(); ++field)
-        texts[field].set(to, from.texts[field][row]);
-    packedValues.set(to, from.packedValues[row]);
 }
 
 void RecordColumns::setParsed(std::size_t row, const RecordView& record)

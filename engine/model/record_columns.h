@@ -61,8 +61,6 @@ public:
 
     // These copy views, not bytes.
     void append(const RecordView& record);
-    // REQUIRES: `from` has the same fields. The row gets the next offset.
-    void append(const RecordColumns& from, std::size_t row);
     // All but the offset and the raw bytes.
     void setParsed(std::size_t row, const RecordView& record);
 

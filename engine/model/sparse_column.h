@@ -19,6 +19,18 @@ public:
     // True when no row is stored, so that all have the default.
     bool empty() const { return values_.empty(); }
     std::size_t stored() const { return values_.size(); }
+    // Calls `loop` with a function from row to value. Where the first `rows` rows are all stored,
+    // or none is, that function needs no bounds check.
+    template <class Loop>
+    void withReader(std::size_t rows, Loop&& loop) const
+    {
+        if (values_.size() >= rows)
+            loop([values = values_.data()](std::size_t row) { return values[row]; });
+        else if (values_.empty())
+            loop([value = default_](std::size_t) { return value; });
+        else
+            loop([this](std::size_t row) { return (*this)[row]; });
+    }
 
     void set(std::size_t row, T value)
     {
@@ -30,10 +42,17 @@ public:
         }
     }
 
-    // Stores at least `rows` rows and returns the first, for loops that write many.
-    T* materialize(std::size_t rows)
+    // Stores at least `rows` rows and returns the first, for loops that write many. `rowsLater`:
+    // how many it will store in the end, if that is known.
+    T* materialize(std::size_t rows, std::size_t rowsLater = 0)
     {
-        if (values_.size() < rows) values_.resize(rows, default_);
+        values_.reserve(rowsLater);
+        if (values_.size() >= rows) return values_.data();
+        // Filling with zeros is several times as fast as filling with a given value.
+        if (default_ == T{})
+            values_.resize(rows);
+        else
+            values_.resize(rows, default_);
         return values_.data();
     }
 

@@ -6,6 +6,7 @@
 #include "engine/model/addresses.h"
 #include "engine/operator/keyed_state.h"
 #include "engine/wire/codec.h"
+#include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/senders.h"
 
@@ -154,7 +155,8 @@ void NodeDriver::onAnswer(const CheckpointAnswer& answer)
 
 void NodeDriver::applyNextFrame()
 {
-    Result<SharedFrame> frame = openFrame(inbox_.front());
+    Result<SharedFrame> frame =
+        (options_.sharesEdgeMemory ? openOwnFrame : openFrame)(inbox_.front());
     if (frame.ok()) {  // a frame that was damaged on its way is sent again by the edge
         if (options_.edgeAhead != nullptr) frame->header.dueAt.nanos -= *options_.edgeAhead;
         const auto it = shards_.find(frame->header.shard);

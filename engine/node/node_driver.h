@@ -31,6 +31,8 @@ struct NodeOptions {
     std::size_t piecesOfBytes = 256U << 10U;
     // Nanoseconds by which the edge's clock is ahead of this one; null: they are the same.
     const std::atomic<std::int64_t>* edgeAhead = nullptr;
+    // The edge runs in this process and passes frames by pointer, so no transport can damage them.
+    bool sharesEdgeMemory = false;
 };
 
 class NodeDriver {

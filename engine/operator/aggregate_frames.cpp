@@ -2,6 +2,9 @@
 #include "engine/operator/aggregate_operator.h"
 #include "engine/operator/keyed_frame.h"
 
+#include <algorithm>
+#include <array>
+
 namespace foreshard {
 namespace {
 
@@ -17,31 +20,44 @@ void changeRest(KeyedFrame& frame, std::size_t i, Change change)
     frame.grownBytes += std::ssize(state.rest());
 }
 
-void sumDecimals(KeyedFrame& frame, std::span<char* const> fixed, const NumberColumn& column,
-                 std::size_t countAt, const StoredSum& sum)
+// Some neighbouring records of a frame, whose states stay in the cache from one function to the
+// next. The loops take it by value: their stores could alias anything that they reach by pointer.
+struct Run {
+    static constexpr std::size_t kRowsMax = 128;
+
+    std::size_t first = 0;  // index into the frame's rows
+    const std::uint32_t* rows = nullptr;
+    std::span<char* const> fixed;
+};
+
+void sumDecimals(KeyedFrame& frame, const Run run, const NumberColumn& column,
+                 const std::size_t countAt, const StoredSum sum)
 {
     const std::int64_t unit = kPowersOfTen[kDecimalScaleMax - column.scale()];
-    for (std::size_t i = 0; i < fixed.size(); ++i) {
-        const std::int64_t digits = column.cells()[frame.rows[i]];
-        if (digits == NumberColumn::kNull) continue;
-        increment(fixed[i] + countAt);
-        const Billionths value = Billionths{digits} * unit;
-        if (sum.addInPlace(fixed[i], value)) continue;
-        changeRest(frame, i, [&](const KeyState& state) { sum.add(state, value); });
-    }
+    column.cells().withReader(frame.records.size(), [=, &frame](auto cellOf) {
+        const StoredSum own = sum;
+        for (std::size_t i = 0; i < run.fixed.size(); ++i) {
+            const std::int64_t digits = cellOf(run.rows[i]);
+            if (digits == NumberColumn::kNull) continue;
+            char* const fixed = run.fixed[i];
+            increment(fixed + countAt);
+            const Billionths value = Billionths{digits} * unit;
+            if (own.addInPlace(fixed, value)) [[likely]]
+                continue;
+            changeRest(frame, run.first + i,
+                       [sum, value](const KeyState& state) { sum.add(state, value); });
+        }
+    });
 }
 
-// An extreme is a NaN while there is none, and so is a missing value.
+// An extreme is a NaN while there is none, and so is a missing value. Extremes rarely change.
 template <class Keeps>
-void keepExtremes(std::span<char* const> fixed, std::span<const double> values, std::size_t at,
-                  Keeps keeps)
+void keepExtremes(const Run run, const double* values, std::size_t at, Keeps keeps)
 {
-    for (std::size_t i = 0; i < fixed.size(); ++i) {
-        const auto best = loadNumber<std::uint64_t>(fixed[i] + at);
-        const bool kept = keeps(std::bit_cast<double>(best), values[i]) | std::isnan(values[i]);
-        const std::uint64_t mask = 0 - std::uint64_t{kept};
-        storeNumber(fixed[i] + at,
-                    (best & mask) | (std::bit_cast<std::uint64_t>(values[i]) & ~mask));
+    for (std::size_t i = 0; i < run.fixed.size(); ++i) {
+        char* const best = run.fixed[i] + at;
+        if (!keeps(loadNumber<double>(best), values[i]) && !std::isnan(values[i]))
+            storeNumber(best, values[i]);
     }
 }
 
@@ -49,7 +65,11 @@ void keepExtremes(std::span<char* const> fixed, std::span<const double> values, 
 
 void AggregateOperator::applyFrame(KeyedFrame& frame, Emitter* out) const
 {
-    if (out == nullptr) return applyColumns(frame);
+    if (out == nullptr) {
+        for (std::size_t first = 0; first < frame.size(); first += Run::kRowsMax)
+            applyRun(frame, first);
+        return;
+    }
     // A sink gets the result after each record.
     std::vector<Cell> row;
     for (frame.current = 0; frame.current < frame.size(); ++frame.current) {
@@ -61,13 +81,15 @@ void AggregateOperator::applyFrame(KeyedFrame& frame, Emitter* out) const
     }
 }
 
-void AggregateOperator::applyColumns(KeyedFrame& frame) const
+void AggregateOperator::applyRun(KeyedFrame& frame, std::size_t first) const
 {
     const RecordColumns& records = frame.records;
-    std::vector<char*> fixed(frame.size());
-    for (std::size_t i = 0; i < frame.size(); ++i)
-        fixed[i] = frame.entries[i]->fixed();
-    std::vector<double> values;
+    const std::size_t size = std::min(Run::kRowsMax, frame.size() - first);
+    std::array<char*, Run::kRowsMax> fixed;
+    std::ranges::transform(frame.entries.subspan(first, size), fixed.begin(),
+                           [](KeyEntry* entry) { return entry->fixed(); });
+    const Run run{first, frame.rows.data() + first, {fixed.data(), size}};
+    std::array<double, Run::kRowsMax> values;
     std::size_t valuesOf = SIZE_MAX;  // the field
 
     for (const Part& part : parts_) {
@@ -80,21 +102,20 @@ void AggregateOperator::applyColumns(KeyedFrame& frame) const
         const NumberColumn* const column =
             field < records.numbers.size() ? &records.numbers[field] : nullptr;
         if (function == AggregateFunction::kCount) {
-            for (char* const words : fixed)
-                increment(words + part.at);
+            for (const std::size_t at = part.at; char* const words : run.fixed)
+                increment(words + at);
         } else if (sums && column != nullptr && records.decimals && !column->holdsDoubles()) {
-            sumDecimals(frame, fixed, *column, part.at, sumOf(part));
+            sumDecimals(frame, run, *column, part.at, sumOf(part));
         } else if (extreme && column != nullptr) {
-            values.resize(frame.size());
-            for (std::size_t i = 0; valuesOf != field && i < frame.size(); ++i)
-                values[i] = (*column)[frame.rows[i]];
-            valuesOf = field;
+            if (std::exchange(valuesOf, field) != field)
+                for (std::size_t i = 0; i < size; ++i)
+                    values[i] = (*column)[run.rows[i]];
             if (function == AggregateFunction::kMin)
-                keepExtremes(fixed, values, part.at, std::less_equal<>());
+                keepExtremes(run, values.data(), part.at, std::less_equal<>());
             else
-                keepExtremes(fixed, values, part.at, std::greater_equal<>());
+                keepExtremes(run, values.data(), part.at, std::greater_equal<>());
         } else {
-            for (std::size_t i = 0; i < frame.size(); ++i) {
+            for (std::size_t i = first; i < first + size; ++i) {
                 const ColumnRecord record(records, frame.rows[i]);
                 changeRest(frame, i, [&](const KeyState& state) { addTo(state, part, record); });
             }

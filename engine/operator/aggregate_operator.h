@@ -80,7 +80,7 @@ private:
             {part.at + (1 + 2 * index) * sizeof(double), part.section + index, sections_});
     }
 
-    void applyColumns(KeyedFrame& frame) const;
+    void applyRun(KeyedFrame& frame, std::size_t first) const;
     // Of stddev and quantile.
     void applyNumber(const KeyState& state, const Part& part, double number) const;
     void applyText(const KeyState& state, const Part& part, Offset offset, BytesView text) const;

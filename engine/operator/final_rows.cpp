@@ -85,6 +85,7 @@ void FinalRows::put(BytesView key, const RowMark& mark, const std::vector<Cell>&
     if (mark.kind == RowKind::kDropped) ++figures.dropped;
     if (mark.kind != RowKind::kFinal) return;
     ++figures.closed;
+    if (mark.keptUntilMs == kNoTime) return;
     Log& log = logs_[mark.member];
     const std::size_t before = log.newest.size();
     // As appendEntry(), with fewer appends.

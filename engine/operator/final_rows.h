@@ -32,6 +32,7 @@ public:
     // What follows can be taken back, until the next call of anything but put().
     void beginFrame();
     void takeBack();
+    // A row that is kept until kNoTime is only counted.
     void put(BytesView key, const RowMark& mark, const std::vector<Cell>& cells);
     // Rows leave by the chunk: readers look at keptUntilMs themselves.
     void expire(std::int64_t streamTimeMs);

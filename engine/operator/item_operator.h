@@ -46,7 +46,18 @@ protected:
     bool clearIfSpent(const KeyState& state) const;
     void putFinal(Emitter* out, std::int64_t streamTimeMs, const std::vector<Cell>& row) const
     {
-        out->put({RowKind::kFinal, plan_.keptUntil(streamTimeMs)}, row);
+        out->put(finalMark(streamTimeMs), row);
+    }
+    RowMark finalMark(std::int64_t streamTimeMs) const
+    {
+        return {RowKind::kFinal, plan_.keepMs == 0 ? kNoTime : plan_.keptUntil(streamTimeMs)};
+    }
+    // An empty row whose memory is reused: valid until this thread asks again.
+    static std::vector<Cell>& scratchRow()
+    {
+        thread_local std::vector<Cell> row;
+        row.clear();
+        return row;
     }
     virtual bool isItem(const ItemsView& items, std::size_t list, std::size_t i) const = 0;
 

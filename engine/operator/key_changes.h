@@ -14,23 +14,53 @@ public:
     void remember(Entry& entry, bool added);  // for takeBack()
     void markChanged(Entry& entry);           // for the next pack
     // Called before and after a change of the entry's state. The first returns the key's timer.
-    std::int64_t beginChange(const Entry& entry);
-    void endChange(Entry& entry, std::int64_t wakeBefore, std::optional<std::uint64_t> hash);
+    std::int64_t beginChange(const Entry& entry)
+    {
+        const KeyStateView state = entry.state();
+        all_.keyBytes_ -= state.rest.size();
+        measure(state, false);
+        return timed().wakeAt(state);
+    }
+    void endChange(Entry& entry, std::int64_t wakeBefore, std::optional<std::uint64_t> hash)
+    {
+        const KeyStateView state = entry.state();
+        all_.keyBytes_ += state.rest.size();
+        measure(state, true);
+        const std::int64_t wake = timed().wakeAt(state);
+        if (wake != wakeBefore && wake != kNeverMs)
+            all_.timers_.add(entry, wake, hash ? *hash : keyHash(entry.key()));
+    }
+    // Adds the key to the figures, or takes it off.
+    void measure(const KeyStateView& state, bool adds)
+    {
+        if (all_.open_.empty()) return;
+        if (all_.sole_ == nullptr) return all_.operator_.measure(state, adds, all_.open_);
+        const std::uint64_t open = all_.sole_->openIn(state);
+        const std::uint64_t bytes = all_.fixedBytes_ + state.rest.size();
+        all_.open_.front().open += adds ? open : -open;
+        all_.open_.front().bytes += adds ? bytes : -bytes;
+    }
+    // The changes so far cannot be taken back any more.
+    void settle();
+    void forgetIfSpent(Entry& entry);
 
     // Calls `change` with the entry's state, then updates timers and figures, also when it throws.
     template <class Change>
-    void changeState(Entry& entry, Change&& change)
+    void changeState(Entry& entry, Change&& change, std::optional<std::uint64_t> hash = {})
     {
         struct Keep {
             Changes& changes;
             Entry& entry;
             std::int64_t before;
-            ~Keep() noexcept(false) { changes.endChange(entry, before, std::nullopt); }
-        } const keep{*this, entry, beginChange(entry)};
+            std::optional<std::uint64_t> hash;
+            ~Keep() noexcept(false) { changes.endChange(entry, before, hash); }
+        } const keep{*this, entry, beginChange(entry), hash};
         change(KeyState(entry.fixed(), entry.rest));
     }
 
 private:
+    const KeyedOperator& timed() const { return all_.sole_ ? *all_.sole_ : all_.operator_; }
+
     KeyedState& all_;
 };
 

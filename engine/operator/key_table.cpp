@@ -13,13 +13,10 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kFirstBlockBytes = 512;  // most shards of many have few keys
-constexpr std::size_t kBlockBytesMax = 256U << 10U;
-// An entry begins at a multiple of 8, so its place in a block has so many bits; the others count
-// blocks, which is enough for 32 GB.
-constexpr unsigned kPlaceBits = 15;
-static_assert(kBlockBytesMax / 8 == 1U << kPlaceBits);
 constexpr std::size_t kFirstSlots = 8;
-constexpr std::size_t kCacheLine = 64;
+// So many erased entries of one size keep the memory of a short rest for the next key.
+constexpr std::size_t kSpareRestsMax = 4096;
+constexpr std::size_t kSpareRestBytesMax = 128;
 
 // At three quarters full, a search of linear probing ends within a cache line or two.
 constexpr bool tooMany(std::size_t keys, std::size_t slots) { return keys * 4 > slots * 3; }
@@ -33,21 +30,15 @@ KeyTable::KeyTable(BytesView initial) : initial_(initial)
 
 KeyTable::~KeyTable()
 {
+    for (const auto& [bytes, numbers] : erased_)
+        for (std::size_t i = 0; i < std::min(numbers.size(), kSpareRestsMax); ++i)
+            entryOf(numbers[i])->rest.reset();
     forEach([](KeyEntry& entry) { entry.~KeyEntry(); });
 }
-
-std::uint32_t KeyTable::tagOf(std::uint64_t hash) { return static_cast<std::uint32_t>(hash); }
 
 std::size_t KeyTable::bytesOf(std::size_t keyLength) const
 {
     return sizeof(KeyEntry) + (keyLength + 7) / 8 * 8 + initial_.size();
-}
-
-KeyEntry* KeyTable::entryOf(std::uint32_t number) const
-{
-    const Block& block = blocks_[number >> kPlaceBits];
-    const std::size_t at = std::size_t{number & ((1U << kPlaceBits) - 1)} * 8;
-    return reinterpret_cast<KeyEntry*>(block.bytes.get() + at);
 }
 
 void KeyTable::reserve(std::size_t keys)
@@ -142,50 +133,14 @@ std::uint32_t KeyTable::forget(const KeyEntry& entry)
 
 void KeyTable::erase(KeyEntry& entry)
 {
-    erased_[bytesOf(entry.keyLength)].push_back(forget(entry));
-    entry.rest.reset();
+    std::vector<std::uint32_t>& erased = erased_[bytesOf(entry.keyLength)];
+    erased.push_back(forget(entry));
+    if (entry.rest && entry.rest->capacity() <= kSpareRestBytesMax
+        && erased.size() <= kSpareRestsMax)
+        entry.rest->clear();
+    else
+        entry.rest.reset();
     entry.gone = 1;
-}
-
-void KeyTable::fetchPlace(std::uint64_t hash) const
-{
-    if (!slots_.empty()) __builtin_prefetch(&slots_[tagOf(hash) & (slots_.size() - 1)]);
-}
-
-void KeyTable::fetchEntry(std::uint64_t hash) const
-{
-    if (slots_.empty()) return;
-    const std::size_t mask = slots_.size() - 1;
-    const std::uint32_t tag = tagOf(hash);
-    std::size_t at = tag & mask;
-    while (slots_[at].entry != kFree && slots_[at].tag != tag)
-        at = (at + 1) & mask;
-    if (slots_[at].entry == kFree) return;
-    const auto* const entry = reinterpret_cast<const char*>(entryOf(slots_[at].entry));
-    __builtin_prefetch(entry, 1);
-    __builtin_prefetch(entry + kCacheLine, 1);
-}
-
-void KeyTable::findCandidates(std::span<const std::uint64_t> hashes,
-                              std::span<const std::uint32_t> rows,
-                              std::span<KeyEntry*> entries) const
-{
-    if (slots_.empty()) return std::fill(entries.begin(), entries.end(), nullptr);
-    const std::size_t mask = slots_.size() - 1;
-    const Slot* const slots = slots_.data();
-    for (const std::uint32_t row : rows)
-        __builtin_prefetch(&slots[tagOf(hashes[row]) & mask]);
-    for (std::size_t i = 0; i < rows.size(); ++i) {
-        const std::uint32_t tag = tagOf(hashes[rows[i]]);
-        std::size_t at = tag & mask;
-        while (slots[at].tag != tag && slots[at].entry != kFree)
-            at = (at + 1) & mask;
-        entries[i] = nullptr;
-        if (slots[at].entry == kFree) continue;
-        entries[i] = entryOf(slots[at].entry);
-        __builtin_prefetch(entries[i], 1);
-        __builtin_prefetch(reinterpret_cast<const char*>(entries[i]) + kCacheLine, 1);
-    }
 }
 
 KeyTable::Place KeyTable::end() const

@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -29,7 +28,7 @@ struct KeyEntry {
 
     BytesView key() const { return {reinterpret_cast<const char*>(this + 1), keyLength}; }
     // As key() == other, without a call for short keys.
-    bool hasKey(BytesView other) const
+    [[gnu::always_inline]] bool hasKey(BytesView other) const
     {
         const std::size_t length = other.size();
         if (length != keyLength) return false;
@@ -86,13 +85,27 @@ public:
 
     // Begin to fetch what find() will need: first the place in the index; and once that had time to
     // arrive, the entry.
-    void fetchPlace(std::uint64_t hash) const;
-    void fetchEntry(std::uint64_t hash) const;
-
-    // For each of `rows`, the first entry that may have the key of hashes[row], or null; it begins
-    // to fetch them.
-    void findCandidates(std::span<const std::uint64_t> hashes, std::span<const std::uint32_t> rows,
-                        std::span<KeyEntry*> entries) const;
+    // Always inlined: GCC drops calls to a function that only prefetches.
+    [[gnu::always_inline]] void fetchPlace(std::uint64_t hash) const
+    {
+        if (!slots_.empty()) __builtin_prefetch(&slots_[tagOf(hash) & (slots_.size() - 1)]);
+    }
+    // Returns the first entry that may have the key, or null.
+    [[gnu::always_inline]] KeyEntry* fetchEntry(std::uint64_t hash) const
+    {
+        constexpr std::size_t kCacheLine = 64;
+        if (slots_.empty()) return nullptr;
+        const std::size_t mask = slots_.size() - 1;
+        const std::uint32_t tag = tagOf(hash);
+        std::size_t at = tag & mask;
+        while (slots_[at].tag != tag && slots_[at].entry != kFree)
+            at = (at + 1) & mask;
+        if (slots_[at].entry == kFree) return nullptr;
+        KeyEntry* const entry = entryOf(slots_[at].entry);
+        __builtin_prefetch(entry, 1);
+        __builtin_prefetch(reinterpret_cast<const char*>(entry) + kCacheLine, 1);
+        return entry;
+    }
 
     // Behind the newest entry.
     Place end() const;
@@ -112,6 +125,10 @@ private:
         std::size_t size = 0;
         std::size_t used = 0;
     };
+    // An entry begins at a multiple of 8, so its place in a block has so many bits; the others
+    // count blocks, which is enough for 32 GB.
+    static constexpr unsigned kPlaceBits = 15;
+    static constexpr std::size_t kBlockBytesMax = std::size_t{8} << kPlaceBits;
     static constexpr std::uint32_t kFree = 0xFFFFFFFF;
     struct Slot {
         std::uint32_t tag = 0;        // tagOf() the key's hash
@@ -119,9 +136,13 @@ private:
     };
 
     // The low bits of a hash are the key's slot, which the keys of a shard have nearly in common.
-    static std::uint32_t tagOf(std::uint64_t hash);
+    static std::uint32_t tagOf(std::uint64_t hash) { return static_cast<std::uint32_t>(hash); }
     std::size_t bytesOf(std::size_t keyLength) const;
-    KeyEntry* entryOf(std::uint32_t number) const;
+    KeyEntry* entryOf(std::uint32_t number) const
+    {
+        const std::size_t at = std::size_t{number & ((1U << kPlaceBits) - 1)} * 8;
+        return reinterpret_cast<KeyEntry*>(blocks_[number >> kPlaceBits].bytes.get() + at);
+    }
     void resize(std::size_t slots);
     void put(Slot slot);
     std::uint32_t forget(const KeyEntry& entry);  // gives its number

@@ -125,6 +125,8 @@ public:
     // `open` and `bytes` of a key to the figures of each, or takes them off.
     virtual std::size_t members() const { return 0; }
     virtual void measure(const KeyStateView&, bool, std::span<OperatorFigures>) const {}
+    // The only member, where that goes by event time: its state, timer and count are the set's.
+    virtual const KeyedOperator* soleTimedMember() const { return nullptr; }
 
     // kCorrupt when no records lead to such a state: asked for everything that is restored.
     virtual Status check(const KeyStateView& state) const = 0;

@@ -71,9 +71,10 @@ KeyFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared)
 
 KeyedState::KeyedState(const KeyedOperator& keyed)
     : operator_(keyed),
+      sole_(keyed.soleTimedMember()),
       fixedBytes_(keyed.initial().size()),
       table_(keyed.initial()),
-      timers_(keyed),
+      timers_(sole_ != nullptr ? *sole_ : keyed),
       final_(keyed.members()),
       open_(keyed.members())
 {
@@ -87,14 +88,14 @@ KeyedState::Entry& KeyedState::add(BytesView key, std::uint64_t hash)
     // In the memory of a forgotten key it may be among the changed ones already.
     if (entry.changedIn != packNumber_) entry.changedIn = 0;
     keyBytes_ += key.size();
-    if (!open_.empty()) operator_.measure(entry.state(), true, open_);
+    Changes(*this).measure(entry.state(), true);
     return entry;
 }
 
 void KeyedState::erase(Entry& entry)
 {
     keyBytes_ -= entry.keyLength + entry.state().rest.size();
-    if (!open_.empty()) operator_.measure(entry.state(), false, open_);
+    Changes(*this).measure(entry.state(), false);
     table_.erase(entry);
 }
 
@@ -115,21 +116,30 @@ std::vector<OperatorFigures> KeyedState::figures() const
 
 void KeyedState::beginFrame()
 {
-    for (const Undo& undo : undo_) {
-        Entry& entry = *undo.entry;
-        entry.touched = 0;
-        if (open_.empty() || !operator_.isSpent(entry.state())) continue;
-        if (spent_ && entry.inPack) {
-            if (spent_->empty() || spent_->back().size() >= kPartBytes) spent_->emplace_back();
-            appendEntry(spent_->back(), entry.key(), operator_.initial(), {});
-        }
-        erase(entry);
-    }
-    undo_.clear();
-    undoBytes_.clear();
-    if (undoBytes_.capacity() > kUndoBytesKept) undoBytes_.shrink_to_fit();
-    final_.beginFrame();
+    Changes(*this).settle();
     rowBytes_ = 0;
+}
+
+void KeyedState::Changes::settle()
+{
+    for (const Undo& undo : all_.undo_) {
+        undo.entry->touched = 0;
+        forgetIfSpent(*undo.entry);
+    }
+    all_.undo_.clear();
+    all_.undoBytes_.clear();
+    if (all_.undoBytes_.capacity() > kUndoBytesKept) all_.undoBytes_.shrink_to_fit();
+    all_.final_.beginFrame();
+}
+
+void KeyedState::Changes::forgetIfSpent(Entry& entry)
+{
+    if (all_.open_.empty() || !timed().isSpent(entry.state())) return;
+    if (auto& spent = all_.spent_; spent && entry.inPack) {
+        if (spent->empty() || spent->back().size() >= kPartBytes) spent->emplace_back();
+        appendEntry(spent->back(), entry.key(), all_.operator_.initial(), {});
+    }
+    all_.erase(entry);
 }
 
 void KeyedState::Changes::touch(Entry& entry, bool added)
@@ -158,25 +168,6 @@ void KeyedState::Changes::markChanged(Entry& entry)
     entry.changedIn = all_.packNumber_ & kPackNumberMax;
 }
 
-std::int64_t KeyedState::Changes::beginChange(const Entry& entry)
-{
-    const KeyStateView state = entry.state();
-    all_.keyBytes_ -= state.rest.size();
-    if (!all_.open_.empty()) all_.operator_.measure(state, false, all_.open_);
-    return all_.operator_.wakeAt(state);
-}
-
-void KeyedState::Changes::endChange(Entry& entry, std::int64_t wakeBefore,
-                                    std::optional<std::uint64_t> hash)
-{
-    const KeyStateView state = entry.state();
-    all_.keyBytes_ += state.rest.size();
-    if (!all_.open_.empty()) all_.operator_.measure(state, true, all_.open_);
-    const std::int64_t wake = all_.operator_.wakeAt(state);
-    if (wake != wakeBefore && wake != kNeverMs)
-        all_.timers_.add(entry, wake, hash ? *hash : keyHash(entry.key()));
-}
-
 void KeyedState::apply(const RecordView& record, std::uint64_t hash, RowTaker* rows)
 {
     Entry* const found = table_.find(record.key, hash);
@@ -202,18 +193,24 @@ std::size_t KeyedState::passTime(std::int64_t timeMs, Offset offset, RowTaker* r
                                  std::size_t most)
 {
     constexpr std::size_t kManyRowBytes = 2U << 20U;
+    Changes changes(*this);
+    changes.settle();
     std::size_t called = 0;
     for (; called < most && rowBytes_ < kManyRowBytes; ++called) {
-        const TimerQueue::Timer* const timer = timers_.next();
-        if (timer == nullptr || timer->ms > timeMs) break;
-        Entry& entry = *timer->entry;
-        Changes(*this).touch(entry, false);
+        const TimerQueue::Timer* const next = timers_.next();
+        if (next == nullptr || next->ms > timeMs) break;
+        const TimerQueue::Timer timer = *next;
+        Entry& entry = *timer.entry;
+        if (entry.changedIn != packNumber_) changes.markChanged(entry);
         KeyEmitter out(*this, rows, offset, entry.key());
-        Changes(*this).changeState(entry, [&, ms = timer->ms](const KeyState& state) {
-            operator_.onTime(state, ms, out.orNull());
-        });
+        const auto call = [&](const KeyState& state) {
+            operator_.onTime(state, timer.ms, out.orNull());
+        };
+        changes.changeState(entry, call, timer.hash);
+        changes.forgetIfSpent(entry);
     }
     final_.expire(timeMs);
+    final_.beginFrame();
     return called;
 }
 

@@ -47,7 +47,8 @@ public:
     KeyedState(const KeyedState&) = delete;
     KeyedState& operator=(const KeyedState&) = delete;
 
-    // From here on everything applied can be taken back, until the next beginFrame(), pack or load.
+    // From here on everything applied can be taken back, until the next beginFrame(), passTime(),
+    // pack or load.
     void beginFrame();
     void takeBack();
     // `rows` may be null; `hash` is keyHash() of the record's key.
@@ -174,6 +175,7 @@ private:
     Status loadOne(const Packed& packed, char* fixed);
 
     const KeyedOperator& operator_;
+    const KeyedOperator* const sole_;  // see soleTimedMember(); saves a virtual call for each key
     const std::size_t fixedBytes_;
     KeyTable table_;
     std::vector<Entry*> changed_;

@@ -25,24 +25,37 @@ private:
 void KeyedState::WholeFrame::findEntries(const RecordColumns& records, FrameScratch& scratch)
 {
     scratch.rows.resize(records.size());
+    std::uint32_t* const rows = scratch.rows.data();
     std::size_t count = 0;
-    for (std::uint32_t row = 0; row < records.size(); ++row) {
-        scratch.rows[count] = row;
-        count += records.isData(row) ? 1U : 0U;
-    }
+    records.kinds.withReader(records.size(), [&, end = records.size()](auto kindOf) {
+        for (std::uint32_t row = 0; row < end; ++row) {
+            rows[count] = row;
+            count += kindOf(row) == RecordKind::kData ? 1U : 0U;
+        }
+    });
     scratch.rows.resize(count);
     scratch.entries.resize(count);
     if (count == 0) return;
     hashKeys(records.keys, records.size(), scratch.hashes);
-    all_.table_.findCandidates(scratch.hashes, scratch.rows, scratch.entries);
+    const std::uint64_t* const hashes = scratch.hashes.data();
+    KeyEntry** const entries = scratch.entries.data();
+    const KeyTable& table = all_.table_;
 
+    // A key's place is fetched 2 * kAhead rows before it is needed, and its entry kAhead rows.
+    constexpr std::size_t kAhead = 12;
+    for (std::size_t i = 0; i < std::min(count, 2 * kAhead); ++i)
+        table.fetchPlace(hashes[rows[i]]);
+    for (std::size_t i = 0; i < std::min(count, kAhead); ++i)
+        entries[i] = table.fetchEntry(hashes[rows[i]]);
     const bool undoes = !all_.open_.empty();
     for (std::size_t i = 0; i < count; ++i) {
-        const BytesView key = records.keys[scratch.rows[i]];
-        KeyEntry*& entry = scratch.entries[i];
+        if (i + 2 * kAhead < count) table.fetchPlace(hashes[rows[i + 2 * kAhead]]);
+        if (i + kAhead < count) entries[i + kAhead] = table.fetchEntry(hashes[rows[i + kAhead]]);
+        const BytesView key = records.keys[rows[i]];
+        KeyEntry*& entry = entries[i];
         bool added = false;
         if (entry == nullptr || !entry->hasKey(key)) {
-            const std::uint64_t hash = scratch.hashes[scratch.rows[i]];
+            const std::uint64_t hash = hashes[rows[i]];
             entry = all_.table_.find(key, hash);
             added = entry == nullptr;
             if (added) entry = &all_.add(key, hash);
@@ -52,7 +65,7 @@ void KeyedState::WholeFrame::findEntries(const RecordColumns& records, FrameScra
         } else if (!entry->touched) {
             entry->touched = 1;
             __builtin_prefetch(entry->rest.get());
-            scratch.touched.push_back({entry, scratch.hashes[scratch.rows[i]], added});
+            scratch.touched.push_back({entry, hashes[rows[i]], added});
         }
     }
 }

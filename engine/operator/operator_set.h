@@ -33,6 +33,10 @@ public:
     std::size_t members() const override { return members_.size(); }
     void measure(const KeyStateView& state, bool adds,
                  std::span<OperatorFigures> figures) const override;
+    const KeyedOperator* soleTimedMember() const override
+    {
+        return timed_ && members_.size() == 1 ? &member(0) : nullptr;
+    }
     Status check(const KeyStateView& state) const override;
 
 private:

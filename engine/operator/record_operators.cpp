@@ -36,8 +36,7 @@ protected:
     template <class Record>
     Bytes packSelected(const Record& record, std::size_t source) const
     {
-        std::vector<Cell> cells;
-        cells.reserve(plan_.selected.size());
+        std::vector<Cell>& cells = scratchRow();
         select(record, source, cells);
         Bytes packed;
         packCells(packed, cells);
@@ -94,11 +93,10 @@ public:
         own.setBytes(at, packSelected(record, side));
         bringForward(state, kWake, time + stay());
         SortedItems others(layout_, state, 1 - side);
-        std::vector<Cell> row;
         for (std::size_t i = others.from(time - plan_.spanMs);
              i < others.size() && others.order(i) <= time + plan_.spanMs; ++i) {
             *own.bodyToWrite(at) = *others.bodyToWrite(i) = 1;
-            row.clear();
+            std::vector<Cell>& row = scratchRow();
             if (side == 0) append(own, at, row);
             append(others, i, row);
             if (side == 1) append(own, at, row);
@@ -114,7 +112,7 @@ public:
              left.erase(0, 1)) {
             if (*left.body(0) != 0) continue;
             if (std::exchange(put, true)) return;
-            std::vector<Cell> row;
+            std::vector<Cell>& row = scratchRow();
             append(left, 0, row);
             row.resize(columns_.size());
             putFinal(out, ms, row);
@@ -125,7 +123,6 @@ public:
 private:
     void append(const ItemsView& items, std::size_t i, std::vector<Cell>& row) const
     {
-        row.reserve(columns_.size());
         row.emplace_back(EventTime{items.order(i)});
         unpackCells(items.bytes(i), row);
     }
@@ -150,7 +147,8 @@ public:
             return out->put({RowKind::kDropped}, {});
         passed.insert(i, time);
         bringForward(state, kWake, time + stay());
-        std::vector<Cell> row = {EventTime{time}};
+        std::vector<Cell>& row = scratchRow();
+        row.emplace_back(EventTime{time});
         select(record, 0, row);
         putFinal(out, record.streamTimeMs(), row);
     }

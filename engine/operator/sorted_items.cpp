@@ -1,7 +1,9 @@
 #include "engine/operator/sorted_items.h"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
+#include <memory>
 
 namespace foreshard {
 namespace {
@@ -56,6 +58,7 @@ void SortedItems::insert(std::size_t i, std::int64_t order)
 {
     const std::size_t count = size();
     const std::size_t used = count * stride_;
+    const std::size_t unused = word(kUnused);
     if (count == word(kRoom)) {
         const std::size_t from = word(kAt);
         const std::size_t to = from + used == rest_.size() ? from : rest_.size();
@@ -73,7 +76,7 @@ void SortedItems::insert(std::size_t i, std::int64_t order)
     std::memset(at, 0, stride_);
     storeNumber(at, order);
     set(kCount, count + 1);
-    closeGaps();
+    if (word(kUnused) != unused) closeGaps();
 }
 
 void SortedItems::setBytes(std::size_t i, BytesView now)
@@ -86,7 +89,8 @@ void SortedItems::setBytes(std::size_t i, BytesView now)
     set(kUnused, word(kUnused) + before.size());
     placeBytes(const_cast<char*>(item(i)), rest_.size(), now.size());
     std::copy(now.begin(), now.end(), state_.resizeRest(rest_.size() + now.size()) + rest_.size());
-    closeGaps();
+    rest_ = state_.rest();
+    if (!before.empty()) closeGaps();
 }
 
 void SortedItems::erase(std::size_t first, std::size_t count)
@@ -124,22 +128,33 @@ void SortedItems::closeGaps()
         rest_ = {state_.resizeRest(0), 0};
         return;
     }
-    Bytes tight;
-    tight.reserve(rest_.size() - std::min(unused, rest_.size()));
+    // Most states are short enough to need no allocation.
+    std::array<char, 1024> few;
+    std::size_t bytes = 0;
+    for (std::size_t list = 0; list < layout_.lists; ++list) {
+        const SortedItems items(layout_, state_, list);
+        bytes += items.tightRoom() * stride_;
+        for (std::size_t i = 0; i < items.size(); ++i)
+            bytes += items.bytes(i).size();
+    }
+    const auto many = bytes > few.size() ? std::make_unique_for_overwrite<char[]>(bytes) : nullptr;
+    char* const tight = many ? many.get() : few.data();
+    char* to = tight;
     for (std::size_t list = 0; list < layout_.lists; ++list) {
         SortedItems items(layout_, state_, list);
-        const std::size_t at = tight.size();
-        const std::size_t room = std::min(items.word(kRoom), items.size() + items.size() / 2);
-        tight.append(items.item(0), room * stride_);
+        char* const at = to;
+        const std::size_t room = items.tightRoom();
+        to = std::copy_n(items.item(0), room * stride_, to);
         for (std::size_t i = 0; i < items.size(); ++i) {
-            placeBytes(tight.data() + at + i * stride_, tight.size(), items.bytes(i).size());
-            tight += items.bytes(i);
+            const BytesView own = items.bytes(i);
+            placeBytes(at + i * stride_, static_cast<std::size_t>(to - tight), own.size());
+            to = std::copy(own.begin(), own.end(), to);
         }
-        items.set(kAt, at);
+        items.set(kAt, static_cast<std::size_t>(at - tight));
         items.set(kRoom, room);
         items.set(kUnused, 0);
     }
-    std::copy(tight.begin(), tight.end(), state_.resizeRest(tight.size()));
+    std::copy_n(tight, bytes, state_.resizeRest(bytes));
     rest_ = state_.rest();
 }
 

@@ -85,6 +85,7 @@ public:
 
 private:
     void set(Word which, std::size_t value);
+    std::size_t tightRoom() const { return std::min(word(kRoom), size() + size() / 2); }
     void closeGaps();
 
     const ItemLayout& layout_;

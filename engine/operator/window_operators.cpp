@@ -62,12 +62,12 @@ protected:
         bringForward(state, kEarly, floorTo(record.streamTimeMs(), plan_.earlyMs) + plan_.earlyMs);
         bringForward(state, kWake, timeOf(state.view(), kEarly));
     }
-    std::vector<Cell> rowOf(std::int64_t start, std::int64_t end,
-                            const KeyStateView& aggregates) const
+    const std::vector<Cell>& rowOf(std::int64_t start, std::int64_t end,
+                                   const KeyStateView& aggregates) const
     {
-        std::vector<Cell> row;
-        row.reserve(columns_.size());
-        row = {EventTime{start}, EventTime{end}};
+        std::vector<Cell>& row = scratchRow();
+        row.emplace_back(EventTime{start});
+        row.emplace_back(EventTime{end});
         inner_.appendResult(aggregates, row);
         return row;
     }
@@ -129,7 +129,7 @@ public:
         SortedItems panes(layout_, state);
         std::int64_t start = timeOf(state.view(), kNextStart);
         while (panes.size() > 0 && closesAt(start) <= ms) {
-            putWindow(panes, start, {RowKind::kFinal, plan_.keptUntil(ms)}, *out);
+            putWindow(panes, start, finalMark(ms), *out);
             panes.erase(0, panes.from(start + plan_.everyMs));
             start = behind(panes, start);
         }
@@ -162,7 +162,8 @@ private:
         const std::size_t first = panes.from(start);
         const std::size_t last = panes.from(end);
         if (last == first + 1) return out.put(mark, rowOf(start, end, aggregatesOf(panes, first)));
-        Bytes fixed(inner_.initial());
+        thread_local Bytes fixed;
+        fixed = inner_.initial();
         std::unique_ptr<Bytes> rest;
         const KeyState sum(fixed.data(), rest);
         for (std::size_t i = first; i < last; ++i)
@@ -226,7 +227,7 @@ public:
 
 private:
     std::int64_t closesAt(std::int64_t end) const { return end + plan_.latenessMs + 1; }
-    std::vector<Cell> rowAt(const ItemsView& sessions, std::size_t i) const
+    const std::vector<Cell>& rowAt(const ItemsView& sessions, std::size_t i) const
     {
         return rowOf(sessions.order(i), endOf(sessions, i), aggregatesOf(sessions, i));
     }

@@ -34,12 +34,12 @@ ColumnShaper::ColumnShaper(ColumnPlan plan)
 {
 }
 
-void ColumnShaper::shape(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out)
+void ColumnShaper::shape(const RowRun& run, ParsedBatch& out)
 {
-    const Target target{block.text, paths, block.firstRecord, out};
+    const Target target{run.block.text, run.paths, run.firstRecord(), out};
     if (plan_.forms.hasNullWords()) applyNullWords(target);
     computeLets(true, target);
-    if (plan_.where) plan_.where->expression.filter(fieldsOf(*plan_.where), paths);
+    if (plan_.where) plan_.where->expression.filter(fieldsOf(*plan_.where), run.paths);
     computeLets(false, target);
 
     if (plan_.key.size() == 1)
@@ -85,7 +85,7 @@ void ColumnShaper::computeLets(bool forWhere, const Target& target)
 void ColumnShaper::readKeys(const Target& target)
 {
     const BytesView* const from = columns_[plan_.key.front()].data();
-    BytesView* const to = target.out.records.keys.materialize(target.end()) + target.first;
+    BytesView* const to = target.cellsOf(target.out.records.keys);
     const std::size_t bytesMax = kTextBytesMax / (plan_.texts.size() + 1);
     const bool computed = plan_.key.front() < plan_.lets.size();
     const bool mayBeNull = plan_.nullKeyIsEmpty;
@@ -97,7 +97,7 @@ void ColumnShaper::readKeys(const Target& target)
 
 void ColumnShaper::joinKeys(const Target& target)
 {
-    BytesView* const to = target.out.records.keys.materialize(target.end()) + target.first;
+    BytesView* const to = target.cellsOf(target.out.records.keys);
     Bytes key;
     forFastRows(target.paths, [&](std::size_t row) {
         key.clear();
@@ -120,9 +120,8 @@ void ColumnShaper::readTimes(const Target& target)
     }
     RecordColumns& records = target.out.records;
     const BytesView* const from = columns_[plan_.time].data();
-    std::int64_t* const to = records.eventTimes.materialize(target.end()) + target.first;
-    std::int64_t* const streamTimes =
-        plan_.timed ? records.streamTimes.materialize(target.end()) + target.first : nullptr;
+    std::int64_t* const to = target.cellsOf(records.eventTimes);
+    std::int64_t* const streamTimes = plan_.timed ? target.cellsOf(records.streamTimes) : nullptr;
     const bool usualForms = plan_.forms.hasPlainTimes();
     forFastRows(target.paths, [=, &forms = plan_.forms](std::size_t row) {
         std::int64_t ms = 0;
@@ -141,25 +140,29 @@ void ColumnShaper::readTimes(const Target& target)
 void ColumnShaper::readNumbers(std::size_t field, const Target& target)
 {
     NumberColumn& to = target.out.records.numbers[field];
-    to.materialize(target.end());
+    std::int64_t* const cells = target.cellsOf(to);
     const std::size_t place = plan_.numbers[field];
     const BytesView* const from = place == ColumnPlan::kAbsent ? nullptr : columns_[place].data();
     const bool required = field == 0 && plan_.required;
     const BytesView block = target.text;
     const std::size_t first = target.first;
-    const std::size_t last = target.paths.size() - 1;
-    forFastRows(target.paths, [=, &to](std::size_t row) {
-        constexpr std::size_t kRowsAhead = 16;
+    unsigned scale = to.scale();
+    forFastRows(target.paths, [=, &to, &scale](std::size_t row) {
         const BytesView text = from == nullptr ? kNullText : from[row];
-        if (from != nullptr) __builtin_prefetch(from[std::min(row + kRowsAhead, last)].data());
-        if (Decimal decimal; readShortDecimal(text, mayLoadWord(text, block), decimal)) {
-            to.set(first + row, decimal);
+        Decimal decimal;
+        const bool isShort = readShortDecimal(text, mayLoadWord(text, block), decimal);
+        if (isShort && decimal.scale == scale) [[likely]] {
+            cells[row] = decimal.digits;
             return true;
         }
         double value = std::numeric_limits<double>::quiet_NaN();
-        if (trimmed(text).empty() ? required : readValue(text, value) != RejectReason::kNone)
+        if (isShort)
+            to.set(first + row, decimal);
+        else if (trimmed(text).empty() ? !required : readValue(text, value) == RejectReason::kNone)
+            to.set(first + row, value);
+        else
             return false;
-        to.set(first + row, value);
+        scale = to.scale();
         return true;
     });
 }
@@ -169,7 +172,7 @@ void ColumnShaper::readTexts(std::size_t place, std::size_t bytesMax, SparseColu
 {
     if (place == ColumnPlan::kAbsent) return;
     const BytesView* const from = columns_[place].data();
-    BytesView* const texts = to.materialize(target.end()) + target.first;
+    BytesView* const texts = target.cellsOf(to);
     forFastRows(target.paths, [=](std::size_t row) {
         texts[row] = from[row].empty() ? kNullText : from[row];
         return from[row].size() <= bytesMax;

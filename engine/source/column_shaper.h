@@ -46,9 +46,9 @@ public:
     const std::vector<std::string>& inputNames() const { return plan_.inputs; }
     std::span<TextColumn> inputs() { return std::span(columns_).subspan(plan_.lets.size()); }
 
-    // Fills the block's records in `out` for the rows that stay kFast. REQUIRES: inputs() hold
+    // Fills the run's records in `out` for the rows that stay kFast. REQUIRES: inputs() hold
     // valid UTF-8 for these rows, which lives as long as `out`.
-    void shape(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out);
+    void shape(const RowRun& run, ParsedBatch& out);
 
 private:
     // The rows that one call works on.
@@ -58,7 +58,12 @@ private:
         std::size_t first = 0;  // record of the first row
         ParsedBatch& out;
 
-        std::size_t end() const { return first + paths.size(); }
+        // The cell of the first row. The column stores all rows up to the last one.
+        template <class Column>
+        auto* cellsOf(Column& column) const
+        {
+            return column.materialize(first + paths.size(), out.records.size()) + first;
+        }
     };
 
     std::vector<const TextColumn*> fieldsOf(const ColumnPlan::Step& step) const;

@@ -7,63 +7,79 @@
 namespace foreshard {
 namespace {
 
-void markIrregularRows(const RowBlock& block, std::size_t fields, std::span<RowPath> paths)
+void markIrregularRows(const RowRun& run, std::size_t fields)
 {
-    for (const RowBlock::SlowCut& slow : block.slowCuts)
-        paths[slow.row] = RowPath::kSlow;
-    const std::uint32_t* const rowEnds = block.rows.rowEnds.data();
-    for (std::size_t row = 0, before = 0; row < paths.size(); before = rowEnds[row++])
+    const RowBlock& block = run.block;
+    const std::span<RowPath> paths = run.paths;
+    auto slow = std::ranges::lower_bound(block.slowCuts, run.first, {}, &RowBlock::SlowCut::row);
+    for (; slow != block.slowCuts.end() && slow->row < run.first + paths.size(); ++slow)
+        paths[slow->row - run.first] = RowPath::kSlow;
+    const std::uint32_t* const rowEnds = block.rows.rowEnds.data() + run.first;
+    std::uint32_t before = run.first == 0 ? 0 : rowEnds[-1];
+    for (std::size_t row = 0; row < paths.size(); before = rowEnds[row++])
         if (rowEnds[row] - before != fields) paths[row] = RowPath::kSlow;
 
     // Only a row with one field can be blank.
     if (fields > 1 && block.rows.plainAscii) return;
     for (std::size_t row = 0; row < paths.size(); ++row) {
-        const BytesView text = block.text.substr(block.rows.endOf(row));
+        const BytesView text = block.text.substr(block.rows.endOf(run.first + row));
         const bool mayBeBlank = fields == 1 && static_cast<unsigned char>(text.front()) <= ' ';
         if (mayBeBlank || text.starts_with(kByteOrderMark)) paths[row] = RowPath::kSlow;
     }
 }
 
-void readColumn(const RowBlock& block, const CsvLayout& layout, std::size_t field,
-                std::span<RowPath> paths, BytesView* to, ByteArena& arena)
+// A field that is empty, or begins with a quote, a blank or a control character. False: the row
+// parser must read its row.
+bool readUnusualField(BytesView& field, const CsvSyntax& syntax, ByteArena& arena)
 {
-    const char* const text = block.text.data();
-    const std::uint32_t* const borders = block.rows.borders.data();
-    const std::uint32_t* const rowEnds = block.rows.rowEnds.data();
+    if (field.empty()) {
+        field = kNullText;
+        return true;
+    }
+    if (field.front() != syntax.quote()) return !trimmed(field).empty();
+    const BytesView inside(field.data() + 1, field.size() - 2);
+    const bool doubled = std::find(inside.begin(), inside.end(), field.front()) != inside.end();
+    field = doubled ? syntax.text({inside, true}, arena) : inside;
+    return true;
+}
+
+template <bool kLastField>
+void readColumn(const RowRun& run, const CsvLayout& layout, std::size_t field, BytesView* to,
+                ByteArena& arena)
+{
+    constexpr std::size_t kBytesAhead = 2048;
+    const char* const text = run.block.text.data();
+    const std::uint32_t* const borders = run.block.rows.borders.data();
+    const std::uint32_t* const rowEnds = run.block.rows.rowEnds.data() + run.first;
     const std::size_t fromEnd = layout.fields - field;
-    const std::optional<char> quote = layout.syntax.quote();
-    for (std::size_t row = 0; row < paths.size(); ++row) {
-        constexpr std::size_t kRowsAhead = 16;
-        if (row + kRowsAhead < paths.size() && rowEnds[row + kRowsAhead] > fromEnd)
-            __builtin_prefetch(text + borders[rowEnds[row + kRowsAhead] - fromEnd - 1] + 1);
+    const char quote = layout.syntax.quote().value_or(' ');
+    RowPath* const paths = run.paths.data();
+    for (std::size_t row = 0, rows = run.paths.size(); row < rows; ++row) {
         if (paths[row] != RowPath::kFast) continue;
         const std::size_t border = rowEnds[row] - fromEnd;
         const char* const begin = text + (border == 0 ? 0 : borders[border - 1] + 1);
         const char* end = text + borders[border];
-        if (fromEnd == 1 && end != begin && end[-1] == '\r') --end;
-        if (end == begin) {
-            to[row] = kNullText;
-        } else if (*begin == quote) {
-            const BytesView inside(begin + 1, end - 1);
-            const bool doubled = std::find(inside.begin(), inside.end(), *begin) != inside.end();
-            to[row] = doubled ? layout.syntax.text({inside, true}, arena) : inside;
-        } else {
-            to[row] = BytesView(begin, end);
-            const bool blank = (*begin == ' ' || *begin == '\t') && trimmed(to[row]).empty();
-            if (blank) paths[row] = RowPath::kSlow;
-        }
+        __builtin_prefetch(begin + kBytesAhead);
+        if (kLastField && end != begin && end[-1] == '\r') --end;
+        to[row] = BytesView(begin, static_cast<std::size_t>(end - begin));
+        const bool usual = end != begin && *begin != quote && *begin > ' ';
+        if (!usual && !readUnusualField(to[row], layout.syntax, arena)) paths[row] = RowPath::kSlow;
     }
 }
 
 }  // namespace
 
-void readCsvColumns(const RowBlock& block, const CsvLayout& layout, std::span<RowPath> paths,
-                    std::span<TextColumn> columns, ByteArena& arena)
+void readCsvColumns(const RowRun& run, const CsvLayout& layout, std::span<TextColumn> columns,
+                    ByteArena& arena)
 {
-    markIrregularRows(block, layout.fields, paths);
+    markIrregularRows(run, layout.fields);
     for (std::size_t i = 0; i < columns.size(); ++i) {
-        columns[i].resize(paths.size());
-        readColumn(block, layout, layout.wanted[i], paths, columns[i].data(), arena);
+        const std::size_t field = layout.wanted[i];
+        columns[i].resize(run.paths.size());
+        if (field + 1 == layout.fields)
+            readColumn<true>(run, layout, field, columns[i].data(), arena);
+        else
+            readColumn<false>(run, layout, field, columns[i].data(), arena);
     }
 }
 

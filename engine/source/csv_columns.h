@@ -16,7 +16,7 @@ struct CsvLayout {
 
 // An unquoted empty field is NULL. A row becomes kSlow when the row parser has cut it, has another
 // number of fields, begins with a byte order mark, or has only blanks in a wanted field.
-void readCsvColumns(const RowBlock& block, const CsvLayout& layout, std::span<RowPath> paths,
-                    std::span<TextColumn> columns, ByteArena& arena);
+void readCsvColumns(const RowRun& run, const CsvLayout& layout, std::span<TextColumn> columns,
+                    ByteArena& arena);
 
 }  // namespace foreshard

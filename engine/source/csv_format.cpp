@@ -58,7 +58,8 @@ public:
     FieldCounts fields() const override { return values_.fields(); }
     std::optional<RowSyntax> rowSyntax() const override;
     bool mayBeHeader(BytesView row) const override;
-    void parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out) override;
+    std::size_t headerBytesMax() const override { return header_.size() + 2; }
+    void parseColumns(const RowRun& run, ParsedBatch& out) override;
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<CsvFormat>(*this);
@@ -311,12 +312,12 @@ bool CsvFormat::mayBeHeader(BytesView row) const
     });
 }
 
-void CsvFormat::parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out)
+void CsvFormat::parseColumns(const RowRun& run, ParsedBatch& out)
 {
     // Comments may come before the header, which names the columns.
-    if (!shaper_ || columns_ == 0) return RecordFormat::parseColumns(block, paths, out);
-    readCsvColumns(block, {syntax_, columns_, inputColumns_}, paths, shaper_->inputs(), out.arena);
-    shaper_->shape(block, paths, out);
+    if (!shaper_ || columns_ == 0) return RecordFormat::parseColumns(run, out);
+    readCsvColumns(run, {syntax_, columns_, inputColumns_}, shaper_->inputs(), out.arena);
+    shaper_->shape(run, out);
 }
 
 RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& out)

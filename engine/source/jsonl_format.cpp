@@ -118,7 +118,7 @@ public:
     {
         return items_ ? std::nullopt : std::optional(RowSyntax{});
     }
-    void parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out) override;
+    void parseColumns(const RowRun& run, ParsedBatch& out) override;
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<JsonlFormat>(*this);
@@ -208,15 +208,15 @@ void JsonlFormat::noteColumns(std::span<const RowPath> paths)
     if (std::ranges::find(paths, RowPath::kFast) != paths.end()) seen_->anyRecord = true;
 }
 
-void JsonlFormat::parseColumns(const RowBlock& block, std::span<RowPath> paths, ParsedBatch& out)
+void JsonlFormat::parseColumns(const RowRun& run, ParsedBatch& out)
 {
-    if (!shaper_) return RecordFormat::parseColumns(block, paths, out);
-    const auto rows = std::span(out.records.raw).subspan(block.firstRecord, paths.size());
-    columns_.read(rows, 0, paths, shaper_->inputs(), out.arena);
+    if (!shaper_) return RecordFormat::parseColumns(run, out);
+    const auto rows = std::span(out.records.raw).subspan(run.firstRecord(), run.paths.size());
+    columns_.read(rows, 0, run.paths, shaper_->inputs(), out.arena);
     // As in parse(): with a RowShaper every readable row counts, else only accepted rows do.
-    if (values_.shapes()) noteColumns(paths);
-    shaper_->shape(block, paths, out);
-    if (!values_.shapes()) noteColumns(paths);
+    if (values_.shapes()) noteColumns(run.paths);
+    shaper_->shape(run, out);
+    if (!values_.shapes()) noteColumns(run.paths);
 }
 
 std::string JsonlFormat::absentField() const

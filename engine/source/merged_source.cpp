@@ -1,6 +1,8 @@
 #include "engine/source/merged_source.h"
 
+#include "engine/model/record_gather.h"
 #include "engine/source/pacer.h"
+#include "engine/source/read_ahead.h"
 #include "engine/source/row_reader.h"
 #include "engine/source/source_uri.h"
 #include "engine/wire/little_endian.h"
@@ -16,8 +18,10 @@ struct Feed {
     std::unique_ptr<Source> source;
     SourcePosition position;  // behind what was taken; `latestMs` is its own
     // Shared with the merged batches, whose records point into it.
-    std::shared_ptr<Source::Batch> batch = std::make_shared<Source::Batch>();
-    std::size_t next = 0;  // in it
+    ReadAhead::Batch batch = std::make_shared<Source::Batch>();
+    ReadAhead ahead;
+    std::size_t next = 0;      // in `batch`
+    std::uint32_t picked = 0;  // its number in the merge under way
     BytesView unhashed;    // taken, and not yet in the fingerprint
     SourcePart part;
 
@@ -55,10 +59,40 @@ struct Feed {
     }
 };
 
+// What one merged batch is made of.
+struct Merge {
+    void add(Feed& feed, std::size_t source)
+    {
+        feed.picked = static_cast<std::uint32_t>(batches.size());
+        batches.push_back(&feed.records());
+        sources.push_back(static_cast<std::uint8_t>(source));
+    }
+    void fill(RecordColumns& records) const
+    {
+        gatherFields(batches, picks, records);
+        std::ranges::transform(picks, records.sources.materialize(picks.size()),
+                               [this](PickedRow pick) { return sources[pick.batch]; });
+        if (heldBackAtMs == kNeverMs) return;
+        for (std::int64_t& ms :
+             std::span(records.streamTimes.materialize(0), records.streamTimes.stored()))
+            ms = std::min(ms, heldBackAtMs);
+    }
+
+    std::vector<const RecordColumns*> batches;
+    std::vector<std::uint8_t> sources;  // of each of them
+    std::vector<PickedRow> picks;
+    std::int64_t heldBackAtMs = kNeverMs;
+};
+
 class MergedSource final : public Source {
 public:
-    MergedSource(std::vector<Feed> feeds, SourcePosition position, double rate, bool waits)
-        : feeds_(std::move(feeds)), position_(std::move(position)), pacer_(rate), waits_(waits)
+    MergedSource(std::vector<Feed> feeds, SourcePosition position, double rate, bool waits,
+                 std::size_t deferBytesMin)
+        : feeds_(std::move(feeds)),
+          position_(std::move(position)),
+          pacer_(rate),
+          waits_(waits),
+          deferBytesMin_(deferBytesMin)
     {
     }
 
@@ -75,47 +109,66 @@ public:
     bool continues() const override { return false; }
 
 private:
-    void take(Feed& feed, std::int64_t heldBackAtMs, ParsedBatch& out);
+    Status refill(Feed& feed, std::size_t bytesMax, Instant now, ParsedBatch& out);
+    void borrow(Feed& feed, Merge& merge, ParsedBatch& out);
+    void take(Feed& feed, Merge& merge, ParsedBatch& out);
 
     std::vector<Feed> feeds_;
     SourcePosition position_;
     Pacer pacer_;
     bool waits_;  // for a file that has nothing for now
+    std::size_t deferBytesMin_;
 };
+
+Status MergedSource::refill(Feed& feed, std::size_t bytesMax, Instant now, ParsedBatch& out)
+{
+    feed.hashNow();
+    FS_TRY(feed.batch, feed.ahead.next([&] { return feed.source->read(bytesMax, now); }, out));
+    feed.next = 0;
+    if (feed.batch->sight) feed.part = feed.batch->sight->parts.front();
+    out.invalidUtf8 += feed.batch->parsed.invalidUtf8;
+    out.slowRows += feed.batch->parsed.slowRows;
+    return {};
+}
+
+void MergedSource::borrow(Feed& feed, Merge& merge, ParsedBatch& out)
+{
+    out.borrowed.push_back(feed.batch);
+    merge.add(feed, static_cast<std::size_t>(&feed - feeds_.data()));
+    if (out.absentField.empty()) out.absentField = feed.batch->parsed.absentField;
+}
 
 Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
 {
     Batch batch;
     std::size_t recordsMax = pacer_.allowed(now);
     batch.due = pacer_.due(now);
-    std::int64_t heldBackAtMs = kNeverMs;
+    Merge merge;
     for (Feed& feed : feeds_) {
-        if (feed.silent()) {
-            FS_TRY(Batch read, feed.source->read(bytesMax, now));
-            if (read.sight) feed.part = read.sight->parts.front();
-            batch.parsed.invalidUtf8 += read.parsed.invalidUtf8;
-            batch.parsed.slowRows += read.parsed.slowRows;
-            feed.batch = std::make_shared<Batch>(std::move(read));
-            feed.next = 0;
-        }
-        batch.parsed.borrowed.push_back(feed.batch);
-        const RecordColumns& records = feed.records();
-        RecordColumns& merged = batch.parsed.records;
-        merged.setFields({std::max(merged.numbers.size(), records.numbers.size()),
-                          std::max(merged.texts.size(), records.texts.size())});
-        if (batch.parsed.absentField.empty())
-            batch.parsed.absentField = feed.batch->parsed.absentField;
-        if (feed.silent()) heldBackAtMs = std::min(heldBackAtMs, feed.position.latestMs);
-        if (feed.silent() && waits_) recordsMax = 0;
+        const bool ready = !feed.silent() || feed.ahead.makeReady();
+        if (ready && feed.silent()) FS_TRY_STATUS(refill(feed, bytesMax, now, batch.parsed));
+        borrow(feed, merge, batch.parsed);
+        if (!feed.silent()) continue;
+        merge.heldBackAtMs = std::min(merge.heldBackAtMs, feed.position.latestMs);
+        if (waits_ || !ready) recordsMax = 0;
     }
     const auto earlier = [](const Feed& a, const Feed& b) { return a.turn() < b.turn(); };
-    const std::uint64_t end = position_.byte + bytesMax;
+    const std::uint64_t begin = position_.byte;
     batch.parsed.records.renumber(position_.nextOffset);
-    while (batch.parsed.records.size() < recordsMax && position_.byte < end) {
+    while (merge.picks.size() < recordsMax && position_.byte - begin < bytesMax) {
         Feed& feed = *std::min_element(feeds_.begin(), feeds_.end(), earlier);
         if (!feed.hasRecord()) break;
-        take(feed, heldBackAtMs, batch.parsed);
-        if (feed.silent()) break;
+        take(feed, merge, batch.parsed);
+        if (!feed.silent()) continue;
+        if (!feed.ahead.hasRecords() || !feed.ahead.makeReady()) break;
+        FS_TRY_STATUS(refill(feed, bytesMax, now, batch.parsed));
+        borrow(feed, merge, batch.parsed);
+    }
+    if (position_.byte - begin < deferBytesMin_) {
+        merge.fill(batch.parsed.records);
+    } else {
+        batch.parsed.deferred.emplace_back(
+            [whole = std::move(merge)](ParsedBatch& out) { whole.fill(out.records); });
     }
     pacer_.take(batch.parsed.records.size());
     batch.end = true;
@@ -131,17 +184,15 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
     return batch;
 }
 
-void MergedSource::take(Feed& feed, std::int64_t heldBackAtMs, ParsedBatch& out)
+void MergedSource::take(Feed& feed, Merge& merge, ParsedBatch& out)
 {
     const RecordColumns& from = feed.records();
     const std::vector<std::uint64_t>& lines = feed.batch->parsed.lines;
     const std::size_t row = feed.next++;
-    const std::size_t to = out.records.size();
-    out.records.append(from, row);
+    merge.picks.push_back({feed.picked, static_cast<std::uint32_t>(row)});
+    out.records.raw.push_back(from.raw[row]);
     out.lines.push_back(lines[row]);
-    out.records.sources.set(to, static_cast<std::uint8_t>(&feed - feeds_.data()));
     feed.position.latestMs = std::max(feed.position.latestMs, from.streamTimes[row]);
-    out.records.streamTimes.set(to, std::min(from.streamTimes[row], heldBackAtMs));
 
     const bool rowStart = !std::exchange(feed.stored.insideLongLine, false);
     if (!from.isData(row)) {
@@ -189,12 +240,12 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
         FS_TRY(const SourceUri uri, parseSourceUri(schema.sources[i].uri));
         if (uri.kind != SourceKind::kFile) return noFile;
         help.only = i;
-        help.deferBytesMin = SIZE_MAX;  // merging needs the event times
         FS_TRY(feed.source,
                openSource(schema, disk, feed.position, 0, &feed.stored, finishAtEnd, help));
         if (!feed.source->replayable()) return noFile;
     }
-    return {std::make_unique<MergedSource>(std::move(feeds), resumeAt, ratePerSecond, finishAtEnd)};
+    return {std::make_unique<MergedSource>(std::move(feeds), resumeAt, ratePerSecond, finishAtEnd,
+                                           help.deferBytesMin)};
 }
 
 }  // namespace foreshard

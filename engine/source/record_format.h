@@ -64,12 +64,13 @@ public:
     virtual std::optional<RowSyntax> rowSyntax() const { return std::nullopt; }
     // Whether a row that the scan has cut must go to findEnd() and parse() after all.
     virtual bool mayBeHeader(BytesView /*row*/) const { return false; }
-    // As parse(), for the kFast rows of the block; rows that it cannot decide become kSlow.
+    // No longer row may be a header.
+    virtual std::size_t headerBytesMax() const { return 0; }
+    // As parse(), for the kFast rows of the run; rows that it cannot decide become kSlow.
     // REQUIRES: those rows are valid UTF-8 without NUL.
-    virtual void parseColumns(const RowBlock& /*block*/, std::span<RowPath> paths,
-                              ParsedBatch& /*out*/)
+    virtual void parseColumns(const RowRun& run, ParsedBatch& /*out*/)
     {
-        std::ranges::fill(paths, RowPath::kSlow);
+        std::ranges::fill(run.paths, RowPath::kSlow);
     }
 
     // The same format for another thread.

@@ -152,14 +152,18 @@ void RecordParser::scanRows(BytesView pending, std::size_t rowsMax, RowBlock& bl
     // Rows after one that fails the checks are scanned again. Short steps at first bound that work.
     RowBorders& rows = block.rows;
     const bool comments = !dialect_.comment.empty();
+    const std::size_t bytesMax = recordBytesMax_;
+    const std::size_t headerBytes = format.headerBytesMax();
     for (std::size_t step = 4; rowsMax > 0; step *= 2) {
         const std::size_t first = rows.rows();
         const std::size_t wanted = std::min(step, rowsMax);
         scanner_->scan(pending, *syntax, wanted, rows);
-        for (std::size_t row = first, begin = rows.endOf(first); row < rows.rows(); ++row) {
-            const BytesView text(pending.data() + begin, rows.endOf(row + 1) - begin);
-            begin += text.size();
-            if (text.size() > recordBytesMax_ || format.mayBeHeader(text)
+        const std::uint32_t* const borders = rows.borders.data();
+        const std::uint32_t* const rowEnds = rows.rowEnds.data();
+        for (std::size_t row = first, end = rows.rows(), at = rows.endOf(first); row < end; ++row) {
+            const BytesView text(pending.data() + at, borders[rowEnds[row] - 1] + 1 - at);
+            at += text.size();
+            if (text.size() > bytesMax || (text.size() <= headerBytes && format.mayBeHeader(text))
                 || (comments && isComment(text, false)))
                 return rows.truncate(row);
         }

@@ -3,9 +3,11 @@
 // read. Pure.
 #include "engine/base/bytes.h"
 #include "engine/model/record.h"
+#include "engine/model/text_column.h"
 #include "engine/source/row_scan.h"
 
 #include <cstddef>
+#include <span>
 #include <vector>
 
 namespace foreshard {
@@ -36,6 +38,15 @@ struct RowBlock {
         rows.borders.add(static_cast<std::uint32_t>(end - 1));
         rows.rowEnds.add(static_cast<std::uint32_t>(rows.borders.size()));
     }
+};
+
+// Neighbouring rows of a block, few enough to stay in the cache while their columns are read.
+struct RowRun {
+    const RowBlock& block;
+    std::size_t first = 0;     // row of the block
+    std::span<RowPath> paths;  // one for each row of the run
+
+    std::size_t firstRecord() const { return block.firstRecord + first; }
 };
 
 }  // namespace foreshard

@@ -3,6 +3,7 @@
 #include "engine/source/utf8.h"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <utility>
 
@@ -10,6 +11,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kTypeBytesMax = 255;  // see RecordView
+constexpr std::size_t kRunRows = 512;
 
 bool isCleanText(BytesView text) { return text.find('\0') == BytesView::npos && isUtf8(text); }
 
@@ -24,6 +26,19 @@ bool agrees(const RowBlock& scanned, std::span<const RowCut> cuts, const RecordF
             return false;
     }
     return true;
+}
+
+// Returns how many. Without a branch, because a filter's decisions are hard to predict.
+std::uint64_t markFiltered(std::span<const RowPath> paths, RecordKind* kinds, RejectReason* reasons)
+{
+    std::uint64_t filtered = 0;
+    for (std::size_t row = 0; row < paths.size(); ++row) {
+        const std::size_t dropped = paths[row] == RowPath::kFiltered ? 1 : 0;
+        kinds[row] = std::array{kinds[row], RecordKind::kRejected}[dropped];
+        reasons[row] = std::array{reasons[row], RejectReason::kFiltered}[dropped];
+        filtered += dropped;
+    }
+    return filtered;
 }
 
 }  // namespace
@@ -138,23 +153,21 @@ void RowReader::readFields(const RowBlock& block, ParsedBatch& out)
 {
     RecordColumns& records = out.records;
     choosePaths(block, records);
-    format_->parseColumns(block, paths_, out);
+    for (std::size_t row = 0; row < paths_.size(); row += kRunRows) {
+        const std::size_t rows = std::min(kRunRows, paths_.size() - row);
+        format_->parseColumns({block, row, std::span(paths_).subspan(row, rows)}, out);
+    }
 
     const std::size_t first = block.firstRecord;
-    const auto filtered = std::ranges::count(paths_, RowPath::kFiltered);
-    if (filtered > 0) {
+    const BytesView paths(reinterpret_cast<const char*>(paths_.data()), paths_.size());
+    if (paths.find(static_cast<char>(RowPath::kFiltered)) != BytesView::npos) {
         RecordKind* const kinds = records.kinds.materialize(first + paths_.size()) + first;
         RejectReason* const reasons = records.reasons.materialize(first + paths_.size()) + first;
-        for (std::size_t row = 0; row < paths_.size(); ++row) {
-            const bool dropped = paths_[row] == RowPath::kFiltered;
-            kinds[row] = dropped ? RecordKind::kRejected : kinds[row];
-            reasons[row] = dropped ? RejectReason::kFiltered : reasons[row];
-        }
-        out.filtered += static_cast<std::uint64_t>(filtered);
+        out.filtered += markFiltered(paths_, kinds, reasons);
     }
     auto slow = block.slowCuts.begin();
-    for (std::size_t row = 0; row < paths_.size(); ++row) {
-        if (paths_[row] != RowPath::kSlow) continue;
+    constexpr auto kSlow = static_cast<char>(RowPath::kSlow);
+    for (auto row = paths.find(kSlow); row != BytesView::npos; row = paths.find(kSlow, row + 1)) {
         while (slow != block.slowCuts.end() && slow->row < row)
             ++slow;
         const bool piece = slow != block.slowCuts.end() && slow->row == row && !slow->cut.rowStart;

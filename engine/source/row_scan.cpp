@@ -44,20 +44,32 @@ struct Equals {
     char wanted;
 };
 
-struct NulOrNotAscii {
-    template <class Tag, class Vector>
-    HWY_INLINE auto operator()(Tag tag, Vector bytes) const
+// Whether any byte of the chunks it has seen is NUL or not ASCII.
+class UnusualBytes {
+public:
+    HWY_INLINE UnusualBytes() : lowest_(hn::Set(Tag(), std::int8_t{1})) {}
+
+    HWY_INLINE void see(const char* chunk)
     {
-        return hn::Lt(bytes, hn::Set(tag, std::int8_t{1}));
+        HWY_UNROLL(4)
+        for (std::size_t at = 0; at < kChunkBytes; at += hn::Lanes(Tag()))
+            lowest_ = hn::Min(lowest_,
+                              hn::LoadU(Tag(), reinterpret_cast<const std::int8_t*>(chunk + at)));
     }
+    HWY_INLINE bool any() const
+    {
+        return !hn::AllFalse(Tag(), hn::Lt(lowest_, hn::Set(Tag(), std::int8_t{1})));
+    }
+
+private:
+    using Tag = hn::CappedTag<std::int8_t, kChunkBytes>;
+
+    hn::Vec<Tag> lowest_;
 };
 
 // Tracks quotes across chunks. Each carry is the state of the previous chunk's last byte.
 struct Quotes {
-    HWY_INLINE bool matter(std::uint64_t quotes) const
-    {
-        return (quotes | inside | closed | closedReturn) != 0;
-    }
+    HWY_INLINE bool matter(std::uint64_t quotes) const { return (quotes | carried) != 0; }
 
     // Removes quoted delimiters from `borders`. Returns the bytes at which the quoting is not
     // that of RFC 4180, or leaves its line.
@@ -81,12 +93,14 @@ struct Quotes {
         inside = quoted >> 63U;
         closed = closing >> 63U;
         closedReturn = endReturns >> 63U;
+        carried = inside | closed | closedReturn;
         return wrong;
     }
 
     std::uint64_t inside = 0;
     std::uint64_t closed = 0;        // a closing quote
     std::uint64_t closedReturn = 0;  // a carriage return after one
+    std::uint64_t carried = 0;       // any of the three
     std::uint64_t border = 1;
 };
 
@@ -100,14 +114,14 @@ HWY_INLINE std::uint32_t* putBits(std::uint32_t* to, std::uint64_t bits, ItemOf 
         for (int i = 0; i < kGroup; ++i, bits &= bits - 1)
             to[i] = itemOf(bits);
         to += kGroup;
-    } while (to < end);
+    } while (HWY_UNLIKELY(to < end));
     return end;
 }
 
 struct PositionOfBit {
     HWY_INLINE std::uint32_t operator()(std::uint64_t bits) const
     {
-        return chunkAt + static_cast<std::uint32_t>(__builtin_ctzll(bits | 1ULL << 63U));
+        return chunkAt + static_cast<std::uint32_t>(std::countr_zero(bits));
     }
     std::uint32_t chunkAt;
 };
@@ -122,7 +136,8 @@ struct BordersUpToBit {
 };
 
 // Scans the chunks from `at` up to `end`, or until `out` has `rowsEnd` rows. False: it has stopped
-// before `end`.
+// before `end`. Without kFields the rows have neither delimiters nor quotes.
+template <bool kFields>
 HWY_INLINE bool scanChunks(BytesView text, std::size_t at, std::size_t end, const RowSyntax& syntax,
                            std::size_t rowsEnd, Quotes& state, RowBorders& out)
 {
@@ -130,47 +145,57 @@ HWY_INLINE bool scanChunks(BytesView text, std::size_t at, std::size_t end, cons
     std::uint32_t* rowTo = out.rowEnds.room(end - at + kChunkBytes);
     const std::uint32_t* const firstBorder = out.borders.data();
     const std::uint32_t* const firstRow = out.rowEnds.data();
+    const std::uint32_t* const rowToEnd = rowTo + std::min(rowsEnd - out.rows(), end - at + 1);
     const Equals isDelimiter{syntax.delimiter};
     const Equals isQuote{syntax.quote.value_or('\0')};
     const std::uint64_t quoting = syntax.quote ? ~std::uint64_t{0} : 0;
-    std::uint64_t unusual = 0;
-    std::uint64_t wrong = 0;
-    char last[kChunkBytes] = {};
-    for (; at < end && wrong == 0 && static_cast<std::size_t>(rowTo - firstRow) < rowsEnd;
-         at += kChunkBytes) {
+    UnusualBytes unusual;
+    bool understood = true;
+    char last[kChunkBytes];
+    for (; at < end && rowTo < rowToEnd && understood; at += kChunkBytes) {
         const char* chunk = text.data() + at;
         std::uint64_t valid = ~std::uint64_t{0};
         if (HWY_UNLIKELY(end - at < kChunkBytes)) {
+            std::memset(last, ' ', kChunkBytes);
             chunk = static_cast<char*>(std::memcpy(last, chunk, end - at));
             valid = (std::uint64_t{1} << (end - at)) - 1;
         }
+        unusual.see(chunk);
         const std::uint64_t lineFeeds = bitsOf(chunk, Equals{'\n'});
-        const std::uint64_t quotes = bitsOf(chunk, isQuote) & quoting;
-        std::uint64_t borders = (bitsOf(chunk, isDelimiter) | lineFeeds) & valid;
-        unusual |= bitsOf(chunk, NulOrNotAscii{}) & valid;
-        if (state.matter(quotes)) {
-            wrong = state.apply(quotes, bitsOf(chunk, Equals{'\r'}), lineFeeds, borders);
-            borders &= (wrong & (0 - wrong)) - 1;
+        std::uint64_t borders = lineFeeds;
+        if constexpr (kFields) {
+            const std::uint64_t quotes = bitsOf(chunk, isQuote) & quoting & valid;
+            borders |= bitsOf(chunk, isDelimiter) & valid;
+            if (state.matter(quotes)) {
+                const std::uint64_t wrong =
+                    state.apply(quotes, bitsOf(chunk, Equals{'\r'}), lineFeeds, borders);
+                borders &= (wrong & (0 - wrong)) - 1;
+                understood = wrong == 0;
+            }
+            state.border = borders >> 63U;
         }
-        state.border = borders >> 63U;
         const auto before = static_cast<std::uint32_t>(borderTo - firstBorder);
-        rowTo = putBits<3>(rowTo, lineFeeds & borders, BordersUpToBit{borders, before});
-        borderTo = putBits<6>(borderTo, borders, PositionOfBit{static_cast<std::uint32_t>(at)});
+        rowTo = putBits<2>(rowTo, lineFeeds & borders, BordersUpToBit{borders, before});
+        borderTo = putBits<(kFields ? 6 : 2)>(borderTo, borders,
+                                              PositionOfBit{static_cast<std::uint32_t>(at)});
     }
     out.borders.setSize(static_cast<std::size_t>(borderTo - firstBorder));
     out.rowEnds.setSize(static_cast<std::size_t>(rowTo - firstRow));
-    out.plainAscii = out.plainAscii && unusual == 0;
-    return at >= end && wrong == 0;
+    out.plainAscii = out.plainAscii && !unusual.any();
+    return at >= end && understood;
 }
 
 [[maybe_unused]] void scanRows(BytesView text, const RowSyntax& syntax, std::size_t rowsMax,
                                RowBorders& out)
 {
     const std::size_t rowsEnd = out.rows() + std::min(rowsMax, text.size());
+    const bool fields = syntax.delimiter != '\n' || syntax.quote;
     Quotes state;
-    for (std::size_t at = out.endOf(out.rows()); at < text.size();) {
+    for (std::size_t at = out.endOf(out.rows()); at < text.size() && out.rows() < rowsEnd;) {
         const std::size_t end = std::min(text.size(), at + kChunksAtOnce * kChunkBytes);
-        if (!scanChunks(text, at, end, syntax, rowsEnd, state, out)) break;
+        if (!(fields ? scanChunks<true>(text, at, end, syntax, rowsEnd, state, out)
+                     : scanChunks<false>(text, at, end, syntax, rowsEnd, state, out)))
+            break;
         at = end;
     }
     out.truncate(std::min(out.rows(), rowsEnd));

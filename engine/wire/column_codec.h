@@ -33,17 +33,25 @@ public:
     void write(char* to) const;
 
 private:
+    struct CellRange;
+
     char* room(std::size_t bytes);
     void putVarint(std::uint64_t value);
-    // Encodes cells_, where `absent` takes no part in the range.
-    void putCells(std::int64_t absent);
+    // Encodes cells_, whose range is given.
+    void putCells(CellRange range, std::int64_t absent);
+    // `cellAt` takes an index into rows_.
+    template <class CellAt>
+    CellRange putEach(std::int64_t absent, CellAt cellAt);
     template <class T>
     void put(const SparseColumn<T>& column, std::int64_t absent);
+    void putRawLengths();
     void putTexts(const SparseColumn<BytesView>& column);
 
     const RecordColumns* records_ = nullptr;
     std::span<const std::uint32_t> rows_;
-    std::vector<std::int64_t> cells_;
+    // One for each of rows_.
+    std::vector<BytesView> raw_;
+    std::vector<std::uint64_t> cells_;  // less the absent value
     std::vector<char> columns_;
     std::size_t used_ = 0;  // of columns_
     std::size_t rawBytes_ = 0;

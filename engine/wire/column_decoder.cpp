@@ -19,7 +19,7 @@ struct Cells {
     std::int64_t operator[](std::size_t row) const
     {
         const std::uint64_t code = loadNumber<std::uint64_t>(bytes + row * width) & mask;
-        return hasAbsent && code == 0 ? absent : static_cast<std::int64_t>(base + code);
+        return static_cast<std::int64_t>(base + (code == 0 ? zeroStandsFor : code));
     }
     bool allAre(std::int64_t value) const { return width == 0 && (*this)[0] == value; }
 
@@ -27,8 +27,7 @@ struct Cells {
     std::size_t width = 0;
     std::uint64_t mask = 0;
     std::uint64_t base = 0;
-    bool hasAbsent = false;
-    std::int64_t absent = 0;
+    std::uint64_t zeroStandsFor = 0;  // the absent value less `base`, where the column has one
 };
 
 class ColumnDecoder {
@@ -51,7 +50,7 @@ private:
         if (!holds && damage_ == nullptr) damage_ = otherwise;
     }
     std::uint64_t takeVarint();
-    Cells takeCells(std::int64_t absent, std::int64_t defaultValue);
+    [[gnu::always_inline]] inline Cells takeCells(std::int64_t absent, std::int64_t defaultValue);
     // Returns the highest value, taken as unsigned.
     template <class T>
     std::uint64_t take(SparseColumn<T>& column, std::int64_t absent);
@@ -90,12 +89,13 @@ Cells ColumnDecoder::takeCells(std::int64_t absent, std::int64_t defaultValue)
     const BytesView bytes = reader_.takeBytes(rows_ * width);
     require(reader_.ok(), "the bytes end inside a column");
     if (damage_ != nullptr) return constant;
-    return {.bytes = bytes.data(),
-            .width = width,
-            .mask = width == kWord ? UINT64_MAX : (std::uint64_t{1} << 8 * width) - 1,
-            .base = zigzag >> 1U ^ (0 - (zigzag & 1U)),
-            .hasAbsent = (head & kHasAbsent) != 0,
-            .absent = absent};
+    const std::uint64_t base = zigzag >> 1U ^ (0 - (zigzag & 1U));
+    return {
+        .bytes = bytes.data(),
+        .width = width,
+        .mask = width == kWord ? UINT64_MAX : (std::uint64_t{1} << 8 * width) - 1,
+        .base = base,
+        .zeroStandsFor = (head & kHasAbsent) != 0 ? static_cast<std::uint64_t>(absent) - base : 0};
 }
 
 template <class T>
@@ -164,14 +164,13 @@ void ColumnDecoder::takeNumbers(NumberColumn& column)
     const std::uint64_t scale = takeVarint();
     require(scale <= kDecimalScaleMax || scale == NumberColumn::kDoubles, "unknown number type");
     if (damage_ != nullptr) return;
-    take(column.reset(static_cast<unsigned>(scale)), NumberColumn::kNull);
-    if (column.holdsDoubles()) return;
+    const std::uint64_t highest =
+        take(column.reset(static_cast<unsigned>(scale)), NumberColumn::kNull);
+    if (column.holdsDoubles() || highest < kDecimalDigitsEnd) return;
     bool fits = true;
-    for (std::size_t row = 0; row < column.cells().stored(); ++row) {
-        const std::int64_t cell = column.cells()[row];
+    for (const std::int64_t cell : std::span(column.materialize(0), column.cells().stored()))
         fits &=
             cell < kDecimalDigitsEnd && (cell > -kDecimalDigitsEnd || cell == NumberColumn::kNull);
-    }
     require(fits, "a decimal has too many digits");
 }
 

@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstring>
 #include <numeric>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -16,14 +18,45 @@ using namespace column_layout;
 constexpr std::size_t kWord = sizeof(std::uint64_t);
 constexpr std::size_t kVarintBytesMax = 10;
 
-std::int64_t placeOf(BytesView text, BytesView raw)
+inline std::int64_t placeOf(BytesView text, BytesView raw)
 {
-    if (isNull(text)) return kNullPlace;
-    if (text.empty()) return 0;
-    return liesWithin(text, raw) ? text.data() - raw.data() : kHeapPlace;
+    if (liesWithin(text, raw)) [[likely]]
+        return text.data() - raw.data();
+    return isNull(text) ? kNullPlace : text.empty() ? 0 : kHeapPlace;
+}
+
+// Returns the end. Most rows are too short to be worth a call.
+inline char* copyRow(BytesView row, char* to)
+{
+    constexpr std::size_t kStep = 64;
+    if (row.size() < kStep || row.size() > 2 * kStep) return std::copy(row.begin(), row.end(), to);
+    std::memcpy(to, row.data(), kStep);
+    std::memcpy(to + row.size() - kStep, row.end() - kStep, kStep);
+    return to + row.size();
+}
+
+// Only grows, so that an encoder fills its vectors with zeros once.
+template <class T>
+void growTo(std::vector<T>& values, std::size_t size)
+{
+    if (values.size() < size) values.resize(size);
 }
 
 }  // namespace
+
+// Of cells from which the absent value was subtracted, so that it is 0.
+struct ColumnEncoder::CellRange {
+    void add(std::uint64_t cell)
+    {
+        lowest = std::min(lowest, cell);
+        belowLowestPresent = std::min(belowLowestPresent, cell - 1);
+        highest = std::max(highest, cell);
+    }
+
+    std::uint64_t lowest = UINT64_MAX;
+    std::uint64_t belowLowestPresent = UINT64_MAX;
+    std::uint64_t highest = 0;
+};
 
 char* ColumnEncoder::room(std::size_t bytes)
 {
@@ -40,37 +73,44 @@ void ColumnEncoder::putVarint(std::uint64_t value)
 }
 
 // Frame of reference (Goldstein, Ramakrishnan and Shaft, 1998), in whole bytes.
-void ColumnEncoder::putCells(std::int64_t absent)
+void ColumnEncoder::putCells(CellRange range, std::int64_t absent)
 {
-    std::int64_t low = INT64_MAX;
-    std::int64_t high = INT64_MIN;
-    std::size_t absents = 0;
-    for (const std::int64_t cell : cells_) {
-        const bool missing = cell == absent;
-        absents += missing ? 1 : 0;
-        low = std::min(low, missing ? INT64_MAX : cell);
-        high = std::max(high, missing ? INT64_MIN : cell);
-    }
-    if (absents == cells_.size()) {
-        low = high = absent;
-        absents = 0;
-    }
-    const std::uint64_t range = static_cast<std::uint64_t>(high) - static_cast<std::uint64_t>(low);
-    // With all 64 bits in use, the absent value is stored like any other.
-    const bool coded = absents > 0 && range != UINT64_MAX;
-    const std::uint64_t base = static_cast<std::uint64_t>(low) - (coded ? 1 : 0);
-    const std::size_t width = (std::bit_width(range + (coded ? 1 : 0)) + 7) / 8;
+    const bool coded = range.lowest == 0 && range.highest != 0;
+    const std::uint64_t low = coded ? range.belowLowestPresent : range.lowest;
+    const std::uint64_t base = low + static_cast<std::uint64_t>(absent);
+    const std::size_t width = (std::bit_width(range.highest - low) + 7) / 8;
 
     *room(1) = static_cast<char>(width | (coded ? kHasAbsent : 0U));
     ++used_;
     putVarint(base << 1U ^ (0 - (base >> 63U)));
     if (width == 0) return;
-    char* to = room(cells_.size() * width + kWord);
-    for (const std::int64_t cell : cells_) {
-        storeNumber(to, coded && cell == absent ? 0 : static_cast<std::uint64_t>(cell) - base);
-        to += width;
+    const std::span<const std::uint64_t> cells(cells_.data(), rows_.size());
+    char* const begin = room(cells.size() * width + kWord);
+    const auto pack = [=](auto codeOf) {
+        char* to = begin;
+#pragma GCC unroll 4
+        for (const std::uint64_t cell : cells)
+            storeNumber(std::exchange(to, to + width), codeOf(cell));
+    };
+    if (coded)
+        pack([low](std::uint64_t cell) { return std::max(cell, low) - low; });
+    else
+        pack([low](std::uint64_t cell) { return cell - low; });
+    used_ += cells.size() * width;
+}
+
+template <class CellAt>
+ColumnEncoder::CellRange ColumnEncoder::putEach(std::int64_t absent, CellAt cellAt)
+{
+    CellRange range;
+    std::uint64_t* const to = cells_.data();
+    for (std::size_t i = 0, rows = rows_.size(); i < rows; ++i) {
+        const auto cell =
+            static_cast<std::uint64_t>(cellAt(i)) - static_cast<std::uint64_t>(absent);
+        range.add(to[i] = cell);
     }
-    used_ += cells_.size() * width;
+    putCells(range, absent);
+    return range;
 }
 
 template <class T>
@@ -81,34 +121,39 @@ void ColumnEncoder::put(const SparseColumn<T>& column, std::int64_t absent)
         ++used_;
         return;
     }
-    std::int64_t* to = cells_.data();
+    column.withReader(records_->size(), [&, rows = rows_.data()](auto valueOf) {
+        putEach(absent, [=](std::size_t i) { return valueOf(rows[i]); });
+    });
+}
+
+void ColumnEncoder::putRawLengths()
+{
+    const BytesView* const from = records_->raw.data();
+    BytesView* to = raw_.data();
+    std::size_t bytes = 0;
     for (const std::uint32_t row : rows_)
-        *to++ = static_cast<std::int64_t>(column[row]);
-    putCells(absent);
+        bytes += (*to++ = from[row]).size();
+    putVarint(rawBytes_ = bytes);
+    putEach(0, [raw = raw_.data()](std::size_t i) { return raw[i].size(); });
 }
 
 void ColumnEncoder::putTexts(const SparseColumn<BytesView>& column)
 {
     if (column.empty()) return put(SparseColumn<std::int64_t>(), 0);
-    const BytesView* const raw = records_->raw.data();
-    bool anyInHeap = false;
-    std::int64_t* to = cells_.data();
-    for (const std::uint32_t row : rows_) {
-        *to = placeOf(column[row], raw[row]);
-        anyInHeap |= *to++ == kHeapPlace;
-    }
-    putCells(kNullPlace);
-    to = cells_.data();
-    for (const std::uint32_t row : rows_)
-        *to++ = static_cast<std::int64_t>(column[row].size());
-    putCells(0);
-    if (!anyInHeap) return;
-    for (const std::uint32_t row : rows_) {
-        const BytesView text = column[row];
-        if (placeOf(text, raw[row]) != kHeapPlace) continue;
-        std::memcpy(room(text.size()), text.data(), text.size());
-        used_ += text.size();
-    }
+    const BytesView* const raw = raw_.data();
+    const std::uint32_t* const rows = rows_.data();
+    column.withReader(records_->size(), [&](auto textOf) {
+        const CellRange places =
+            putEach(kNullPlace, [=](std::size_t i) { return placeOf(textOf(rows[i]), raw[i]); });
+        const bool anyInHeap = places.belowLowestPresent + 1 == kHeapPlace - kNullPlace;
+        putEach(0, [=](std::size_t i) { return textOf(rows[i]).size(); });
+        for (std::size_t i = 0; anyInHeap && i < rows_.size(); ++i) {
+            const BytesView text = textOf(rows[i]);
+            if (placeOf(text, raw[i]) != kHeapPlace) continue;
+            std::memcpy(room(text.size()), text.data(), text.size());
+            used_ += text.size();
+        }
+    });
 }
 
 std::size_t ColumnEncoder::prepare(const RecordColumns& records,
@@ -118,7 +163,8 @@ std::size_t ColumnEncoder::prepare(const RecordColumns& records,
     FS_CHECK(rows.size() * (records.numbers.size() + records.texts.size()) <= kFrameCellsMax);
     records_ = &records;
     rows_ = rows;
-    cells_.resize(rows.size());
+    growTo(cells_, rows.size());
+    growTo(raw_, rows.size());
     used_ = 0;
     storeNumber(room(kWord), kMagic);
     used_ = kWord;
@@ -127,17 +173,11 @@ std::size_t ColumnEncoder::prepare(const RecordColumns& records,
          {rows.size(), records.numbers.size(), records.texts.size(), first})
         putVarint(count);
 
-    std::ranges::transform(rows, cells_.begin(), [raw = records.raw.data()](std::uint32_t row) {
-        return std::ssize(raw[row]);
+    putRawLengths();
+    records.skipped.withReader(records.size(), [&, at = rows.data()](auto skippedAt) {
+        const std::uint64_t before = at[0] + skippedAt(at[0]);
+        putEach(0, [=](std::size_t i) { return at[i] + skippedAt(at[i]) - before - i; });
     });
-    rawBytes_ = static_cast<std::size_t>(std::reduce(cells_.begin(), cells_.end()));
-    putVarint(rawBytes_);
-    putCells(0);
-    std::int64_t* const skipped = cells_.data();
-    for (std::size_t i = 0; i < rows.size(); ++i)
-        skipped[i] = static_cast<std::int64_t>(rows[i] - rows[0] - i + records.skipped[rows[i]]
-                                               - records.skipped[rows[0]]);
-    putCells(0);
     put(records.kinds, 0);
     put(records.reasons, 0);
     put(records.sources, 0);
@@ -161,17 +201,18 @@ std::size_t ColumnEncoder::prepare(const RecordColumns& records,
 void ColumnEncoder::write(char* to) const
 {
     to = std::copy_n(columns_.data(), used_, to);
-    const BytesView* const raw = records_->raw.data();
-    constexpr std::size_t kRowsAhead = 8;
+    const BytesView* const raw = raw_.data();
+    constexpr std::size_t kRowsAhead = 12;
     constexpr std::size_t kBytesAhead = 1024;
-    for (std::size_t i = 0; i < rows_.size(); ++i) {
-        const BytesView later = raw[rows_[std::min(i + kRowsAhead, rows_.size() - 1)]];
+    constexpr std::size_t kCacheLine = 64;
+    for (std::size_t i = 0, rows = rows_.size(); i < rows; ++i) {
+        const BytesView later = raw[std::min(i + kRowsAhead, rows - 1)];
         __builtin_prefetch(later.data());
         __builtin_prefetch(later.data() + later.size() / 2);
         __builtin_prefetch(later.data() + later.size());
         __builtin_prefetch(to + kBytesAhead, 1);
-        __builtin_prefetch(to + kBytesAhead + 64, 1);
-        to = std::copy(raw[rows_[i]].begin(), raw[rows_[i]].end(), to);
+        __builtin_prefetch(to + kBytesAhead + kCacheLine, 1);
+        to = copyRow(raw[i], to);
     }
     storeNumber(to, kNoTime);
 }

@@ -91,4 +91,14 @@ Status readColumnFrame(BytesView payload, FrameHeader& header, BytesView& record
                  "file with verify"};
 }
 
+Result<SharedFrame> openOwnFrame(SharedBytes envelope)
+{
+    FS_TRY(const EnvelopeHead head, peekEnvelope(envelope));
+    if (head.type != kType) return openFrame(std::move(envelope));
+    SharedFrame frame{{}, std::move(envelope), {}};
+    const BytesView payload = BytesView(frame.bytes).substr(kEnvelopeHeadBytes, head.payloadLength);
+    FS_TRY_STATUS(readColumnFrame(payload, frame.header, frame.records));
+    return frame;
+}
+
 }  // namespace foreshard

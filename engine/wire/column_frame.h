@@ -32,4 +32,8 @@ private:
 // Reads the payload of such an envelope; `records` point into it. kCorrupt.
 Status readColumnFrame(BytesView payload, FrameHeader& header, BytesView& records);
 
+// As openFrame(), without the checksum: for an envelope that this process has just sealed, or has
+// checked when it read it.
+Result<SharedFrame> openOwnFrame(SharedBytes envelope);
+
 }  // namespace foreshard

@@ -30,6 +30,21 @@ private Q_SLOTS:
         QVERIFY(cache.find(ShardId{2}, 4) != nullptr);
     }
 
+    void appliedFrames_leaveEarly_butNoneAfterOneThatIsNotApplied()
+    {
+        constexpr std::uint64_t kMiB = 1U << 20U;
+        const SharedBytes frame = Bytes(kMiB, 'x');
+        FrameCache cache(64 * kMiB);
+        cache.applied(ShardId{1}, 5);
+        for (FrameNo n = 1; n <= 20; ++n)
+            cache.add(ShardId{1}, n, frame);
+        QVERIFY(cache.find(ShardId{1}, 5) == nullptr);
+        QCOMPARE(cache.bytes(), 15 * kMiB);
+        cache.applied(ShardId{1}, 20);
+        cache.add(ShardId{1}, 21, frame);
+        QCOMPARE(cache.bytes(), 8 * kMiB);
+    }
+
     void newestFrame_staysEvenWhenItAloneIsLargerThanTheBound()
     {
         FrameCache cache(25);

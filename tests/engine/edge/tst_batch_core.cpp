@@ -138,6 +138,23 @@ private Q_SLOTS:
         }
         QVERIFY(cutAll(core, {}).frames.empty());  // nothing is left over
     }
+    void frameOfFormat2_isCut_byTheRecordThatFillsIt()
+    {
+        BatchCore core = assigned();
+        const Records records(200);
+        RecordColumns columns = columnsOf(records.all);
+        Routing routing = core.routing(false);
+        routing.asRows = true;
+        BatchCore::Cut cut = core.take(cutBlock(columns, routing), kNoTime);
+        rewriteAsRows(cut.frames);
+        QVERIFY(cut.frames.size() > 4);
+        for (std::size_t i = 0; i + 1 < cut.frames.size(); ++i) {
+            const Frame& frame = cut.frames[i].frame;
+            if (frame.header.shard != cut.frames[i + 1].frame.header.shard) continue;
+            QVERIFY(frame.records.size() >= kFrameBytes
+                    && frame.records.size() < kFrameBytes + 100);
+        }
+    }
     void keyWithMostOfAShardsRecords_isNamed()
     {
         BatchCore core = assigned();
@@ -164,11 +181,12 @@ private Q_SLOTS:
             const std::vector<RecordView> inside = unpack(frame);
             IndexedRecords wanted;
             for (const RecordView& record : inside) {
-                wanted.offsets.push_back(record.offset);
+                wanted.distances.push_back(
+                    static_cast<std::uint32_t>(record.offset - frame.frame.header.firstOffset));
                 const bool keyed = record.kind == RecordKind::kData || !record.key.empty();
                 if (keyed) wanted.keyHashes.push_back(keyHash(record.key));
             }
-            QVERIFY(frame.indexed.offsets == wanted.offsets);
+            QVERIFY(frame.indexed.distances == wanted.distances);
             QVERIFY(frame.indexed.keyHashes == wanted.keyHashes);
         }
     }

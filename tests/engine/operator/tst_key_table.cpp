@@ -126,17 +126,13 @@ void TstKeyTable::aWalk_endsWhereTheTableEndedWhenItBegan()
 void TstKeyTable::candidates_areTheEntriesOfKnownKeys()
 {
     KeyTable table(kInitial);
-    const std::vector<std::uint64_t> hashes = {keyHash("a"), keyHash("b"), keyHash("c")};
-    const std::vector<std::uint32_t> rows = {2, 1, 2};
-    std::vector<KeyEntry*> entries(rows.size());
-    table.findCandidates(hashes, rows, entries);
-    QVERIFY(entries == std::vector<KeyEntry*>(3, nullptr));
+    QVERIFY(table.fetchEntry(keyHash("c")) == nullptr);
 
-    table.add("a", hashes[0]);
-    KeyEntry* const known = &table.add("c", hashes[2]);
-    table.findCandidates(hashes, rows, entries);
+    table.add("a", keyHash("a"));
+    KeyEntry* const known = &table.add("c", keyHash("c"));
 
-    QVERIFY(entries == std::vector<KeyEntry*>({known, nullptr, known}));
+    QVERIFY(table.fetchEntry(keyHash("c")) == known);
+    QVERIFY(table.fetchEntry(keyHash("b")) == nullptr);
 }
 
 void TstKeyTable::hasKey_seesEveryByteOfAnyLength()

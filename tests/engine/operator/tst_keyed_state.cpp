@@ -325,11 +325,10 @@ private Q_SLOTS:
             one->passTime(17, 2, &rows);
             QCOMPARE(rows.text, std::string(keyHash("a") < keyHash("c") ? "2:b=2 2:a=1 2:c=1 "
                                                                         : "2:b=2 2:c=1 2:a=1 "));
-            one->passTime(100, 3, &rows);
-            one->takeBack();  // it never was
+            one->takeBack();  // the passing of time is final
             rows.text.clear();
-            one->passTime(15, 4, &rows);
-            QCOMPARE(rows.text, std::string("4:b=2 "));
+            one->passTime(100, 3, &rows);
+            QCOMPARE(rows.text, std::string());
         }
     }
 

@@ -30,7 +30,8 @@ public:
         schema.recordBytesMax = random_.chance(200) ? 90 : 4096;
         drawJob();
         if (format == RecordFormatKind::kCsv) drawDialect();
-        for (std::uint64_t rows = 1 + random_.below(200); rows > 0; --rows)
+        const std::uint64_t rowsMax = seed % 25 == 0 ? 1500 : 200;  // some have several RowRuns
+        for (std::uint64_t rows = 1 + random_.below(rowsMax); rows > 0; --rows)
             text += format == RecordFormatKind::kCsv ? csvRow() : jsonRow();
         for (std::uint64_t edits = random_.below(4); edits > 0; --edits)
             damage();
