@@ -194,8 +194,8 @@ bool RosterKeeper::handOver()
     if (!leads_ || !logged_) return false;
     // From the one behind this machine on: a lead that is handed on and on comes to every edge.
     std::vector<MachineSnapshot> inTurn = machines_;
-    std::ranges::rotate(inTurn,
-                        std::ranges::find(inTurn, options_.self.name, &MachineSnapshot::name));
+    const auto self = std::ranges::find(inTurn, options_.self.name, &MachineSnapshot::name);
+    std::rotate(inTurn.begin(), self, inTurn.end());
     for (const MachineSnapshot& seen : inTurn) {
         const Machine* machine = machineNamed(*logged_, seen.name);
         if (!isHeard(seen) || machine == nullptr || machine->key == options_.self.key) continue;

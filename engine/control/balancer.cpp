@@ -292,7 +292,7 @@ void Balancer::show(const std::map<NodeId, double>& nodes, Draft draft, Proposal
 void Balancer::propose(Instant now, const std::map<NodeId, double>& nodes, Draft draft,
                        Effects& effects)
 {
-    Proposal& made = open_.emplace();
+    Proposal& made = open_.emplace(Proposal{});
     ProposalSnapshot& shown = made.shown;
     shown.id = ++lastId_;
     show(nodes, std::move(draft), made);
