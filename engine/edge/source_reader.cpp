@@ -1,5 +1,6 @@
 #include "engine/edge/source_reader.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace foreshard {
@@ -29,7 +30,9 @@ Result<Source::Batch> SourceReader::next(Instant now)
     Result<Source::Batch> batch = source_->read(options_.batchBytes, now);
     if (batch.ok()) return batch;
     const Error& error = batch.error();
-    const bool named = error.message.starts_with(options_.schema.source);
+    const auto names = [&error](const auto& one) { return error.message.starts_with(one.uri); };
+    const bool named = error.message.starts_with(options_.schema.source)
+                       || std::ranges::any_of(options_.schema.sources, names);
     if (named) return Error{error.code, "read " + error.message};
     return error.during("read " + options_.schema.source);
 }

@@ -75,6 +75,20 @@ class DataPath(ProgramTest):
                           ["AVX-512", "AVX2", "SSE4", "SSSE3", "NEON", "portable"])
             self.assertEqual(report["slow_path_rows"], sum(map(slow, self.rows)))
 
+    def test_second_source_that_is_cut_during_the_run_is_named_alone(self):
+        self.append("a.csv", "t,k", "1,x")
+        self.append("b.csv", "t,k", "1,x", "2,x")
+        engine = subprocess.Popen(
+            [PROGRAM, "run", "--data", "data", "--listen", self.endpoint, "--key", "k", "--time",
+             "t", "--agg", "count", "--source", "a=csv:a.csv", "--source", "b=csv:b.csv"],
+            cwd=self.folder, stderr=subprocess.PIPE, text=True)
+        self.addCleanup(engine.kill)
+        self.wait_for(lambda: (now := self.status()) and now["source"]["next_offset"] == 5)
+        os.truncate(self.folder / "b.csv", 4)
+        message = engine.communicate(timeout=60)[1]
+        self.assertIn("read csv:b.csv", message)
+        self.assertNotIn("read csv:a.csv", message)
+
     def test_damage_anywhere_in_a_long_sealed_segment_is_refused(self):
         self.append("long.csv", "k,note", *(f"{i % 99},{'x' * 200}" for i in range(100_000)))
         job = ["--source", "csv:long.csv", "--key", "k", "--agg", "count", "--nodes", "1"]
