@@ -14,6 +14,7 @@
 #include <QtTest>
 
 #include <csignal>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <set>
@@ -55,15 +56,26 @@ QStringList crashAt(const QString& words)
     return {QStringLiteral("FORESHARD_CRASH_AT=") + words};
 }
 
+// Gives each segment of a checkpoint folder a second name in `kept`, which outlives its removal.
+void keepSegments(const QString& folder, const QString& kept)
+{
+    QDir().mkpath(kept);
+    for (const QString& name : QDir(folder).entryList({QStringLiteral("*.seg")})) {
+        std::error_code keptBefore;
+        std::filesystem::create_hard_link((folder + u'/' + name).toStdString(),
+                                          (kept + u'/' + name).toStdString(), keptBefore);
+    }
+}
+
 // Puts a segment in front of the oldest one of a checkpoint folder, as a kill leaves it there after
 // nothing in it is listed any more. How many lie there otherwise depends on the machine.
-bool leaveOldCheckpoints(const QString& folder)
+bool leaveOldCheckpoints(const QString& folder, const QString& kept)
 {
     const QStringList segments = QDir(folder).entryList({QStringLiteral("*.seg")});
     const qulonglong oldest =
         segments.isEmpty() ? 0 : segments.front().section(u'.', 0, 0).toULongLong();
     const QString before = QStringLiteral("%1.seg").arg(oldest - 1, 12, 10, QLatin1Char('0'));
-    return oldest > 1 && QFile::copy(folder + u'/' + segments.front(), folder + u'/' + before);
+    return oldest > 1 && QFile::copy(kept + u'/' + before, folder + u'/' + before);
 }
 
 }  // namespace
@@ -104,19 +116,21 @@ void CrashPointsTest::initTestCase()
     stream_ = makeCsv(folder_.path(), kRows, 7);
     QCOMPARE(stream_.problem, QString());
     init();
+    const QString checkpoints = dataDirectory() + QStringLiteral("/checkpoint/");
+    const QStringList nodes = words("0 1 2");
     for (int life = 0; life < 6; ++life) {
         RunningProgram program(run(busyFlags()),
                                crashAt(QStringLiteral("checkpoint.committed:14")));
         QVERIFY(program.waitForEnd(20'000));
         const Outcome outcome = program.outcome();
         QVERIFY2(outcome.signal == SIGKILL, qPrintable(described(outcome)));
+        for (const QString& node : nodes)
+            keepSegments(checkpoints + node, folder_.filePath(node));
     }
     QCOMPARE(tearTails(dataDirectory()), 4);
     int left = 0;
-    for (const char* node : {"0", "1", "2"}) {
-        const QString folder = dataDirectory() + QStringLiteral("/checkpoint/");
-        left += leaveOldCheckpoints(folder + QString::fromLatin1(node)) ? 1 : 0;
-    }
+    for (const QString& node : nodes)
+        left += leaveOldCheckpoints(checkpoints + node, folder_.filePath(node)) ? 1 : 0;
     QVERIFY(left > 0);
     prepared_ = folder_.filePath(QStringLiteral("prepared"));
     QVERIFY(copyFolder(dataDirectory(), prepared_));

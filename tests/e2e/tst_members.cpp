@@ -148,7 +148,10 @@ void MembersTest::directoryOfOneMember_getsTheOthers_andKeepsThem()
 
 void MembersTest::member_comesAndGoes_whileTheStreamRuns()
 {
-    RunningProgram engine(run(u"changing"_s) + QStringList{u"--members"_s, u"3"_s});
+    QStringList arguments = run(u"changing"_s) + QStringList{u"--members"_s, u"3"_s};
+    // The stream must outlast the changes, also on a busy machine.
+    arguments[arguments.indexOf(u"8000"_s)] = u"2500"_s;
+    RunningProgram engine(arguments);
     const auto members = [this] {
         return parseJson(ctl({u"status"_s, u"--json"_s}).out)[u"raft"][u"members"].toArray().size();
     };

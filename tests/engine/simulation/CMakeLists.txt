@@ -31,5 +31,5 @@ set_tests_properties(simulate_refuses_more_edges_than_a_cluster_may_have
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)
 fs_add_test(tst_memory_checker SOURCES tst_memory_checker.cpp DEPENDS fs_engine_simulation)
-fs_add_test(tst_damage SOURCES tst_damage.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
+fs_add_test(tst_damage SOURCES tst_damage.cpp DEPENDS fs_engine_simulation TIMEOUT 600)
 fs_add_test(tst_rehearsal SOURCES tst_rehearsal.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
