@@ -107,13 +107,19 @@ void revokeUnwanted(const ControlView& view, const OwnershipCore& ownership,
     }
 }
 
+// The clock starts with the process, so the default instant may be recent; it means "never".
+bool wasJustTold(Instant now, Instant told)
+{
+    return told != Instant{} && now - told < kAssignAgain;
+}
+
 // `told`: when the target was told last.
 void letFollow(const ControlView& view, const LoadTracker& loads, Instant now, const MoveCore& move,
                Instant& told, Effects& effects)
 {
     const ShardId id = move.shard();
     const ShardAssignment& owner = view.assignment.shards.at(id);
-    if (view.pending.any(id) || now - told < kAssignAgain || !isSettled(view.state, owner)) return;
+    if (view.pending.any(id) || wasJustTold(now, told) || !isSettled(view.state, owner)) return;
     told = now;
     effects.send(nodeAddress(move.to()), followFor(view, owner, loads.of(id).interval.ms));
 }
@@ -371,7 +377,7 @@ void OwnershipCore::assign(Instant now, ShardId id, Effects& effects)
     if (view_.pending.any(id) || shard.phase == Phase::kTakingOver || shard.adopts) return;
     const ShardAssignment& owner = view_.assignment.shards.at(id);
     const bool unborn = !isBorn(view_.state, owner) || hasLostState(view_.state, owner);
-    if (unborn || now - shard.lastAssign < kAssignAgain) return;
+    if (unborn || wasJustTold(now, shard.lastAssign)) return;
     shard.lastAssign = now;
     noteRestoreFromNothing(view_, id, effects);
     Assign assign = assignFor(view_, owner, loads_.of(id).interval.ms);

@@ -75,6 +75,13 @@ private Q_SLOTS:
         QCOMPARE(rig.core.assignedRecords(kShard), std::uint64_t{30});
     }
 
+    void owner_isTold_alsoJustAfterTheProcessHasStarted()
+    {
+        Rig rig;
+        rig.reconcileEmpty(Instant{} + 30ms);
+        QCOMPARE(sent<Assign>(rig.effects).size(), std::size_t{1});
+    }
+
     void owner_isNotToldAgain_before200Milliseconds()
     {
         Rig rig;
