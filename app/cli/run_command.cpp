@@ -212,8 +212,8 @@ bool superviseRun(EngineHost& engine, std::vector<Drill>& drills, RunTalk& talk,
     constexpr std::chrono::seconds kControlMayCome{5};
     std::optional<std::chrono::steady_clock::time_point> stopping;
     auto controlled = std::chrono::steady_clock::now();  // or not to be stopped
-    while (!engine.waitUntilOver(std::chrono::milliseconds(0))) {
-        const int signal = waitForSignal(static_cast<int>(kStep.count()));
+    while (!engine.waitUntilOver(kStep)) {
+        const int signal = waitForSignal(0);
         const auto now = std::chrono::steady_clock::now();
         if (signal != 0 && stopping && now - *stopping < kOneSignal) continue;
         if (signal != 0 && stopping) {

@@ -46,6 +46,13 @@ std::set<NodeId> closedNodes(const AssignmentState& assignment, bool spreads)
     return closed;
 }
 
+void requestLastCheckpoints(const AssignmentState& assignment, Effects& effects)
+{
+    for (const auto& [id, owner] : assignment.shards)
+        effects.send(nodeAddress(owner.node),
+                     CheckpointNow{{id, owner.epoch}, CheckpointReason::kClose});
+}
+
 // CheckpointCore and RestoreCore both get a ScrubReply; this bit marks the ids of the latter.
 constexpr std::uint64_t kReadsOfRestores = 1ULL << 63U;
 
@@ -202,11 +209,16 @@ void ControlCore::nodeFailed(Instant now, const NodeReport& report, Effects& eff
 
 void ControlCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects)
 {
+    const bool wasDrained = edge_.report().drained;
     if (!edge_.heard(report, effects)) return;
     if (report.failure) return effects.fail(checkpoints_.withInvalidated(*report.failure));
     if (!life_.ready) return;
     loads_.edgeHeard(now, report, effects);
     if (report.routeVersion < view_.assignment.version) ownership_.routes().send(now, effects);
+    // The nodes have applied everything, although their reports do not show it yet.
+    const bool ends = life_.stopping || (options_.untilEnd && report.source.end);
+    if (ends && report.drained && !wasDrained && !ownership_.moving() && !restores_.any())
+        requestLastCheckpoints(view_.assignment, effects);
 }
 
 void ControlCore::recovered(Instant now, const Recovered& recovered, Effects& effects)

@@ -129,6 +129,8 @@ void NodeDriver::onMessage(const std::string& from, SharedBytes message)
             [&](const SetInterval& m) { withAny(m, [&](auto& r) { r.onInterval(m.intervalMs); }); },
             [&](const CheckpointNow& m) {
                 withAny(m, [&](auto& r) { r.onCheckpointNow(m.reason); });
+                // The end of the run waits for this node's next report.
+                if (m.reason == CheckpointReason::kClose) ticks_.report = {};
             },
             [&](const Quarantined& m) { with(m, [&](auto& r) { r.onQuarantined(m); }); },
             [&](const OutputTaken& m) { with(m, [&](auto& r) { r.onTaken(m); }); },

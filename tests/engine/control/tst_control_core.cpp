@@ -115,6 +115,23 @@ class ControlCoreTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void drainedEdge_makesControlRequestTheLastCheckpoints_once()
+    {
+        for (const bool untilEnd : {true, false}) {
+            Rig rig;
+            rig.options.untilEnd = untilEnd;
+            rig.startReady();
+            for (std::uint64_t tick = 1; tick <= 3; ++tick) {
+                EdgeReport report = rig.edge(tick);
+                report.source.end = true;
+                report.drained = tick > 1;
+                rig.say(report);
+                QCOMPARE(sent<CheckpointNow>(rig.effects).size(),
+                         std::size_t{untilEnd && report.drained ? 2U : 0U});
+            }
+        }
+    }
+
     void firstStart_makesTheMap_andNobodyIsToldBefore()
     {
         Rig rig;
