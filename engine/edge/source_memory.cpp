@@ -16,6 +16,9 @@ namespace {
 constexpr std::uint64_t kSaveStep = 4096;
 constexpr std::uint64_t kLong = 256ULL << 20U;  // up to this length a start compares every byte
 constexpr std::uint64_t kLongShare = 8;
+// A file that yields batches of this size is read as fast as the disk writes. A save would wait for
+// all those writes, and a start after a kill can hash the unsaved part of the file again.
+constexpr std::uint64_t kBulkBatchBytes = 1U << 20U;
 
 constexpr std::uint32_t kPrefixMagic = 0x58505346;  // "FSPX"
 
@@ -108,7 +111,9 @@ Status SourceMemory::take(Source::Batch& batch, std::uint64_t from, const Source
     for (const BytesView piece : batch.parsed.pieces)
         stored_.fingerprint.add(piece);
     batch.after.hash = stored_.fingerprint.hash();
-    if (stored_.fingerprint.bytes() < saveAt_) return {};
+    const bool bulk =
+        saved_ > 0 && source.replayable() && batch.after.byte - from >= kBulkBatchBytes;
+    if (stored_.fingerprint.bytes() < std::max(saveAt_, bulk ? saved_ + kLong : 0)) return {};
     const Status status = save();
     // No room is no error: the batches wait for room themselves, and the fingerprint only helps.
     return !status.ok() && status.error().code == Errc::kNoSpace ? Status{} : status;
