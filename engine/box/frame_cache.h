@@ -25,12 +25,21 @@ public:
             const auto oldest = frames_.find(order_.front());
             order_.pop_front();
             if (oldest == frames_.end()) continue;
+            const auto [itsShard, itsN] = oldest->first;
+            const auto mark = applied_.find(itsShard);
+            if (mark != applied_.end() && mark->second <= itsN) applied_.erase(mark);
             bytes_ -= oldest->second.size();
             frames_.erase(oldest);
         }
     }
     // The shard's owner has applied its frames up to `n`.
-    void applied(ShardId shard, FrameNo n) { applied_[shard] = n; }
+    void applied(ShardId shard, FrameNo n)
+    {
+        if (frames_.contains({shard, n}))
+            applied_[shard] = n;
+        else
+            applied_.erase(shard);
+    }
     // Null when the frame has left, or never came.
     const SharedBytes* find(ShardId shard, FrameNo n) const
     {
@@ -53,7 +62,7 @@ private:
     std::uint64_t bytes_ = 0;
     std::map<std::pair<ShardId, FrameNo>, SharedBytes> frames_;
     std::deque<std::pair<ShardId, FrameNo>> order_;  // as added
-    std::map<ShardId, FrameNo> applied_;
+    std::map<ShardId, FrameNo> applied_;             // names only frames that are cached
 };
 
 }  // namespace foreshard

@@ -35,9 +35,10 @@ private Q_SLOTS:
         constexpr std::uint64_t kMiB = 1U << 20U;
         const SharedBytes frame = Bytes(kMiB, 'x');
         FrameCache cache(64 * kMiB);
-        cache.applied(ShardId{1}, 5);
-        for (FrameNo n = 1; n <= 20; ++n)
+        for (FrameNo n = 1; n <= 20; ++n) {
             cache.add(ShardId{1}, n, frame);
+            if (n == 5) cache.applied(ShardId{1}, n);
+        }
         QVERIFY(cache.find(ShardId{1}, 5) == nullptr);
         QCOMPARE(cache.bytes(), 15 * kMiB);
         cache.applied(ShardId{1}, 20);
