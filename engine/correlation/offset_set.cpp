@@ -23,23 +23,17 @@ Error damaged(const char* what)
 
 void OffsetSet::Free::operator()(roaring_bitmap_s* bitmap) const { roaring_bitmap_free(bitmap); }
 
-OffsetSet OffsetSet::of(const std::vector<Offset>& offsets, Offset base)
+OffsetSet OffsetSet::of(std::vector<Offset> offsets, Offset base)
 {
+    if (!std::ranges::is_sorted(offsets)) std::ranges::sort(offsets);
+    FS_CHECK(offsets.empty() || offsets.front() >= base);
     OffsetSet set;
-    std::map<std::uint32_t, std::vector<std::uint32_t>> halves;
-    auto half = halves.end();
-    for (const Offset offset : offsets) {
-        FS_CHECK(offset >= base);
-        if (half == halves.end() || half->first != highHalf(offset - base)) {
-            half = halves.try_emplace(highHalf(offset - base)).first;
-            if (halves.size() == 1) half->second.reserve(offsets.size());
-        }
-        half->second.push_back(lowHalf(offset - base));
-    }
-    for (const auto& [high, lows] : halves) {
-        Bitmap bitmap(roaring_bitmap_of_ptr(lows.size(), lows.data()));
-        FS_CHECK(bitmap != nullptr);
-        set.bitmaps_.emplace(high, std::move(bitmap));
+    for (auto next = offsets.begin(); next != offsets.end();) {
+        const Offset first = *next;
+        std::vector<std::uint32_t> steps;
+        for (; next != offsets.end() && *next - first <= UINT32_MAX; ++next)
+            steps.push_back(static_cast<std::uint32_t>(*next - first));
+        set.add(first - base, std::move(steps));
     }
     return set;
 }

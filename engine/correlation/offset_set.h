@@ -21,7 +21,7 @@ class OffsetSet {
 public:
     // `offsets` in any order; each is kept as its distance from `base`. REQUIRES: none is below
     // `base`.
-    static OffsetSet of(const std::vector<Offset>& offsets, Offset base);
+    static OffsetSet of(std::vector<Offset> offsets, Offset base);
 
     // Adds the distances `first` + each of `steps`. REQUIRES: `steps` ascend.
     void add(std::uint64_t first, std::vector<std::uint32_t> steps);
