@@ -48,7 +48,7 @@ public:
     {
         values_.reserve(rowsLater);
         if (values_.size() >= rows) return values_.data();
-        // Filling with zeros is several times as fast as filling with a given value.
+        // Filling with zeros compiles to memset; filling with a given value does not.
         if (default_ == T{})
             values_.resize(rows);
         else

@@ -81,6 +81,16 @@ std::uint32_t KeyTable::allocate(std::size_t bytes)
     if (const auto free = erased_.find(bytes); free != erased_.end() && !free->second.empty()) {
         const std::uint32_t number = free->second.back();
         free->second.pop_back();
+        // The next keys get these entries, which have usually left the cache.
+        constexpr std::size_t kAhead = 4;
+        const std::vector<std::uint32_t>& next = free->second;
+        if (next.size() >= 2 * kAhead) {
+            const char* const later =
+                reinterpret_cast<char*>(entryOf(next[next.size() - 2 * kAhead]));
+            __builtin_prefetch(later, 1);
+            __builtin_prefetch(later + bytes - 1, 1);
+            __builtin_prefetch(entryOf(next[next.size() - kAhead])->rest.get(), 1);
+        }
         return number;
     }
     if (blocks_.empty() || blocks_.back().size - blocks_.back().used < bytes) {

@@ -5,6 +5,7 @@
 #include "engine/model/slot_cover.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
@@ -118,7 +119,8 @@ void Sharder::routeByKey(const Rows& rows, std::span<ShardId> shards) const
     std::map<std::uint32_t, std::uint64_t> turns;  // taken, by slot
     for (std::size_t row = 0; row < shards.size(); ++row) {
         const bool data = rows.kinds[row] == RecordKind::kData;
-        std::uint32_t slot = data ? slotOfHash(rows.hashes[row]) : slotOfNoKey_;
+        // Without a branch, because a filter's decisions are hard to predict.
+        std::uint32_t slot = std::array{slotOfNoKey_, slotOfHash(rows.hashes[row])}[data ? 1 : 0];
         if (mutant(Mutant::kSlotOffByOne) && slot > 0) --slot;
         shards[row] = groupOwners_[slot / kGroupSlots];
         if (shards[row] != kNoShard) continue;

@@ -4,8 +4,10 @@
 #include "engine/source/field_values.h"
 #include "engine/source/short_numbers.h"
 #include "engine/source/utf8.h"
+#include "engine/wire/little_endian.h"
 
 #include <algorithm>
+#include <bit>
 #include <limits>
 
 namespace foreshard {
@@ -14,12 +16,38 @@ namespace {
 // Of the key and all texts of a row together. The row parser has the exact limit, which is higher.
 constexpr std::size_t kTextBytesMax = 16U << 20U;
 
-// Calls `read` for each kFast row; the row becomes kSlow when it returns false.
+// One bit for each of at most 64 rows.
+std::uint64_t fastRowsOf(std::span<const RowPath> paths)
+{
+    static_assert(static_cast<int>(RowPath::kFast) == 0 && static_cast<int>(RowPath::kSlow) < 4
+                  && static_cast<int>(RowPath::kFiltered) < 4 && sizeof(RowPath) == 1);
+    constexpr std::uint64_t kLowBits = 0x0101'0101'0101'0101;
+    constexpr std::uint64_t kGather = 0x0102'0408'1020'4080;  // moves them into the top byte
+    const char* const bytes = reinterpret_cast<const char*>(paths.data());
+    std::uint64_t mask = 0;
+    std::size_t row = 0;
+    for (; row + 8 <= paths.size(); row += 8) {
+        const auto word = loadNumber<std::uint64_t>(bytes + row);
+        mask |= ((~(word | word >> 1U) & kLowBits) * kGather >> 56U) << row;
+    }
+    for (; row < paths.size(); ++row)
+        mask |= std::uint64_t{paths[row] == RowPath::kFast} << row;
+    return mask;
+}
+
+// Calls `read` for each kFast row; the row becomes kSlow when it returns false. It follows the set
+// bits of a mask, because a branch on a filter's decisions is hard to predict.
 template <class Read>
 void forFastRows(std::span<RowPath> paths, Read read)
 {
-    for (std::size_t row = 0; row < paths.size(); ++row)
-        if (paths[row] == RowPath::kFast && !read(row)) paths[row] = RowPath::kSlow;
+    constexpr std::size_t kMaskRows = 64;
+    for (std::size_t first = 0; first < paths.size(); first += kMaskRows) {
+        const auto some = paths.subspan(first, std::min(kMaskRows, paths.size() - first));
+        for (std::uint64_t mask = fastRowsOf(some); mask != 0; mask &= mask - 1) {
+            const std::size_t row = first + static_cast<std::size_t>(std::countr_zero(mask));
+            if (!read(row)) paths[row] = RowPath::kSlow;
+        }
+    }
 }
 
 bool mayLoadWord(BytesView field, BytesView block)
