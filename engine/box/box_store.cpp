@@ -69,6 +69,8 @@ Bytes indexOf(const IndexedSegment& segment, SegmentIndexBuilder* builder)
     return scanned.ok() ? scanned->index.encode() : Bytes{};
 }
 
+// What an earlier run has sealed and not compressed. Torn batches are cut off by now, so that no
+// sealed segment will be written to again.
 void shrinkSealed(Disk& disk, const Boxes& boxes)
 {
     for (const auto& [id, box] : boxes) {
@@ -100,8 +102,9 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
     const std::uint64_t batch = ++lastBatch_;
     std::map<BoxId, Pieces> writes;
     std::map<BoxId, std::vector<std::pair<std::size_t, std::uint64_t>>>
-        places;  // frame index, offset in the write
-    Pieces sealed(frames.size());
+        places;                    // frame index, offset in the write
+    Pieces sealed(frames.size());  // as nodes receive them
+    Pieces stored(frames.size());
     std::map<BoxId, std::size_t> sizes;
     for (std::size_t i = 0; i < frames.size(); ++i) {
         FrameHeader& header = frames[i].frame.header;
@@ -109,10 +112,12 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
         header.part = static_cast<std::uint32_t>(i);
         header.parts = static_cast<std::uint32_t>(frames.size());
         sealed[i] = sealFrame(frames[i]);
+        Bytes compressed = frames[i].unsealed.sealCompressed(header);
+        stored[i] = compressed.empty() ? sealed[i] : SharedBytes(std::move(compressed));
         const BoxId box = frames[i].box;
         places[box].emplace_back(i, sizes[box]);
-        sizes[box] += sealed[i].size();
-        writes[box].push_back(sealed[i]);
+        sizes[box] += stored[i].size();
+        writes[box].push_back(stored[i]);
     }
     pending_.push_back({batch, writes.size(), std::move(done), Status{}, std::move(onDisk)});
     std::vector<FrameEntry> entries(frames.size());
@@ -123,12 +128,12 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
             box.beginIndex(at.segment, false);
         for (const auto& [i, offset] : places[id]) {
             const Frame& frame = frames[i].frame;
-            const FramePlace place{id, at.segment, at.position + offset, sealed[i].size()};
+            const FramePlace place{id, at.segment, at.position + offset, stored[i].size()};
             addToIndex(box, frames[i], place);
             entries[i] = entryOf(frame.header, place);
         }
     }
-    if (copy_.send) copy_.send(batch, sealedFrames(entries, sealed));
+    if (copy_.send) copy_.send(batch, sealedFrames(entries, stored));
     for (std::size_t i = 0; i < entries.size(); ++i) {
         core_.add(entries[i]);
         cache_.add(entries[i].shard, entries[i].n, std::move(sealed[i]));
@@ -285,13 +290,12 @@ void BoxStore::indexWritten(BoxId id, std::uint64_t segment, const std::string& 
     }
 }
 
-// What an earlier run has sealed and not compressed. Torn batches are cut off by now, so that no
-// sealed segment will be written to again.
 Result<SharedBytes> BoxStore::read(const FrameEntry& frame)
 {
     if (const SharedBytes* cached = cache_.find(frame.shard, frame.n)) return *cached;
-    FS_TRY(Bytes sealed,
+    FS_TRY(Bytes stored,
            boxes_.at(frame.place.box).journal->read(startOf(frame.place), frame.place.size));
+    FS_TRY(Bytes sealed, expandFrame(std::move(stored)));
     return SharedBytes(std::move(sealed));
 }
 

@@ -80,7 +80,7 @@ public:
     // REQUIRES: frames is not empty, n of each follows lastAppended, batchesInFlight() < max.
     // `onDisk`, with a second copy: runs before `done`, as soon as the disk here has them.
     Status append(std::vector<BoxFrame> frames, File::Done done, std::function<void()> onDisk = {});
-    // The sealed frame as appended, from memory or disk. REQUIRES: core().find() knows it.
+    // The sealed frame, never compressed, from memory or disk. REQUIRES: core().find() knows it.
     Result<SharedBytes> read(const FrameEntry& frame);
     // The frames of the newest whole batch that open() found, and of the newest with records.
     const std::vector<FrameEntry>& lastBatchFound() const { return lastBatchFound_; }

@@ -174,6 +174,7 @@ void BlockCutter::addFrame(std::size_t first, std::size_t end, std::size_t bytes
     header.records = static_cast<std::uint32_t>(rows.size());
     header.eventTimeMs = records_.streamTimes[rows.back()];
     frame.unsealed = UnsealedFrame(bytes, [this](char* to) { encoder_.write(to); });
+    if (routing_.compress) frame.unsealed.compress();
     frame.indexed = indexOf(rows);
     out.loads.push_back(loadOf(rows));
 }
@@ -205,17 +206,19 @@ IndexedRecords BlockCutter::indexOf(std::span<const std::uint32_t> rows)
     return indexed;
 }
 
-FrameLoad BlockCutter::loadOf(std::span<const std::uint32_t> rows) const
+[[gnu::noinline]] FrameLoad BlockCutter::loadOf(std::span<const std::uint32_t> rows) const
 {
     FrameLoad load;
-    // Most records are in the cheapest bucket, whose sums stay in registers.
-    std::uint32_t cheapRecords = 0;
-    std::uint32_t cheapBytes = 0;
-    double nanos = 0;
+    // Most records are in the cheapest bucket. Its sums are local to the loop, so that they stay in
+    // registers.
     records_.kinds.withReader(rows_, [&, raw = records_.raw.data()](auto kindOf) {
+        const CostTable::Cost* const costs = costs_.data();
+        std::uint32_t cheapRecords = 0;
+        std::uint32_t cheapBytes = 0;
+        double nanos = 0;
         for (const std::uint32_t row : rows) {
             if (kindOf(row) != RecordKind::kData) continue;
-            const CostTable::Cost cost = costs_[row];
+            const CostTable::Cost cost = costs[row];
             const auto bytes = static_cast<std::uint32_t>(raw[row].size());
             nanos += static_cast<double>(cost.nanos);
             if (cost.bucket == 0) {
@@ -226,10 +229,10 @@ FrameLoad BlockCutter::loadOf(std::span<const std::uint32_t> rows) const
                 load.bytes[cost.bucket] += bytes;
             }
         }
+        load.records[0] = cheapRecords;
+        load.bytes[0] = cheapBytes;
+        load.nanos = nanos;
     });
-    load.records[0] = cheapRecords;
-    load.bytes[0] = cheapBytes;
-    load.nanos = nanos;
     return load;
 }
 

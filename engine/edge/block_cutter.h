@@ -19,6 +19,7 @@ struct Routing {
     std::uint64_t frameBytes = 0;  // a frame exceeds this size by one record at most
     bool timed = false;            // records get stream times
     bool asRows = false;           // the frames will be rewritten in format 2, which is larger
+    bool compress = false;         // the frames get a compressed form for the disk
 };
 
 // The data records of one frame.

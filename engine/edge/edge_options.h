@@ -32,6 +32,9 @@ struct EdgeOptions {
     std::uint64_t backlogBytesMax = 128ULL
                                     << 20U;  // durable but not yet applied; the source waits beyond
     std::uint64_t lowSpaceBytes = 0;         // the source waits while fewer are free on the disk
+    // While so many batches wait for the disk, the disk is the bottleneck, and workers compress new
+    // frames. 0: always.
+    std::uint64_t compressFromBatches = 3;
     // Makes the workers that parse and cut blocks. Empty: they are tasks of the edge's strand.
     std::function<std::unique_ptr<Workers>(Env&)> makeWorkers = {};
     // Puts something between the source and the edge; may be empty.

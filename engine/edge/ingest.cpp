@@ -19,13 +19,18 @@ constexpr Nanos kGather = 1ms;
 constexpr Nanos kGatherForMany = 20ms;
 constexpr std::size_t kManyShards = 256;
 constexpr std::size_t kFewRecords = 512;
+// So many batches are compressed once the disk has fallen behind. Syncs finish several batches at a
+// time, so the queue of an overloaded disk is sometimes short.
+constexpr std::uint64_t kCompressedBatches = 12;
 // The disk is asked for its free space this often.
 constexpr Nanos kSpaceEvery = 20ms;
 
-Routing routingOf(const BatchCore& batches, const StreamTimeCore& time, const EdgeOptions& options)
+Routing routingOf(const BatchCore& batches, const StreamTimeCore& time, const EdgeOptions& options,
+                  bool compress)
 {
     Routing routing = batches.routing(time.on());
     routing.asRows = options.mayWriteColumns && !options.mayWriteColumns();
+    routing.compress = compress && !routing.asRows;
     return routing;
 }
 
@@ -85,8 +90,10 @@ void Ingest::readSoon(Nanos delay)
 
 void Ingest::goOn()
 {
+    if (boxes_.batchesInFlight() >= options_.compressFromBatches)
+        compressUntil_ = boxes_.span().last + kCompressedBatches;
     // A sharder that counts keys must see one block after the other.
-    Routing routing = routingOf(batches_, time_, options_);
+    Routing routing = routingOf(batches_, time_, options_, boxes_.span().last < compressUntil_);
     const std::size_t blocks = pipeline_.blocks();
     const std::size_t blocksMax = routing.sharder->isSequential() ? 1 : pipeline_.workers() + 1;
     if (pipeline_.reading() || blocks >= blocksMax) return;
@@ -149,7 +156,8 @@ void Ingest::appendBlocks()
     while (!halted_ && pipeline_.front() != nullptr && batchesInFlight() < kBatchesInFlightMax) {
         const CutBlock& cut = pipeline_.front()->cut;
         if (!cut.frames.empty() && !batches_.isCurrent(cut))
-            return pipeline_.cutAgain(routingOf(batches_, time_, options_));
+            return pipeline_.cutAgain(
+                routingOf(batches_, time_, options_, boxes_.span().last < compressUntil_));
         if (const Status status = append(*pipeline_.take()); !status.ok())
             return heard_.fail(status.error());
         if (!readScheduled_) readSoon(Nanos{0});

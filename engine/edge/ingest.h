@@ -109,7 +109,8 @@ private:
     StreamTimeCore time_;
     SpaceWatch space_;
     SourceNotes notes_;
-    SourcePosition position_;  // after the newest batch handed to the boxes
+    SourcePosition position_;          // after the newest batch handed to the boxes
+    std::uint64_t compressUntil_ = 0;  // blocks are compressed until this batch is appended
     Instant spaceAsked_;
     Reading reading_;
     bool routed_ = false;

@@ -67,6 +67,7 @@ EngineOptions SimEngine::engineOptions() const
                                                    kWorkerDelayMax);
         };
     }
+    if (options_.seed % 3 == 0) edge.compressFromBatches = 0;
     if (shape.format2For > Nanos{0}) {
         edge.mayWriteColumns = [&world = world_, at = World::kStart + shape.format2For] {
             return world.now() >= at;

@@ -12,4 +12,4 @@ fs_add_module(engine_wire
     SOURCES column_decoder.cpp column_encoder.cpp column_frame.cpp
         decoder.cpp encoder.cpp envelope.cpp output_codec.cpp record_codec.cpp senders.cpp
     DEPENDS fs_engine_model
-    PRIVATE_DEPENDS fs_wire_schema)
+    PRIVATE_DEPENDS fs_wire_schema PkgConfig::LZ4)

@@ -66,7 +66,8 @@ enum class WireType : std::uint16_t {
     kCheckpointData = 104,
     kControlEntry = 105,
     kControlSnapshot = 106,
-    kColumnFrame = 107,  // a frame of format 3; column_frame.h
+    kColumnFrame = 107,      // a frame of format 3; column_frame.h
+    kCompressedFrame = 108,  // the same with compressed records; only in buffer boxes
     kSinkProgress = 110,
     kSinkBinding = 111,
     kDeadLetter = 120,
@@ -89,13 +90,14 @@ Result<Message> decode(BytesView envelope);
 constexpr bool isFrameType(std::uint16_t type)
 {
     return type == static_cast<std::uint16_t>(WireType::kFrame)
-           || type == static_cast<std::uint16_t>(WireType::kColumnFrame);
+           || type == static_cast<std::uint16_t>(WireType::kColumnFrame)
+           || type == static_cast<std::uint16_t>(WireType::kCompressedFrame);
 }
 
-// The format of the records decides which of the two types is written; decoding takes both.
+// The format of the records decides which type is written; decoding takes all frame types.
 Bytes encodeFrame(const Frame& frame);
 Result<Frame> decodeFrame(BytesView envelope);
-// The same without a copy of the records.
+// The same without a copy of the records, unless they are compressed.
 Result<SharedFrame> openFrame(SharedBytes envelope);
 // The header alone; the records are checked with the rest but not copied.
 Result<FrameHeader> decodeFrameHeader(BytesView envelope);

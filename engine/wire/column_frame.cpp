@@ -7,6 +7,7 @@
 #include "engine/wire/envelope.h"
 #include "engine/wire/little_endian.h"
 
+#include <lz4.h>
 #include <utility>
 
 namespace foreshard {
@@ -16,6 +17,9 @@ constexpr std::size_t kWord = sizeof(std::uint64_t);
 constexpr std::size_t kRecordsAt = kEnvelopeHeadBytes + kWord;
 constexpr std::size_t kHeaderBytes = 136;
 constexpr auto kType = static_cast<std::uint16_t>(WireType::kColumnFrame);
+constexpr auto kCompressedType = static_cast<std::uint16_t>(WireType::kCompressedFrame);
+// LZ4 needs at least one byte for each 255 that it restores.
+constexpr std::size_t kExpansionMax = 255;
 
 // The one list of the header's fields, in their stored order.
 template <class Header, class Length, class Visit>
@@ -29,66 +33,141 @@ void forEachField(Header& header, Length& cursorLength, Visit visit)
          header.dueAt.nanos, header.eventTimeMs, header.timers, cursorLength);
 }
 
+// False: the parts do not fit the payload.
+bool splitPayload(BytesView payload, FrameHeader& header, BytesView& body)
+{
+    NumberReader reader(payload);
+    body = reader.takeBytes(reader.take<std::uint64_t>());
+    std::uint32_t cursorLength = 0;
+    forEachField(header, cursorLength, [&reader]<class T>(T& field) { field = reader.take<T>(); });
+    header.sourceAfter.cursor = reader.takeBytes(cursorLength);
+    return reader.ok() && reader.rest().size() < kWord && body.size() % kWord == 0;
+}
+
+Error damagedFrame(const std::string& what)
+{
+    return {Errc::kCorrupt,
+            "decode frame: " + what + ": the bytes are damaged: check the file with verify"};
+}
+
 }  // namespace
 
-UnsealedFrame::UnsealedFrame(std::size_t recordBytes, const std::function<void(char* to)>& write)
-    : recordBytes_(recordBytes)
+UnsealedFrame::Envelope::Envelope(std::uint16_t wireType, std::size_t size,
+                                  const std::function<void(char* to)>& write)
+    : bodyBytes(size), type(wireType)
 {
-    FS_CHECK(recordBytes >= kWord && recordBytes % kWord == 0);
-    const std::size_t size = kRecordsAt + recordBytes + kHeaderBytes;
-    envelope_ = makeBytes(size, [&](char* to) {
-        storeNumber(to + kEnvelopeHeadBytes, std::uint64_t{recordBytes});
+    FS_CHECK(bodyBytes >= kWord && bodyBytes % kWord == 0);
+    const std::size_t whole = kRecordsAt + bodyBytes + kHeaderBytes;
+    bytes = makeBytes(whole, [&](char* to) {
+        storeNumber(to + kEnvelopeHeadBytes, std::uint64_t{bodyBytes});
         write(to + kRecordsAt);
-        return size;
+        return whole;
     });
-    crc_ = beginSeal(kType, envelope_, kRecordsAt + recordBytes - kWord);
+    crc = beginSeal(type, bytes, kRecordsAt + bodyBytes - kWord);
 }
 
-BytesView UnsealedFrame::records() const
-{
-    return BytesView(envelope_).substr(kRecordsAt, recordBytes_);
-}
+char* UnsealedFrame::Envelope::floor() { return bytes.data() + kRecordsAt + bodyBytes - kWord; }
 
-void UnsealedFrame::setStreamTimeFloor(std::int64_t ms)
-{
-    storeNumber(envelope_.data() + kRecordsAt + recordBytes_ - kWord, ms);
-}
-
-Bytes UnsealedFrame::seal(const FrameHeader& header)
+Bytes UnsealedFrame::Envelope::seal(const FrameHeader& header)
 {
     const Bytes& cursor = header.sourceAfter.cursor;
     const auto cursorLength = static_cast<std::uint32_t>(cursor.size());
-    char* to = envelope_.data() + kRecordsAt + recordBytes_;
+    char* to = floor() + kWord;
     forEachField(header, cursorLength, [&to](auto field) {
         storeNumber(to, field);
         to += sizeof field;
     });
-    FS_CHECK(to == envelope_.data() + envelope_.size());
-    Bytes envelope = std::exchange(envelope_, {});
+    FS_CHECK(to == bytes.data() + bytes.size());
+    Bytes envelope = std::exchange(bytes, {});
     if (cursor.empty()) {
-        finishSeal(envelope, kRecordsAt + recordBytes_ - kWord, crc_);
+        finishSeal(envelope, kRecordsAt + bodyBytes - kWord, crc);
         return envelope;
     }
     // The checksum begins with the length, which the cursor changes.
     Bytes longer;
     longer.reserve(envelope.size() + cursor.size() + kWord);
     longer.append(envelope).append(cursor);
-    return sealInPlace(kType, std::move(longer));
+    return sealInPlace(type, std::move(longer));
+}
+
+UnsealedFrame::UnsealedFrame(std::size_t recordBytes, const std::function<void(char* to)>& write)
+    : plain_(kType, recordBytes, write)
+{
+}
+
+BytesView UnsealedFrame::records() const
+{
+    return BytesView(plain_.bytes).substr(kRecordsAt, plain_.bodyBytes);
+}
+
+void UnsealedFrame::compress()
+{
+    const BytesView input = records().substr(0, plain_.bodyBytes - kWord);
+    if (input.size() > kPayloadMax) return;
+    const std::size_t room = input.size() / 4 * 3;
+    const Bytes block = makeBytes(room, [&](char* to) {
+        return static_cast<std::size_t>(LZ4_compress_default(
+            input.data(), to, static_cast<int>(input.size()), static_cast<int>(room)));
+    });
+    if (block.empty()) return;
+    const std::size_t padded = (block.size() + kWord - 1) / kWord * kWord;
+    compressed_ = Envelope(kCompressedType, padded + 2 * kWord, [&](char* to) {
+        storeNumber(to, static_cast<std::uint32_t>(input.size()));
+        storeNumber(to + sizeof(std::uint32_t), static_cast<std::uint32_t>(block.size()));
+        storeNumber(to + padded, std::uint64_t{0});
+        block.copy(to + kWord, block.size());
+        storeNumber(to + kWord + padded, loadNumber<std::int64_t>(plain_.floor()));
+    });
+}
+
+void UnsealedFrame::setStreamTimeFloor(std::int64_t ms)
+{
+    storeNumber(plain_.floor(), ms);
+    if (!compressed_.bytes.empty()) storeNumber(compressed_.floor(), ms);
+}
+
+Bytes UnsealedFrame::seal(const FrameHeader& header) { return plain_.seal(header); }
+
+Bytes UnsealedFrame::sealCompressed(const FrameHeader& header)
+{
+    return compressed_.bytes.empty() ? Bytes{} : compressed_.seal(header);
 }
 
 Status readColumnFrame(BytesView payload, FrameHeader& header, BytesView& records)
 {
-    NumberReader reader(payload);
-    records = reader.takeBytes(reader.take<std::uint64_t>());
-    std::uint32_t cursorLength = 0;
-    forEachField(header, cursorLength, [&reader]<class T>(T& field) { field = reader.take<T>(); });
-    header.sourceAfter.cursor = reader.takeBytes(cursorLength);
-    if (reader.ok() && reader.rest().size() < kWord && isColumnar(records)
-        && records.size() % kWord == 0)
-        return {};
-    return Error{Errc::kCorrupt,
-                 "decode frame: its parts do not fit its size: the bytes are damaged: check the "
-                 "file with verify"};
+    if (splitPayload(payload, header, records) && isColumnar(records)) return {};
+    return damagedFrame("its parts do not fit its size");
+}
+
+Status readCompressedFrame(BytesView payload, FrameHeader& header, Bytes* records)
+{
+    BytesView body;
+    const bool split = splitPayload(payload, header, body);
+    NumberReader reader(body);
+    const std::size_t size = reader.take<std::uint32_t>();
+    const BytesView block = reader.takeBytes(reader.take<std::uint32_t>());
+    if (!split || !reader.ok() || reader.rest().size() / kWord != 1 || size % kWord != 0
+        || size > std::min(kPayloadMax, block.size() * kExpansionMax))
+        return damagedFrame("its parts do not fit its size");
+    if (records == nullptr) return {};
+    *records = makeBytes(size + kWord, [&](char* to) -> std::size_t {
+        const int wanted = static_cast<int>(size);
+        if (LZ4_decompress_safe(block.data(), to, static_cast<int>(block.size()), wanted) != wanted)
+            return 0;
+        return size + body.copy(to + size, kWord, body.size() - kWord);
+    });
+    if (isColumnar(*records)) return {};
+    return damagedFrame("its records do not decompress");
+}
+
+Result<Bytes> expandFrame(Bytes envelope)
+{
+    FS_TRY(const EnvelopeHead head, peekEnvelope(envelope));
+    if (head.type != kCompressedType) return envelope;
+    Frame frame;
+    const BytesView payload = BytesView(envelope).substr(kEnvelopeHeadBytes, head.payloadLength);
+    FS_TRY_STATUS(readCompressedFrame(payload, frame.header, &frame.records));
+    return encodeFrame(frame);
 }
 
 Result<SharedFrame> openOwnFrame(SharedBytes envelope)

@@ -121,8 +121,9 @@ Result<Message> decodeMessage(const EnvelopeView& envelope)
 }
 
 // `take` is given the records. They lie in `envelope` if that is aligned, else in a temporary copy.
+// Compressed records go to `expanded` instead, unless that is null.
 template <class Take>
-Status readFrame(BytesView envelope, FrameHeader& header, Take take)
+Status readFrame(BytesView envelope, FrameHeader& header, Bytes* expanded, Take take)
 {
     FS_TRY(const EnvelopeView opened, openEnvelope(envelope));
     if (!isFrameType(opened.type)) return unsupported(opened.type);
@@ -132,6 +133,8 @@ Status readFrame(BytesView envelope, FrameHeader& header, Take take)
         take(records);
         return {};
     }
+    if (opened.type == typeNumber(WireType::kCompressedFrame))
+        return readCompressedFrame(opened.payload, header, expanded);
     return readPayload<schema::Frame>(opened.payload, [&](auto root, Damage& damage) {
         read(root.getHeader(), header, damage);
         const capnp::Data::Reader records = root.getRecords();
@@ -151,7 +154,7 @@ Result<Frame> decodeFrame(BytesView envelope)
 {
     Frame frame;
     const auto copy = [&frame](BytesView records) { frame.records = records; };
-    FS_TRY_STATUS(readFrame(envelope, frame.header, copy));
+    FS_TRY_STATUS(readFrame(envelope, frame.header, &frame.records, copy));
     return frame;
 }
 
@@ -163,15 +166,21 @@ Result<SharedFrame> openFrame(SharedBytes envelope)
     FS_CHECK(address % alignof(capnp::word) == 0);
     SharedFrame frame;
     const auto borrow = [&frame](BytesView records) { frame.records = records; };
-    FS_TRY_STATUS(readFrame(envelope, frame.header, borrow));
-    frame.bytes = std::move(envelope);
+    Bytes expanded;
+    FS_TRY_STATUS(readFrame(envelope, frame.header, &expanded, borrow));
+    if (expanded.empty()) {
+        frame.bytes = std::move(envelope);
+    } else {
+        frame.bytes = SharedBytes(std::move(expanded));
+        frame.records = frame.bytes;
+    }
     return frame;
 }
 
 Result<FrameHeader> decodeFrameHeader(BytesView envelope)
 {
     FrameHeader header;
-    FS_TRY_STATUS(readFrame(envelope, header, [](BytesView) {}));
+    FS_TRY_STATUS(readFrame(envelope, header, nullptr, [](BytesView) {}));
     return header;
 }
 

@@ -3,6 +3,7 @@
 #include "engine/base/check.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/column_codec.h"
+#include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/record_codec.h"
 #include "engine/wire/senders.h"
@@ -149,6 +150,19 @@ Bytes packedColumns()
     return encodeRecords(columns);
 }
 
+Bytes compressedFrame(const FrameHeader& header)
+{
+    const Bytes line(400, 'x');
+    RecordView record;
+    record.raw = line;
+    RecordColumns columns;
+    columns.append(record);
+    const Bytes packed = encodeRecords(columns);
+    UnsealedFrame frame(packed.size(), [&](char* to) { packed.copy(to, packed.size()); });
+    frame.compress();
+    return frame.sealCompressed(header);
+}
+
 std::vector<Bytes> frameSeeds()
 {
     Frame frame;
@@ -159,7 +173,7 @@ std::vector<Bytes> frameSeeds()
     frame.header.lastOffset = 8;
     frame.records = packedRecords();
     return {opened(encodeFrame(frame)), opened(encodeFrame({frame.header, packedColumns()})),
-            opened(encodeFrame(Frame{}))};
+            opened(encodeFrame(Frame{})), opened(compressedFrame(frame.header))};
 }
 
 ControlSnapshot controlSnapshot()

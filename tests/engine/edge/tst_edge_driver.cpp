@@ -13,6 +13,7 @@ class EdgeDriverTest : public QObject {
 
 private Q_SLOTS:
     void wholeStream_isDelivered_thenTheEdgeIsDrained();
+    void slowDisk_getsCompressedFrames_whichAreReplayedWhole();
     void noTable_nothingIsRead();
     void olderTable_isIgnored_andABadOneStopsTheEdge();
     void rejectedRows_areInTheReport();
@@ -48,6 +49,30 @@ void EdgeDriverTest::wholeStream_isDelivered_thenTheEdgeIsDrained()
     QCOMPARE(rig.edge->memoryUse().backlogBytes, std::uint64_t{0});
     QCOMPARE(rig.edge->memoryUse().inFlightBytes, std::uint64_t{0});
     QVERIFY(!rig.report.failure);
+}
+
+void EdgeDriverTest::slowDisk_getsCompressedFrames_whichAreReplayedWhole()
+{
+    constexpr std::uint64_t kRows = 2000;
+    Bytes text = "key,value,note\n";
+    for (std::uint64_t i = 0; i < kRows; ++i)
+        text += "k" + std::to_string(i % 64) + ",1," + std::string(100, 'n') + "\n";
+    for (const bool keepsUp : {true, false}) {
+        EdgeOptions options = smallEdge();
+        if (keepsUp) options.ratePerSecond = 1000;
+        EdgeRig rig(options);
+        rig.world.disk().putFile("in.csv", text);
+        if (!keepsUp) rig.world.disk().slowSyncs("box", 20ms, 30ms);
+        rig.begin();
+        QVERIFY(rig.drained());
+        const std::size_t stored = rig.file("data/box/0/000000000001.seg").size();
+        QVERIFY(keepsUp ? stored > text.size() : stored < text.size() / 2);
+
+        rig.records = 0;
+        rig.begin();
+        rig.run();
+        QCOMPARE(rig.records, kRows + 1);
+    }
 }
 
 void EdgeDriverTest::noTable_nothingIsRead()

@@ -4,6 +4,7 @@
 #include "engine/wire/codec.h"
 #include "engine/wire/column_codec.h"
 #include "engine/wire/column_frame.h"
+#include "engine/wire/envelope.h"
 #include "engine/wire/record_codec.h"
 
 #include <QTest>
@@ -80,6 +81,18 @@ RecordColumns twoRecords()
         records.append(record);
     }
     return records;
+}
+
+UnsealedFrame compressedFrameOf(BytesView line)
+{
+    RecordView record;
+    record.raw = line;
+    RecordColumns records;
+    records.append(record);
+    const Bytes packed = encodeRecords(records);
+    UnsealedFrame frame(packed.size(), [&](char* to) { packed.copy(to, packed.size()); });
+    frame.compress();
+    return frame;
 }
 
 }  // namespace
@@ -175,6 +188,49 @@ private Q_SLOTS:
             RecordColumns decoded;
             QVERIFY(decodeRecords(frame.records, decoded).ok());
             QCOMPARE(decoded.back().streamTimeMs, std::int64_t{1234});
+        }
+    }
+
+    void compressedFrame_expandsToThePlainOne()
+    {
+        for (std::size_t length = 400; length < 432; ++length) {
+            FrameHeader header{.shard = ShardId{1}, .n = length};
+            if (length % 3 == 0) header.sourceAfter.cursor = "a cursor of some length";
+            UnsealedFrame frame = compressedFrameOf(Bytes(length, 'x'));
+            frame.setStreamTimeFloor(1234);
+            const Bytes plain = frame.seal(header);
+            const Bytes stored = frame.sealCompressed(header);
+
+            QVERIFY(!stored.empty() && stored.size() + 300 < plain.size());
+            QVERIFY(expandFrame(stored).value() == plain);
+            QVERIFY(expandFrame(plain).value() == plain);
+            QVERIFY(encodeFrame(decodeFrame(stored).value()) == plain);
+            QVERIFY(openFrame(stored).value().records == decodeFrame(plain).value().records);
+            QCOMPARE(decodeFrameHeader(stored).value().n, FrameNo{length});
+        }
+    }
+
+    void randomBytes_getNoCompressedForm()
+    {
+        SplitMix64 random(1);
+        Bytes line;
+        while (line.size() < 4000)
+            line += static_cast<char>(random.next());
+        QVERIFY(compressedFrameOf(line).sealCompressed({}).empty());
+    }
+
+    void compressedFrame_withAWrongSize_isRefused()
+    {
+        const Bytes stored = compressedFrameOf(Bytes(400, 'x')).sealCompressed({});
+        const EnvelopeView opened = openEnvelope(stored).value();
+        // The sizes of the body, of the records and of the compressed block.
+        for (std::size_t at = 0; at < 16; ++at) {
+            for (unsigned bit = 0; bit < 8; ++bit) {
+                Bytes payload(opened.payload);
+                payload[at] = static_cast<char>(payload[at] ^ static_cast<char>(1U << bit));
+                const Result<Frame> frame = decodeFrame(seal(opened.type, payload));
+                QVERIFY(!frame.ok() && frame.error().code == Errc::kCorrupt);
+            }
         }
     }
 };
