@@ -155,7 +155,7 @@ Status benchEachOperator(Bench& bench)
 
 Status benchOperatorMemory(Bench& bench)
 {
-    // resources/handbook/operators/overview.md
+    // docs/reference/operators/overview.md
     constexpr std::uint64_t kBytesEach = 400;
     constexpr std::uint64_t kBytesOfEngine = 500'000'000;
     const std::uint64_t count = 5 * bench.options.records;

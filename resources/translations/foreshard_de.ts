@@ -1094,7 +1094,6 @@
     <message><source>%1 of %2 rows</source><translation>%1 von %2 Zeilen</translation></message>
     <message><source>What happens</source><translation>Was geschieht</translation></message>
     <message><source>%1 (new)</source><translation>%1 (neu)</translation></message>
-    <message><source>Which operator for what</source><translation>Welcher Operator wofür</translation></message>
     <message><source>△ records late</source><translation>△ Nachzügler</translation></message>
     <message><source>%1, compared</source><translation>%1 im Vergleich</translation></message>
 </context>

@@ -9,7 +9,7 @@ from hosts import SBIN, has_namespaces
 from machines import ClusterTest, is_live
 from program import PROGRAM, ROOT
 
-PAGE = ROOT / "resources/handbook/connectors/cluster.md"
+PAGE = ROOT / "docs/reference/connectors/cluster.md"
 
 
 @unittest.skipUnless(has_namespaces(), "network namespaces need root, nft, ip and tc")
@@ -50,7 +50,6 @@ class Handbook(ClusterTest):
                    and all(node["shards"] > 0 for node in status["nodes"]))
         commands = [line for _, text in blocks(PAGE) for line in text.replace("\\\n", "").splitlines()]
         self.assertLessEqual(sum(not line.startswith("#") for line in commands), 10)
-        self.assertEqual(blocks(PAGE.with_stem("cluster_de")), blocks(PAGE))
 
 
 if __name__ == "__main__":

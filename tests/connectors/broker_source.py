@@ -9,7 +9,7 @@ from handbook import blocks
 from program import PROGRAM, ROOT, ProgramTest
 
 KILLS = int(os.environ.get("FORESHARD_KILLS", 4))
-PAGES = ROOT / "resources/handbook/connectors"
+PAGES = ROOT / "docs/reference/connectors"
 SMALL = ("--nodes", "1", "--shards", "2")
 GAP, STALE = 3, 5  # exit codes
 

@@ -10,7 +10,7 @@ import unittest
 from program import PROGRAM, ROOT, ProgramTest
 
 KILLS = int(os.environ.get("FORESHARD_KILLS", 3))
-PAGES = ROOT / "resources/handbook/connectors"
+PAGES = ROOT / "docs/reference/connectors"
 KEYS = 101
 STREAM = ("--source", "csv:in.csv", "--key", "k", "--value", "v", "--shards", "4", "--nodes", "2")
 

@@ -8,10 +8,12 @@ from program import ROOT, ProgramTest
 
 class ConnectorHandbook(ProgramTest):
     def test_pages(self):
-        for page in sorted((ROOT / "resources/handbook/connectors").glob("*.md")):
+        pages = sorted((ROOT / "docs/reference/connectors").glob("*.md"))
+        self.assertTrue(pages)
+        for page in pages:
             commands = "".join(text for language, text in blocks(page) if language == "sh")
             has_its_test = re.search(r"\$(ADDRESS|BROKERS|NATS|PG|TOKEN)\b", commands)
-            if not page.stem.endswith("_de") and not has_its_test:
+            if not has_its_test:
                 with self.subTest(page.name):
                     run_page(self, page)
 

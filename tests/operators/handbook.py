@@ -11,7 +11,7 @@ def blocks(page):
 
 
 def run_page(test, page, **variables):
-    """`test` is a ProgramTest. The German page must have the same blocks."""
+    """`test` is a ProgramTest."""
     test.maxDiff = None
     folder = test.folder / page.stem
     folder.mkdir()
@@ -27,4 +27,3 @@ def run_page(test, page, **variables):
         elif language == "text":
             test.assertEqual(printed, text)
     test.assertIsNotNone(printed)
-    test.assertEqual(blocks(page.with_stem(page.stem + "_de")), blocks(page))

@@ -7,10 +7,11 @@ from program import ROOT, ProgramTest
 
 class OperatorHandbook(ProgramTest):
     def test_pages(self):
-        for page in sorted((ROOT / "resources/handbook/operators").glob("*.md")):
-            if not page.stem.endswith("_de"):
-                with self.subTest(page.name):
-                    run_page(self, page)
+        pages = sorted((ROOT / "docs/reference/operators").glob("*.md"))
+        self.assertTrue(pages)
+        for page in pages:
+            with self.subTest(page.name):
+                run_page(self, page)
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ constexpr const char* kPages[] = {
     "connectors/kafka_sink",   "connectors/nats_sink",   "connectors/resink",
     "connectors/monitoring",   "connectors/keys",        "connectors/cluster"};
 
-// In the language of the console, if there is one.
+// In the language of the console, if there is one. The pages of docs/reference are English only.
 QString readPage(const QString& name)
 {
     const QString language =
@@ -44,12 +44,8 @@ std::vector<Chapter> readChapters()
     for (const char* name : kPages) {
         const QString file = QString::fromLatin1(name).section(u'/', 1);
         const QString page = readPage(QString::fromLatin1(name));
-        // Its heading is one of the second level.
-        QString title = page.section(u'\n', 0, 0).mid(3);
-        // The chapter of the Operators page is called so.
-        if (title == QObject::tr("Operators")) title = QObject::tr("Which operator for what");
-        chapters.push_back(
-            {title, QStringLiteral("# %1\n%2").arg(title, page.section(u'\n', 1)), file});
+        // The first line is "# Title".
+        chapters.push_back({page.section(u'\n', 0, 0).mid(2), page, file});
     }
     return chapters;
 }
@@ -148,7 +144,7 @@ void Handbook::showChosen()
 // REQUIRES: all chapters are listed.
 void Handbook::follow(const QUrl& link)
 {
-    const QString file = link.fileName().remove(QStringLiteral("_de.md")).section(u'.', 0, 0);
+    const QString file = link.fileName().section(u'.', 0, 0);
     for (std::size_t i = 0; i < chapters_.size(); ++i)
         if (!file.isEmpty() && chapters_[i].file == file) list_->setCurrentRow(static_cast<int>(i));
 }
