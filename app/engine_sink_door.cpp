@@ -1,7 +1,7 @@
 #include "app/engine_sink_door.h"
 
-#include "app/private_file.h"
 #include "engine/base/crc32c.h"
+#include "engine/env/real/private_file.h"
 #include "engine/sink/real/targets.h"
 #include "engine/wire/codec.h"
 

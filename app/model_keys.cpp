@@ -1,7 +1,7 @@
 #include "app/model_keys.h"
 
-#include "app/private_file.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/env/real/private_file.h"
 #include "engine/predict/torch_forecaster.h"
 
 #include <filesystem>

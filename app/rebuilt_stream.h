@@ -1,9 +1,9 @@
 #pragma once
 // The stream of a data directory once more, with its proof: for the command line and the console.
 // Any thread.
-#include "app/whole_file.h"
 #include "engine/archive/archive.h"
 #include "engine/base/work_count.h"
+#include "engine/env/real/whole_file.h"
 
 #include <functional>
 #include <limits>

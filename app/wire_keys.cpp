@@ -1,8 +1,8 @@
 #include "app/wire_keys.h"
 
-#include "app/private_file.h"
 #include "engine/base/hex.h"
 #include "engine/env/real/posix_io.h"
+#include "engine/env/real/private_file.h"
 
 #include <algorithm>
 #include <fcntl.h>

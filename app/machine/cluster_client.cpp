@@ -1,9 +1,9 @@
 #include "app/machine/cluster_client.h"
 
-#include "app/private_file.h"
 #include "app/wire_keys.h"
 #include "engine/cluster/machine_table.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/env/real/private_file.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/zmq_network.h"

@@ -2,7 +2,6 @@
 
 #include "app/data_format.h"
 #include "app/predictor_model.h"
-#include "app/private_file.h"
 #include "app/program_paths.h"
 #include "app/repository_binding.h"
 #include "app/sink_binding.h"
@@ -11,6 +10,7 @@
 #include "engine/consensus/role_text.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
+#include "engine/env/real/private_file.h"
 #include "engine/source/source_uri.h"
 
 #include <thread>

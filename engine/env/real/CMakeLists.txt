@@ -17,10 +17,12 @@ fs_add_module(engine_env_real
         posix_file_tree.cpp
         posix_input.cpp
         posix_io.cpp
+        private_file.cpp
         process_stats.cpp
         side_thread.cpp
         strand_thread.cpp
         system_random.cpp
+        whole_file.cpp
         worker_pool.cpp
         write_times.cpp
         zmq_mailbox.cpp

@@ -1,4 +1,4 @@
-#include "app/private_file.h"
+#include "engine/env/real/private_file.h"
 
 #include <cerrno>
 #include <cstring>

@@ -1,4 +1,4 @@
-#include "app/whole_file.h"
+#include "engine/env/real/whole_file.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
