@@ -16,6 +16,7 @@
 #include "engine/env/real/process_stats.h"
 #include "engine/env/real/worker_pool.h"
 #include "engine/env/repository.h"
+#include "engine/format/source_uri.h"
 #include "engine/history/history_store.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/model/data_directory.h"
@@ -23,7 +24,6 @@
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_driver.h"
 #include "engine/source/source_doors.h"
-#include "engine/source/source_uri.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/senders.h"
 

@@ -4,11 +4,11 @@
 #include "app/sink_name.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
+#include "engine/format/record_parser.h"
+#include "engine/format/text_decoder.h"
 #include "engine/model/job.h"
 #include "engine/model/more_values.h"
-#include "engine/source/record_parser.h"
 #include "engine/source/source_doors.h"
-#include "engine/source/text_decoder.h"
 #include "engine/wire/codec.h"
 
 #include <deque>

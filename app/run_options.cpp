@@ -7,16 +7,16 @@
 #include "engine/broker/feed_options.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_file_tree.h"
+#include "engine/format/row_shaper.h"
+#include "engine/format/source_uri.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/policy_text.h"
 #include "engine/operator/user_operator.h"
 #include "engine/predict/torch_forecaster.h"
 #include "engine/repository/open_repository.h"
 #include "engine/sink/real/targets.h"
-#include "engine/source/row_shaper.h"
 #include "engine/source/shop_script.h"
 #include "engine/source/source_doors.h"
-#include "engine/source/source_uri.h"
 
 #include <algorithm>
 #include <charconv>

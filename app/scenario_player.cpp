@@ -1,7 +1,7 @@
 #include "app/scenario_player.h"
 
 #include "engine/base/overloaded.h"
-#include "engine/source/source_uri.h"
+#include "engine/format/source_uri.h"
 
 #include <algorithm>
 #include <memory>

@@ -2,7 +2,7 @@
 
 #include "app/stream_words.h"
 #include "app/unused_directory.h"
-#include "engine/source/source_uri.h"
+#include "engine/format/source_uri.h"
 #include "engine/wire/codec.h"
 
 #include <filesystem>

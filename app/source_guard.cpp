@@ -1,10 +1,10 @@
 #include "app/source_guard.h"
 
 #include "engine/env/real/posix_file_tree.h"
+#include "engine/format/source_uri.h"
 #include "engine/sink/closed_files.h"
 #include "engine/sink/real/targets.h"
 #include "engine/source/file_names.h"
-#include "engine/source/source_uri.h"
 
 #include <filesystem>
 #include <fnmatch.h>

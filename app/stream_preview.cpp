@@ -2,13 +2,13 @@
 
 #include "app/stream_trial.h"
 #include "engine/env/real/posix_input.h"
-#include "engine/source/csv_syntax.h"
-#include "engine/source/field_forms.h"
-#include "engine/source/field_values.h"
-#include "engine/source/record_parser.h"
-#include "engine/source/text_check.h"
+#include "engine/format/csv_syntax.h"
+#include "engine/format/field_forms.h"
+#include "engine/format/field_values.h"
+#include "engine/format/record_parser.h"
+#include "engine/format/text_check.h"
+#include "engine/format/utf8.h"
 #include "engine/source/text_input.h"
-#include "engine/source/utf8.h"
 
 #include <algorithm>
 #include <filesystem>

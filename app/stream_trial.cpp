@@ -2,10 +2,10 @@
 
 #include "app/result_rows.h"
 #include "engine/archive/results.h"
+#include "engine/format/field_values.h"
+#include "engine/format/record_parser.h"
 #include "engine/model/more_values.h"
 #include "engine/operator/operator_set.h"
-#include "engine/source/field_values.h"
-#include "engine/source/record_parser.h"
 
 #include <algorithm>
 #include <utility>

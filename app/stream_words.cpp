@@ -2,7 +2,7 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/broker/feed_options.h"
-#include "engine/source/source_uri.h"
+#include "engine/format/source_uri.h"
 
 namespace foreshard {
 

@@ -13,13 +13,13 @@
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
 #include "engine/env/repository.h"
+#include "engine/format/source_uri.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/plain_text.h"
 #include "engine/repository/open_repository.h"
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_identity.h"
 #include "engine/source/source.h"
-#include "engine/source/source_uri.h"
 
 #include <array>
 #include <filesystem>

@@ -4,10 +4,10 @@
 #include "app/cli/moment.h"
 #include "app/report_json.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/format/nearest_name.h"
 #include "engine/history/history_reader.h"
 #include "engine/history/history_store.h"
 #include "engine/model/data_directory.h"
-#include "engine/source/nearest_name.h"
 
 #include <algorithm>
 #include <cstdio>

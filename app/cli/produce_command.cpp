@@ -4,10 +4,10 @@
 #include "app/cli/commands.h"
 #include "app/producer.h"
 #include "engine/env/real/posix_disk.h"
-#include "engine/source/decompressor.h"
+#include "engine/format/decompressor.h"
+#include "engine/format/source_uri.h"
+#include "engine/format/text_check.h"
 #include "engine/source/pacer.h"
-#include "engine/source/source_uri.h"
-#include "engine/source/text_check.h"
 
 #include <atomic>
 #include <chrono>

@@ -4,9 +4,9 @@
 #include "app/retry.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
+#include "engine/format/readable.h"
 #include "engine/model/more_values.h"
 #include "engine/model/plain_text.h"
-#include "engine/source/readable.h"
 
 namespace foreshard {
 namespace {

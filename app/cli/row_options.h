@@ -1,7 +1,7 @@
 #pragma once
 // The options that say how rows are written, for every command that reads some.
 #include "app/cli/add_option.h"
-#include "engine/source/dialect.h"
+#include "engine/format/dialect.h"
 
 namespace foreshard {
 

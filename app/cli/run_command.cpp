@@ -14,8 +14,8 @@
 #include "app/scenario_player.h"
 #include "app/source_guard.h"
 #include "engine/env/real/crash_handler.h"
+#include "engine/format/source_uri.h"
 #include "engine/model/plain_text.h"
-#include "engine/source/source_uri.h"
 
 #include <algorithm>
 #include <charconv>

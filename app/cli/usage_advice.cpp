@@ -1,7 +1,7 @@
 #include "app/cli/usage_advice.h"
 
+#include "engine/format/nearest_name.h"
 #include "engine/model/byte_size.h"
-#include "engine/source/nearest_name.h"
 
 #include <CLI/CLI.hpp>
 #include <array>

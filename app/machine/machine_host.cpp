@@ -11,7 +11,7 @@
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
-#include "engine/source/source_uri.h"
+#include "engine/format/source_uri.h"
 
 #include <thread>
 #include <unistd.h>

@@ -1,10 +1,10 @@
 #include "engine/archive/rejects.h"
 
+#include "engine/format/row_reader.h"
+#include "engine/format/source_uri.h"
 #include "engine/model/more_values.h"
 #include "engine/source/file_ledger.h"
 #include "engine/source/merged_source.h"
-#include "engine/source/row_reader.h"
-#include "engine/source/source_uri.h"
 #include "engine/wire/record_codec.h"
 
 #include <span>

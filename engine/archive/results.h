@@ -3,11 +3,11 @@
 // behind it. The same answer whether the engine ended well or was killed.
 #include "engine/base/work_count.h"
 #include "engine/env/env.h"
+#include "engine/format/parsed_batch.h"
 #include "engine/model/data_directory.h"
 #include "engine/model/plain_text.h"
 #include "engine/model/record.h"
 #include "engine/operator/keyed_state.h"
-#include "engine/source/parsed_batch.h"
 
 #include <memory>
 #include <optional>

@@ -1,8 +1,8 @@
 // Which rows of a table are wanted, and which come first.
 #include "engine/archive/results.h"
 #include "engine/expression/expression.h"
-#include "engine/source/field_values.h"
-#include "engine/source/nearest_name.h"
+#include "engine/format/field_values.h"
+#include "engine/format/nearest_name.h"
 
 #include <algorithm>
 #include <numeric>

@@ -1,6 +1,6 @@
 #include "engine/broker/broker_address.h"
 
-#include "engine/source/readable.h"
+#include "engine/format/readable.h"
 
 #include <charconv>
 #include <fstream>

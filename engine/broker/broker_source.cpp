@@ -2,10 +2,10 @@
 
 #include "engine/broker/feed.h"
 #include "engine/env/real/helper_thread.h"
+#include "engine/format/dialect.h"
+#include "engine/format/row_reader.h"
 #include "engine/model/job.h"
-#include "engine/source/dialect.h"
 #include "engine/source/pacer.h"
-#include "engine/source/row_reader.h"
 
 #include <algorithm>
 #include <span>

@@ -1,6 +1,6 @@
 #include "engine/broker/cursor_core.h"
 
-#include "engine/source/readable.h"
+#include "engine/format/readable.h"
 #include "engine/wire/little_endian.h"
 
 namespace foreshard {

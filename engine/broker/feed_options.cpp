@@ -1,7 +1,7 @@
 #include "engine/broker/feed_options.h"
 
-#include "engine/source/nearest_name.h"
-#include "engine/source/readable.h"
+#include "engine/format/nearest_name.h"
+#include "engine/format/readable.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "engine/broker/kafka_admin.h"
 
-#include "engine/source/readable.h"
+#include "engine/format/readable.h"
 
 #include <re2/re2.h>
 #include <span>

@@ -1,6 +1,6 @@
 #include "engine/broker/kafka_client.h"
 
-#include "engine/source/readable.h"
+#include "engine/format/readable.h"
 
 #include <array>
 #include <utility>

@@ -2,7 +2,7 @@
 // a partition begins as at a start: its bounds are asked for, and its last message is compared.
 #include "engine/broker/feed.h"
 #include "engine/broker/kafka_admin.h"
-#include "engine/source/readable.h"
+#include "engine/format/readable.h"
 
 #include <algorithm>
 #include <utility>

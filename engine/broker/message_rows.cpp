@@ -2,10 +2,10 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/base/hex.h"
-#include "engine/source/dialect.h"
-#include "engine/source/field_values.h"
-#include "engine/source/readable.h"
-#include "engine/source/row_shaper.h"
+#include "engine/format/dialect.h"
+#include "engine/format/field_values.h"
+#include "engine/format/readable.h"
+#include "engine/format/row_shaper.h"
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 #include "engine/broker/nats_consumer.h"
 
-#include "engine/source/readable.h"
+#include "engine/format/readable.h"
 
 #include <algorithm>
 #include <array>

@@ -8,11 +8,11 @@
 #include "engine/edge/block_cutter.h"
 #include "engine/edge/shard_arrivals.h"
 #include "engine/edge/slot_loads.h"
+#include "engine/format/parsed_batch.h"
 #include "engine/model/message.h"
 #include "engine/model/record.h"
 #include "engine/model/record_cost.h"
 #include "engine/sharding/sharder.h"
-#include "engine/source/parsed_batch.h"
 
 #include <cstdint>
 #include <map>

@@ -5,8 +5,8 @@
 // rarely as it grows. For one thread at a time.
 #include "engine/box/box_store.h"
 #include "engine/env/env.h"
+#include "engine/format/parsed_batch.h"
 #include "engine/model/data_directory.h"
-#include "engine/source/parsed_batch.h"
 #include "engine/source/source.h"
 
 #include <cstdint>

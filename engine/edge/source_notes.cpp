@@ -1,8 +1,8 @@
 #include "engine/edge/source_notes.h"
 
+#include "engine/format/readable.h"
+#include "engine/format/row_scan.h"
 #include "engine/model/more_values.h"
-#include "engine/source/readable.h"
-#include "engine/source/row_scan.h"
 
 #include <algorithm>
 #include <utility>

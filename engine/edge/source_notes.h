@@ -2,9 +2,9 @@
 // SourceNotes keeps what the edge reports of its source: how far it is, what was rejected, and why
 // reading has stopped, when it has. Pure: time arrives with the call.
 #include "engine/base/time.h"
+#include "engine/format/parsed_batch.h"
 #include "engine/model/record.h"
 #include "engine/model/snapshot.h"
-#include "engine/source/parsed_batch.h"
 
 #include <cstdint>
 #include <string>

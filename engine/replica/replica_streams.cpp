@@ -1,6 +1,6 @@
 #include "engine/replica/replica_streams.h"
 
-#include "engine/source/readable.h"
+#include "engine/format/readable.h"
 
 #include <algorithm>
 #include <charconv>

@@ -2,11 +2,11 @@
 
 #include "engine/base/hex.h"
 #include "engine/base/overloaded.h"
+#include "engine/format/readable.h"
 #include "engine/repository/folder_store.h"
 #include "engine/repository/jetstream_store.h"
 #include "engine/repository/s3_store.h"
 #include "engine/repository/store_pool.h"
-#include "engine/source/readable.h"
 
 #include <algorithm>
 #include <variant>

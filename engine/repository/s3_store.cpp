@@ -2,10 +2,10 @@
 
 #include "engine/broker/broker_address.h"
 #include "engine/broker/handle.h"
+#include "engine/format/readable.h"
 #include "engine/repository/piece_reader.h"
 #include "engine/repository/s3_signature.h"
 #include "engine/repository/sha256.h"
-#include "engine/source/readable.h"
 
 #include <algorithm>
 #include <array>

@@ -1,46 +1,22 @@
 fs_add_module(engine_source
     SOURCES
-        column_shaper.cpp
-        csv_columns.cpp
-        csv_format.cpp
-        csv_syntax.cpp
-        decompressor.cpp
-        dialect.cpp
-        field_forms.cpp
-        field_values.cpp
         file_census.cpp
         file_ledger.cpp
         file_names.cpp
         file_reader.cpp
         file_set_source.cpp
-        json_columns.cpp
-        json_scan.cpp
-        jsonl_format.cpp
-        lines_format.cpp
         merged_source.cpp
-        nearest_name.cpp
         pipe_resume.cpp
         push_queue.cpp
         pushed_source.cpp
-        readable.cpp
-        record_parser.cpp
-        row_reader.cpp
-        row_scan.cpp
-        row_shaper.cpp
         shop_script.cpp
         shop_stream.cpp
         source.cpp
         source_file.cpp
         source_fingerprint.cpp
-        source_uri.cpp
         synth.cpp
-        text_check.cpp
-        text_decoder.cpp
         text_input.cpp
         text_source.cpp
-        utf8.cpp
-        value_fields.cpp
         warped_source.cpp
-    DEPENDS fs_engine_model fs_engine_env fs_engine_wire fs_engine_expression
-    PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::XXHASH PkgConfig::ZSTD PkgConfig::ZLIB ${CCTZ_LIBRARY}
-        PkgConfig::SIMDJSON ${HIGHWAY_LIBRARY})
+    DEPENDS fs_engine_env fs_engine_format
+    PRIVATE_DEPENDS PkgConfig::XXHASH)

@@ -1,6 +1,6 @@
 #include "engine/source/file_census.h"
 
-#include "engine/source/utf8.h"
+#include "engine/format/utf8.h"
 
 #include <algorithm>
 #include <cstring>

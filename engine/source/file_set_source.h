@@ -9,8 +9,8 @@
 // stream began; and a file that holds something else is read from its start. Without, that is
 // kStale. A file that cannot be read holds up no other, once the stream has a record and is not to
 // end.
+#include "engine/format/source_uri.h"
 #include "engine/source/source_doors.h"
-#include "engine/source/source_uri.h"
 
 namespace foreshard {
 

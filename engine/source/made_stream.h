@@ -4,8 +4,8 @@
 // Pure and const: one may serve many readers.
 #include "engine/base/bytes.h"
 #include "engine/base/time.h"
+#include "engine/format/parsed_batch.h"
 #include "engine/model/record.h"
-#include "engine/source/parsed_batch.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,10 +1,10 @@
 #include "engine/source/merged_source.h"
 
+#include "engine/format/row_reader.h"
+#include "engine/format/source_uri.h"
 #include "engine/model/record_gather.h"
 #include "engine/source/pacer.h"
 #include "engine/source/read_ahead.h"
-#include "engine/source/row_reader.h"
-#include "engine/source/source_uri.h"
 #include "engine/wire/little_endian.h"
 
 #include <algorithm>

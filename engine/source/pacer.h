@@ -2,7 +2,7 @@
 // How many records a given rate allows by now. Pure: time is handed in.
 #include "engine/base/check.h"
 #include "engine/base/time.h"
-#include "engine/source/parsed_batch.h"
+#include "engine/format/parsed_batch.h"
 
 #include <algorithm>
 #include <cstddef>

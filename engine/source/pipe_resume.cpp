@@ -1,7 +1,7 @@
 #include "engine/source/pipe_resume.h"
 
 #include "engine/base/mutant.h"
-#include "engine/source/field_values.h"
+#include "engine/format/field_values.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 #pragma once
 // The source "zmq:ENDPOINT": the records of what producers have pushed into a PushQueue. It never
 // ends, and nothing of it is compared at a later start. Lives on the strand of its queue.
-#include "engine/source/record_parser.h"
+#include "engine/format/record_parser.h"
 #include "engine/source/source.h"
 
 #include <memory>

@@ -1,7 +1,7 @@
 #include "engine/source/shop_script.h"
 
 #include "engine/base/check.h"
-#include "engine/source/nearest_name.h"
+#include "engine/format/nearest_name.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,9 +1,9 @@
 #include "engine/source/source.h"
 
+#include "engine/format/source_uri.h"
 #include "engine/source/file_set_source.h"
 #include "engine/source/merged_source.h"
 #include "engine/source/pushed_source.h"
-#include "engine/source/source_uri.h"
 #include "engine/source/synth.h"
 #include "engine/source/text_source.h"
 

@@ -6,9 +6,9 @@
 #include "engine/base/result.h"
 #include "engine/base/time.h"
 #include "engine/env/env.h"
+#include "engine/format/parsed_batch.h"
 #include "engine/model/record.h"
 #include "engine/model/source_snapshot.h"
-#include "engine/source/parsed_batch.h"
 #include "engine/source/source_fingerprint.h"
 
 #include <cstddef>

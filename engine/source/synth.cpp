@@ -1,8 +1,8 @@
 #include "engine/source/synth.h"
 
 #include "engine/base/split_mix.h"
-#include "engine/source/nearest_name.h"
-#include "engine/source/row_reader.h"
+#include "engine/format/nearest_name.h"
+#include "engine/format/row_reader.h"
 #include "engine/source/shop_stream.h"
 
 #include <algorithm>

@@ -8,13 +8,13 @@
 #include "engine/base/bytes.h"
 #include "engine/base/result.h"
 #include "engine/base/time.h"
+#include "engine/format/parsed_batch.h"
+#include "engine/format/source_uri.h"
+#include "engine/format/value_fields.h"
 #include "engine/source/made_stream.h"
 #include "engine/source/pacer.h"
-#include "engine/source/parsed_batch.h"
 #include "engine/source/shop_script.h"
 #include "engine/source/source.h"
-#include "engine/source/source_uri.h"
-#include "engine/source/value_fields.h"
 
 #include <array>
 #include <cstdint>

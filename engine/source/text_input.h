@@ -3,7 +3,7 @@
 // text. Plain text is passed through. Of anything else the beginning and the newest part are kept;
 // to read in between, a file is decoded from its start again. One thread at a time.
 #include "engine/env/env.h"
-#include "engine/source/text_decoder.h"
+#include "engine/format/text_decoder.h"
 
 #include <memory>
 

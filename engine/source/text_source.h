@@ -1,9 +1,9 @@
 #pragma once
 // TextSource is one file or pipe and the parser for it. How it goes on, and what it compares then:
 // source.h.
+#include "engine/format/record_parser.h"
 #include "engine/source/pacer.h"
 #include "engine/source/pipe_resume.h"
-#include "engine/source/record_parser.h"
 #include "engine/source/source.h"
 #include "engine/source/text_input.h"
 

@@ -31,6 +31,7 @@ const FolderTable& allowedFolders()
             {"sharding", {"base", "model"}},
             {"delivery", {"base", "model"}},
             {"expression", {"base", "model"}},
+            {"format", {"base", "model", "wire", "expression"}},
             {"source", {"base", "model", "env", "wire", "expression"}},
             {"broker", {"base", "model", "env", "env/real", "wire", "source"}},
             {"repository", {"base", "model", "env", "env/real", "wire", "source", "broker"}},
@@ -72,6 +73,9 @@ const FolderTable& allowedFolders()
         table["simulation/raft"] = {"base", "model", "consensus"};
         table["simulation/checkers"] = table["simulation"];
         table["simulation/checkers"].insert("simulation");
+        for (auto& [folder, seen] : table) {
+            if (folder == "source" || seen.contains("source")) seen.insert("format");
+        }
         return table;
     }();
     return kTable;

@@ -1,7 +1,7 @@
 #pragma once
 
 // The bytes of a made-up stream (`synth:`), read as the engine reads them.
-#include "engine/source/record_parser.h"
+#include "engine/format/record_parser.h"
 #include "engine/source/synth.h"
 #include "tests/engine/source/memory_input_disk.h"
 

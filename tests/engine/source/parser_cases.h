@@ -1,6 +1,6 @@
 #pragma once
 // Small streams, and the records that a parser must make of them.
-#include "engine/source/record_parser.h"
+#include "engine/format/record_parser.h"
 
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
 #pragma once
 // Compares what two parsers made of the same input.
-#include "engine/source/parsed_batch.h"
+#include "engine/format/parsed_batch.h"
 
 #include <bit>
 #include <cmath>

@@ -1,7 +1,7 @@
 // The made-up shop: its stream, whose acts are as strong as they say, and the script of its
 // cluster.
 #include "engine/base/overloaded.h"
-#include "engine/source/record_parser.h"
+#include "engine/format/record_parser.h"
 #include "engine/source/shop_script.h"
 #include "engine/source/shop_stream.h"
 #include "engine/source/synth.h"

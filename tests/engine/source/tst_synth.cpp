@@ -1,6 +1,6 @@
 // The synthetic stream: the same bytes for the same seed, whoever asks and from wherever.
+#include "engine/format/record_parser.h"
 #include "engine/model/work_cost.h"
-#include "engine/source/record_parser.h"
 #include "engine/source/synth.h"
 #include "tests/engine/source/made_bytes.h"
 

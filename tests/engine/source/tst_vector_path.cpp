@@ -1,9 +1,9 @@
 // The vector path against the row parser, on each instruction set: random dialects, jobs, quotes,
 // damage and block borders. FORESHARD_SEEDS=N tries more seeds.
 #include "engine/base/split_mix.h"
-#include "engine/source/field_values.h"
-#include "engine/source/record_parser.h"
-#include "engine/source/short_numbers.h"
+#include "engine/format/field_values.h"
+#include "engine/format/record_parser.h"
+#include "engine/format/short_numbers.h"
 #include "tests/engine/source/same_records.h"
 
 #include <QTest>

@@ -1,0 +1,22 @@
+#pragma once
+// Extracts text columns from CSV rows whose borders the vector scan has found. Pure.
+#include "engine/format/csv_syntax.h"
+#include "engine/format/row_block.h"
+#include "engine/model/text_column.h"
+
+#include <span>
+
+namespace foreshard {
+
+struct CsvLayout {
+    const CsvSyntax& syntax;
+    std::size_t fields = 0;               // of every row
+    std::span<const std::size_t> wanted;  // the field for each column
+};
+
+// An unquoted empty field is NULL. A row becomes kSlow when the row parser has cut it, has another
+// number of fields, begins with a byte order mark, or has only blanks in a wanted field.
+void readCsvColumns(const RowRun& run, const CsvLayout& layout, std::span<TextColumn> columns,
+                    ByteArena& arena);
+
+}  // namespace foreshard

@@ -1,0 +1,180 @@
+#include "engine/format/field_forms.h"
+
+#include "engine/format/field_values.h"
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <cctz/time_zone.h>
+#include <clocale>
+#include <cmath>
+
+namespace foreshard {
+namespace {
+
+using Millis = std::chrono::milliseconds;
+
+bool allDigits(BytesView text) { return text.find_first_not_of("0123456789") == BytesView::npos; }
+
+// Nanoseconds of one unit; 0: the format is no unit.
+std::int64_t unitOf(const std::string& format)
+{
+    return format == "s"    ? 1'000'000'000
+           : format == "ms" ? 1'000'000
+           : format == "us" ? 1000
+           : format == "ns" ? 1
+                            : 0;
+}
+
+// As cctz writes it, behind "|", or "%Y|" where the year has to be put in front.
+Result<std::string> parserFormat(const std::string& format, bool yearGiven)
+{
+    if (format == "auto" || unitOf(format) > 0) return format;
+    const auto invalid = [&format](const std::string& what) {
+        return Error{Errc::kInvalid, "--time-format " + printable(format) + ": " + what};
+    };
+    std::string made = "%Y|";
+    std::string letters;
+    for (std::size_t i = 0; i < format.size(); ++i) {
+        made += format[i];
+        if (format[i] != '%') continue;
+        if (format[i + 1] == '-' || format[i + 1] == ':') ++i;
+        const char letter = letters.append(1, format[++i]).back();
+        if (BytesView("aAbBdDeFfhHImMpRsSTyYz%").find(letter) == BytesView::npos)
+            return invalid("%" + printable(format.substr(i, 1))
+                + " cannot be read: use %Y %y %m %b %B %d %e %a %A %H %I %p %M %S %f %z %s %F %T "
+                  "%R %D, and write a zone's name out, with --time-zone");
+        // A plain %Y would take all digits of 20240501.
+        made += letter == 'f'   ? "E*f"
+                : letter == 'z' ? "Ez"
+                : letter == 'Y' ? "E4Y"
+                : letter == 'F' ? "E4Y-%m-%d"
+                : letter == 'D' ? "m/%d/%y"
+                                : std::string(1, letter);
+    }
+    if (letters.find_first_of("deDFs") == std::string::npos)
+        return invalid(
+            "it has no day: give auto, s, ms, us, ns, or a format such as '%d.%m.%Y %H:%M:%S'");
+    if (letters.find_first_of("mbBhDFs") == std::string::npos)
+        return invalid("it has no month: add %m or %b");
+    if (letters.find_first_of("yYDFs") != std::string::npos) return made.substr(2);
+    if (!yearGiven) return invalid("it has no year: say which one it is with --time-year");
+    return made;
+}
+
+Result<cctz::time_zone> zoneNamed(const std::string& name)
+{
+    if (const std::optional<WrittenTime> zero = readTime("1970-01-01T00:00:00 " + name))
+        return cctz::fixed_time_zone(std::chrono::seconds(-zero->ms / 1000));
+    cctz::time_zone zone;
+    // A path, or the machine's own zone, could mean something else at the next start.
+    const bool plain =
+        name.find_first_of(".:") == std::string::npos && name[0] != '/' && name != "localtime";
+    if (plain && cctz::load_time_zone(name, &zone)) return zone;
+    return Error{Errc::kInvalid, "--time-zone " + printable(name)
+        + ": the time zone database has no such zone: give one such as Europe/Berlin, or +05:30"};
+}
+
+}  // namespace
+
+struct FieldForms::Zone {
+    cctz::time_zone rules;
+    cctz::civil_second yearBegins;  // for times without a year
+    // Names of months are English, whatever language the process speaks.
+    std::unique_ptr<std::remove_pointer_t<locale_t>, void (*)(locale_t)> names{
+        newlocale(LC_ALL_MASK, "C", nullptr), freelocale};
+};
+
+Result<FieldForms> FieldForms::of(const Dialect& dialect)
+{
+    FieldForms forms;
+    forms.dialect_ = dialect;
+    const std::string& year = dialect.timeYear;
+    const std::optional<WrittenTime> first = readTime(year + (year.size() == 4 ? "-01-01" : "-01"));
+    if (!year.empty() && (!first || year.size() > 7 || dialect.timeFormats.empty()))
+        return Error{
+            Errc::kInvalid,
+            "--time-year " + printable(year)
+                + ": it cannot be used: give 2026 or 2026-07, and a --time-format such as '%b %e "
+                  "%T'"};
+    if (dialect.timeFormats.empty() && dialect.timeZone.empty()) return forms;
+    if (dialect.timeFormats.empty()) forms.dialect_.timeFormats = {"auto"};
+    for (std::string& format : forms.dialect_.timeFormats) {
+        FS_TRY(format, parserFormat(format, !year.empty()));
+    }
+    FS_TRY(const cctz::time_zone rules, zoneNamed(dialect.timeZone));
+    forms.zone_ =
+        std::make_shared<Zone>(Zone{rules, cctz::civil_second() + (first ? first->ms / 1000 : 0)});
+    return forms;
+}
+
+bool FieldForms::isNull(BytesView text) const
+{
+    return std::any_of(dialect_.nulls.begin(), dialect_.nulls.end(),
+                       [text](const std::string& null) { return null == trimmed(text); });
+}
+
+std::optional<BytesView> FieldForms::plainNumber(BytesView text, ByteArena& arena) const
+{
+    text = trimmed(text);
+    const std::size_t mark = std::min(text.find(dialect_.decimal), text.size());
+    Bytes plain(text.substr(0, mark));
+    const std::string& between = dialect_.thousands;
+    // The last group has three digits; those in front of it may have two, as in India.
+    for (std::size_t end = plain.size(); !between.empty();) {
+        const std::size_t at = plain.rfind(between);
+        if (at == Bytes::npos) {
+            const std::size_t first = plain.find_first_not_of("+-");
+            if (end < plain.size() && (end - first > 3 || plain[first] == '0')) return std::nullopt;
+            break;
+        }
+        plain.erase(at, between.size());
+        end -= std::min(end, between.size());
+        const std::size_t digits = end - at;
+        const bool fits = digits == 3 || (digits == 2 && end < plain.size());
+        if (!fits || at == 0 || !allDigits(BytesView(plain).substr(at - 1))) return std::nullopt;
+        end = at;
+    }
+    if (plain.find('.') != Bytes::npos) return std::nullopt;
+    if (mark < text.size()) plain.append(1, '.').append(text.substr(mark + 1));
+    if (!parseNumber(plain)) return std::nullopt;
+    return arena.store(plain);
+}
+
+std::optional<std::int64_t> FieldForms::time(BytesView text) const
+{
+    if (!zone_) return parseEventTime(text);
+    for (const std::string& format : dialect_.timeFormats)
+        if (const auto ms = timeAs(format, trimmed(text))) return ms;
+    return std::nullopt;
+}
+
+std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesView text) const
+{
+    constexpr long double kMillisMax = 1e15L;
+    if (const std::int64_t unit = unitOf(format); unit > 0) return epochMillis(text, unit);
+    if (format == "auto") {
+        const std::optional<WrittenTime> written = readTime(text);
+        if (!written) return std::nullopt;
+        if (!written->local) return written->ms;
+        const auto seconds = std::chrono::floor<std::chrono::seconds>(Millis(written->ms));
+        const auto utc = zone_->rules.lookup(cctz::civil_second() + seconds.count()).pre;
+        return written->ms + Millis(utc.time_since_epoch() - seconds).count();
+    }
+    const cctz::civil_second begin = zone_->yearBegins;
+    cctz::time_point<std::chrono::duration<long double, std::milli>> at;
+    const auto readIn = [&](const std::string& year) {
+        return cctz::parse(format, year + '|' + Bytes(text), zone_->rules, &at);
+    };
+    const locale_t before = uselocale(zone_->names.get());
+    const bool read =
+        format[0] == '|'
+            ? readIn({})
+            : (readIn(std::to_string(begin.year())) && at >= zone_->rules.lookup(begin).pre)
+                  || (begin.month() > 1 && readIn(std::to_string(begin.year() + 1)));
+    uselocale(before);
+    const long double ms = at.time_since_epoch().count();
+    if (!read || std::abs(ms) > kMillisMax) return std::nullopt;
+    return static_cast<std::int64_t>(std::floor(ms));
+}
+
+}  // namespace foreshard

@@ -1,0 +1,35 @@
+#pragma once
+// Numbers, times and missing values as a dialect writes them. A zone's rules are read from the
+// system's database when it is made; after that it is pure, and for any number of threads.
+#include "engine/format/dialect.h"
+#include "engine/format/parsed_batch.h"
+
+#include <memory>
+#include <optional>
+
+namespace foreshard {
+
+class FieldForms {
+public:
+    // kInvalid: a time format, zone or year.
+    static Result<FieldForms> of(const Dialect& dialect);
+
+    bool isNull(BytesView text) const;
+    bool hasNullWords() const { return !dialect_.nulls.empty(); }
+    bool hasPlainTimes() const { return zone_ == nullptr; }
+    bool hasPlainNumbers() const { return dialect_.hasPlainNumbers(); }
+    // "1.234,5" as "1234.5"; nothing when it is no number of this dialect.
+    std::optional<BytesView> plainNumber(BytesView text, ByteArena& arena) const;
+    // Milliseconds since 1970. A local time that occurs twice is the earlier one; one that is
+    // skipped is read as if the clocks had not been set yet.
+    std::optional<std::int64_t> time(BytesView text) const;
+
+private:
+    struct Zone;
+    std::optional<std::int64_t> timeAs(const std::string& format, BytesView text) const;
+
+    Dialect dialect_;
+    std::shared_ptr<const Zone> zone_;  // null: usual times, in UTC
+};
+
+}  // namespace foreshard

@@ -1,0 +1,197 @@
+#include "engine/format/row_shaper.h"
+
+#include "engine/format/field_values.h"
+#include "engine/format/value_fields.h"
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard {
+
+bool RowShaper::isNeeded(const StreamSchema& schema)
+{
+    const Result<Dialect> dialect = dialectOf(schema);
+    return !dialect.ok() || !dialect->hasPlainFields() || !schema.where.empty()
+           || !schema.lets.empty() || !schema.operators.empty() || !schema.sources.empty()
+           || schema.keyField.find(',') != std::string::npos;
+}
+
+Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source, EmptyFields empty)
+{
+    FS_TRY(const Job job, jobOf(schema));
+    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
+    RowShaper shaper;
+    shaper.empty_ = empty;
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
+    FS_TRY(shaper.forms_, FieldForms::of(dialect));
+    shaper.timed_ = job.reachMs() > 0;
+    FS_TRY_STATUS(shaper.addSteps(own));
+    const auto place = [&](const std::string& name) {
+        for (std::size_t i = 0; i < job.sources.size(); ++i) {
+            if (!name.starts_with(job.sources[i] + '.')) continue;
+            return i == source
+                       ? shaper.placeOf(name.substr(job.sources[i].size() + 1), own.lets.size())
+                       : kAbsent;
+        }
+        return shaper.placeOf(name, own.lets.size());
+    };
+    for (const std::string& name : keyFieldsOf(own))
+        shaper.key_.push_back(shaper.placeOf(name, own.lets.size()));
+    if (!own.timeField.empty()) shaper.time_ = place(own.timeField);
+    if (!own.typeField.empty()) shaper.type_ = place(own.typeField);
+    for (const std::string& name : job.fields.numbers)
+        shaper.numbers_.push_back(place(name));
+    for (const std::string& name : job.fields.texts)
+        shaper.texts_.push_back(place(name));
+    shaper.required_ = job.fields.required && shaper.numbers_.front() != kAbsent;
+    shaper.row_.resize(shaper.lets_.size() + shaper.inputs_.size());
+    return shaper;
+}
+
+ColumnPlan RowShaper::columnPlan() const
+{
+    const auto columnStep = [](const Step& step) {
+        return ColumnPlan::Step{ColumnExpression(step.expression), step.places, step.forWhere};
+    };
+    ColumnPlan plan;
+    plan.inputs = inputs_;
+    for (const Step& let : lets_)
+        plan.lets.push_back(columnStep(let));
+    if (where_) plan.where = columnStep(*where_);
+    plan.key = key_;
+    plan.numbers = numbers_;
+    plan.texts = texts_;
+    plan.time = time_;
+    plan.type = type_;
+    plan.timed = timed_;
+    plan.required = required_;
+    plan.nullKeyIsEmpty = empty_ == EmptyFields::kEmptyText;
+    plan.forms = forms_;
+    return plan;
+}
+
+Status RowShaper::addSteps(const StreamSchema& schema)
+{
+    for (const std::string& let : schema.lets) {
+        const std::size_t equals = let.find('=');
+        const Bytes name(trimmed(BytesView(let).substr(0, equals)));
+        if (equals == std::string::npos || splitName(name + '=').first.empty())
+            return Error{Errc::kInvalid,
+                         "--let " + printable(let) + ": it has no name: write NAME=EXPRESSION"};
+        FS_TRY(Expression expression,
+               Expression::compile(let.substr(equals + 1)).during("--let " + printable(let)));
+        lets_.push_back({name, std::move(expression)});
+    }
+    if (!schema.where.empty()) {
+        FS_TRY(Expression expression,
+               Expression::compile(schema.where).during("--where " + printable(schema.where)));
+        where_ = Step{{}, std::move(expression), {}, true};
+    }
+    const auto link = [this](Step& step, std::size_t lets) {
+        for (const std::string& name : step.expression.fields()) {
+            const std::size_t place = step.places.emplace_back(placeOf(name, lets));
+            if (step.forWhere && place < lets) lets_[place].forWhere = true;
+        }
+    };
+    if (where_) link(*where_, lets_.size());
+    for (std::size_t i = lets_.size(); i-- > 0;)
+        link(lets_[i], i);
+    return {};
+}
+
+std::size_t RowShaper::placeOf(const std::string& name, std::size_t lets)
+{
+    while (lets-- > 0)
+        if (lets_[lets].name == name) return lets;
+    return lets_.size() + placeField(inputs_, name);
+}
+
+FieldText RowShaper::plainOf(FieldText text, ByteArena& arena) const
+{
+    if (!text) return text;
+    if (const FieldText plain = forms_.plainNumber(*text, arena)) return plain;
+    return parseNumber(*text) ? "no number" : text;
+}
+
+void RowShaper::makeNumbersPlain(ByteArena& arena)
+{
+    plainRow_.resize(row_.size());
+    for (std::size_t i = lets_.size(); i < row_.size(); ++i)
+        plainRow_[i] = plainOf(row_[i], arena);
+}
+
+RejectReason RowShaper::evaluate(Step& step)
+{
+    return step.expression.evaluate(row_, step.places, empty_ == EmptyFields::kDash, plainRow_);
+}
+
+RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
+{
+    for (std::size_t i = 0; i < lets_.size(); ++i) {
+        Step& let = lets_[i];
+        if (let.forWhere != forWhere) continue;
+        const RejectReason reason = evaluate(let);
+        if (reason != RejectReason::kNone) return reason;
+        row_[i] = let.expression.text();
+        if (row_[i]) row_[i] = arena.store(*row_[i]);
+        // A text is made of fields as they are written.
+        if (!plainRow_.empty())
+            plainRow_[i] = let.expression.isNumber() ? row_[i] : plainOf(row_[i], arena);
+    }
+    return RejectReason::kNone;
+}
+
+RejectReason RowShaper::shape(RecordView& record, ByteArena& arena)
+{
+    constexpr RejectReason kFine = RejectReason::kNone;
+    if (!forms_.hasPlainNumbers()) makeNumbersPlain(arena);
+    RejectReason reason = evaluateLets(true, arena);
+    if (reason == kFine && where_) {
+        reason = evaluate(*where_);
+        if (reason == kFine && !where_->expression.holds()) return RejectReason::kFiltered;
+    }
+    if (reason == kFine) reason = evaluateLets(false, arena);
+    if (reason == kFine) reason = readKey(record, arena);
+    if (reason != kFine) return reason;
+    const std::optional<std::int64_t> time = at(time_) ? forms_.time(*at(time_)) : std::nullopt;
+    timeUnreadable_ = time_ != kAbsent && !time;
+    if (timed_ && (!time || !isEventTime(*time))) return RejectReason::kTimeNotATime;
+    record.eventTimeMs = time.value_or(0);
+    if (timed_) record.streamTimeMs = *time;
+    if (at(type_)) record.type = *at(type_);
+    reason = readValues(record, arena);
+    // What expressions make of a record must fit into a frame, too.
+    constexpr std::size_t kMadeBytesMax = 20U << 20U;
+    return record.key.size() + record.moreValues.size() > kMadeBytesMax
+               ? RejectReason::kExpressionFailed
+               : reason;
+}
+
+RejectReason RowShaper::readKey(RecordView& record, ByteArena& arena)
+{
+    packed_.clear();
+    for (const std::size_t place : key_) {
+        if (!row_[place] && empty_ != EmptyFields::kEmptyText) return RejectReason::kKeyMissing;
+        record.key = row_[place].value_or(BytesView{});
+        if (key_.size() == 1) return RejectReason::kNone;
+        packed_.append(csvField(record.key)) += ',';
+    }
+    packed_.pop_back();
+    record.key = arena.store(packed_);
+    return RejectReason::kNone;
+}
+
+RejectReason RowShaper::readValues(RecordView& record, ByteArena& arena)
+{
+    if (required_ && trimmed(at(numbers_.front()).value_or("")).empty())
+        return RejectReason::kValueMissing;
+    return readFields(record, arena, packed_, {numbers_.size(), texts_.size()}, [&](std::size_t i) {
+        if (i >= numbers_.size()) return at(texts_[i - numbers_.size()]);
+        const FieldText text = at(numbers_[i]);
+        if (empty_ == EmptyFields::kDash && text == "-") return FieldText("0");
+        return text && !plainRow_.empty() ? plainRow_[numbers_[i]] : text;
+    });
+}
+
+}  // namespace foreshard

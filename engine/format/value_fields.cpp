@@ -1,0 +1,27 @@
+#include "engine/format/value_fields.h"
+
+namespace foreshard {
+
+std::optional<ColumnShaper> ValueFields::columnShaper(const StreamSchema& schema,
+                                                      EmptyFields empty) const
+{
+    if (shaper_) {
+        ColumnPlan plan = shaper_->columnPlan();
+        if (!plan.forms.hasPlainNumbers()) return std::nullopt;
+        return ColumnShaper(std::move(plan));
+    }
+    ColumnPlan plan;
+    const auto place = [&plan](const std::string& name) { return placeField(plan.inputs, name); };
+    plan.key = {place(schema.keyField.empty() ? "key" : schema.keyField)};
+    if (!schema.timeField.empty()) plan.time = place(schema.timeField);
+    if (!schema.typeField.empty()) plan.type = place(schema.typeField);
+    for (const std::string& name : list_.numbers)
+        plan.numbers.push_back(place(name));
+    for (const std::string& name : list_.texts)
+        plan.texts.push_back(place(name));
+    plan.required = plain();
+    plan.nullKeyIsEmpty = empty == EmptyFields::kEmptyText;
+    return ColumnShaper(std::move(plan));
+}
+
+}  // namespace foreshard

@@ -1,0 +1,3 @@
+fs_add_test(tst_field_values SOURCES tst_field_values.cpp DEPENDS fs_engine_source)
+fs_add_test(tst_json_scan SOURCES tst_json_scan.cpp DEPENDS fs_engine_source)
+fs_add_test(tst_json_columns SOURCES tst_json_columns.cpp DEPENDS fs_engine_source)
