@@ -5,8 +5,8 @@
 #include "app/run_options.h"
 #include "app/text_line.h"
 #include "engine/base/split_mix.h"
-#include "engine/control/load_tracker.h"
 #include "engine/control/log/assignment_core.h"
+#include "engine/control/view/load_tracker.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/source/warped_source.h"
 

@@ -2,7 +2,7 @@
 
 #include "app/cli/commands.h"
 #include "app/cli/silence_advice.h"
-#include "engine/control/command_reply.h"
+#include "engine/control/view/command_reply.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/model/endpoint_list.h"
 #include "engine/model/version_skew.h"

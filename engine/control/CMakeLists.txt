@@ -4,19 +4,13 @@ fs_add_module(engine_control_core
         assign_message.cpp
         balancer.cpp
         checkpoint_core.cpp
-        closing_forecast.cpp command_core.cpp
+        command_core.cpp
         control_core.cpp
         drain_watch.cpp
         drill_core.cpp
-        edge_table.cpp
-        effects.cpp
         end_core.cpp
         latency_figures.cpp
-        load_core.cpp
-        load_tracker.cpp
         message_gate.cpp
-        node_speeds.cpp
-        node_table.cpp
         owned_shards.cpp
         ownership_core.cpp
         placement.cpp
@@ -30,11 +24,18 @@ fs_add_module(engine_control_core
         reshard_core.cpp
         restore_core.cpp
         run_figures.cpp
-        sink_monitor.cpp
+        snapshot_builder.cpp
         standby_advice.cpp
         standby_core.cpp
         undo.cpp
-        snapshot_builder.cpp
+        view/closing_forecast.cpp
+        view/edge_table.cpp
+        view/effects.cpp
+        view/load_core.cpp
+        view/load_tracker.cpp
+        view/node_speeds.cpp
+        view/node_table.cpp
+        view/sink_monitor.cpp
     DEPENDS fs_engine_control_log fs_engine_predict)
 # How it meets the world.
 fs_add_module(engine_control

@@ -1,7 +1,7 @@
 #pragma once
 // What the owner of a shard, or a follower of it, is told to start from: its newest checkpoints,
 // the records that were given up since, and what is due where its slots change. Pure.
-#include "engine/control/control_view.h"
+#include "engine/control/view/control_view.h"
 #include "engine/model/message.h"
 
 #include <cstdint>

@@ -8,8 +8,8 @@
 // the shard is not being set back: mayList() is that decision. The log checks owner and base once
 // more, by what is in front of the entry.
 #include "engine/base/time.h"
-#include "engine/control/control_view.h"
-#include "engine/control/effects.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
 
 #include <cstdint>
 #include <map>

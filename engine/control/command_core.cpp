@@ -1,7 +1,7 @@
 #include "engine/control/command_core.h"
 
 #include "engine/base/overloaded.h"
-#include "engine/control/command_reply.h"
+#include "engine/control/view/command_reply.h"
 #include "engine/model/addresses.h"
 #include "engine/model/policy_text.h"
 

@@ -4,13 +4,13 @@
 // and who waits for a look-up. Pure: effects say what is to be done; see effects.h.
 #include "engine/base/time.h"
 #include "engine/control/balancer.h"
-#include "engine/control/control_view.h"
 #include "engine/control/drill_core.h"
-#include "engine/control/effects.h"
-#include "engine/control/engine_life.h"
 #include "engine/control/ownership_core.h"
 #include "engine/control/plan_commands.h"
 #include "engine/control/restore_core.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
+#include "engine/control/view/engine_life.h"
 #include "engine/model/command.h"
 
 #include <cstdint>

@@ -21,11 +21,8 @@
 #include "engine/control/checkpoint_core.h"
 #include "engine/control/command_core.h"
 #include "engine/control/control_options.h"
-#include "engine/control/control_view.h"
 #include "engine/control/drill_core.h"
-#include "engine/control/effects.h"
 #include "engine/control/end_core.h"
-#include "engine/control/load_core.h"
 #include "engine/control/ownership_core.h"
 #include "engine/control/plan_commands.h"
 #include "engine/control/plan_core.h"
@@ -34,8 +31,11 @@
 #include "engine/control/quarantine_core.h"
 #include "engine/control/reshard_core.h"
 #include "engine/control/restore_core.h"
-#include "engine/control/sink_monitor.h"
 #include "engine/control/snapshot_builder.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
+#include "engine/control/view/load_core.h"
+#include "engine/control/view/sink_monitor.h"
 
 #include <cstdint>
 #include <set>

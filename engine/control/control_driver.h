@@ -5,11 +5,11 @@
 // Lives on the control strand.
 #include "engine/control/control_core.h"
 #include "engine/control/control_options.h"
-#include "engine/control/effects.h"
 #include "engine/control/history_watch.h"
 #include "engine/control/log_writer.h"
 #include "engine/control/message_gate.h"
 #include "engine/control/space_reserve.h"
+#include "engine/control/view/effects.h"
 #include "engine/env/env.h"
 
 #include <deque>

@@ -4,7 +4,7 @@
 #include "engine/base/log.h"
 #include "engine/control/history_rings.h"
 #include "engine/control/history_watch.h"
-#include "engine/control/silence.h"
+#include "engine/control/view/silence.h"
 #include "engine/model/assignment.h"
 #include "engine/model/command.h"
 #include "engine/model/dead_letter.h"

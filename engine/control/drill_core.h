@@ -3,12 +3,12 @@
 // was promised and forecast stands beside what came. Pure: effects say what is to be done.
 #include "engine/base/time.h"
 #include "engine/control/checkpoint_core.h"
-#include "engine/control/control_view.h"
-#include "engine/control/effects.h"
-#include "engine/control/engine_life.h"
-#include "engine/control/load_tracker.h"
 #include "engine/control/ownership_core.h"
 #include "engine/control/recovery_forecast.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
+#include "engine/control/view/engine_life.h"
+#include "engine/control/view/load_tracker.h"
 #include "engine/model/command.h"
 
 #include <map>

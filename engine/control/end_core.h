@@ -4,12 +4,12 @@
 // nothing gets any further. Pure: effects say what is to be done; see effects.h.
 #include "engine/base/time.h"
 #include "engine/control/checkpoint_core.h"
-#include "engine/control/control_view.h"
 #include "engine/control/drain_watch.h"
-#include "engine/control/effects.h"
 #include "engine/control/ownership_core.h"
 #include "engine/control/restore_core.h"
-#include "engine/control/sink_monitor.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
+#include "engine/control/view/sink_monitor.h"
 
 #include <string>
 #include <vector>

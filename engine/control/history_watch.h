@@ -2,7 +2,7 @@
 // HistoryWatch turns what control does into entries for the history: decisions with what they were
 // made from, changes of who predicts, commands with who asked, changes of the shard map. It only
 // listens. Without a sink it does nothing. Lives on the control strand.
-#include "engine/control/load_tracker.h"
+#include "engine/control/view/load_tracker.h"
 #include "engine/model/assignment.h"
 #include "engine/model/command.h"
 #include "engine/model/history.h"

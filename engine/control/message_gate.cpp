@@ -2,8 +2,8 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/base/overloaded.h"
-#include "engine/control/command_reply.h"
 #include "engine/control/log/assignment_core.h"
+#include "engine/control/view/command_reply.h"
 #include "engine/journal/segment_reader.h"
 #include "engine/model/peer_key.h"
 #include "engine/model/version_skew.h"

@@ -6,8 +6,8 @@
 #include "engine/base/bytes.h"
 #include "engine/base/time.h"
 #include "engine/control/control_options.h"
-#include "engine/control/control_view.h"
-#include "engine/control/effects.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
 #include "engine/model/message.h"
 
 #include <cstdint>

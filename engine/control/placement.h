@@ -4,8 +4,8 @@
 // earlier control. Until it is given places or a time to wait, all nodes are alike and always come
 // back. It changes nothing; OwnershipCore does. Pure.
 #include "engine/base/time.h"
-#include "engine/control/control_view.h"
-#include "engine/control/load_tracker.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/load_tracker.h"
 #include "engine/model/machine_snapshot.h"
 
 #include <cstdint>

@@ -1,9 +1,10 @@
 #pragma once
 // Planner draws up plans of several steps from what shards and nodes have to do, and says what a
 // plan is expected to bring. It changes nothing; PlanCore carries plans out. Pure.
-#include "engine/control/control_view.h"
-#include "engine/control/load_tracker.h"
 #include "engine/control/move_budget.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/load_tracker.h"
+#include "engine/control/view/step_figures.h"
 #include "engine/model/assignment.h"
 #include "engine/model/command.h"
 
@@ -13,12 +14,6 @@
 #include <vector>
 
 namespace foreshard {
-
-// What steps have taken lately.
-struct StepFigures {
-    double pauseMs = 5;
-    double tookMs = 150;
-};
 
 class Planner {
 public:

@@ -3,8 +3,8 @@
 // letter is durable, and only while the node that asks owns the shard: whoever owns it next hears
 // of the letter with Assign, so every replay leaves out the same records. Pure: effects say what is
 // to be done; see effects.h.
-#include "engine/control/control_view.h"
-#include "engine/control/effects.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
 
 #include <cstdint>
 #include <map>

@@ -1,6 +1,6 @@
 #include "engine/control/restore_core.h"
 
-#include "engine/control/command_reply.h"
+#include "engine/control/view/command_reply.h"
 
 #include <algorithm>
 

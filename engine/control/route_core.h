@@ -2,8 +2,8 @@
 // RouteCore tells the edge the shard map: at once when it has changed, and now and then, because
 // any message may be lost. Pure.
 #include "engine/base/time.h"
-#include "engine/control/control_view.h"
-#include "engine/control/effects.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
 
 #include <utility>
 

@@ -5,14 +5,14 @@
 #include "engine/base/time.h"
 #include "engine/control/checkpoint_core.h"
 #include "engine/control/control_options.h"
-#include "engine/control/control_view.h"
 #include "engine/control/history_rings.h"
 #include "engine/control/latency_figures.h"
-#include "engine/control/load_tracker.h"
 #include "engine/control/ownership_core.h"
 #include "engine/control/recovery_forecast.h"
 #include "engine/control/run_figures.h"
-#include "engine/control/sink_monitor.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/load_tracker.h"
+#include "engine/control/view/sink_monitor.h"
 #include "engine/model/snapshot.h"
 
 #include <cstdint>

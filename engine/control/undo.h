@@ -3,7 +3,7 @@
 // merge and a merge by the split at the old border, with the exact slots and nodes there were; only
 // a shard that was ended gets a new number. A plan of several steps is undone from its last one on.
 // Pure.
-#include "engine/control/control_view.h"
+#include "engine/control/view/control_view.h"
 #include "engine/model/command.h"
 
 #include <vector>

@@ -58,11 +58,16 @@ const FolderTable& allowedFolders()
              {"base", "model", "env", "wire", "journal", "delivery", "operator", "checkpoint"}},
             {"sink", {"base", "model", "env", "wire"}},
             {"sink/real", {"base", "model", "env", "env/real", "wire", "sink", "broker"}},
-            {"control", kBelowControl},
             {"archive", kBelowArchive},
         };
         table["cluster"] = kBelowControl;
         table["cluster"].insert({"control", "consensus"});
+        // Each layer of control sees the ones before it.
+        Names layers = kBelowControl;
+        for (const char* layer : {"control/view", "control/shards", "control/plans", "control"}) {
+            table[layer] = layers;
+            layers.insert(layer);
+        }
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");
         table["assembly"] = kBelowArchive;
@@ -75,6 +80,7 @@ const FolderTable& allowedFolders()
         table["simulation/checkers"].insert("simulation");
         for (auto& [folder, seen] : table) {
             if (folder == "source" || seen.contains("source")) seen.insert("format");
+            if (seen.contains("control")) seen.insert(layers.begin(), layers.end());
         }
         return table;
     }();

@@ -1,8 +1,8 @@
 #pragma once
 // What the parts of control look at, as plain values that a test sets, and ways to read effects.
-#include "engine/control/control_view.h"
-#include "engine/control/effects.h"
 #include "engine/control/log/assignment_core.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
 
 #include <map>
 #include <set>

@@ -4,8 +4,8 @@
 // what was forecast against what came, and falls back to the reactive estimate whenever the gate
 // says so. Pure: time arrives with each call.
 #include "engine/base/time.h"
-#include "engine/control/closing_forecast.h"
-#include "engine/control/node_speeds.h"
+#include "engine/control/view/closing_forecast.h"
+#include "engine/control/view/node_speeds.h"
 #include "engine/model/message.h"
 #include "engine/model/record_cost.h"
 #include "engine/model/shard_table.h"

@@ -1,4 +1,4 @@
-#include "engine/control/effects.h"
+#include "engine/control/view/effects.h"
 
 namespace foreshard {
 

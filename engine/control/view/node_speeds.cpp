@@ -1,4 +1,4 @@
-#include "engine/control/node_speeds.h"
+#include "engine/control/view/node_speeds.h"
 
 #include <algorithm>
 #include <cmath>

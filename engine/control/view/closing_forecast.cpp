@@ -1,4 +1,4 @@
-#include "engine/control/closing_forecast.h"
+#include "engine/control/view/closing_forecast.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "engine/control/node_table.h"
+#include "engine/control/view/node_table.h"
 
 #include <algorithm>
 

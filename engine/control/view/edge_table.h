@@ -1,7 +1,7 @@
 #pragma once
 // EdgeTable is what the edge last said of itself and of every shard, and says to people what of it
 // is news. Pure.
-#include "engine/control/effects.h"
+#include "engine/control/view/effects.h"
 #include "engine/model/message.h"
 
 #include <map>

@@ -1,4 +1,4 @@
-#include "engine/control/load_core.h"
+#include "engine/control/view/load_core.h"
 
 #include "engine/model/addresses.h"
 

@@ -1,4 +1,4 @@
-#include "engine/control/silence.h"
+#include "engine/control/view/silence.h"
 
 #include <QtTest>
 

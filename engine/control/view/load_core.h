@@ -3,9 +3,9 @@
 // predictor, tells owners the interval that follows, and the edge what records cost. Pure: effects
 // say what is to be done.
 #include "engine/base/time.h"
-#include "engine/control/control_view.h"
-#include "engine/control/effects.h"
-#include "engine/control/load_tracker.h"
+#include "engine/control/view/control_view.h"
+#include "engine/control/view/effects.h"
+#include "engine/control/view/load_tracker.h"
 
 #include <string>
 

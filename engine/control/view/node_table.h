@@ -3,7 +3,7 @@
 // life before ended. It decides when a node has said nothing for too long. Pure: time and pulses
 // arrive with each call.
 #include "engine/base/time.h"
-#include "engine/control/silence.h"
+#include "engine/control/view/silence.h"
 #include "engine/model/assignment.h"
 #include "engine/model/message.h"
 

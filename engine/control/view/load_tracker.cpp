@@ -1,4 +1,4 @@
-#include "engine/control/load_tracker.h"
+#include "engine/control/view/load_tracker.h"
 
 #include "engine/base/slow_pace.h"
 #include "engine/model/planned_load.h"

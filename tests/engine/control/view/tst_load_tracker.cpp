@@ -1,7 +1,7 @@
 #include "engine/base/result.h"
-#include "engine/control/load_tracker.h"
 #include "engine/control/log/assignment_core.h"
 #include "engine/control/move_core.h"
+#include "engine/control/view/load_tracker.h"
 
 #include <QtTest>
 

@@ -1,4 +1,4 @@
-#include "engine/control/sink_monitor.h"
+#include "engine/control/view/sink_monitor.h"
 
 #include <utility>
 

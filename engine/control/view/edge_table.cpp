@@ -1,4 +1,4 @@
-#include "engine/control/edge_table.h"
+#include "engine/control/view/edge_table.h"
 
 #include <algorithm>
 #include <bit>

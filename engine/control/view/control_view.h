@@ -2,11 +2,11 @@
 // What every part of control may look at and none may change: the state machines of the control
 // log, what is on its way into them, and what nodes and edge have said. Lives as long as the parts;
 // the driver keeps what it refers to up to date.
-#include "engine/control/edge_table.h"
 #include "engine/control/log/control_state.h"
 #include "engine/control/log/suspect_core.h"
-#include "engine/control/node_table.h"
-#include "engine/control/pending_appends.h"
+#include "engine/control/view/edge_table.h"
+#include "engine/control/view/node_table.h"
+#include "engine/control/view/pending_appends.h"
 #include "engine/model/assignment.h"
 
 #include <cstdint>

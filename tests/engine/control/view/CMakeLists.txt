@@ -1,0 +1,4 @@
+fs_add_test(tst_control_tables SOURCES tst_control_tables.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_load_tracker SOURCES tst_load_tracker.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_silence SOURCES tst_silence.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_sink_monitor SOURCES tst_sink_monitor.cpp DEPENDS fs_engine_control_core)
