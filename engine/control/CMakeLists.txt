@@ -1,9 +1,7 @@
 # Pure: what control decides.
 fs_add_module(engine_control_core
     SOURCES
-        assign_message.cpp
         balancer.cpp
-        checkpoint_core.cpp
         command_core.cpp
         control_core.cpp
         drain_watch.cpp
@@ -11,23 +9,25 @@ fs_add_module(engine_control_core
         end_core.cpp
         latency_figures.cpp
         message_gate.cpp
-        owned_shards.cpp
-        ownership_core.cpp
-        placement.cpp
         plan_commands.cpp
         plan_core.cpp
         plan_trust.cpp
         planner.cpp
         promise_watch.cpp
-        quarantine_core.cpp
-        recovery_forecast.cpp
-        reshard_core.cpp
-        restore_core.cpp
         run_figures.cpp
         snapshot_builder.cpp
         standby_advice.cpp
-        standby_core.cpp
         undo.cpp
+        shards/assign_message.cpp
+        shards/checkpoint_core.cpp
+        shards/owned_shards.cpp
+        shards/ownership_core.cpp
+        shards/placement.cpp
+        shards/quarantine_core.cpp
+        shards/recovery_forecast.cpp
+        shards/reshard_core.cpp
+        shards/restore_core.cpp
+        shards/standby_core.cpp
         view/closing_forecast.cpp
         view/edge_table.cpp
         view/effects.cpp

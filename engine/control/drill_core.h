@@ -2,9 +2,9 @@
 // DrillCore carries out faults on purpose, and follows each until the cluster is through it: what
 // was promised and forecast stands beside what came. Pure: effects say what is to be done.
 #include "engine/base/time.h"
-#include "engine/control/checkpoint_core.h"
-#include "engine/control/ownership_core.h"
-#include "engine/control/recovery_forecast.h"
+#include "engine/control/shards/checkpoint_core.h"
+#include "engine/control/shards/ownership_core.h"
+#include "engine/control/shards/recovery_forecast.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/engine_life.h"

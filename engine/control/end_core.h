@@ -3,10 +3,10 @@
 // checkpointed there, every output with the sink), asks for what is missing, and gives up when
 // nothing gets any further. Pure: effects say what is to be done; see effects.h.
 #include "engine/base/time.h"
-#include "engine/control/checkpoint_core.h"
 #include "engine/control/drain_watch.h"
-#include "engine/control/ownership_core.h"
-#include "engine/control/restore_core.h"
+#include "engine/control/shards/checkpoint_core.h"
+#include "engine/control/shards/ownership_core.h"
+#include "engine/control/shards/restore_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/sink_monitor.h"

@@ -6,8 +6,8 @@
 // wait. No state moves while the budget is spent. Pure: effects say what is to be done.
 #include "engine/base/time.h"
 #include "engine/control/move_budget.h"
-#include "engine/control/ownership_core.h"
-#include "engine/control/reshard_core.h"
+#include "engine/control/shards/ownership_core.h"
+#include "engine/control/shards/reshard_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 

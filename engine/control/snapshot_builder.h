@@ -3,13 +3,13 @@
 // events, moves, recoveries, checkpoints) and the figures of the run. It decides nothing. Pure: the
 // time of day arrives with what is noted.
 #include "engine/base/time.h"
-#include "engine/control/checkpoint_core.h"
 #include "engine/control/control_options.h"
 #include "engine/control/history_rings.h"
 #include "engine/control/latency_figures.h"
-#include "engine/control/ownership_core.h"
-#include "engine/control/recovery_forecast.h"
 #include "engine/control/run_figures.h"
+#include "engine/control/shards/checkpoint_core.h"
+#include "engine/control/shards/ownership_core.h"
+#include "engine/control/shards/recovery_forecast.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
 #include "engine/control/view/sink_monitor.h"

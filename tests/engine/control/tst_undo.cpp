@@ -1,4 +1,4 @@
-#include "engine/control/reshard_core.h"
+#include "engine/control/shards/reshard_core.h"
 #include "engine/control/undo.h"
 #include "tests/engine/control/control_stage.h"
 

@@ -1,6 +1,6 @@
 #include "engine/base/result.h"
 #include "engine/control/log/assignment_core.h"
-#include "engine/control/move_core.h"
+#include "engine/control/shards/move_core.h"
 #include "engine/control/view/load_tracker.h"
 
 #include <QtTest>

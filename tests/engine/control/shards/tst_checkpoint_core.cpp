@@ -1,4 +1,4 @@
-#include "engine/control/checkpoint_core.h"
+#include "engine/control/shards/checkpoint_core.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

@@ -5,10 +5,10 @@
 // report of a node is compared with the map, and what is missing is said again, so any message may
 // be lost. Pure: effects say what is to be done; see effects.h.
 #include "engine/base/time.h"
-#include "engine/control/move_core.h"
-#include "engine/control/placement.h"
-#include "engine/control/route_core.h"
-#include "engine/control/standby_core.h"
+#include "engine/control/shards/move_core.h"
+#include "engine/control/shards/placement.h"
+#include "engine/control/shards/route_core.h"
+#include "engine/control/shards/standby_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/load_tracker.h"

@@ -1,4 +1,4 @@
-#include "engine/control/reshard_core.h"
+#include "engine/control/shards/reshard_core.h"
 
 #include "engine/control/log/assignment_core.h"
 #include "engine/model/addresses.h"

@@ -1,4 +1,4 @@
-#include "engine/control/restore_core.h"
+#include "engine/control/shards/restore_core.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

@@ -1,4 +1,4 @@
-#include "engine/control/placement.h"
+#include "engine/control/shards/placement.h"
 
 #include <algorithm>
 #include <set>

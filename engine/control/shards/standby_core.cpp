@@ -1,7 +1,7 @@
-#include "engine/control/standby_core.h"
+#include "engine/control/shards/standby_core.h"
 
-#include "engine/control/assign_message.h"
 #include "engine/control/log/unsettled.h"
+#include "engine/control/shards/assign_message.h"
 #include "engine/model/addresses.h"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 // and goes first: the edge serves one follower of a shard. A standby is never on the host of its
 // owner, and in another zone where it can be. Pure: effects say what is to be done.
 #include "engine/base/time.h"
-#include "engine/control/placement.h"
+#include "engine/control/shards/placement.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/load_tracker.h"

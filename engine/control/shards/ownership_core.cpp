@@ -1,7 +1,7 @@
-#include "engine/control/ownership_core.h"
+#include "engine/control/shards/ownership_core.h"
 
-#include "engine/control/assign_message.h"
 #include "engine/control/log/unsettled.h"
+#include "engine/control/shards/assign_message.h"
 #include "engine/model/addresses.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-#include "engine/control/checkpoint_core.h"
+#include "engine/control/shards/checkpoint_core.h"
 
 #include "engine/base/mutant.h"
 #include "engine/model/addresses.h"

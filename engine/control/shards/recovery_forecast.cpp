@@ -1,4 +1,4 @@
-#include "engine/control/recovery_forecast.h"
+#include "engine/control/shards/recovery_forecast.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "engine/control/ownership_core.h"
+#include "engine/control/shards/ownership_core.h"
 
 #include <algorithm>
 #include <utility>

@@ -2,7 +2,7 @@
 // RecoveryForecast says how long each shard would be away if its node died now: found and loaded as
 // fast as lately, then the records behind its checkpoint applied again at what they have cost. A
 // node subscribes to its shards one behind the other, and is sent their frames in that order. Pure.
-#include "engine/control/ownership_core.h"
+#include "engine/control/shards/ownership_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
 

@@ -1,4 +1,4 @@
-#include "engine/control/quarantine_core.h"
+#include "engine/control/shards/quarantine_core.h"
 
 #include "engine/model/addresses.h"
 

@@ -1,4 +1,4 @@
-#include "engine/control/assign_message.h"
+#include "engine/control/shards/assign_message.h"
 
 #include "engine/model/slot_cover.h"
 

@@ -5,7 +5,7 @@
 // line it is done, and until then nothing is. The rest is a recovery. Pure: effects say what is to
 // be done; see effects.h.
 #include "engine/base/time.h"
-#include "engine/control/ownership_core.h"
+#include "engine/control/shards/ownership_core.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/model/command.h"
