@@ -4,7 +4,7 @@
 #include "app/cli/past_moment.h"
 #include "app/report_json.h"
 #include "app/text_line.h"
-#include "engine/control/plan_commands.h"
+#include "engine/control/plans/plan_commands.h"
 #include "engine/model/plain_text.h"
 #include "engine/simulation/rehearsal.h"
 

@@ -1,7 +1,6 @@
 # Pure: what control decides.
 fs_add_module(engine_control_core
     SOURCES
-        balancer.cpp
         command_core.cpp
         control_core.cpp
         drain_watch.cpp
@@ -9,15 +8,16 @@ fs_add_module(engine_control_core
         end_core.cpp
         latency_figures.cpp
         message_gate.cpp
-        plan_commands.cpp
-        plan_core.cpp
-        plan_trust.cpp
-        planner.cpp
-        promise_watch.cpp
         run_figures.cpp
         snapshot_builder.cpp
-        standby_advice.cpp
-        undo.cpp
+        plans/balancer.cpp
+        plans/plan_commands.cpp
+        plans/plan_core.cpp
+        plans/plan_trust.cpp
+        plans/planner.cpp
+        plans/promise_watch.cpp
+        plans/standby_advice.cpp
+        plans/undo.cpp
         shards/assign_message.cpp
         shards/checkpoint_core.cpp
         shards/owned_shards.cpp

@@ -3,9 +3,9 @@
 // the log, and hands plans and restores to the parts that know them. It also knows who watches
 // and who waits for a look-up. Pure: effects say what is to be done; see effects.h.
 #include "engine/base/time.h"
-#include "engine/control/balancer.h"
 #include "engine/control/drill_core.h"
-#include "engine/control/plan_commands.h"
+#include "engine/control/plans/balancer.h"
+#include "engine/control/plans/plan_commands.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/restore_core.h"
 #include "engine/control/view/control_view.h"

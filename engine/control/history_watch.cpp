@@ -1,7 +1,7 @@
 #include "engine/control/history_watch.h"
 
 #include "engine/base/overloaded.h"
-#include "engine/control/plan_commands.h"
+#include "engine/control/plans/plan_commands.h"
 #include "engine/model/interval_change.h"
 #include "engine/model/plain_text.h"
 #include "engine/model/policy_text.h"

@@ -1,6 +1,6 @@
 #include "engine/control/snapshot_builder.h"
 
-#include "engine/control/undo.h"
+#include "engine/control/plans/undo.h"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 // done, with what it is expected to bring, and the entry of the log that does it or begins it.
 // Pure.
 #include "engine/base/time.h"
-#include "engine/control/planner.h"
+#include "engine/control/plans/planner.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/reshard_core.h"
 #include "engine/control/view/control_view.h"

@@ -1,5 +1,5 @@
+#include "engine/control/plans/undo.h"
 #include "engine/control/shards/reshard_core.h"
-#include "engine/control/undo.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

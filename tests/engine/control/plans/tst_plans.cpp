@@ -1,5 +1,5 @@
-#include "engine/control/plan_commands.h"
-#include "engine/control/plan_core.h"
+#include "engine/control/plans/plan_commands.h"
+#include "engine/control/plans/plan_core.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

@@ -1,4 +1,4 @@
-#include "engine/control/standby_advice.h"
+#include "engine/control/plans/standby_advice.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -1,7 +1,7 @@
 #pragma once
 // Planner draws up plans of several steps from what shards and nodes have to do, and says what a
 // plan is expected to bring. It changes nothing; PlanCore carries plans out. Pure.
-#include "engine/control/move_budget.h"
+#include "engine/control/plans/move_budget.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
 #include "engine/control/view/step_figures.h"

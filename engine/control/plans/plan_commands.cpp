@@ -1,8 +1,8 @@
-#include "engine/control/plan_commands.h"
+#include "engine/control/plans/plan_commands.h"
 
 #include "engine/base/overloaded.h"
 #include "engine/control/log/assignment_core.h"
-#include "engine/control/undo.h"
+#include "engine/control/plans/undo.h"
 #include "engine/model/key_hash.h"
 #include "engine/model/plain_text.h"
 

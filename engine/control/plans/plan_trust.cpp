@@ -1,4 +1,4 @@
-#include "engine/control/plan_trust.h"
+#include "engine/control/plans/plan_trust.h"
 
 #include <numeric>
 

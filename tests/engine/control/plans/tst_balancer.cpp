@@ -1,4 +1,4 @@
-#include "engine/control/balancer.h"
+#include "engine/control/plans/balancer.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>

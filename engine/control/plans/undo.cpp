@@ -1,4 +1,4 @@
-#include "engine/control/undo.h"
+#include "engine/control/plans/undo.h"
 
 #include <algorithm>
 #include <set>

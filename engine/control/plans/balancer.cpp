@@ -1,8 +1,8 @@
-#include "engine/control/balancer.h"
+#include "engine/control/plans/balancer.h"
 
 #include "engine/control/log/assignment_core.h"
 #include "engine/control/log/unsettled.h"
-#include "engine/control/plan_commands.h"
+#include "engine/control/plans/plan_commands.h"
 #include "engine/model/hottest_key.h"
 #include "engine/model/plain_text.h"
 

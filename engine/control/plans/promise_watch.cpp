@@ -1,4 +1,4 @@
-#include "engine/control/promise_watch.h"
+#include "engine/control/plans/promise_watch.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -1,4 +1,4 @@
-#include "engine/control/planner.h"
+#include "engine/control/plans/planner.h"
 
 #include <algorithm>
 #include <cmath>

@@ -12,9 +12,9 @@
 // must last, after a plan it rests, and a shard that it has moved stays for a while. How long each
 // of that lasts was tried on recorded and generated loads: see `bench reshard`. Pure.
 #include "engine/base/time.h"
-#include "engine/control/plan_trust.h"
-#include "engine/control/planner.h"
-#include "engine/control/standby_advice.h"
+#include "engine/control/plans/plan_trust.h"
+#include "engine/control/plans/planner.h"
+#include "engine/control/plans/standby_advice.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/load_tracker.h"

@@ -1,4 +1,4 @@
-#include "engine/control/plan_core.h"
+#include "engine/control/plans/plan_core.h"
 
 #include "engine/control/log/unsettled.h"
 
