@@ -1,15 +1,14 @@
 # Composition roots: the only code that joins engine and console.
 fs_add_module(app_engine
-    SOURCES cost_trial.cpp engine_doors.cpp engine_host.cpp engine_sink_door.cpp member_binding.cpp model_cage.cpp model_keys.cpp
+    SOURCES cost_trial.cpp engine_doors.cpp engine_host.cpp engine_sink_door.cpp model_cage.cpp model_keys.cpp
         machine_report.cpp operator_report.cpp plan_report.cpp predictor_model.cpp producer.cpp program_paths.cpp
-        rebuilt_stream.cpp report_json.cpp run_options.cpp scenario_player.cpp shard_moment.cpp source_guard.cpp stream_ticks.cpp
-        data_format.cpp repository_binding.cpp
-        resink.cpp retry.cpp sink_binding.cpp sink_name.cpp source_binding.cpp source_report.cpp stream_words.cpp unused_directory.cpp wire_keys.cpp
+        report_json.cpp run_options.cpp scenario_player.cpp shard_moment.cpp stream_ticks.cpp
+        retry.cpp source_report.cpp wire_keys.cpp
     DEPENDS fs_engine_assembly fs_engine_source fs_engine_history
         fs_engine_env_real fs_engine_predict_training fs_engine_sink
     PRIVATE_DEPENDS fs_engine_sink_real fs_engine_broker_source nlohmann_json::nlohmann_json)
 target_compile_definitions(fs_app_engine PRIVATE FORESHARD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(fs_app_engine PUBLIC fs_engine_repository PRIVATE fs_engine_migration)
+target_link_libraries(fs_app_engine PUBLIC fs_engine_directory)
 
 # Sanitizers bring an allocator of their own.
 add_library(fs_app_allocator INTERFACE)

@@ -1,8 +1,8 @@
 #include "app/archive_link.h"
 
-#include "app/data_format.h"
 #include "app/kept_history.h"
 #include "engine/archive/locate.h"
+#include "engine/directory/data_format.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/write_times.h"
 #include "engine/history/history_store.h"

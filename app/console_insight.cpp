@@ -1,11 +1,11 @@
 #include "app/console_insight.h"
 
 #include "app/kept_history.h"
-#include "app/rebuilt_stream.h"
 #include "app/recording.h"
 #include "app/remembered_rows.h"
 #include "app/result_rows.h"
 #include "app/shard_moment.h"
+#include "engine/directory/rebuilt_stream.h"
 #include "engine/model/data_directory.h"
 #include "engine/model/plain_text.h"
 #include "engine/simulation/rehearsal.h"

@@ -1,15 +1,11 @@
 #include "app/engine_host.h"
 
-#include "app/data_format.h"
 #include "app/engine_sink_door.h"
-#include "app/member_binding.h"
 #include "app/predictor_model.h"
-#include "app/repository_binding.h"
-#include "app/sink_binding.h"
-#include "app/source_binding.h"
-#include "app/source_guard.h"
-#include "app/unused_directory.h"
 #include "engine/control/log/single_control_log.h"
+#include "engine/directory/member_binding.h"
+#include "engine/directory/sink_binding.h"
+#include "engine/directory/source_guard.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/posix_io.h"
@@ -18,7 +14,6 @@
 #include "engine/env/repository.h"
 #include "engine/format/source_uri.h"
 #include "engine/history/history_store.h"
-#include "engine/journal/clean_seal.h"
 #include "engine/model/data_directory.h"
 #include "engine/predict/torch_forecaster.h"
 #include "engine/sink/real/targets.h"
@@ -30,7 +25,6 @@
 #include <algorithm>
 #include <fcntl.h>
 #include <future>
-#include <sys/resource.h>
 #include <thread>
 #include <unistd.h>
 
@@ -52,17 +46,6 @@ std::uint64_t outputBytesMax(std::uint32_t shards)
     return std::clamp<std::uint64_t>(kAll / std::max(1U, shards), kMin, kMax);
 }
 
-// Files grow far beyond the reserve: with a limit below it the engine could keep nothing.
-Status checkFileLimit(std::uint64_t reserveBytes)
-{
-    rlimit limit{};
-    if (::getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur >= reserveBytes) return {};
-    return Error{Errc::kIo, "the size limit of files is " + std::to_string(limit.rlim_cur)
-                                + " bytes, less than the reserve for a full disk ("
-                                + std::to_string(reserveBytes)
-                                + " bytes): raise the limit (ulimit -f) and start again"};
-}
-
 // A frame costs the same with few records: the more shards, the longer the batches.
 std::uint64_t batchBytes(std::uint32_t shards)
 {
@@ -70,20 +53,6 @@ std::uint64_t batchBytes(std::uint32_t shards)
     constexpr std::uint64_t kMin = 2U << 20U;
     constexpr std::uint64_t kMax = 16U << 20U;
     return std::clamp(shards * kForEach, kMin, kMax);
-}
-
-// The newest segments get their form back when the next start writes to them.
-void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::function<bool()>& goOn)
-{
-    const auto in = [&disk](const std::string& folder) {
-        const auto names = disk.list(folder);
-        return names.ok() ? *names : std::vector<std::string>{};
-    };
-    for (const std::string& box : in(data.boxes()))
-        for (const std::string& file : in(data.boxes() + "/" + box))
-            if (file.ends_with(".seg")) disk.shrink(data.boxes() + "/" + box + "/" + file);
-    while (disk.shrinking() > 0 && goOn()) {
-    }
 }
 
 }  // namespace
@@ -105,7 +74,7 @@ Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
 Status EngineHost::openAlone()
 {
     disk_ = std::make_shared<PosixDisk>();
-    FS_TRY_STATUS(prepareDirectory());
+    FS_TRY_STATUS(openDirectory());
     disk_->startThreads();
     // The network's thread outlives the parts, the strand of the hang watch does not.
     options_.security.refused = [this](const std::string& text) {
@@ -121,7 +90,7 @@ Status EngineHost::openAlone()
 Status EngineHost::openSinkDoor()
 {
     if (options_.sink.kind != SinkUri::Kind::kZmq) return {};
-    FS_TRY(const auto stream, describeForSink(*disk_, options_, stream_));
+    FS_TRY(const auto stream, describeForSink(*disk_, options_.sinkSettings(), directory_.stream));
     Network& network = options_.machine ? *options_.machine->network : *network_;
     FS_TRY(sinkDoor_, foreshard::openSinkDoor(network, options_.control.dataDirectory, stream));
     return {};
@@ -132,7 +101,7 @@ Status EngineHost::startOnMachine()
     const MachineDoors& machine = *options_.machine;
     disk_ = machine.disk;
     network_ = machine.wires;
-    FS_TRY_STATUS(bindDirectory());
+    FS_TRY_STATUS(openDirectory());
     FS_TRY_STATUS(openSinkDoor());
     edgeStrand_ = std::make_unique<StrandThread>("fs-edge");
     queryStrand_ = std::make_unique<StrandThread>("fs-query");
@@ -150,7 +119,7 @@ NodeJob EngineHost::nodeJob() const
     return {options_.edge.schema,
             options_.operatorSpec,
             options_.operatorTimeout.count(),
-            stream_,
+            directory_.stream,
             options_.sink.mode,
             outputBytesMax(options_.control.shards),
             {}};
@@ -197,93 +166,43 @@ bool EngineHost::close()
     sinkDoor_.reset();
     network_.reset();
     disk_.reset();  // waits for what is still being written
-    sealDirectory(began);
-    lock_.reset();
+    // A start that was refused has changed nothing.
+    const bool done = state() == EngineState::kDone;
+    if (directory_.lock && (done || (directory_.wasSealed && !began))) {
+        const BoxStore::Options& boxes = options_.edge.boxes;
+        sealDirectory(options_.control.dataDirectory, boxes.syncEvery.count() > 0,
+                      options_.control.log, done && boxes.compress ? options_.compressOn : nullptr);
+    }
+    directory_.lock.reset();
     // The model comes last: nothing else depends on it.
     const bool idle = learner_.end(Nanos{0});
     return model_.end(Nanos{0}) && idle;
 }
 
-void EngineHost::sealDirectory(bool began)
+Status EngineHost::openDirectory()
 {
-    // A start that was refused has changed nothing.
-    const bool untouched = sealed_ && !began;
-    if (!lock_ || (state() != EngineState::kDone && !untouched)) return;
-    PosixDisk disk;
-    disk.keepPrivate(options_.control.dataDirectory);
-    // The seal says that every file is whole, also after a power cut.
-    if (options_.edge.boxes.syncEvery.count() > 0) ::sync();
-    // Not vital: without a seal the next start recovers as after a kill, and finds all of it whole.
-    const Status status = writeSeal(disk, options_.control.dataDirectory);
-    if (!status.ok() && options_.control.log)
-        options_.control.log(LogLevel::kWarning, "seal: " + status.error().message);
-    if (options_.edge.boxes.compress && options_.compressOn && state() == EngineState::kDone)
-        compressBoxes(disk, options_.control.dataDirectory, options_.compressOn);
-}
-
-Status EngineHost::prepareDirectory()
-{
-    const std::string& data = options_.control.dataDirectory;
-    FS_TRY_STATUS(
-        checkFileLimit(options_.control.reserveBytes).during("use data directory " + data));
-    FS_TRY_STATUS(prepareDataFormat(data, options_.control.log));
-    disk_->keepPrivate(data);
-    FS_TRY_STATUS(disk_->createDirectories(data).during("use data directory " + data));
-    FS_TRY(lock_, disk_->lock(DataDirectory(data).lock()).during("use data directory " + data));
-    FS_TRY_STATUS(checkMadeByThisVersion(*disk_, data));
-    options_.control.endedWell = isSealed(*disk_, data);
-    FS_TRY_STATUS(breakSeal(*disk_, data));
-    sealed_ = options_.control.endedWell;
-    FS_TRY_STATUS(bindOwnRepository(*disk_, data, options_.repository, random_.next() | 1U));
-    const Status bound = bindDirectory();
-    // Binding wants other words than an earlier start's, but that start took nothing.
-    const bool other = !bound.ok() && bound.error().code == Errc::kInvalid;
-    if (!bound.ok()) {
-        if (!other || !holdsNothing(*disk_, data)) return bound;
-        sealed_ = false;
-        FS_TRY_STATUS(forgetStart(*disk_, data));
-        FS_TRY_STATUS(bindDirectory());
+    ControlOptions& control = options_.control;
+    DirectorySettings wanted{options_.sinkSettings(), options_.adoptSource, control.log};
+    if (options_.shardsGiven) wanted.shards = control.shards;
+    if (options_.machine) {
+        wanted.cluster = options_.machine->cluster;
+        FS_TRY_STATUS(bindDirectory(*disk_, random_, wanted, directory_));
+    } else {
+        wanted.repository = options_.repository;
+        wanted.members = options_.members;
+        wanted.membersElsewhere = !options_.membersEndpoint.empty();
+        wanted.reserveBytes = control.reserveBytes;
+        FS_TRY_STATUS(prepareDirectory(*disk_, random_, wanted, directory_));
+        options_.members = directory_.members;
+        control.endedWell = directory_.wasSealed;
     }
-    FS_TRY(options_.members,
-           bindMembers(*disk_, data, options_.members, !options_.membersEndpoint.empty()));
-    return stampDataFormat(*disk_, data);
-}
-
-Status EngineHost::bindDirectory()
-{
-    const std::string& data = options_.control.dataDirectory;
-    FS_TRY_STATUS(bindSource(*disk_, data, options_.edge.schema, options_.adoptSource));
-    FS_TRY(const ControlState known, SingleControlLog::read(*disk_, data));
-    const AssignmentState& state = known.assignment;
-    const std::uint64_t fresh = state.shards.empty() ? random_.next() | 1U : 0;
-    FS_TRY(stream_,
-           bindSink(*disk_, options_, options_.machine ? options_.machine->cluster : fresh));
-    if (state.shards.empty()) {
-        options_.control.endedWell = true;  // nothing is left to recover
+    if (directory_.shards == 0) {
+        control.endedWell = true;  // nothing is left to recover
         return {};
     }
-    ControlOptions& control = options_.control;
-    const auto shards = static_cast<std::uint32_t>(state.shards.size());
-    // Shards that were split or merged are as many as there are, whatever the first start said.
-    const bool resharded =
-        std::any_of(state.shards.begin(), state.shards.end(),
-                    [](const auto& one) { return one.second.slotsSince != Epoch{}; });
-    if (options_.shardsGiven && shards != control.shards && !resharded) {
-        return Error{Errc::kInvalid, data + " has " + std::to_string(shards) + " shards, not "
-                                         + std::to_string(control.shards)
-                         + ": their number is kept with the data: leave --shards out, and let "
-                           "`foreshard ctl rescale "
-                                         + std::to_string(control.shards)
-                                         + "` change their number"};
-    }
-    if (options_.shardsGiven && shards != control.shards && control.log)
-        control.log(LogLevel::kError, data + " keeps its " + std::to_string(shards)
-                                          + " shards: `ctl rescale` changes that");
-    if (!options_.nodesGiven) control.nodes = state.nodes;
-    control.shards = shards;
-    // Those of nodes that there are no more still hold frames.
-    FS_TRY(const std::vector<std::string> boxes, disk_->list(DataDirectory(data).boxes()));
-    options_.edge.boxes.boxes = static_cast<std::uint32_t>(boxes.size());
+    if (!options_.nodesGiven) control.nodes = directory_.nodes;
+    control.shards = directory_.shards;
+    options_.edge.boxes.boxes = directory_.boxes;
     return {};
 }
 
@@ -312,7 +231,7 @@ EngineOptions EngineHost::engineOptions()
     engine.edge.compressFromBatches = kBatchesInFlightMax;
     // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
     // limited.
-    if (stream_ == 0) engine.edge.frameBytes *= 4;
+    if (directory_.stream == 0) engine.edge.frameBytes *= 4;
     engine.operatorSpec = options_.operatorSpec;
     engine.operatorTimeout = options_.operatorTimeout;
     ControlOptions& control = engine.control;
@@ -325,8 +244,8 @@ EngineOptions EngineHost::engineOptions()
     const DataDirectory names = DataDirectory::names();
     control.keptFiles = {names.lock(), names.schema()};
     if (disk_->repository() != nullptr) control.keptFiles.emplace_back(kRepositoryNote);
-    if (stream_ != 0) control.keptFiles.push_back(names.sinkBinding());
-    if (stream_ != 0) control.sinkUri = options_.sink.uri;
+    if (directory_.stream != 0) control.keptFiles.push_back(names.sinkBinding());
+    if (directory_.stream != 0) control.sinkUri = options_.sink.uri;
     control.sinkMode = options_.sink.mode;
     control.onState = [this](EngineState s, const Error* e) { stateChanged(s, e); };
     if (witness_) {
@@ -335,8 +254,8 @@ EngineOptions EngineHost::engineOptions()
     }
     prepareHistory(control);
     NodeOptions& node = engine.node;
-    node.outputs.on = stream_ != 0;
-    node.outputs.stream = stream_;
+    node.outputs.on = directory_.stream != 0;
+    node.outputs.stream = directory_.stream;
     node.outputs.mode = options_.sink.mode;
     node.outputs.pendingBytesMax = outputBytesMax(control.shards);
     node.sharesEdgeMemory = true;
@@ -507,7 +426,8 @@ Status EngineHost::startSink()
     if (sink.kind == SinkUri::Kind::kNull) return {};
     if (sink.kind == SinkUri::Kind::kZmq)
         return network_->dial(sink.target, "sink", "control", PeerRole::kSink);
-    FS_TRY(const StreamDescription stream, describeForSink(*disk_, options_, stream_));
+    FS_TRY(const StreamDescription stream,
+           describeForSink(*disk_, options_.sinkSettings(), directory_.stream));
     sinkStrand_ = std::make_unique<StrandThread>("fs-sink");
     sinkEnv_ = envOn(*sinkStrand_);
     return runOn(*sinkEnv_, [&] {

@@ -5,6 +5,7 @@
 #include "app/engine_doors.h"
 #include "engine/assembly/engine_parts.h"
 #include "engine/consensus/member_door.h"
+#include "engine/directory/open_directory.h"
 #include "engine/env/real/mapped_witness.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/side_thread.h"
@@ -56,6 +57,11 @@ struct EngineHostOptions {
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
     std::optional<MachineDoors> machine;      // none: the engine is this process
+
+    SinkSettings sinkSettings() const
+    {
+        return {control.dataDirectory, edge.schema, sink, control.routing};
+    }
 };
 
 class EngineHost {
@@ -118,9 +124,8 @@ private:
     };
 
     explicit EngineHost(EngineHostOptions options);
-    Status prepareDirectory();
-    // Binds it to the stream, sink and shape that were asked for. kInvalid: it has others.
-    Status bindDirectory();
+    // Opens the data directory, and adapts the options to what it holds.
+    Status openDirectory();
     Status openAlone();
     Status openSinkDoor();
     Status startParts();
@@ -138,8 +143,6 @@ private:
     Status startWitness();
     Status startSink();
     void stopStrands();
-    // After a clean end, or a start that was refused in a sealed one, when nobody writes any more.
-    void sealDirectory(bool began);
     void stateChanged(EngineState state, const Error* error);
     std::unique_ptr<Env> envOn(Strand& strand);
 
@@ -148,7 +151,7 @@ private:
     std::shared_ptr<ZmqNetwork> network_;
     std::unique_ptr<Network> sinkDoor_;  // before network_, when the sink is a process of its own
     SystemRandom random_;
-    std::shared_ptr<void> lock_;
+    OpenDirectory directory_;
     std::unique_ptr<MappedWitness> witness_;
     std::unique_ptr<StrandThread> controlStrand_, edgeStrand_, queryStrand_, predictorStrand_,
         historyStrand_;
@@ -158,8 +161,6 @@ private:
     SideThread model_{"fs-model", "the model"};
     SideThread learner_{"fs-learner", "the model that learns"};
     std::unique_ptr<SinkDriver> sink_;
-    std::uint64_t stream_ = 0;   // of the data directory, for its sink
-    bool sealed_ = false;        // the directory was sealed when this start came
     std::vector<Seat> members_;  // of the control log, beside the first
     std::unique_ptr<MemberDoor> memberDoor_;
     std::vector<Seat> nodes_;

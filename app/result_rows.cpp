@@ -1,8 +1,8 @@
 #include "app/result_rows.h"
 
-#include "app/repository_binding.h"
 #include "engine/archive/results.h"
 #include "engine/archive/verify.h"
+#include "engine/directory/repository_binding.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/model/plain_text.h"
 #include "engine/operator/operator_set.h"

@@ -1,9 +1,9 @@
 #include "app/retry.h"
 
 #include "app/operator_report.h"
-#include "app/sink_name.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
+#include "engine/directory/sink_name.h"
 #include "engine/format/record_parser.h"
 #include "engine/format/text_decoder.h"
 #include "engine/model/job.h"

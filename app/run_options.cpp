@@ -2,9 +2,9 @@
 
 #include "app/model_keys.h"
 #include "app/program_paths.h"
-#include "app/stream_words.h"
 #include "engine/broker/broker_source.h"
 #include "engine/broker/feed_options.h"
+#include "engine/directory/stream_words.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_file_tree.h"
 #include "engine/format/row_shaper.h"

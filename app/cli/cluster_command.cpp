@@ -6,10 +6,10 @@
 #include "app/machine/machine_host.h"
 #include "app/machine_report.h"
 #include "app/report_json.h"
-#include "app/sink_binding.h"
-#include "app/source_binding.h"
 #include "engine/base/hex.h"
 #include "engine/cluster/format_policy.h"
+#include "engine/directory/sink_binding.h"
+#include "engine/directory/source_binding.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
 #include "engine/env/repository.h"
@@ -287,7 +287,7 @@ Status settings(ClusterFlags& flags)
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
     PosixDisk disk;
     FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
-    FS_TRY_STATUS(bindSink(disk, options, 0));
+    FS_TRY_STATUS(bindSink(disk, options.sinkSettings(), 0));
     FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
     say(inForce == here.roster.settings ? "these settings are in force already"
                                         : "the engine starts again with these settings");

@@ -3,10 +3,10 @@
 // member is handed on to the one there as soon as it has the whole log.
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
-#include "app/data_format.h"
 #include "engine/consensus/member_door.h"
 #include "engine/consensus/role_text.h"
 #include "engine/control/log/control_member.h"
+#include "engine/directory/data_format.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"

@@ -12,7 +12,7 @@
 #include "app/report_json.h"
 #include "app/run_options.h"
 #include "app/scenario_player.h"
-#include "app/source_guard.h"
+#include "engine/directory/source_guard.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/plain_text.h"

@@ -3,7 +3,7 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/engine_sink_door.h"
-#include "app/resink.h"
+#include "engine/directory/resink.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"

@@ -1,10 +1,10 @@
 #include "app/machine/machine_folder.h"
 
-#include "app/data_format.h"
 #include "app/wire_keys.h"
 #include "engine/base/hex.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/cluster/roster_core.h"
+#include "engine/directory/data_format.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/private_file.h"
 #include "engine/wire/cluster_codec.h"

@@ -1,13 +1,13 @@
 #include "app/machine/machine_host.h"
 
-#include "app/data_format.h"
 #include "app/predictor_model.h"
 #include "app/program_paths.h"
-#include "app/repository_binding.h"
-#include "app/sink_binding.h"
-#include "app/source_binding.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/consensus/role_text.h"
+#include "engine/directory/data_format.h"
+#include "engine/directory/repository_binding.h"
+#include "engine/directory/sink_binding.h"
+#include "engine/directory/source_binding.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
@@ -98,7 +98,7 @@ Status bindEdgeDirectory(Disk& disk, const EngineHostOptions& engine, const Rost
 {
     const std::string& data = engine.control.dataDirectory;
     FS_TRY_STATUS(bindSource(disk, data, engine.edge.schema, engine.adoptSource));
-    FS_TRY_STATUS(bindSink(disk, engine, roster.cluster));
+    FS_TRY_STATUS(bindSink(disk, engine.sinkSettings(), roster.cluster));
     const std::string secret = DataDirectory(data).sinkSecret();
     if (engine.sink.kind == SinkUri::Kind::kZmq && !disk.readWhole(secret).ok())
         FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));

@@ -1,7 +1,7 @@
 #include "app/machine/machine_node.h"
 
 #include "app/engine_doors.h"
-#include "app/repository_binding.h"
+#include "engine/directory/repository_binding.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/process_stats.h"
 #include "engine/env/repository.h"

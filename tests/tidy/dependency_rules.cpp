@@ -70,6 +70,9 @@ const FolderTable& allowedFolders()
         }
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");
+        table["directory"] = table["migration"];
+        table["directory"].insert({"migration", "env/real", "broker", "consensus", "delivery",
+                                   "repository", "sink", "sink/real"});
         table["assembly"] = kBelowArchive;
         table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
         table["simulation"] = table["assembly"];
@@ -175,8 +178,8 @@ const std::vector<LibraryHome>& libraryHomes()
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",
           "engine/broker/broker_address.cpp", "engine/sink/real/file_publisher.cpp",
-          "engine/repository/folder_store.cpp", "engine/migration/migration.cpp", "app/", "tests/",
-          "resources/examples/"}},
+          "engine/repository/folder_store.cpp", "engine/migration/migration.cpp",
+          "engine/directory/", "app/", "tests/", "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;

@@ -1,4 +1,4 @@
-#include "app/repository_binding.h"
+#include "engine/directory/repository_binding.h"
 
 #include "engine/base/crc32c.h"
 #include "engine/control/log/single_control_log.h"

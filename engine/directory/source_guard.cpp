@@ -1,4 +1,4 @@
-#include "app/source_guard.h"
+#include "engine/directory/source_guard.h"
 
 #include "engine/env/real/posix_file_tree.h"
 #include "engine/format/source_uri.h"

@@ -1,4 +1,4 @@
-#include "app/member_binding.h"
+#include "engine/directory/member_binding.h"
 
 #include <sstream>
 #include <string>

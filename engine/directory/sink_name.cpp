@@ -1,4 +1,4 @@
-#include "app/sink_name.h"
+#include "engine/directory/sink_name.h"
 
 #include <filesystem>
 

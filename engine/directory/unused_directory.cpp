@@ -1,4 +1,4 @@
-#include "app/unused_directory.h"
+#include "engine/directory/unused_directory.h"
 
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"

@@ -1,10 +1,12 @@
-#include "app/sink_binding.h"
+#include "engine/directory/sink_binding.h"
 
-#include "app/resink.h"
-#include "app/sink_name.h"
-#include "app/source_guard.h"
+#include "engine/checkpoint/checkpoint_store.h"
 #include "engine/control/log/single_control_log.h"
+#include "engine/directory/resink.h"
+#include "engine/directory/sink_name.h"
+#include "engine/directory/source_guard.h"
 #include "engine/model/data_directory.h"
+#include "engine/node/output_core.h"
 #include "engine/operator/operator_layout.h"
 #include "engine/operator/operator_set.h"
 #include "engine/sink/real/targets.h"
@@ -15,14 +17,14 @@ namespace foreshard {
 namespace {
 
 // Checked before any record is taken: the sink itself would refuse only with the first outputs.
-Status checkSink(Disk& disk, const EngineHostOptions& options, std::uint64_t stream)
+Status checkSink(Disk& disk, const SinkSettings& options, std::uint64_t stream)
 {
-    if (disk.readWhole(DataDirectory(options.control.dataDirectory).at(kResinkMarker)).ok())
+    if (disk.readWhole(DataDirectory(options.dataDirectory).at(kResinkMarker)).ok())
         return Error{
             Errc::kGap,
             "sink " + options.sink.uri
                 + " lacks outputs: `foreshard resink` did not come to its end: run it again"};
-    FS_TRY_STATUS(refuseTheSource(options.edge.schema, options.sink));
+    FS_TRY_STATUS(refuseTheSource(options.schema, options.sink));
     if (options.sink.kind != SinkUri::Kind::kFile) return {};
     FS_TRY(const std::uint64_t owner, sinkStreamOf(disk, options.sink.target));
     if (owner == 0 || owner == stream) return {};
@@ -34,7 +36,7 @@ Status checkSink(Disk& disk, const EngineHostOptions& options, std::uint64_t str
 }
 
 // The file was moved, perhaps with the data directory: its progress names the stream.
-bool hasMoved(Disk& disk, const EngineHostOptions& options, const SinkBinding& binding)
+bool hasMoved(Disk& disk, const SinkSettings& options, const SinkBinding& binding)
 {
     const SinkUri& sink = options.sink;
     if (!isOnDisk(sink) || placelessSinkName(sink.uri) != placelessSinkName(binding.uri))
@@ -60,9 +62,9 @@ std::string wordsOf(const std::string& uri, SinkMode mode)
 
 }  // namespace
 
-Result<std::uint64_t> bindSink(Disk& disk, const EngineHostOptions& options, std::uint64_t fresh)
+Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uint64_t fresh)
 {
-    const std::string path = DataDirectory(options.control.dataDirectory).sinkBinding();
+    const std::string path = DataDirectory(options.dataDirectory).sinkBinding();
     const SinkUri& wanted = options.sink;
     const std::string name = storedSinkName(wanted.uri);
     SinkBinding made{SinkUri{}.uri, wanted.mode, 0};
@@ -77,8 +79,8 @@ Result<std::uint64_t> bindSink(Disk& disk, const EngineHostOptions& options, std
     if (made.mode != wanted.mode || !(isSameSink(made.uri, name) || hasMoved(disk, options, made)))
         return Error{
             Errc::kInvalid,
-            options.control.dataDirectory + " was made with " + wordsOf(made.uri, made.mode)
-                + ", not with " + wordsOf(name, wanted.mode)
+            options.dataDirectory + " was made with " + wordsOf(made.uri, made.mode) + ", not with "
+                + wordsOf(name, wanted.mode)
                 + ": outputs would be missing or doubled: use the same --sink, or another --data"
                 + (made.stream == 0 ? "" : "; `foreshard resink --sink` changes the sink")};
     FS_TRY_STATUS(checkSink(disk, options, made.stream));
@@ -87,17 +89,17 @@ Result<std::uint64_t> bindSink(Disk& disk, const EngineHostOptions& options, std
     return made.stream;
 }
 
-Result<StreamDescription> describeForSink(Disk& disk, const EngineHostOptions& options,
+Result<StreamDescription> describeForSink(Disk& disk, const SinkSettings& options,
                                           std::uint64_t stream)
 {
-    const std::string& data = options.control.dataDirectory;
-    FS_TRY(const Job job, jobOf(options.edge.schema));
-    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(options.edge.schema));
+    const std::string& data = options.dataDirectory;
+    FS_TRY(const Job job, jobOf(options.schema));
+    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(options.schema));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
     StreamDescription description{stream, layoutOf(job, *keyed), {}};
     const AssignmentState& map = known.assignment;
     description.layout.byShard =
-        (map.shards.empty() ? options.control.routing : map.routing) == RoutingMode::kClass;
+        (map.shards.empty() ? options.routing : map.routing) == RoutingMode::kClass;
     for (const auto& [id, shard] : map.shards) {
         const CheckpointInfo* const newest = known.checkpoints.newest(id);
         if (newest == nullptr) continue;

@@ -1,4 +1,4 @@
-#include "app/stream_words.h"
+#include "engine/directory/stream_words.h"
 
 #include "engine/base/crc32c.h"
 #include "engine/broker/feed_options.h"

@@ -1,7 +1,7 @@
-#include "app/source_binding.h"
+#include "engine/directory/source_binding.h"
 
-#include "app/stream_words.h"
-#include "app/unused_directory.h"
+#include "engine/directory/stream_words.h"
+#include "engine/directory/unused_directory.h"
 #include "engine/format/source_uri.h"
 #include "engine/wire/codec.h"
 

@@ -1,7 +1,7 @@
-#include "app/rebuilt_stream.h"
+#include "engine/directory/rebuilt_stream.h"
 
-#include "app/source_guard.h"
 #include "engine/archive/proof_range.h"
+#include "engine/directory/source_guard.h"
 #include "engine/env/real/posix_disk.h"
 
 #include <utility>

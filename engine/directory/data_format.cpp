@@ -1,4 +1,4 @@
-#include "app/data_format.h"
+#include "engine/directory/data_format.h"
 
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/system_random.h"

@@ -1,0 +1,126 @@
+#include "engine/directory/open_directory.h"
+
+#include "engine/control/log/single_control_log.h"
+#include "engine/directory/data_format.h"
+#include "engine/directory/member_binding.h"
+#include "engine/directory/repository_binding.h"
+#include "engine/directory/source_binding.h"
+#include "engine/directory/source_guard.h"
+#include "engine/directory/unused_directory.h"
+#include "engine/env/real/posix_disk.h"
+#include "engine/journal/clean_seal.h"
+#include "engine/model/data_directory.h"
+
+#include <algorithm>
+#include <sys/resource.h>
+#include <unistd.h>
+
+namespace foreshard {
+namespace {
+
+// Files grow far beyond the reserve: with a limit below it the engine could keep nothing.
+Status checkFileLimit(std::uint64_t reserveBytes)
+{
+    rlimit limit{};
+    if (::getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur >= reserveBytes) return {};
+    return Error{Errc::kIo, "the size limit of files is " + std::to_string(limit.rlim_cur)
+                                + " bytes, less than the reserve for a full disk ("
+                                + std::to_string(reserveBytes)
+                                + " bytes): raise the limit (ulimit -f) and start again"};
+}
+
+// The newest segments get their form back when the next start writes to them.
+void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::function<bool()>& goOn)
+{
+    const auto in = [&disk](const std::string& folder) {
+        const auto names = disk.list(folder);
+        return names.ok() ? *names : std::vector<std::string>{};
+    };
+    for (const std::string& box : in(data.boxes()))
+        for (const std::string& file : in(data.boxes() + "/" + box))
+            if (file.ends_with(".seg")) disk.shrink(data.boxes() + "/" + box + "/" + file);
+    while (disk.shrinking() > 0 && goOn()) {
+    }
+}
+
+Status checkShardCount(const DirectorySettings& wanted, const AssignmentState& state)
+{
+    if (!wanted.shards || *wanted.shards == state.shards.size()) return {};
+    const std::string& data = wanted.job.dataDirectory;
+    const std::string has = std::to_string(state.shards.size());
+    const std::string asked = std::to_string(*wanted.shards);
+    // Shards that were split or merged are as many as there are, whatever the first start said.
+    const auto isResharded = [](const auto& one) { return one.second.slotsSince != Epoch{}; };
+    if (std::ranges::none_of(state.shards, isResharded)) {
+        return Error{Errc::kInvalid, data + " has " + has + " shards, not " + asked
+                                         + ": their number is kept with the data: leave --shards "
+                                           "out, and let `foreshard ctl rescale "
+                                         + asked + "` change their number"};
+    }
+    if (wanted.log)
+        wanted.log(LogLevel::kError,
+                   data + " keeps its " + has + " shards: `ctl rescale` changes that");
+    return {};
+}
+
+}  // namespace
+
+Status bindDirectory(Disk& disk, Random& random, const DirectorySettings& wanted,
+                     OpenDirectory& directory)
+{
+    const std::string& data = wanted.job.dataDirectory;
+    FS_TRY_STATUS(bindSource(disk, data, wanted.job.schema, wanted.adoptSource));
+    FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
+    const AssignmentState& state = known.assignment;
+    const std::uint64_t fresh = state.shards.empty() ? random.next() | 1U : 0;
+    FS_TRY(directory.stream, bindSink(disk, wanted.job, wanted.cluster.value_or(fresh)));
+    if (state.shards.empty()) return {};
+    FS_TRY_STATUS(checkShardCount(wanted, state));
+    directory.shards = static_cast<std::uint32_t>(state.shards.size());
+    directory.nodes = state.nodes;
+    // The boxes of removed nodes still hold frames.
+    FS_TRY(const std::vector<std::string> boxes, disk.list(DataDirectory(data).boxes()));
+    directory.boxes = static_cast<std::uint32_t>(boxes.size());
+    return {};
+}
+
+Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings& wanted,
+                        OpenDirectory& directory)
+{
+    const std::string& data = wanted.job.dataDirectory;
+    const std::string step = "use data directory " + data;
+    FS_TRY_STATUS(checkFileLimit(wanted.reserveBytes).during(step));
+    FS_TRY_STATUS(prepareDataFormat(data, wanted.log));
+    disk.keepPrivate(data);
+    FS_TRY_STATUS(disk.createDirectories(data).during(step));
+    FS_TRY(directory.lock, disk.lock(DataDirectory(data).lock()).during(step));
+    FS_TRY_STATUS(checkMadeByThisVersion(disk, data));
+    const bool sealed = isSealed(disk, data);
+    FS_TRY_STATUS(breakSeal(disk, data));
+    directory.wasSealed = sealed;
+    FS_TRY_STATUS(bindOwnRepository(disk, data, wanted.repository, random.next() | 1U));
+    if (Status bound = bindDirectory(disk, random, wanted, directory); !bound.ok()) {
+        // An earlier start with other settings does not count if it stored nothing.
+        if (bound.error().code != Errc::kInvalid || !holdsNothing(disk, data)) return bound;
+        directory.wasSealed = false;
+        FS_TRY_STATUS(forgetStart(disk, data));
+        FS_TRY_STATUS(bindDirectory(disk, random, wanted, directory));
+    }
+    FS_TRY(directory.members, bindMembers(disk, data, wanted.members, wanted.membersElsewhere));
+    return stampDataFormat(disk, data);
+}
+
+void sealDirectory(const std::string& data, bool unsynced, const LogSink& log,
+                   const std::function<bool()>& compressWhile)
+{
+    PosixDisk disk;
+    disk.keepPrivate(data);
+    // The seal says that every file is whole, also after a power cut.
+    if (unsynced) ::sync();
+    // Not vital: without a seal the next start recovers as after a kill, and finds all of it whole.
+    const Status status = writeSeal(disk, data);
+    if (!status.ok() && log) log(LogLevel::kWarning, "seal: " + status.error().message);
+    if (compressWhile) compressBoxes(disk, data, compressWhile);
+}
+
+}  // namespace foreshard
