@@ -1,9 +1,9 @@
 # Composition roots: the only code that joins engine and console.
 fs_add_module(app_engine
     SOURCES cost_trial.cpp engine_doors.cpp engine_host.cpp engine_sink_door.cpp model_cage.cpp model_keys.cpp
-        machine_report.cpp operator_report.cpp plan_report.cpp predictor_model.cpp producer.cpp program_paths.cpp
-        report_json.cpp run_options.cpp scenario_player.cpp shard_moment.cpp stream_ticks.cpp
-        retry.cpp source_report.cpp wire_keys.cpp
+        predictor_model.cpp producer.cpp program_paths.cpp
+        run_options.cpp scenario_player.cpp stream_ticks.cpp
+        retry.cpp wire_keys.cpp
     DEPENDS fs_engine_assembly fs_engine_source fs_engine_history
         fs_engine_env_real fs_engine_predict_training fs_engine_sink
     PRIVATE_DEPENDS fs_engine_sink_real fs_engine_broker_source nlohmann_json::nlohmann_json)
@@ -17,9 +17,8 @@ if(NOT FORESHARD_SANITIZE)
     target_link_libraries(fs_app_allocator INTERFACE PkgConfig::JEMALLOC)
 endif()
 
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/bench/CMakeLists.txt)
-    add_subdirectory(bench)
-endif()
+add_subdirectory(report)
+add_subdirectory(bench)
 add_subdirectory(manual)
 add_subdirectory(monitor)
 add_subdirectory(machine)
@@ -27,6 +26,6 @@ add_subdirectory(cli)
 if(FORESHARD_WITH_CONSOLE)
     fs_add_module(app_links SOURCES archive_link.cpp console_insight.cpp network_link.cpp recording.cpp remembered_rows.cpp sound_times.cpp
         kept_history.cpp result_rows.cpp stream_preview.cpp stream_trial.cpp
-        DEPENDS fs_app_engine fs_engine_simulation fs_ui_bridge)
+        DEPENDS fs_app_engine fs_app_report fs_engine_simulation fs_ui_bridge)
     add_subdirectory(console)
 endif()

@@ -1,6 +1,6 @@
 #include "app/remembered_rows.h"
 
-#include "app/text_line.h"
+#include "app/report/text_line.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "app/retry.h"
 
-#include "app/operator_report.h"
+#include "app/report/operator_report.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
 #include "engine/directory/sink_name.h"

@@ -2,8 +2,8 @@
 
 #include "app/bench/node_latencies.h"
 #include "app/engine_host.h"
+#include "app/report/text_line.h"
 #include "app/run_options.h"
-#include "app/text_line.h"
 #include "engine/base/split_mix.h"
 #include "engine/control/log/assignment_core.h"
 #include "engine/control/view/load_tracker.h"

@@ -1,6 +1,6 @@
 #include "app/bench/reshard_bench.h"
 
-#include "app/text_line.h"
+#include "app/report/text_line.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/predict/training/predict_commands.h"
 #include "engine/predict/training/tick_generator.h"

@@ -3,8 +3,8 @@
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
 #include "app/cli/reply_output.h"
-#include "app/plan_report.h"
-#include "app/report_json.h"
+#include "app/report/plan_report.h"
+#include "app/report/report_json.h"
 #include "app/run_options.h"
 #include "engine/model/policy_text.h"
 

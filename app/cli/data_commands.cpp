@@ -2,7 +2,7 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/reply_output.h"
-#include "app/operator_report.h"
+#include "app/report/operator_report.h"
 #include "engine/archive/archive.h"
 #include "engine/archive/locate.h"
 #include "engine/archive/proof.h"

@@ -2,7 +2,7 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/moment.h"
-#include "app/report_json.h"
+#include "app/report/report_json.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/format/nearest_name.h"
 #include "engine/history/history_reader.h"

@@ -1,7 +1,7 @@
 #include "app/cli/reply_output.h"
 
 #include "app/cli/commands.h"
-#include "app/plan_report.h"
+#include "app/report/plan_report.h"
 #include "engine/model/plain_text.h"
 
 #include <cstdio>

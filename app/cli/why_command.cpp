@@ -2,7 +2,7 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/past_moment.h"
-#include "app/shard_moment.h"
+#include "app/report/shard_moment.h"
 
 #include <memory>
 #include <string>

@@ -1,5 +1,5 @@
-#include "app/machine_report.h"
-#include "app/report_json.h"
+#include "app/report/machine_report.h"
+#include "app/report/report_json.h"
 #include "tests/support/machines.h"
 
 #include <QJsonDocument>

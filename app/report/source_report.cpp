@@ -1,4 +1,4 @@
-#include "app/source_report.h"
+#include "app/report/source_report.h"
 
 #include "engine/model/plain_text.h"
 

@@ -1,7 +1,7 @@
-#include "app/shard_moment.h"
+#include "app/report/shard_moment.h"
 
-#include "app/report_json.h"
-#include "app/text_line.h"
+#include "app/report/report_json.h"
+#include "app/report/text_line.h"
 
 #include <algorithm>
 #include <limits>

@@ -1,4 +1,4 @@
-#include "app/operator_report.h"
+#include "app/report/operator_report.h"
 
 #include "engine/archive/archive.h"
 #include "engine/env/real/posix_disk.h"

@@ -1,6 +1,6 @@
-#include "app/machine_report.h"
+#include "app/report/machine_report.h"
 
-#include "app/text_line.h"
+#include "app/report/text_line.h"
 #include "engine/model/machine_silence.h"
 #include "engine/model/plain_text.h"
 

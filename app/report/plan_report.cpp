@@ -1,7 +1,7 @@
-#include "app/plan_report.h"
+#include "app/report/plan_report.h"
 
-#include "app/report_json.h"
-#include "app/text_line.h"
+#include "app/report/report_json.h"
+#include "app/report/text_line.h"
 #include "engine/model/plan_score.h"
 
 #include <algorithm>
