@@ -1,9 +1,9 @@
 # Composition roots: the only code that joins engine and console.
 fs_add_module(app_engine
-    SOURCES cost_trial.cpp engine_doors.cpp engine_host.cpp engine_sink_door.cpp model_cage.cpp model_keys.cpp
+    SOURCES engine_doors.cpp engine_host.cpp engine_sink_door.cpp model_cage.cpp model_keys.cpp
         predictor_model.cpp producer.cpp program_paths.cpp
-        run_options.cpp scenario_player.cpp stream_ticks.cpp
-        retry.cpp wire_keys.cpp
+        run_options.cpp scenario_player.cpp
+        wire_keys.cpp
     DEPENDS fs_engine_assembly fs_engine_source fs_engine_history
         fs_engine_env_real fs_engine_predict_training fs_engine_sink
     PRIVATE_DEPENDS fs_engine_sink_real fs_engine_broker_source nlohmann_json::nlohmann_json)

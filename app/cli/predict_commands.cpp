@@ -1,13 +1,13 @@
 // `foreshard predict train|eval` and `foreshard predictor`.
 #include "engine/predict/training/predict_commands.h"
 
+#include "app/bench/cost_trial.h"
+#include "app/bench/stream_ticks.h"
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
-#include "app/cost_trial.h"
 #include "app/model_cage.h"
 #include "app/model_keys.h"
 #include "app/program_paths.h"
-#include "app/stream_ticks.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/side_thread.h"

@@ -1,4 +1,4 @@
-#include "app/stream_ticks.h"
+#include "app/bench/stream_ticks.h"
 #include "engine/predict/forecast_core.h"
 #include "engine/predict/torch_forecaster.h"
 #include "tests/engine/predict/predict_fakes.h"

@@ -1,4 +1,4 @@
-#include "app/cost_trial.h"
+#include "app/bench/cost_trial.h"
 #include "engine/base/split_mix.h"
 #include "engine/env/real/posix_disk.h"
 

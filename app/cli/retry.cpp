@@ -1,4 +1,4 @@
-#include "app/retry.h"
+#include "app/cli/retry.h"
 
 #include "app/report/operator_report.h"
 #include "engine/archive/proof_range.h"

@@ -1,4 +1,4 @@
-#include "app/stream_ticks.h"
+#include "app/bench/stream_ticks.h"
 
 #include "engine/base/check.h"
 #include "engine/base/ids.h"

@@ -1,4 +1,4 @@
-#include "app/cost_trial.h"
+#include "app/bench/cost_trial.h"
 
 #include "engine/model/record_cost.h"
 #include "engine/operator/cost_meter.h"

@@ -1,1 +1,0 @@
-fs_add_test(tst_cost_trial SOURCES tst_cost_trial.cpp DEPENDS fs_app_engine)
