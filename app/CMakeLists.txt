@@ -24,8 +24,6 @@ add_subdirectory(monitor)
 add_subdirectory(machine)
 add_subdirectory(cli)
 if(FORESHARD_WITH_CONSOLE)
-    fs_add_module(app_links SOURCES archive_link.cpp console_insight.cpp network_link.cpp recording.cpp remembered_rows.cpp sound_times.cpp
-        kept_history.cpp result_rows.cpp stream_preview.cpp stream_trial.cpp
-        DEPENDS fs_app_engine fs_app_report fs_engine_simulation fs_ui_bridge)
+    add_subdirectory(links)
     add_subdirectory(console)
 endif()

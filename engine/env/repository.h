@@ -13,7 +13,7 @@
 
 namespace foreshard {
 
-// In a data directory whose checkpoints are in a repository (app/FORMAT.md).
+// In a data directory whose checkpoints are in a repository (app/links/FORMAT.md).
 inline constexpr const char* kRepositoryNote = "stream.repository";
 
 class Repository {

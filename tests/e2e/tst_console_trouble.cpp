@@ -1,7 +1,7 @@
 // The console beside an engine that is frozen, killed, far away, flooded, or fed with nonsense: it
 // says so, answers the pointer all the while, and goes on when the engine does. With PICTURES set
 // to a folder it leaves a picture of each.
-#include "app/network_link.h"
+#include "app/links/network_link.h"
 #include "engine/env/real/process_stats.h"
 #include "tests/e2e/late_socket.h"
 #include "tests/e2e/program.h"

@@ -1,8 +1,8 @@
 // What the console says of a data directory, against what the real program did on it.
-#include "app/archive_link.h"
-#include "app/console_insight.h"
 #include "app/engine_host.h"
-#include "app/network_link.h"
+#include "app/links/archive_link.h"
+#include "app/links/console_insight.h"
+#include "app/links/network_link.h"
 #include "app/run_options.h"
 #include "tests/e2e/program.h"
 

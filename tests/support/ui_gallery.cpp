@@ -1,7 +1,7 @@
 // Shows the window on the scripted engine and saves a picture of every view and state:
 // ui_gallery --out DIR [--size 1280x800] [--theme dark|light|contrast] [--language en|de]
 //            [--only NAME]
-#include "app/stream_preview.h"
+#include "app/links/stream_preview.h"
 #include "tests/support/console_bench.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/machines.h"

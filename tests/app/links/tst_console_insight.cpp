@@ -1,5 +1,5 @@
 // What the console has worked out for it, from what it remembers.
-#include "app/console_insight.h"
+#include "app/links/console_insight.h"
 #include "app/report/shard_moment.h"
 #include "engine/history/history_store.h"
 #include "engine/model/data_directory.h"

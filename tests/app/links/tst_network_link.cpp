@@ -1,5 +1,5 @@
 // The console's link, with a test in the place of control.
-#include "app/network_link.h"
+#include "app/links/network_link.h"
 #include "engine/wire/codec.h"
 
 #include <QtTest>

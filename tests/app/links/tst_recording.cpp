@@ -1,5 +1,5 @@
 // A console's memory as a file: what another one sees of it, and what it does with damage.
-#include "app/recording.h"
+#include "app/links/recording.h"
 
 #include <QTemporaryDir>
 #include <QtTest>

@@ -1,4 +1,4 @@
-#include "app/stream_preview.h"
+#include "app/links/stream_preview.h"
 
 #include <QFile>
 #include <QTemporaryDir>

@@ -1,4 +1,4 @@
-#include "app/result_rows.h"
+#include "app/links/result_rows.h"
 
 #include "engine/archive/results.h"
 #include "engine/archive/verify.h"

@@ -1,6 +1,6 @@
-#include "app/stream_preview.h"
+#include "app/links/stream_preview.h"
 
-#include "app/stream_trial.h"
+#include "app/links/stream_trial.h"
 #include "engine/env/real/posix_input.h"
 #include "engine/format/csv_syntax.h"
 #include "engine/format/field_forms.h"

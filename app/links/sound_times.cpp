@@ -1,4 +1,4 @@
-#include "app/sound_times.h"
+#include "app/links/sound_times.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "app/kept_history.h"
+#include "app/links/kept_history.h"
 
 #include "engine/history/history_reader.h"
 

@@ -1,6 +1,6 @@
-#include "app/network_link.h"
+#include "app/links/network_link.h"
 
-#include "app/sound_times.h"
+#include "app/links/sound_times.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/history/read_picture.h"
 #include "engine/model/data_directory.h"

@@ -1,6 +1,6 @@
-#include "app/stream_trial.h"
+#include "app/links/stream_trial.h"
 
-#include "app/result_rows.h"
+#include "app/links/result_rows.h"
 #include "engine/archive/results.h"
 #include "engine/format/field_values.h"
 #include "engine/format/record_parser.h"

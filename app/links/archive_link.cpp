@@ -1,6 +1,6 @@
-#include "app/archive_link.h"
+#include "app/links/archive_link.h"
 
-#include "app/kept_history.h"
+#include "app/links/kept_history.h"
 #include "engine/archive/locate.h"
 #include "engine/directory/data_format.h"
 #include "engine/env/real/lock_probe.h"

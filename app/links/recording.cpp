@@ -1,6 +1,6 @@
-#include "app/recording.h"
+#include "app/links/recording.h"
 
-#include "app/sound_times.h"
+#include "app/links/sound_times.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/model/snapshot_change.h"
 #include "engine/wire/codec.h"

@@ -1,4 +1,4 @@
-#include "app/remembered_rows.h"
+#include "app/links/remembered_rows.h"
 
 #include "app/report/text_line.h"
 
