@@ -1,8 +1,8 @@
 #include "app/bench/engine_rounds.h"
 
-#include "app/engine_host.h"
-#include "app/producer.h"
-#include "app/run_options.h"
+#include "app/host/engine_host.h"
+#include "app/host/producer.h"
+#include "app/host/run_options.h"
 #include "engine/archive/results.h"
 #include "engine/env/real/worker_pool.h"
 #include "engine/operator/operator_set.h"

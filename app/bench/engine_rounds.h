@@ -3,7 +3,7 @@
 // exact check of what it computed.
 #include "app/bench/bench_stream.h"
 #include "app/bench/meter.h"
-#include "app/run_options.h"
+#include "app/host/run_options.h"
 #include "engine/base/result.h"
 #include "engine/model/snapshot.h"
 #include "engine/source/source.h"

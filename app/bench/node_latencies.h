@@ -1,6 +1,6 @@
 #pragma once
 // The latencies of some nodes, from one moment to another.
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
 #include "engine/base/latency_histogram.h"
 
 #include <cstdint>

@@ -1,9 +1,9 @@
 #include "app/bench/policy_bench.h"
 
 #include "app/bench/node_latencies.h"
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
+#include "app/host/run_options.h"
 #include "app/report/text_line.h"
-#include "app/run_options.h"
 #include "engine/base/split_mix.h"
 #include "engine/control/log/assignment_core.h"
 #include "engine/control/view/load_tracker.h"

@@ -1,7 +1,7 @@
 #include "app/bench/shard_benches.h"
 
 #include "app/bench/node_latencies.h"
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
 #include "engine/base/latency_histogram.h"
 #include "engine/base/split_mix.h"
 #include "engine/env/real/posix_io.h"

@@ -3,9 +3,9 @@
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
 #include "app/cli/reply_output.h"
+#include "app/host/run_options.h"
 #include "app/report/plan_report.h"
 #include "app/report/report_json.h"
-#include "app/run_options.h"
 #include "engine/model/policy_text.h"
 
 #include <algorithm>

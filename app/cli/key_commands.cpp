@@ -2,8 +2,8 @@
 // made a model, and the proof of both.
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
-#include "app/model_keys.h"
-#include "app/wire_keys.h"
+#include "app/host/model_keys.h"
+#include "app/host/wire_keys.h"
 #include "engine/env/real/zmq_network.h"
 #include "engine/model/endpoint.h"
 

@@ -2,7 +2,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/config_file.h"
 #include "app/cli/usage_advice.h"
-#include "app/program_paths.h"
+#include "app/host/program_paths.h"
 #include "engine/directory/data_format.h"
 #include "engine/directory/unused_directory.h"
 #include "engine/env/real/last_words.h"

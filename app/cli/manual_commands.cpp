@@ -2,9 +2,9 @@
 // from the command line itself.
 #include "app/cli/command_tree.h"
 #include "app/cli/commands.h"
+#include "app/host/program_paths.h"
 #include "app/manual/completion.h"
 #include "app/manual/manual_page.h"
-#include "app/program_paths.h"
 
 #include <CLI/CLI.hpp>
 #include <memory>

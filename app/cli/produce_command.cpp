@@ -2,7 +2,7 @@
 // zmq:ENDPOINT.
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
-#include "app/producer.h"
+#include "app/host/producer.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/format/decompressor.h"
 #include "engine/format/source_uri.h"

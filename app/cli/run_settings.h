@@ -1,7 +1,7 @@
 #pragma once
 // The settings of a cluster's engine are the section [run] of a --config file: the same that one
 // process is run with.
-#include "app/run_options.h"
+#include "app/host/run_options.h"
 
 #include <string>
 #include <vector>

@@ -2,7 +2,7 @@
 // `foreshard resink`: a sink written anew.
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
-#include "app/engine_sink_door.h"
+#include "app/host/engine_sink_door.h"
 #include "engine/directory/resink.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"

@@ -1,8 +1,8 @@
 #include "app/console/options.h"
 
+#include "app/host/program_paths.h"
 #include "app/manual/completion.h"
 #include "app/manual/manual_page.h"
-#include "app/program_paths.h"
 #include "engine/source/shop_script.h"
 #include "ui/theme/theme.h"
 #include "ui/views/main_window.h"

@@ -1,7 +1,7 @@
 #pragma once
 // A job tried on the first rows of a file, by the engine's own parser and operators. Writes
 // nothing.
-#include "app/run_options.h"
+#include "app/host/run_options.h"
 #include "ui/bridge/stream_preview.h"
 
 #include <string>

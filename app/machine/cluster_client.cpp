@@ -1,6 +1,6 @@
 #include "app/machine/cluster_client.h"
 
-#include "app/wire_keys.h"
+#include "app/host/wire_keys.h"
 #include "engine/cluster/machine_table.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/private_file.h"

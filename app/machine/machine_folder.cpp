@@ -1,6 +1,6 @@
 #include "app/machine/machine_folder.h"
 
-#include "app/wire_keys.h"
+#include "app/host/wire_keys.h"
 #include "engine/base/hex.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/cluster/roster_core.h"

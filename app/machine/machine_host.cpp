@@ -1,7 +1,7 @@
 #include "app/machine/machine_host.h"
 
-#include "app/predictor_model.h"
-#include "app/program_paths.h"
+#include "app/host/predictor_model.h"
+#include "app/host/program_paths.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/consensus/role_text.h"
 #include "engine/directory/data_format.h"

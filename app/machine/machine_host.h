@@ -5,11 +5,11 @@
 // lead can act, and every start of an engine is the one that follows a crash.
 //
 // Called on one thread, which may wait.
+#include "app/host/run_options.h"
 #include "app/machine/machine_folder.h"
 #include "app/machine/machine_node.h"
 #include "app/machine/outage_watch.h"
 #include "app/monitor/engine_monitor.h"
-#include "app/run_options.h"
 #include "engine/cluster/roster_keeper.h"
 #include "engine/control/log/control_member.h"
 #include "engine/etcd/etcd_member.h"

@@ -1,6 +1,6 @@
 #include "app/machine/machine_node.h"
 
-#include "app/engine_doors.h"
+#include "app/host/engine_doors.h"
 #include "engine/directory/repository_binding.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/process_stats.h"

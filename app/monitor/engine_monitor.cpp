@@ -1,6 +1,6 @@
 #include "app/monitor/engine_monitor.h"
 
-#include "app/program_paths.h"
+#include "app/host/program_paths.h"
 #include "app/report/report_json.h"
 #include "engine/edge/edge_probe.h"
 #include "engine/model/plain_text.h"

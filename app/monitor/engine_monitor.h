@@ -4,7 +4,7 @@
 // watchdog is fed only when the strands of control and edge have both answered; control in turn
 // watches the nodes. An engine that waits for a source, a sink or room on its disk is alive: a new
 // start would not help it.
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
 #include "app/monitor/metrics_page.h"
 #include "app/monitor/metrics_server.h"
 

@@ -1,9 +1,9 @@
 // What the console says of a data directory, against what the real program did on it.
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
+#include "app/host/run_options.h"
 #include "app/links/archive_link.h"
 #include "app/links/console_insight.h"
 #include "app/links/network_link.h"
-#include "app/run_options.h"
 #include "tests/e2e/program.h"
 
 #include <QDateTime>

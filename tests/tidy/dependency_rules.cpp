@@ -12,7 +12,7 @@ namespace {
 using Names = std::set<std::string, std::less<>>;
 using FolderTable = std::map<std::string, Names, std::less<>>;
 
-// folder -> what it may see beside itself. The picture is in ARCHITECTURE.md, section 6.
+// folder -> what it may see beside itself. See docs/internals/modules.md.
 const FolderTable& allowedFolders()
 {
     static const Names kBelowControl = {"base",    "model",   "env",        "wire",
@@ -106,6 +106,23 @@ const FolderTable& allowedConsoleFolders()
     return kTable;
 }
 
+// The same for the folders of the programs.
+const FolderTable& allowedProgramFolders()
+{
+    static const FolderTable kTable = {
+        {"host", {}},
+        {"manual", {}},
+        {"report", {}},
+        {"bench", {"host", "report"}},
+        {"links", {"host", "report"}},
+        {"monitor", {"host", "report"}},
+        {"machine", {"host", "report", "monitor"}},
+        {"cli", {"host", "manual", "report", "bench", "monitor", "machine"}},
+        {"console", {"host", "manual", "report", "links"}},
+    };
+    return kTable;
+}
+
 // A top-level folder whose folders have an order.
 struct Tree {
     std::string root;          // "engine/"
@@ -135,7 +152,8 @@ struct Tree {
 const std::vector<Tree>& trees()
 {
     static const std::vector<Tree> kTrees = {{"engine/", "fs_engine_", allowedFolders()},
-                                             {"ui/", "fs_ui_", allowedConsoleFolders()}};
+                                             {"ui/", "fs_ui_", allowedConsoleFolders()},
+                                             {"app/", "fs_app_", allowedProgramFolders()}};
     return kTrees;
 }
 

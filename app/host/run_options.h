@@ -1,7 +1,7 @@
 #pragma once
 // The words of `foreshard run` (and of the console's embedded engine) turned into an engine's
 // options.
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
 
 #include <cstdint>
 #include <string>

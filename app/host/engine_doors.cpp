@@ -1,6 +1,6 @@
-#include "app/engine_doors.h"
+#include "app/host/engine_doors.h"
 
-#include "app/producer.h"
+#include "app/host/producer.h"
 
 #include <csignal>
 #include <thread>

@@ -1,6 +1,6 @@
-#include "app/predictor_model.h"
+#include "app/host/predictor_model.h"
 
-#include "app/model_cage.h"
+#include "app/host/model_cage.h"
 #include "engine/predict/training/learning_forecaster.h"
 
 #include <sys/resource.h>

@@ -1,7 +1,7 @@
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
 
-#include "app/engine_sink_door.h"
-#include "app/predictor_model.h"
+#include "app/host/engine_sink_door.h"
+#include "app/host/predictor_model.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/member_binding.h"
 #include "engine/directory/sink_binding.h"

@@ -1,4 +1,4 @@
-#include "app/producer.h"
+#include "app/host/producer.h"
 
 #include "engine/env/real/system_random.h"
 #include "engine/model/endpoint_list.h"

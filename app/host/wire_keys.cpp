@@ -1,4 +1,4 @@
-#include "app/wire_keys.h"
+#include "app/host/wire_keys.h"
 
 #include "engine/base/hex.h"
 #include "engine/env/real/posix_io.h"

@@ -1,4 +1,4 @@
-#include "app/engine_sink_door.h"
+#include "app/host/engine_sink_door.h"
 
 #include "engine/base/crc32c.h"
 #include "engine/env/real/private_file.h"

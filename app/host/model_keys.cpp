@@ -1,4 +1,4 @@
-#include "app/model_keys.h"
+#include "app/host/model_keys.h"
 
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/private_file.h"

@@ -1,7 +1,7 @@
-#include "app/run_options.h"
+#include "app/host/run_options.h"
 
-#include "app/model_keys.h"
-#include "app/program_paths.h"
+#include "app/host/model_keys.h"
+#include "app/host/program_paths.h"
 #include "engine/broker/broker_source.h"
 #include "engine/broker/feed_options.h"
 #include "engine/directory/stream_words.h"

@@ -1,4 +1,4 @@
-#include "app/scenario_player.h"
+#include "app/host/scenario_player.h"
 
 #include "engine/base/overloaded.h"
 #include "engine/format/source_uri.h"

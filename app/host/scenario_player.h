@@ -2,7 +2,7 @@
 // ScenarioPlayer gives a running engine what the script of its made-up shop has for the cluster:
 // faults, as commands of "scenario", and words for people, so that nobody takes them for real ones.
 // It has a thread of its own: the command line and the console do the same.
-#include "app/engine_host.h"
+#include "app/host/engine_host.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/source/shop_script.h"
 #include "engine/source/synth.h"

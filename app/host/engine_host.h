@@ -2,7 +2,7 @@
 // EngineHost is a whole engine in this process: it owns the doors (threads, files, ZeroMQ) and the
 // strands on which EngineParts puts the parts, and binds the data directory to its stream and sink.
 // Built by the command line and by the console; nothing else constructs an engine.
-#include "app/engine_doors.h"
+#include "app/host/engine_doors.h"
 #include "engine/assembly/engine_parts.h"
 #include "engine/consensus/member_door.h"
 #include "engine/directory/open_directory.h"

@@ -1,6 +1,6 @@
-#include "app/model_cage.h"
+#include "app/host/model_cage.h"
 
-#include "app/program_paths.h"
+#include "app/host/program_paths.h"
 #include "engine/env/real/cage.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/predict/torch_forecaster.h"
