@@ -16,11 +16,11 @@
 #include "engine/model/plain_text.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/engine_bridge.h"
+#include "ui/start/start_page.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/theme.h"
 #include "ui/theme/translation.h"
 #include "ui/views/cluster_window.h"
-#include "ui/views/start_page.h"
 #include "ui/views/status_message_bar.h"
 #include "ui/views/tour.h"
 

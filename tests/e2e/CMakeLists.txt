@@ -64,7 +64,7 @@ if(TARGET fs_app_links)
         DEPENDS fs_e2e_support fs_app_links TIMEOUT 300)
     add_dependencies(tst_directory_view foreshard)
     fs_add_test(tst_console_trouble SOURCES tst_console_trouble.cpp
-        DEPENDS fs_e2e_support fs_app_links fs_ui_views TIMEOUT 300)
+        DEPENDS fs_e2e_support fs_app_links fs_ui TIMEOUT 300)
     add_dependencies(tst_console_trouble foreshard)
     set_tests_properties(tst_console_trouble PROPERTIES RUN_SERIAL ON)
 endif()

@@ -8,6 +8,9 @@
 #include "tests/support/scripted_link.h"
 #include "ui/board/board_view.h"
 #include "ui/bridge/alert_watch.h"
+#include "ui/start/job_form.h"
+#include "ui/start/start_page.h"
+#include "ui/start/stream_dialog.h"
 #include "ui/theme/translation.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
@@ -16,12 +19,9 @@
 #include "ui/views/drawer.h"
 #include "ui/views/forecast_view.h"
 #include "ui/views/handbook.h"
-#include "ui/views/job_form.h"
 #include "ui/views/main_window.h"
 #include "ui/views/report_dialog.h"
-#include "ui/views/start_page.h"
 #include "ui/views/status_message_bar.h"
-#include "ui/views/stream_dialog.h"
 #include "ui/views/tour.h"
 
 #include <QApplication>

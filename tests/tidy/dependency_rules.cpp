@@ -102,6 +102,7 @@ const FolderTable& allowedConsoleFolders()
         {"timeline", {"theme", "bridge", "models", "widgets"}},
         {"heatmap", {"theme", "bridge", "models", "widgets"}},
         {"views", {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap"}},
+        {"start", {"theme", "bridge", "models", "widgets", "views"}},
     };
     return kTable;
 }

@@ -2,8 +2,8 @@
 // What is to be done with a file, asked in the order in which it happens to a row. It offers
 // examples and shows a fault at its place, but does not know what is right.
 #include "ui/bridge/stream_preview.h"
+#include "ui/start/job_examples.h"
 #include "ui/theme/theme.h"
-#include "ui/views/job_examples.h"
 
 #include <QWidget>
 

@@ -1,8 +1,8 @@
-#include "ui/views/start_page.h"
+#include "ui/start/start_page.h"
 
+#include "ui/start/stream_dialog.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
-#include "ui/views/stream_dialog.h"
 
 #include <QComboBox>
 #include <QFileDialog>

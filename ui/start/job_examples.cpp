@@ -1,4 +1,4 @@
-#include "ui/views/job_examples.h"
+#include "ui/start/job_examples.h"
 
 #include <QRegularExpression>
 

@@ -1,4 +1,4 @@
-#include "ui/views/dialect_panel.h"
+#include "ui/start/dialect_panel.h"
 
 #include <QBoxLayout>
 #include <QComboBox>

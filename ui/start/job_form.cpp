@@ -1,4 +1,4 @@
-#include "ui/views/job_form.h"
+#include "ui/start/job_form.h"
 
 #include "engine/model/plain_text.h"
 #include "ui/theme/formatting.h"

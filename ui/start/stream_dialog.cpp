@@ -1,10 +1,10 @@
-#include "ui/views/stream_dialog.h"
+#include "ui/start/stream_dialog.h"
 
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
+#include "ui/start/dialect_panel.h"
+#include "ui/start/job_form.h"
 #include "ui/theme/formatting.h"
-#include "ui/views/dialect_panel.h"
-#include "ui/views/job_form.h"
 #include "ui/views/result_texts.h"
 #include "ui/widgets/plain_table.h"
 
