@@ -4,11 +4,11 @@ set(CMAKE_AUTOMOC ON)
 # moc 6.4 cannot parse libstdc++ 12's <concepts> when it comes before any Qt header; it needs
 # nothing of it, so its include guard is set beforehand.
 set(CMAKE_AUTOMOC_MOC_OPTIONS "-D_GLIBCXX_CONCEPTS=1")
-set(FORESHARD_UI_FOLDERS theme bridge models widgets board timeline heatmap views start)
+set(FORESHARD_UI_FOLDERS theme bridge models widgets board timeline heatmap views start window)
 foreach(folder IN LISTS FORESHARD_UI_FOLDERS)
     add_subdirectory(${folder})
 endforeach()
 
 # All of them, for those who show the whole window.
 add_library(fs_ui INTERFACE)
-target_link_libraries(fs_ui INTERFACE fs_ui_start)
+target_link_libraries(fs_ui INTERFACE fs_ui_start fs_ui_window)

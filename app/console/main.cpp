@@ -20,9 +20,9 @@
 #include "ui/theme/formatting.h"
 #include "ui/theme/theme.h"
 #include "ui/theme/translation.h"
-#include "ui/views/cluster_window.h"
-#include "ui/views/status_message_bar.h"
-#include "ui/views/tour.h"
+#include "ui/window/cluster_window.h"
+#include "ui/window/status_message_bar.h"
+#include "ui/window/tour.h"
 
 #include <QApplication>
 #include <QCommandLineParser>

@@ -5,7 +5,7 @@
 #include "app/manual/manual_page.h"
 #include "engine/source/shop_script.h"
 #include "ui/theme/theme.h"
-#include "ui/views/main_window.h"
+#include "ui/window/main_window.h"
 
 #include <QList>
 #include <QStringList>

@@ -3,7 +3,7 @@
 //          [--page board]
 // Processor time of the thread, painting included; QT_SCALE_FACTOR=2 gives that of a sharp display.
 #include "tests/support/scripted_link.h"
-#include "ui/views/main_window.h"
+#include "ui/window/main_window.h"
 
 #include <QApplication>
 #include <QCommandLineParser>

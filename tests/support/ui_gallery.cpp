@@ -14,15 +14,15 @@
 #include "ui/theme/translation.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
-#include "ui/views/cluster_window.h"
 #include "ui/views/correlation_view.h"
-#include "ui/views/drawer.h"
 #include "ui/views/forecast_view.h"
-#include "ui/views/handbook.h"
-#include "ui/views/main_window.h"
-#include "ui/views/report_dialog.h"
-#include "ui/views/status_message_bar.h"
-#include "ui/views/tour.h"
+#include "ui/window/cluster_window.h"
+#include "ui/window/drawer.h"
+#include "ui/window/handbook.h"
+#include "ui/window/main_window.h"
+#include "ui/window/report_dialog.h"
+#include "ui/window/status_message_bar.h"
+#include "ui/window/tour.h"
 
 #include <QApplication>
 #include <QComboBox>

@@ -103,6 +103,7 @@ const FolderTable& allowedConsoleFolders()
         {"heatmap", {"theme", "bridge", "models", "widgets"}},
         {"views", {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap"}},
         {"start", {"theme", "bridge", "models", "widgets", "views"}},
+        {"window", {"theme", "bridge", "models", "widgets", "board", "timeline", "views"}},
     };
     return kTable;
 }

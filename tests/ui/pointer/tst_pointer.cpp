@@ -4,10 +4,10 @@
 #include "tests/support/virtual_display.h"
 #include "ui/board/board_view.h"
 #include "ui/board/plan_draft.h"
-#include "ui/views/handbook.h"
-#include "ui/views/main_window.h"
-#include "ui/views/shortcut_sheet.h"
-#include "ui/views/time_strip.h"
+#include "ui/window/handbook.h"
+#include "ui/window/main_window.h"
+#include "ui/window/shortcut_sheet.h"
+#include "ui/window/time_strip.h"
 
 #include <QApplication>
 #include <QMenu>

@@ -8,14 +8,14 @@
 #include "ui/theme/formatting.h"
 #include "ui/views/correlation_start.h"
 #include "ui/views/correlation_view.h"
-#include "ui/views/main_window.h"
 #include "ui/views/operators_view.h"
 #include "ui/views/record_life.h"
 #include "ui/views/result_chart_panel.h"
 #include "ui/views/results_view.h"
 #include "ui/views/save_page.h"
-#include "ui/views/tour.h"
 #include "ui/widgets/event_time_bars.h"
+#include "ui/window/main_window.h"
+#include "ui/window/tour.h"
 
 #include <QComboBox>
 #include <QHeaderView>

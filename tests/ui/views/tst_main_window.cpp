@@ -5,10 +5,10 @@
 #include "ui/theme/icons.h"
 #include "ui/views/events_view.h"
 #include "ui/views/forecast_view.h"
-#include "ui/views/inspector_panel.h"
-#include "ui/views/main_window.h"
-#include "ui/views/status_message_bar.h"
-#include "ui/views/why_sheet.h"
+#include "ui/window/inspector_panel.h"
+#include "ui/window/main_window.h"
+#include "ui/window/status_message_bar.h"
+#include "ui/window/why_sheet.h"
 
 #include <QAbstractItemView>
 #include <QAction>

@@ -5,12 +5,12 @@
 #include "ui/theme/formatting.h"
 #include "ui/theme/theme.h"
 #include "ui/views/events_view.h"
-#include "ui/views/health_header.h"
-#include "ui/views/inspector_panel.h"
 #include "ui/views/load_charts.h"
-#include "ui/views/main_window.h"
 #include "ui/views/raft_view.h"
-#include "ui/views/status_message_bar.h"
+#include "ui/window/health_header.h"
+#include "ui/window/inspector_panel.h"
+#include "ui/window/main_window.h"
+#include "ui/window/status_message_bar.h"
 
 #include <QChartView>
 #include <QDateTime>

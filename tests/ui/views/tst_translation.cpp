@@ -4,9 +4,9 @@
 #include "tests/ui/views/source_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/translation.h"
-#include "ui/views/handbook.h"
-#include "ui/views/main_window.h"
 #include "ui/views/save_page.h"
+#include "ui/window/handbook.h"
+#include "ui/window/main_window.h"
 
 #include <QDialogButtonBox>
 #include <QMenuBar>

@@ -10,11 +10,11 @@
 #include "ui/timeline/timeline_scene.h"
 #include "ui/views/correlation_start.h"
 #include "ui/views/correlation_view.h"
-#include "ui/views/health_header.h"
-#include "ui/views/main_window.h"
 #include "ui/views/save_page.h"
-#include "ui/views/status_message_bar.h"
 #include "ui/widgets/term_strip.h"
+#include "ui/window/health_header.h"
+#include "ui/window/main_window.h"
+#include "ui/window/status_message_bar.h"
 
 #include <QLineEdit>
 #include <QTableView>

@@ -1,4 +1,4 @@
-#include "ui/views/drawer.h"
+#include "ui/window/drawer.h"
 
 #include "ui/models/event_feed_model.h"
 #include "ui/models/text_rows_model.h"

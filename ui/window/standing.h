@@ -2,7 +2,7 @@
 // What the line above the views says while there is no news. Words only: the window acts.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/bridge/happenings.h"
-#include "ui/views/status_message_bar.h"
+#include "ui/window/status_message_bar.h"
 
 #include <vector>
 

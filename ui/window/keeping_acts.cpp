@@ -1,16 +1,16 @@
-#include "ui/views/keeping_acts.h"
+#include "ui/window/keeping_acts.h"
 
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
-#include "ui/views/desktop_notice.h"
-#include "ui/views/incident_report.h"
-#include "ui/views/limits_dialog.h"
-#include "ui/views/report_dialog.h"
 #include "ui/views/save_page.h"
-#include "ui/views/status_message_bar.h"
-#include "ui/views/time_strip.h"
+#include "ui/window/desktop_notice.h"
+#include "ui/window/incident_report.h"
+#include "ui/window/limits_dialog.h"
+#include "ui/window/report_dialog.h"
+#include "ui/window/status_message_bar.h"
+#include "ui/window/time_strip.h"
 
 #include <QApplication>
 #include <QDir>

@@ -1,4 +1,4 @@
-#include "ui/views/cluster_window.h"
+#include "ui/window/cluster_window.h"
 
 #include "engine/base/check.h"
 #include "ui/theme/icons.h"

@@ -5,7 +5,7 @@
 #include "ui/bridge/alert_watch.h"
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
-#include "ui/views/drawer_rows.h"
+#include "ui/window/drawer_rows.h"
 
 #include <QWidget>
 

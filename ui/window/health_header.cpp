@@ -1,4 +1,4 @@
-#include "ui/views/health_header.h"
+#include "ui/window/health_header.h"
 
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"

@@ -1,4 +1,4 @@
-#include "ui/views/places.h"
+#include "ui/window/places.h"
 
 #include "ui/theme/formatting.h"
 

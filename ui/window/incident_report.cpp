@@ -1,4 +1,4 @@
-#include "ui/views/incident_report.h"
+#include "ui/window/incident_report.h"
 
 #include "ui/bridge/happenings.h"
 #include "ui/theme/formatting.h"

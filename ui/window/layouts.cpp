@@ -1,7 +1,7 @@
-#include "ui/views/layouts.h"
+#include "ui/window/layouts.h"
 
 #include "ui/bridge/console_settings.h"
-#include "ui/views/drawer.h"
+#include "ui/window/drawer.h"
 
 #include <QDockWidget>
 #include <QInputDialog>

@@ -1,4 +1,4 @@
-#include "ui/views/desktop_notice.h"
+#include "ui/window/desktop_notice.h"
 
 #include <QDBusConnection>
 #include <QDBusMessage>

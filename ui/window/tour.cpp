@@ -1,6 +1,6 @@
-#include "ui/views/tour.h"
+#include "ui/window/tour.h"
 
-#include "ui/views/why_sheet.h"
+#include "ui/window/why_sheet.h"
 
 #include <QBoxLayout>
 #include <QLabel>

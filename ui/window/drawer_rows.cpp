@@ -1,4 +1,4 @@
-#include "ui/views/drawer_rows.h"
+#include "ui/window/drawer_rows.h"
 
 #include "ui/theme/formatting.h"
 

@@ -1,4 +1,4 @@
-#include "ui/views/time_strip.h"
+#include "ui/window/time_strip.h"
 
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"

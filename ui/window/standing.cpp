@@ -1,4 +1,4 @@
-#include "ui/views/standing.h"
+#include "ui/window/standing.h"
 
 #include "ui/theme/formatting.h"
 

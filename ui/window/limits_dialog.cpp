@@ -1,4 +1,4 @@
-#include "ui/views/limits_dialog.h"
+#include "ui/window/limits_dialog.h"
 
 #include <QDialogButtonBox>
 #include <QFormLayout>

@@ -1,4 +1,4 @@
-#include "ui/views/status_panels.h"
+#include "ui/window/status_panels.h"
 
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"

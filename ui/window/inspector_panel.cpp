@@ -1,9 +1,9 @@
-#include "ui/views/inspector_panel.h"
+#include "ui/window/inspector_panel.h"
 
 #include "ui/theme/formatting.h"
-#include "ui/views/shard_answer.h"
 #include "ui/widgets/figure_label.h"
 #include "ui/widgets/forecast_band.h"
+#include "ui/window/shard_answer.h"
 
 #include <QFormLayout>
 #include <QGraphicsOpacityEffect>

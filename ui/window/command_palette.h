@@ -1,7 +1,7 @@
 #pragma once
 // Ctrl+K: a filtered list of every action, and of shards, nodes, moments and keys; Enter runs or
 // goes there.
-#include "ui/views/places.h"
+#include "ui/window/places.h"
 
 #include <QFrame>
 #include <QList>

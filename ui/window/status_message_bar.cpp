@@ -1,4 +1,4 @@
-#include "ui/views/status_message_bar.h"
+#include "ui/window/status_message_bar.h"
 
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/icons.h"

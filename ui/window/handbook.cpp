@@ -1,4 +1,4 @@
-#include "ui/views/handbook.h"
+#include "ui/window/handbook.h"
 
 #include <QBoxLayout>
 #include <QFile>

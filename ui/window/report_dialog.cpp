@@ -1,4 +1,4 @@
-#include "ui/views/report_dialog.h"
+#include "ui/window/report_dialog.h"
 
 #include <QComboBox>
 #include <QDateTimeEdit>

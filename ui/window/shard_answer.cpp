@@ -1,4 +1,4 @@
-#include "ui/views/shard_answer.h"
+#include "ui/window/shard_answer.h"
 
 #include "ui/theme/formatting.h"
 

@@ -2,7 +2,7 @@
 // The window around the clusters that are open: a MainWindow for each, and from the second on a row
 // of tabs with name, colour, state and alerts. Those that are not looked at go on listening. It
 // knows nothing of what stands behind a bridge. Qt thread only.
-#include "ui/views/main_window.h"
+#include "ui/window/main_window.h"
 
 #include <QTimer>
 #include <QWidget>

@@ -1,4 +1,4 @@
-#include "ui/views/shortcut_sheet.h"
+#include "ui/window/shortcut_sheet.h"
 
 #include "ui/theme/tokens.h"
 
