@@ -308,8 +308,8 @@ EngineOptions EngineHost::engineOptions()
     engine.edge = options_.edge;
     engine.edge.makeWorkers = [](Env&) { return std::make_unique<WorkerPool>(); };
     engine.edge.batchBytes = batchBytes(options_.control.shards);
-    // Compression costs processor time, so it waits until the disk's queue is full.
-    engine.edge.compressFromBatches = kBatchesInFlightMax;
+    // Compression costs processor time, so it waits until the disk's queue is half full.
+    engine.edge.compressFromBatches = kBatchesInFlightMax / 2;
     // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
     // limited.
     if (stream_ == 0) engine.edge.frameBytes *= 4;

@@ -21,7 +21,7 @@ constexpr std::size_t kManyShards = 256;
 constexpr std::size_t kFewRecords = 512;
 // So many batches are compressed once the disk has fallen behind. Syncs finish several batches at a
 // time, so the queue of an overloaded disk is sometimes short.
-constexpr std::uint64_t kCompressedBatches = 12;
+constexpr std::uint64_t kCompressedBatches = 24;
 // The disk is asked for its free space this often.
 constexpr Nanos kSpaceEvery = 20ms;
 

@@ -5,6 +5,7 @@
 #include "engine/wire/codec.h"
 #include "engine/wire/column_codec.h"
 #include "engine/wire/envelope.h"
+#include "engine/wire/field_compressor.h"
 #include "engine/wire/little_endian.h"
 
 #include <lz4.h>
@@ -106,6 +107,8 @@ void UnsealedFrame::compress()
     if (input.size() > kPayloadMax) return;
     const std::size_t room = input.size() / 4 * 3;
     const Bytes block = makeBytes(room, [&](char* to) {
+        if (const std::size_t size = compressFields(input, {to, room}); size > 0) return size;
+        // Slower, but finds repeats in any text.
         return static_cast<std::size_t>(LZ4_compress_default(
             input.data(), to, static_cast<int>(input.size()), static_cast<int>(room)));
     });

@@ -76,6 +76,8 @@ private:
 
 std::unique_ptr<Input> fileInput(const std::string& path, UniqueFd fd)
 {
+    // A hint for a larger read-ahead; its failure changes nothing.
+    ::posix_fadvise(fd.get(), 0, 0, POSIX_FADV_SEQUENTIAL);
     return std::make_unique<FileInput>(path, std::move(fd));
 }
 
