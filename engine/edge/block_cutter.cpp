@@ -256,17 +256,28 @@ void BlockCutter::sample(CutBlock& out) const
 
 BlockTimes accumulateStreamTimes(RecordColumns& records)
 {
-    BlockTimes times;
-    std::int64_t* const streamTimes = records.streamTimes.materialize(records.size());
-    for (std::size_t row = 0, rows = records.size(); row < rows; ++row) {
-        const bool data = records.isData(row);
-        times.latestMs = std::max(times.latestMs, data ? records.eventTimes[row] : kNoTime);
-        // A source releases a time that it has held back with a blank line.
-        const bool moves = data | (records.reasons[row] == RejectReason::kBlankLine);
-        times.streamMs = std::max(times.streamMs, moves ? streamTimes[row] : kNoTime);
-        streamTimes[row] = times.streamMs;
-    }
-    return times;
+    const std::size_t rows = records.size();
+    std::int64_t* const streamTimes = records.streamTimes.materialize(rows);
+    const std::int64_t* const eventTimes = records.eventTimes.materialize(rows);
+    std::int64_t latestMs = kNoTime;
+    std::int64_t streamMs = kNoTime;
+    // Selects without a branch, because a filter's decisions are hard to predict.
+    const auto timeIf = [](bool wanted, std::int64_t ms) {
+        return kNoTime ^ ((kNoTime ^ ms) & -static_cast<std::int64_t>(wanted));
+    };
+    records.kinds.withReader(rows, [&](auto kindOf) {
+        records.reasons.withReader(rows, [&](auto reasonOf) {
+            for (std::size_t row = 0; row < rows; ++row) {
+                const bool data = kindOf(row) == RecordKind::kData;
+                // A source releases a time that it has held back with a blank line.
+                const bool blank = reasonOf(row) == RejectReason::kBlankLine;
+                latestMs = std::max(latestMs, timeIf(data, eventTimes[row]));
+                streamMs = std::max(streamMs, timeIf(data || blank, streamTimes[row]));
+                streamTimes[row] = streamMs;
+            }
+        });
+    });
+    return {latestMs, streamMs};
 }
 
 CutBlock cutBlock(RecordColumns& records, const Routing& routing)
