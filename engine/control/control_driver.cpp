@@ -16,8 +16,8 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kTick = 50ms;
-constexpr Nanos kEarlyTick = 10ms;
-constexpr std::uint64_t kEarlyTicksMax = 20;
+constexpr Nanos kEarlyTick = 4ms;
+constexpr std::uint64_t kEarlyTicksMax = 50;
 constexpr Nanos kGarbageEvery = 5s;
 constexpr Nanos kLookAtFilesEvery = 1s;
 // Request ids begin above (index of the log's last entry << 20): a late answer to an earlier
