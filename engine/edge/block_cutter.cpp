@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <numeric>
 
 namespace foreshard {
@@ -40,6 +41,7 @@ public:
     }
 
 private:
+    void price();
     void route();
     void weigh();
     void sortByShard();
@@ -68,14 +70,29 @@ private:
     ColumnEncoder encoder_;
 };
 
+void BlockCutter::price()
+{
+    // Without a type, a record's class depends on its size alone, in steps of 32 bytes.
+    constexpr std::size_t kStep = 32;
+    const CostTable& table = *routing_.costs;
+    std::array<CostTable::Cost, 16> bySize;
+    for (std::size_t i = 0; i < bySize.size(); ++i)
+        bySize[i] = table.of(recordClassOf({}, i * kStep));
+    costs_.resize(rows_);
+    CostTable::Cost* const to = costs_.data();
+    const BytesView* const raw = records_.raw.data();
+    for (std::size_t row = 0, rows = rows_, typed = records_.types.stored(); row < rows; ++row) {
+        const std::size_t step = raw[row].size() / kStep;
+        if (row >= typed && step < bySize.size()) [[likely]]
+            std::memcpy(to + row, &bySize[step], sizeof *to);
+        else
+            to[row] = table.of(recordClassOf(records_.types[row], raw[row].size()));
+    }
+}
+
 void BlockCutter::route()
 {
-    std::vector<RecordClass> classes;
-    records_.classify(classes);
-    costs_.resize(rows_);
-    const CostTable& table = *routing_.costs;
-    for (std::size_t row = 0; row < rows_; ++row)
-        costs_[row] = table.of(classes[row]);
+    price();
     shards_.resize(rows_);
     const std::uint64_t firstTurn = SplitMix64(records_.firstOffset).next() >> 1U;
     routing_.sharder->route({hashes_, costs_, records_.kinds, firstTurn}, shards_);

@@ -143,10 +143,20 @@ void ColumnEncoder::putTexts(const SparseColumn<BytesView>& column)
     const BytesView* const raw = raw_.data();
     const std::uint32_t* const rows = rows_.data();
     column.withReader(records_->size(), [&](auto textOf) {
-        const CellRange places =
-            putEach(kNullPlace, [=](std::size_t i) { return placeOf(textOf(rows[i]), raw[i]); });
+        // One pass gathers both, because the rows of a frame are scattered over the block.
+        const std::size_t count = rows_.size();
+        std::uint64_t* const cells = cells_.data();
+        CellRange places;
+        CellRange lengths;
+        for (std::size_t i = 0; i < count; ++i) {
+            const BytesView text = textOf(rows[i]);
+            places.add(cells[i] = static_cast<std::uint64_t>(placeOf(text, raw[i]) - kNullPlace));
+            lengths.add(cells[count + i] = text.size());
+        }
+        putCells(places, kNullPlace);
+        std::copy_n(cells + count, count, cells);
+        putCells(lengths, 0);
         const bool anyInHeap = places.belowLowestPresent + 1 == kHeapPlace - kNullPlace;
-        putEach(0, [=](std::size_t i) { return textOf(rows[i]).size(); });
         for (std::size_t i = 0; anyInHeap && i < rows_.size(); ++i) {
             const BytesView text = textOf(rows[i]);
             if (placeOf(text, raw[i]) != kHeapPlace) continue;
@@ -163,7 +173,7 @@ std::size_t ColumnEncoder::prepare(const RecordColumns& records,
     FS_CHECK(rows.size() * (records.numbers.size() + records.texts.size()) <= kFrameCellsMax);
     records_ = &records;
     rows_ = rows;
-    growTo(cells_, rows.size());
+    growTo(cells_, 2 * rows.size());  // a text column has two
     growTo(raw_, rows.size());
     used_ = 0;
     storeNumber(room(kWord), kMagic);
