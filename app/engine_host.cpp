@@ -67,7 +67,7 @@ Status checkFileLimit(std::uint64_t reserveBytes)
 std::uint64_t batchBytes(std::uint32_t shards)
 {
     constexpr std::uint64_t kForEach = 16U << 10U;
-    constexpr std::uint64_t kMin = 2U << 20U;
+    constexpr std::uint64_t kMin = 4U << 20U;
     constexpr std::uint64_t kMax = 16U << 20U;
     return std::clamp(shards * kForEach, kMin, kMax);
 }
@@ -308,8 +308,6 @@ EngineOptions EngineHost::engineOptions()
     engine.edge = options_.edge;
     engine.edge.makeWorkers = [](Env&) { return std::make_unique<WorkerPool>(); };
     engine.edge.batchBytes = batchBytes(options_.control.shards);
-    // Compression costs processor time, so it waits until the disk's queue is half full.
-    engine.edge.compressFromBatches = kBatchesInFlightMax / 2;
     // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
     // limited.
     if (stream_ == 0) engine.edge.frameBytes *= 4;

@@ -4,6 +4,7 @@
 #include "engine/model/job.h"
 #include "engine/source/pipe_resume.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace foreshard {
@@ -19,6 +20,7 @@ constexpr Nanos kGather = 1ms;
 constexpr Nanos kGatherForMany = 20ms;
 constexpr std::size_t kManyShards = 256;
 constexpr std::size_t kFewRecords = 512;
+constexpr std::uint64_t kFullBytes = 1U << 20U;  // a batch of this size needs no more gathering
 // So many batches are compressed once the disk has fallen behind. Syncs finish several batches at a
 // time, so the queue of an overloaded disk is sometimes short.
 constexpr std::uint64_t kCompressedBatches = 24;
@@ -141,7 +143,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
     if (reading_.holds) notes_.problem(news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
-    const bool full = news.bytes >= options_.batchBytes / 2;
+    const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
     if (news.records > 0) reading_.keepsUp = !full;
     const Nanos pause = reading_.holds                        ? kSpaceAgain
                         : news.records == 0                   ? kIdle
