@@ -1,6 +1,6 @@
 #pragma once
 // DataDirectory names what an engine keeps below the directory that `run --data` was given. It
-// knows names only: what is in the files their own formats say (ARCHITECTURE.md, section 8).
+// knows names only: what is in the files their own formats say (docs/internals/modules.md).
 #include "engine/base/ids.h"
 
 #include <string>

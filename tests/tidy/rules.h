@@ -1,5 +1,5 @@
 #pragma once
-// The rules of STYLE.md and ARCHITECTURE.md section 6 that a machine can check. Each function reads
+// The rules of STYLE.md and docs/internals/modules.md that a machine can check. Each function reads
 // the files it is given and adds what it finds to `found`; none reads a disk.
 #include "tests/tidy/source_text.h"
 
@@ -12,9 +12,9 @@ using Files = std::vector<SourceFile>;
 using Found = std::vector<Violation>;
 
 // dependency_rules.cpp: who may include whom.
-// Folders of engine/ and ui/ see only those that the tables of dependency_rules.cpp give them.
+// Folders of engine/, ui/ and app/ see only those that dependency_rules.cpp gives them.
 void checkFolderDirections(const Files& files, Found& found);
-// The same for the fs_engine_* and fs_ui_* names in their CMakeLists.txt.
+// The same for the fs_engine_*, fs_ui_* and fs_app_* names in their CMakeLists.txt.
 void checkDeclaredDependencies(const Files& files, Found& found);
 // Qt stays out of the engine; LibTorch, ZeroMQ, Cap'n Proto, threads and files have one home each.
 void checkLibraryHomes(const Files& files, Found& found);
@@ -37,7 +37,7 @@ void checkClassSizes(const Files& files, Found& found);
 
 // text_rules.cpp
 void checkBannedWords(const Files& files, Found& found);
-// Words that were given up for those of the field; the glossary is in ARCHITECTURE.md.
+// Words that were given up for those of the field; the glossary is in docs/concepts.md.
 void checkOldWords(const Files& files, Found& found);
 // <random>'s distributions give other numbers on other libraries.
 void checkDistributions(const Files& files, Found& found);
