@@ -287,7 +287,7 @@ Status settings(ClusterFlags& flags)
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
     PosixDisk disk;
     FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
-    FS_TRY_STATUS(bindSink(disk, options.sinkSettings(), 0));
+    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(options), 0));
     FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
     say(inForce == here.roster.settings ? "these settings are in force already"
                                         : "the engine starts again with these settings");

@@ -90,7 +90,7 @@ Status EngineHost::openAlone()
 Status EngineHost::openSinkDoor()
 {
     if (options_.sink.kind != SinkUri::Kind::kZmq) return {};
-    FS_TRY(const auto stream, describeForSink(*disk_, options_.sinkSettings(), directory_.stream));
+    FS_TRY(const auto stream, describeForSink(*disk_, sinkSettingsOf(options_), directory_.stream));
     Network& network = options_.machine ? *options_.machine->network : *network_;
     FS_TRY(sinkDoor_, foreshard::openSinkDoor(network, options_.control.dataDirectory, stream));
     return {};
@@ -182,7 +182,7 @@ bool EngineHost::close()
 Status EngineHost::openDirectory()
 {
     ControlOptions& control = options_.control;
-    DirectorySettings wanted{options_.sinkSettings(), options_.adoptSource, control.log};
+    DirectorySettings wanted{sinkSettingsOf(options_), options_.adoptSource, control.log};
     if (options_.shardsGiven) wanted.shards = control.shards;
     if (options_.machine) {
         wanted.cluster = options_.machine->cluster;
@@ -425,7 +425,7 @@ Status EngineHost::startSink()
     if (sink.kind == SinkUri::Kind::kZmq)
         return network_->dial(sink.target, "sink", "control", PeerRole::kSink);
     FS_TRY(const StreamDescription stream,
-           describeForSink(*disk_, options_.sinkSettings(), directory_.stream));
+           describeForSink(*disk_, sinkSettingsOf(options_), directory_.stream));
     sinkStrand_ = std::make_unique<StrandThread>("fs-sink");
     sinkEnv_ = envOn(*sinkStrand_);
     return runOn(*sinkEnv_, [&] {

@@ -57,12 +57,13 @@ struct EngineHostOptions {
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
     std::optional<MachineDoors> machine;      // none: the engine is this process
-
-    SinkSettings sinkSettings() const
-    {
-        return {control.dataDirectory, edge.schema, sink, control.routing};
-    }
 };
+
+inline SinkSettings sinkSettingsOf(const EngineHostOptions& options)
+{
+    return {options.control.dataDirectory, options.edge.schema, options.sink,
+            options.control.routing};
+}
 
 class EngineHost {
 public:

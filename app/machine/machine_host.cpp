@@ -98,7 +98,7 @@ Status bindEdgeDirectory(Disk& disk, const EngineHostOptions& engine, const Rost
 {
     const std::string& data = engine.control.dataDirectory;
     FS_TRY_STATUS(bindSource(disk, data, engine.edge.schema, engine.adoptSource));
-    FS_TRY_STATUS(bindSink(disk, engine.sinkSettings(), roster.cluster));
+    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(engine), roster.cluster));
     const std::string secret = DataDirectory(data).sinkSecret();
     if (engine.sink.kind == SinkUri::Kind::kZmq && !disk.readWhole(secret).ok())
         FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));

@@ -12,6 +12,16 @@ namespace {
 using Names = std::set<std::string, std::less<>>;
 using FolderTable = std::map<std::string, Names, std::less<>>;
 
+// A folder that may see sources or control may also see their lower parts.
+void addLowerParts(FolderTable& table)
+{
+    for (auto& [folder, seen] : table) {
+        if (folder == "source" || seen.contains("source")) seen.insert("format");
+        if (seen.contains("control"))
+            seen.insert({"control/view", "control/shards", "control/plans"});
+    }
+}
+
 // folder -> what it may see beside itself. See docs/internals/modules.md.
 const FolderTable& allowedFolders()
 {
@@ -71,7 +81,7 @@ const FolderTable& allowedFolders()
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");
         table["directory"] = table["migration"];
-        table["directory"].insert({"migration", "env/real", "broker", "consensus", "delivery",
+        table["directory"].insert({"migration", "env/real", "broker", "consensus", "node",
                                    "repository", "sink", "sink/real"});
         table["assembly"] = kBelowArchive;
         table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
@@ -81,10 +91,7 @@ const FolderTable& allowedFolders()
         table["simulation/raft"] = {"base", "model", "consensus"};
         table["simulation/checkers"] = table["simulation"];
         table["simulation/checkers"].insert("simulation");
-        for (auto& [folder, seen] : table) {
-            if (folder == "source" || seen.contains("source")) seen.insert("format");
-            if (seen.contains("control")) seen.insert(layers.begin(), layers.end());
-        }
+        addLowerParts(table);
         return table;
     }();
     return kTable;
@@ -193,7 +200,8 @@ const std::vector<LibraryHome>& libraryHomes()
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},
          {"engine/env/real/", "engine/broker/", "engine/etcd/", "engine/replica/",
-          "engine/repository/", "engine/sink/real/", "app/", "tests/"}},
+          "engine/repository/", "engine/sink/real/", "engine/directory/resink.cpp", "app/",
+          "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",
