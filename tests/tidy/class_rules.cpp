@@ -373,7 +373,7 @@ void checkClassSizes(const Files& files, Found& found)
                 found.push_back({at.path, at.line,
                                  plain + ": " + std::to_string(is) + " " + what + "; at most "
                                      + std::to_string(most),
-                                 plain});
+                                 plain, what, is});
         };
         report(size.methods, kMethodsMax, "methods");
         // A record without a method has nothing that could touch its fields.

@@ -27,6 +27,8 @@ struct Violation {
     std::size_t line = 0;
     std::string message;
     std::string subject = {};  // the class, where the rule judges one
+    std::string unit = {};     // of its size: "methods", "members" or "lines"
+    std::size_t size = 0;
 };
 
 SourceFile makeSourceFile(std::string path, std::string_view text);

@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,33 +49,63 @@ struct Exception {
     std::string_view subject;  // a file, or the class where the rule judges classes
     std::string_view reason;
     std::string_view since;  // the day it was granted
+    // Of a class, by unit: it may not grow beyond these, nor pass the limit of another unit.
+    std::map<std::string, std::size_t> ceilings = {};
 };
 const std::vector<Exception> kExceptions = {
     {"pragma once", "engine/predict/predictor_abi.h", "a C header, guarded the way C does it",
      "2026-11-22"},
-    {"class sizes", "EngineHost",
+    {"class sizes",
+     "EngineHost",
      "it holds every part and strand of one process; the assembly that "
      "the simulation shares is to take the parts",
-     "2026-11-29"},
-    {"class sizes", "ShardRunner", "recovery and the announced checkpoint are still loose members",
-     "2026-11-29"},
-    {"class sizes", "SimDisk", "one call per door of the disk, and one per fault a test may arm",
-     "2026-11-29"},
-    {"class sizes", "World", "the one entry of tests into a simulated world", "2026-11-29"},
-    {"class sizes", "MainWindow", "it still names each of its pages; a list of pages is to do it",
-     "2026-11-29"},
-    {"class sizes", "ShardBoard",
+     "2026-11-29",
+     {{"methods", 40}, {"members", 32}, {"lines", 522}}},
+    {"class sizes",
+     "ShardRunner",
+     "recovery and the announced checkpoint are still loose members",
+     "2026-11-29",
+     {{"methods", 35}, {"members", 31}, {"lines", 554}}},
+    {"class sizes",
+     "SimDisk",
+     "one call per door of the disk, and one per fault a test may arm",
+     "2026-11-29",
+     {{"methods", 42}}},
+    {"class sizes",
+     "World",
+     "the one entry of tests into a simulated world",
+     "2026-11-29",
+     {{"methods", 34}}},
+    {"class sizes",
+     "MainWindow",
+     "it still names each of its pages; a list of pages is to do it",
+     "2026-11-29",
+     {{"methods", 52}, {"members", 36}, {"lines", 812}}},
+    {"class sizes",
+     "ShardBoard",
      "twelve of its methods are Qt's events; layout and animation want "
      "a class of their own",
-     "2026-11-29"},
-    {"class sizes", "TimelineWidget", "twelve of its methods are Qt's events", "2026-11-29"},
-    {"class sizes", "HeatmapWidget", "ten of its methods are Qt's events", "2026-12-23"},
+     "2026-11-29",
+     {{"methods", 53}, {"members", 21}, {"lines", 701}}},
+    {"class sizes",
+     "TimelineWidget",
+     "twelve of its methods are Qt's events",
+     "2026-11-29",
+     {{"methods", 43}}},
+    {"class sizes",
+     "HeatmapWidget",
+     "ten of its methods are Qt's events",
+     "2026-12-23",
+     {{"methods", 29}}},
 };
 
 bool excuses(const Exception& exception, std::string_view rule, const Violation& violation)
 {
     const std::string& subject = violation.subject.empty() ? violation.path : violation.subject;
-    return exception.rule == rule && exception.subject == subject;
+    if (exception.rule != rule || exception.subject != subject) return false;
+    if (violation.unit.empty()) return true;
+    const auto ceiling = exception.ceilings.find(violation.unit);
+    return ceiling != exception.ceilings.end() && violation.size <= ceiling->second;
 }
 
 bool isRead(const std::filesystem::path& path)
