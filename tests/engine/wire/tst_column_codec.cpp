@@ -194,7 +194,8 @@ private Q_SLOTS:
     void compressedFrame_expandsToThePlainOne()
     {
         for (std::size_t length = 400; length < 432; ++length) {
-            FrameHeader header{.shard = ShardId{1}, .n = length};
+            FrameHeader header;
+            header.n = length;
             if (length % 3 == 0) header.sourceAfter.cursor = "a cursor of some length";
             UnsealedFrame frame = compressedFrameOf(Bytes(length, 'x'));
             frame.setStreamTimeFloor(1234);
