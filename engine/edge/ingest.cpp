@@ -27,6 +27,14 @@ constexpr std::uint64_t kCompressedBatches = 24;
 // The disk is asked for its free space this often.
 constexpr Nanos kSpaceEvery = 20ms;
 
+// The nodes are the bottleneck then, and compressed frames would let more records wait than the
+// backlog's limit means to: it counts stored bytes, while the cache counts plain ones.
+bool nodesLag(const FrameCache& cache, const EdgeOptions& options)
+{
+    return cache.bytes()
+           > std::min(options.boxes.cacheBytesMax / 8 * 7, options.backlogBytesMax / 2);
+}
+
 Routing routingOf(const BatchCore& batches, const StreamTimeCore& time, const EdgeOptions& options,
                   bool compress)
 {
@@ -94,6 +102,7 @@ void Ingest::goOn()
 {
     if (boxes_.batchesInFlight() >= options_.compressFromBatches)
         compressUntil_ = boxes_.span().last + kCompressedBatches;
+    if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
     // A sharder that counts keys must see one block after the other.
     Routing routing = routingOf(batches_, time_, options_, boxes_.span().last < compressUntil_);
     const std::size_t blocks = pipeline_.blocks();
