@@ -5,6 +5,8 @@
 #include "engine/operator/operator_set.h"
 #include "engine/sharding/sharder.h"
 #include "engine/simulation/operator_stream.h"
+#include "engine/wire/codec.h"
+#include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/record_codec.h"
 
@@ -16,6 +18,17 @@
 
 namespace foreshard::sim {
 namespace {
+
+// At least the head of the envelope that nodes get for the frame stored at `place`.
+Result<Bytes> headAsDelivered(const File& file, const FramePlace& place)
+{
+    FS_TRY(Bytes first, file.read(place.position, kEnvelopeHeadBytes));
+    FS_TRY(const EnvelopeHead head, peekEnvelope(first));
+    if (head.type != static_cast<std::uint16_t>(WireType::kCompressedFrame)) return first;
+    FS_TRY(Bytes stored, file.read(place.position, place.size));
+    FS_TRY_STATUS(openEnvelope(stored));
+    return expandFrame(std::move(stored));
+}
 
 // What `cells` should hold, as far as the stream was made to know it; "" for the others.
 std::string wantedFor(const std::string& column, const ExpectedValue& value)
@@ -109,7 +122,7 @@ void RecordChecker::checkBoxes(Disk& disk, const Archive& archive)
             if (!opened.ok()) return report(frame.shard, opened.error().message);
             file = std::move(*opened);
         }
-        const Result<Bytes> bytes = file->read(frame.place.position, kEnvelopeHeadBytes);
+        const Result<Bytes> bytes = headAsDelivered(*file, frame.place);
         const Result<EnvelopeHead> head = peekEnvelope(bytes.ok() ? *bytes : Bytes{});
         if (head.ok() && head->crc == facts->crc) continue;
         return report(frame.shard, "frame " + std::to_string(frame.n) + " in " + path
