@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <numeric>
 
 namespace foreshard {
@@ -16,21 +15,29 @@ namespace {
 // Small blocks are sampled completely; of large ones, one record in at most kSampleStrideMax.
 constexpr std::size_t kSamplesWanted = 256;
 constexpr std::size_t kSampleStrideMax = 32;
-constexpr std::size_t kRowColumnBytes = 8;  // about what the columns of a plain record take
+constexpr std::size_t kOverheadSamples = 61;      // a prime, to follow no period of the stream
+constexpr std::size_t kTypicalFrameBytes = 4096;  // a shorter frame says little about the others
+constexpr std::size_t kSizeStep = 32;             // size classes change at its multiples
+constexpr std::size_t kRowColumnBytes = 8;        // about what the columns of a plain record take
 
 class BlockCutter {
 public:
-    BlockCutter(const RecordColumns& records, const Routing& routing)
-        : records_(records), routing_(routing), rows_(records.size())
+    BlockCutter(RecordColumns& records, const Routing& routing)
+        : records_(records),
+          routing_(routing),
+          rows_(records.size()),
+          keys_(records.keys.materialize(rows_))
     {
+        for (std::size_t i = 0; i < costBySize_.size(); ++i)
+            costBySize_[i] = routing.costs->of(recordClassOf({}, i * kSizeStep));
     }
 
     void cut(CutBlock& out)
     {
         hashKeys(records_.keys, rows_, hashes_);
         route();
-        weigh();
         sortByShard();
+        overhead_ = meanOverhead();
         for (std::size_t first = 0, end = 0; first < rows_; first = end) {
             end = endOfShard(first);
             end = routing_.asRows ? endOfRowFrame(first, end) : endOfFrame(first, end);
@@ -41,9 +48,18 @@ public:
     }
 
 private:
-    void price();
+    CostTable::Cost costOf(std::size_t row, std::size_t rawBytes) const
+    {
+        const std::size_t step = rawBytes / kSizeStep;
+        if (row >= records_.types.stored() && step < costBySize_.size()) [[likely]]
+            return costBySize_[step];
+        return routing_.costs->of(recordClassOf(records_.types[row], rawBytes));
+    }
+    CostTable::Cost costOf(std::size_t row) const { return costOf(row, records_.raw[row].size()); }
     void route();
-    void weigh();
+    // About how many encoded bytes a row takes beyond its raw bytes.
+    std::size_t overheadOf(std::size_t row) const;
+    std::size_t meanOverhead() const;
     void sortByShard();
     // These take positions in the sorted order.
     std::size_t endOfShard(std::size_t first) const;
@@ -52,50 +68,35 @@ private:
     std::size_t prepareFrame(std::size_t first, std::size_t& end);
     void addFrame(std::size_t first, std::size_t end, std::size_t bytes, CutBlock& out);
     IndexedRecords indexOf(std::span<const std::uint32_t> rows);
+    // REQUIRES: the encoder has prepared these rows.
     FrameLoad loadOf(std::span<const std::uint32_t> rows) const;
     void sample(CutBlock& out) const;
 
     const RecordColumns& records_;
     const Routing& routing_;
     const std::size_t rows_;
+    const BytesView* const keys_;
+    std::array<CostTable::Cost, 16> costBySize_;  // of records without a type
     // By row.
     std::vector<std::uint64_t> hashes_;
-    std::vector<CostTable::Cost> costs_;
     std::vector<ShardId> shards_;
-    std::vector<std::uint32_t> weights_;  // encoded bytes, about
 
+    std::size_t overhead_ = 0;
+    bool compress_ = routing_.compress;
     std::vector<std::uint32_t> order_;  // rows by shard
     std::array<std::uint64_t, 1024> recentKeys_{};
     std::vector<std::uint64_t> frameKeys_;
     ColumnEncoder encoder_;
 };
 
-void BlockCutter::price()
-{
-    // Without a type, a record's class depends on its size alone, in steps of 32 bytes.
-    constexpr std::size_t kStep = 32;
-    const CostTable& table = *routing_.costs;
-    std::array<CostTable::Cost, 16> bySize;
-    for (std::size_t i = 0; i < bySize.size(); ++i)
-        bySize[i] = table.of(recordClassOf({}, i * kStep));
-    costs_.resize(rows_);
-    CostTable::Cost* const to = costs_.data();
-    const BytesView* const raw = records_.raw.data();
-    for (std::size_t row = 0, rows = rows_, typed = records_.types.stored(); row < rows; ++row) {
-        const std::size_t step = raw[row].size() / kStep;
-        if (row >= typed && step < bySize.size()) [[likely]]
-            std::memcpy(to + row, &bySize[step], sizeof *to);
-        else
-            to[row] = table.of(recordClassOf(records_.types[row], raw[row].size()));
-    }
-}
-
 void BlockCutter::route()
 {
-    price();
+    std::vector<CostTable::Cost> costs(routing_.sharder->isSequential() ? rows_ : 0);
+    for (std::size_t row = 0; row < costs.size(); ++row)
+        costs[row] = costOf(row);
     shards_.resize(rows_);
     const std::uint64_t firstTurn = SplitMix64(records_.firstOffset).next() >> 1U;
-    routing_.sharder->route({hashes_, costs_, records_.kinds, firstTurn}, shards_);
+    routing_.sharder->route({hashes_, costs, records_.kinds, firstTurn}, shards_);
 }
 
 void BlockCutter::sortByShard()
@@ -111,30 +112,32 @@ void BlockCutter::sortByShard()
     for (const ShardId shard : shards_)
         ++next[shard.value];
     std::exclusive_scan(next.begin(), next.end(), next.begin(), 0U);
-    for (std::uint32_t row = 0; row < rows_; ++row)
-        order_[next[shards_[row].value]++] = row;
+    std::uint32_t row = 0;
+    for (const ShardId shard : shards_)
+        order_[next[shard.value]++] = row++;
 }
 
-void BlockCutter::weigh()
+std::size_t BlockCutter::overheadOf(std::size_t row) const
 {
-    const std::size_t fixed = kRowColumnBytes + records_.numbers.size() + records_.texts.size();
-    const BytesView* const raw = records_.raw.data();
-    const auto outside = [raw](BytesView text, std::size_t row) {
-        return liesWithin(text, raw[row]) ? 0 : text.size();
+    const auto outside = [&](const SparseColumn<BytesView>& column) {
+        return liesWithin(column[row], records_.raw[row]) ? 0 : column[row].size();
     };
-    weights_.resize(rows_);
-    records_.keys.withReader(rows_, [&](auto keyOf) {
-        for (std::size_t row = 0; row < rows_; ++row)
-            weights_[row] =
-                static_cast<std::uint32_t>(fixed + raw[row].size() + outside(keyOf(row), row));
-    });
-    const auto add = [&](const SparseColumn<BytesView>& column) {
-        for (std::size_t row = 0, end = column.stored(); row < end; ++row)
-            weights_[row] += static_cast<std::uint32_t>(outside(column[row], row));
-    };
-    add(records_.types);
-    add(records_.packedValues);
-    std::ranges::for_each(records_.texts, add);
+    std::size_t bytes = kRowColumnBytes + records_.numbers.size() + records_.texts.size()
+                        + outside(records_.keys) + outside(records_.types)
+                        + outside(records_.packedValues);
+    for (const SparseColumn<BytesView>& column : records_.texts)
+        bytes += outside(column);
+    return bytes;
+}
+
+// Of a sample.
+std::size_t BlockCutter::meanOverhead() const
+{
+    const std::size_t count = std::min(rows_, kOverheadSamples);
+    std::size_t bytes = 0;
+    for (std::size_t i = 0; i < count; ++i)
+        bytes += overheadOf(i * rows_ / count);
+    return bytes / std::max<std::size_t>(1, count);
 }
 
 // Or earlier, where the format limits a frame's rows.
@@ -150,9 +153,12 @@ std::size_t BlockCutter::endOfShard(std::size_t first) const
 
 std::size_t BlockCutter::endOfFrame(std::size_t first, std::size_t most) const
 {
-    std::size_t end = first + 1;
-    for (std::uint64_t bytes = weights_[order_[first]]; end < most && bytes < routing_.frameBytes;)
-        bytes += weights_[order_[end++]];
+    std::size_t end = first;
+    for (std::uint64_t bytes = 0; end == first || (end < most && bytes < routing_.frameBytes);) {
+        // The rows of a frame are scattered. Their keys are needed next, and wait for memory too.
+        __builtin_prefetch(keys_ + order_[end]);
+        bytes += records_.raw[order_[end++]].size() + overhead_;
+    }
     return end;
 }
 
@@ -166,7 +172,7 @@ std::size_t BlockCutter::endOfRowFrame(std::size_t first, std::size_t most) cons
     return end;
 }
 
-// Returns the encoded size. The weights are estimates, so a frame that would exceed the limit by
+// Returns the encoded size. The overhead is an estimate, so a frame that would exceed the limit by
 // more than its last record is shortened.
 std::size_t BlockCutter::prepareFrame(std::size_t first, std::size_t& end)
 {
@@ -174,7 +180,9 @@ std::size_t BlockCutter::prepareFrame(std::size_t first, std::size_t& end)
         const std::size_t rows = end - first;
         const std::size_t bytes =
             encoder_.prepare(records_, std::span(order_).subspan(first, rows));
-        const bool fits = bytes <= routing_.frameBytes + weights_[order_[end - 1]];
+        const std::size_t last = order_[end - 1];
+        const bool fits =
+            bytes <= routing_.frameBytes + records_.raw[last].size() + overheadOf(last);
         if (fits || rows == 1 || routing_.asRows) return bytes;
         end = first + std::max<std::size_t>(1, rows * routing_.frameBytes / bytes);
     }
@@ -190,10 +198,11 @@ void BlockCutter::addFrame(std::size_t first, std::size_t end, std::size_t bytes
     header.lastOffset = records_.offset(rows.back());
     header.records = static_cast<std::uint32_t>(rows.size());
     header.eventTimeMs = records_.streamTimes[rows.back()];
-    frame.unsealed = UnsealedFrame(bytes, [this](char* to) { encoder_.write(to); });
-    if (routing_.compress) frame.unsealed.compress();
     frame.indexed = indexOf(rows);
     out.loads.push_back(loadOf(rows));
+    frame.unsealed = UnsealedFrame(bytes, [this](char* to) { encoder_.write(to); });
+    // The frames of a block are alike, and a failed attempt is the most expensive one.
+    if (compress_) compress_ = frame.unsealed.compress() || bytes < kTypicalFrameBytes;
 }
 
 IndexedRecords BlockCutter::indexOf(std::span<const std::uint32_t> rows)
@@ -212,8 +221,11 @@ IndexedRecords BlockCutter::indexOf(std::span<const std::uint32_t> rows)
     if (frameKeys_.size() < rows.size()) frameKeys_.resize(rows.size());
     std::uint64_t* to = frameKeys_.data();
     records_.kinds.withReader(rows_, [&, hashes = hashes_.data()](auto kindOf) {
-        for (const std::uint32_t row : rows) {
-            if (kindOf(row) != RecordKind::kData && records_.keys[row].empty()) continue;
+        constexpr std::size_t kRowsAhead = 32;
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            __builtin_prefetch(hashes + rows[std::min(i + kRowsAhead, rows.size() - 1)]);
+            const std::uint32_t row = rows[i];
+            if (kindOf(row) != RecordKind::kData && keys_[row].empty()) continue;
             const std::uint64_t hash = *to = hashes[row];
             const std::uint64_t mark = hash ^ salt;
             to += std::exchange(recentKeys_[hash % recentKeys_.size()], mark) == mark ? 0 : 1;
@@ -228,15 +240,14 @@ IndexedRecords BlockCutter::indexOf(std::span<const std::uint32_t> rows)
     FrameLoad load;
     // Most records are in the cheapest bucket. Its sums are local to the loop, so that they stay in
     // registers.
-    records_.kinds.withReader(rows_, [&, raw = records_.raw.data()](auto kindOf) {
-        const CostTable::Cost* const costs = costs_.data();
+    records_.kinds.withReader(rows_, [&, raw = encoder_.raw()](auto kindOf) {
         std::uint32_t cheapRecords = 0;
         std::uint32_t cheapBytes = 0;
         double nanos = 0;
-        for (const std::uint32_t row : rows) {
-            if (kindOf(row) != RecordKind::kData) continue;
-            const CostTable::Cost cost = costs[row];
-            const auto bytes = static_cast<std::uint32_t>(raw[row].size());
+        for (std::size_t i = 0; i < rows.size(); ++i) {
+            if (kindOf(rows[i]) != RecordKind::kData) continue;
+            const CostTable::Cost cost = costOf(rows[i], raw[i].size());
+            const auto bytes = static_cast<std::uint32_t>(raw[i].size());
             nanos += static_cast<double>(cost.nanos);
             if (cost.bucket == 0) {
                 ++cheapRecords;
@@ -264,7 +275,7 @@ void BlockCutter::sample(CutBlock& out) const
         const std::size_t row = first + random.below(count);
         if (!records_.isData(row)) continue;
         out.samples.push_back({shards_[row], slotOfHash(hashes_[row]),
-                               static_cast<std::uint32_t>(count), costs_[row].nanos,
+                               static_cast<std::uint32_t>(count), costOf(row).nanos,
                                records_.keys[row]});
     }
 }

@@ -117,19 +117,24 @@ void Sharder::routeByKey(const Rows& rows, std::span<ShardId> shards) const
 {
     FS_CHECK(owners_.size() == kSlotCount);
     std::map<std::uint32_t, std::uint64_t> turns;  // taken, by slot
-    for (std::size_t row = 0; row < shards.size(); ++row) {
-        const bool data = rows.kinds[row] == RecordKind::kData;
-        // Without a branch, because a filter's decisions are hard to predict.
-        std::uint32_t slot = std::array{slotOfNoKey_, slotOfHash(rows.hashes[row])}[data ? 1 : 0];
-        if (mutant(Mutant::kSlotOffByOne) && slot > 0) --slot;
-        shards[row] = groupOwners_[slot / kGroupSlots];
-        if (shards[row] != kNoShard) continue;
+    const auto ownerOf = [&](std::uint32_t slot) {
         const auto shared = shared_.find(slot);
-        shards[row] =
-            shared == shared_.end()
-                ? owners_[slot]
-                : shared->second[(rows.firstTurn + turns[slot]++) % shared->second.size()];
-    }
+        if (shared == shared_.end()) return owners_[slot];
+        return shared->second[(rows.firstTurn + turns[slot]++) % shared->second.size()];
+    };
+    rows.kinds.withReader(shards.size(), [&](auto kindOf) {
+        const std::uint64_t* const hashes = rows.hashes.data();
+        const ShardId* const groups = groupOwners_.data();
+        const std::uint32_t noKey = slotOfNoKey_;
+        for (std::size_t row = 0; row < shards.size(); ++row) {
+            // Without a branch, because a filter's decisions are hard to predict.
+            const std::uint32_t data = kindOf(row) == RecordKind::kData ? UINT32_MAX : 0;
+            std::uint32_t slot = noKey ^ ((noKey ^ slotOfHash(hashes[row])) & data);
+            if (mutant(Mutant::kSlotOffByOne) && slot > 0) --slot;
+            const ShardId owner = groups[slot / kGroupSlots];
+            shards[row] = owner != kNoShard ? owner : ownerOf(slot);
+        }
+    });
 }
 
 ShardId Sharder::routeByClass(const Rows& rows, std::size_t row)

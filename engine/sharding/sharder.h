@@ -29,8 +29,8 @@ public:
     Status assign(const std::vector<ShardAssignment>& shards, RoutingMode mode);
 
     struct Rows {
-        std::span<const std::uint64_t> hashes;  // keyHash() of each key
-        std::span<const CostTable::Cost> costs;
+        std::span<const std::uint64_t> hashes;   // keyHash() of each key
+        std::span<const CostTable::Cost> costs;  // read only if isSequential()
         const SparseColumn<RecordKind>& kinds;
         std::uint64_t firstTurn = 0;  // for slots that several shards have
     };

@@ -31,6 +31,8 @@ public:
     // The last 8 bytes are the stream time floor, kNoTime at first: no record's stream time is
     // earlier. The edge sets it when it orders the blocks.
     void write(char* to) const;
+    // The raw bytes of each prepared row.
+    std::span<const BytesView> raw() const { return {raw_.data(), rows_.size()}; }
 
 private:
     struct CellRange;

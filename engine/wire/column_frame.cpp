@@ -101,10 +101,10 @@ BytesView UnsealedFrame::records() const
     return BytesView(plain_.bytes).substr(kRecordsAt, plain_.bodyBytes);
 }
 
-void UnsealedFrame::compress()
+bool UnsealedFrame::compress()
 {
     const BytesView input = records().substr(0, plain_.bodyBytes - kWord);
-    if (input.size() > kPayloadMax) return;
+    if (input.size() > kPayloadMax) return false;
     const std::size_t room = input.size() / 4 * 3;
     const Bytes block = makeBytes(room, [&](char* to) {
         if (const std::size_t size = compressFields(input, {to, room}); size > 0) return size;
@@ -112,7 +112,7 @@ void UnsealedFrame::compress()
         return static_cast<std::size_t>(LZ4_compress_default(
             input.data(), to, static_cast<int>(input.size()), static_cast<int>(room)));
     });
-    if (block.empty()) return;
+    if (block.empty()) return false;
     const std::size_t padded = (block.size() + kWord - 1) / kWord * kWord;
     compressed_ = Envelope(kCompressedType, padded + 2 * kWord, [&](char* to) {
         storeNumber(to, static_cast<std::uint32_t>(input.size()));
@@ -121,6 +121,7 @@ void UnsealedFrame::compress()
         block.copy(to + kWord, block.size());
         storeNumber(to + kWord + padded, loadNumber<std::int64_t>(plain_.floor()));
     });
+    return true;
 }
 
 void UnsealedFrame::setStreamTimeFloor(std::int64_t ms)

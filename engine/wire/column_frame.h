@@ -18,8 +18,8 @@ public:
 
     bool empty() const { return plain_.bytes.empty(); }
     BytesView records() const;
-    // Adds a compressed form of the frame, unless that would save less than a quarter.
-    void compress();
+    // Adds a compressed form of the frame, unless that would save less than a quarter: false.
+    bool compress();
     // No record's stream time is earlier than this.
     void setStreamTimeFloor(std::int64_t ms);
     // Takes constant time, unless the header has a cursor. Leaves this object empty.

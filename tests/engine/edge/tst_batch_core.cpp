@@ -1,4 +1,5 @@
 // Records to frames: which shard, which frame, which number, and what of it is counted.
+#include "engine/base/split_mix.h"
 #include "engine/edge/batch_core.h"
 #include "engine/model/key_hash.h"
 #include "engine/wire/record_codec.h"
@@ -137,6 +138,40 @@ private Q_SLOTS:
                          std::to_string(of[i]).c_str());
         }
         QVERIFY(cutAll(core, {}).frames.empty());  // nothing is left over
+    }
+    void fewLongKeysOutsideTheirRows_stillEndTheirFrame()
+    {
+        BatchCore core = assigned();
+        Records records(3000);
+        const Bytes longKey(300, 'k');
+        for (std::size_t i = 101; i < 111; ++i)
+            records.all[i].key = longKey;
+        const BatchCore::Cut cut = cutAll(core, records.all);
+        QCOMPARE(cut.dataRecords, std::uint64_t{3000});
+        for (const BoxFrame& frame : cut.frames)
+            QVERIFY(frame.unsealed.records().size()
+                    < kFrameBytes + unpack(frame).back().key.size() + 50);
+    }
+    void longFrameThatDoesNotShrink_endsTheCompressionOfItsBlock()
+    {
+        SplitMix64 random(1);
+        const Bytes repeats(5000, 'x');
+        for (const std::size_t length : {std::size_t{600}, std::size_t{5000}}) {
+            Bytes noise;
+            while (noise.size() < length)
+                noise += static_cast<char>(random.next());
+            Records records(2);
+            records.all[0].raw = noise;
+            records.all[1].raw = repeats;
+            records.all[1].key = records.all[0].key;
+            RecordColumns columns = columnsOf(records.all);
+            Routing routing = assigned().routing(false);
+            routing.compress = true;
+            CutBlock block = cutBlock(columns, routing);
+            QCOMPARE(block.frames.size(), std::size_t{2});
+            QVERIFY(block.frames[0].unsealed.sealCompressed({}).empty());
+            QCOMPARE(block.frames[1].unsealed.sealCompressed({}).empty(), length == 5000);
+        }
     }
     void frameOfFormat2_isCut_byTheRecordThatFillsIt()
     {
