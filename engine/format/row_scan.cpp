@@ -18,6 +18,7 @@ namespace hn = hwy::HWY_NAMESPACE;
 
 constexpr std::size_t kChunkBytes = 64;
 constexpr std::size_t kChunksAtOnce = 64;  // between two checks for room
+constexpr std::size_t kBytesAhead = 2048;
 
 // Bit i says whether `test` holds for byte i of the chunk.
 template <class Test>
@@ -121,7 +122,8 @@ HWY_INLINE std::uint32_t* putBits(std::uint32_t* to, std::uint64_t bits, ItemOf 
 struct PositionOfBit {
     HWY_INLINE std::uint32_t operator()(std::uint64_t bits) const
     {
-        return chunkAt + static_cast<std::uint32_t>(std::countr_zero(bits));
+        // Without the top bit, the compiler adds a branch for zero that is hard to predict.
+        return chunkAt + static_cast<std::uint32_t>(std::countr_zero(bits | 1ULL << 63U));
     }
     std::uint32_t chunkAt;
 };
@@ -160,6 +162,7 @@ HWY_INLINE bool scanChunks(BytesView text, std::size_t at, std::size_t end, cons
             chunk = static_cast<char*>(std::memcpy(last, chunk, end - at));
             valid = (std::uint64_t{1} << (end - at)) - 1;
         }
+        __builtin_prefetch(text.data() + std::min(at + kBytesAhead, text.size()));
         unusual.see(chunk);
         const std::uint64_t lineFeeds = bitsOf(chunk, Equals{'\n'});
         std::uint64_t borders = lineFeeds;
@@ -185,6 +188,15 @@ HWY_INLINE bool scanChunks(BytesView text, std::size_t at, std::size_t end, cons
     return at >= end && understood;
 }
 
+// Once the start of the text has shown how dense its borders are, so that the list is not copied
+// again and again while it grows.
+void reserveBorders(std::size_t at, std::size_t end, std::size_t textBytes, RowBorders& out)
+{
+    constexpr std::size_t kSampleBytes = 32U << 10U;
+    if (at >= kSampleBytes || end < kSampleBytes) return;
+    out.borders.room(out.borders.size() * (textBytes / kSampleBytes) / 4 * 5);
+}
+
 [[maybe_unused]] void scanRows(BytesView text, const RowSyntax& syntax, std::size_t rowsMax,
                                RowBorders& out)
 {
@@ -193,6 +205,7 @@ HWY_INLINE bool scanChunks(BytesView text, std::size_t at, std::size_t end, cons
     Quotes state;
     for (std::size_t at = out.endOf(out.rows()); at < text.size() && out.rows() < rowsEnd;) {
         const std::size_t end = std::min(text.size(), at + kChunksAtOnce * kChunkBytes);
+        reserveBorders(at, end, text.size(), out);
         if (!(fields ? scanChunks<true>(text, at, end, syntax, rowsEnd, state, out)
                      : scanChunks<false>(text, at, end, syntax, rowsEnd, state, out)))
             break;
