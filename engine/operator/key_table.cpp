@@ -18,8 +18,13 @@ constexpr std::size_t kFirstSlots = 8;
 constexpr std::size_t kSpareRestsMax = 4096;
 constexpr std::size_t kSpareRestBytesMax = 128;
 
-// At three quarters full, a search of linear probing ends within a cache line or two.
-constexpr bool tooMany(std::size_t keys, std::size_t slots) { return keys * 4 > slots * 3; }
+// At three quarters full, a search of linear probing ends within a cache line or two. A small index
+// is in the cache, where mispredicted probes cost more than its size, so it is kept emptier.
+constexpr bool tooMany(std::size_t keys, std::size_t slots)
+{
+    constexpr std::size_t kSmallSlots = 1U << 14U;
+    return keys * 8 > slots * (slots <= kSmallSlots ? 3 : 6);
+}
 
 }  // namespace
 
@@ -43,7 +48,11 @@ std::size_t KeyTable::bytesOf(std::size_t keyLength) const
 
 void KeyTable::reserve(std::size_t keys)
 {
-    if (tooMany(keys, slots_.size())) resize(std::bit_ceil(keys * 4 / 3 + 1));
+    if (!tooMany(keys, slots_.size())) return;
+    std::size_t slots = std::bit_ceil(keys);
+    while (tooMany(keys, slots))
+        slots *= 2;
+    resize(slots);
 }
 
 void KeyTable::resize(std::size_t slots)
