@@ -20,14 +20,17 @@ public:
     // The shard's frames up to `upTo` were applied before the start.
     void startBehind(ShardId shard, FrameNo upTo) { settled_[shard] = upTo; }
 
-    // `nanos`: what the frame's records are expected to cost.
-    void add(const BoxCore& boxes, ShardId shard, FrameNo n, double nanos)
+    // `nanos`: what the frame's records are expected to cost. A compressed frame counts with its
+    // `plainBytes`, so that compression lets no more records wait.
+    void add(const BoxCore& boxes, ShardId shard, FrameNo n, double nanos,
+             std::uint64_t plainBytes = 0)
     {
-        // The same size that settle() subtracts.
-        bytes_ += boxes.find(shard, n)->place.size;
+        const std::uint64_t stored = boxes.find(shard, n)->place.size;
+        const std::uint64_t counted = std::max(stored, plainBytes);
+        bytes_ += counted;
         Work& work = work_[shard];
         work.nanos += nanos;
-        work.frames.push_back({n, nanos});
+        work.frames.push_back({n, nanos, counted - stored});
     }
     // The shard's frames up to `upTo` are applied. To be called before they leave the box.
     void settle(const BoxCore& boxes, ShardId shard, FrameNo upTo)
@@ -43,6 +46,7 @@ public:
         Work& work = found->second;
         while (!work.frames.empty() && work.frames.front().n <= upTo) {
             work.nanos -= work.frames.front().nanos;
+            bytes_ -= std::min(bytes_, work.frames.front().savedBytes);
             work.frames.pop_front();
         }
         if (work.frames.empty()) work_.erase(found);  // most of very many shards do nothing
@@ -63,6 +67,7 @@ private:
         struct Part {
             FrameNo n = 0;
             double nanos = 0;
+            std::uint64_t savedBytes = 0;  // by compression
         };
         double nanos = 0;
         std::deque<Part> frames;  // in their order

@@ -27,8 +27,8 @@ constexpr std::uint64_t kCompressedBatches = 24;
 // The disk is asked for its free space this often.
 constexpr Nanos kSpaceEvery = 20ms;
 
-// The nodes are the bottleneck then, and compressed frames would let more records wait than the
-// backlog's limit means to: it counts stored bytes, while the cache counts plain ones.
+// The nodes are the bottleneck then. Frames that leave the cache would have to be decompressed for
+// them, and after a restart the backlog knows only the stored size of the frames that wait.
 bool nodesLag(const FrameCache& cache, const EdgeOptions& options)
 {
     return cache.bytes()
@@ -239,8 +239,11 @@ Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
     FS_TRY_STATUS(boxes_.append(std::move(cut.frames), lifetime_.guard(std::move(durable)),
                                 std::move(early)));
     crashPoint("batch.appended");
-    for (std::size_t i = 0; i < frames.size(); ++i)
-        backlog_.add(boxes_.core(), frames[i].first, frames[i].second, cut.nanos[i]);
+    for (std::size_t i = 0; i < frames.size(); ++i) {
+        const auto [shard, n] = frames[i];
+        const SharedBytes* const plain = boxes_.cache().find(shard, n);
+        backlog_.add(boxes_.core(), shard, n, cut.nanos[i], plain != nullptr ? plain->size() : 0);
+    }
     return {};
 }
 

@@ -122,6 +122,16 @@ private Q_SLOTS:
         backlog.settle(boxes, kShard, 3);
         QCOMPARE(backlog.bytes(), std::uint64_t{10});
     }
+    void compressedFrame_countsWithItsPlainSize()
+    {
+        const BoxCore boxes = boxesWith(2);
+        BacklogCore backlog;
+        backlog.add(boxes, kShard, 1, 0, 45);
+        backlog.add(boxes, kShard, 2, 0, 4);
+        QCOMPARE(backlog.bytes(), std::uint64_t{55});
+        backlog.settle(boxes, kShard, 1);
+        QCOMPARE(backlog.bytes(), std::uint64_t{10});
+    }
     void workThatWaits_isWhatItsFramesCost()
     {
         const BoxCore boxes = boxesWith(4);

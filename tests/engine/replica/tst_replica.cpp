@@ -131,7 +131,7 @@ private Q_SLOTS:
         const auto copy = std::make_shared<HeldReplica>();
         EdgeRig rig;
         rig.options.batchBytes = 1024;
-        rig.options.backlogBytesMax = 24U << 10U;
+        rig.options.backlogBytesMax = 48U << 10U;
         rig.options.replica = copy;
         rig.options.ack = local ? AckMode::kLocal : AckMode::kReplicated;
         rig.begin();
