@@ -212,7 +212,10 @@ Status BenchStream::writeRows(const std::string& path, std::uint64_t passes, con
         block.append(row.data(), row.size());
         if (block.size() >= kWriteBytes) FS_TRY_STATUS(flush());
     }
-    return flush();
+    FS_TRY_STATUS(flush());
+    // Otherwise the kernel writes the file back during a measurement, and delays the engine's
+    // syncs.
+    return syncData(file.get(), path);
 }
 
 Status BenchStream::check(const ResultTable& table, std::uint64_t passes) const
