@@ -16,8 +16,8 @@ OTHERS = (["why", "--shard", "0"], ["rehearse", "move 0 1"], ["retry", "--reject
 class ReleasedDirectories(ReleasedTest):
     def test_each_resumes_to_the_results_of_an_uninterrupted_run(self):
         cases = cases_in("*")
-        self.assertLessEqual({"77feb7e/finished", "accdd02/finished", "format-3/finished"},
-                             set(cases))
+        self.assertLessEqual({"77feb7e/finished", "accdd02/finished", "format-3/finished",
+                              "format-3-lz4/lz4-frames-killed"}, set(cases))
         for case in cases:
             with self.subTest(case):
                 self.unpack(case)
