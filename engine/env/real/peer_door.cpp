@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 #include <cstddef>
+#include <map>
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <poll.h>
