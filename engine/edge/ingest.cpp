@@ -23,7 +23,7 @@ constexpr std::size_t kFewRecords = 512;
 constexpr std::uint64_t kFullBytes = 1U << 20U;  // a batch of this size needs no more gathering
 // So many batches are compressed once the disk has fallen behind. Syncs finish several batches at a
 // time, so the queue of an overloaded disk is sometimes short.
-constexpr std::uint64_t kCompressedBatches = 24;
+constexpr std::uint64_t kCompressedBatches = 64;
 // The disk is asked for its free space this often.
 constexpr Nanos kSpaceEvery = 20ms;
 
