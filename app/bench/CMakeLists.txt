@@ -8,3 +8,5 @@ fs_add_module(app_bench
     DEPENDS fs_app_host fs_app_report fs_engine_simulation
     PRIVATE_DEPENDS cppzmq nlohmann_json::nlohmann_json PkgConfig::SIMDJSON PkgConfig::XXHASH Threads::Threads
         fs_engine_broker PkgConfig::NATS PkgConfig::RDKAFKA PkgConfig::ZLIB tsl::robin_map)
+# Its line() would be ambiguous with the one of text_line.h.
+set_source_files_properties(report.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

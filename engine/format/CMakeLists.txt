@@ -7,3 +7,5 @@ fs_add_module(engine_format
     DEPENDS fs_engine_model fs_engine_wire fs_engine_expression
     PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::ZSTD PkgConfig::ZLIB ${CCTZ_LIBRARY}
         PkgConfig::SIMDJSON ${HIGHWAY_LIBRARY})
+# GCC allows a member of a file-local type only in the main file of a unit.
+set_source_files_properties(json_columns.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
