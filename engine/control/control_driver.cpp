@@ -212,6 +212,11 @@ void ControlDriver::turnedAway(const std::string& text)
 void ControlDriver::take(const std::string& from, const std::string& to, const Bytes& bytes)
 {
     const Instant now = env_.strand.now();
+    const auto inputDone = [this] {
+        const EdgeReport& edge = core_->view().edge.report();
+        return options_.untilEnd && edge.source.end && edge.drained;
+    };
+    const bool wasDone = inputDone();
     Effects effects;
     if (const auto message = gate_->admit(now, from, to, bytes, effects)) {
         if (const auto* command = std::get_if<Command>(&*message))
@@ -221,6 +226,8 @@ void ControlDriver::take(const std::string& from, const std::string& to, const B
         if (const auto* report = std::get_if<EdgeReport>(&*message)) updateReserve(*report);
     }
     perform(std::move(effects));
+    // The ending begins now, not with the next regular tick.
+    if (state_ == EngineState::kRunning && !wasDone && inputDone()) tick();
 }
 
 void ControlDriver::updateReserve(const EdgeReport& report)
@@ -251,7 +258,11 @@ void ControlDriver::tick()
         core_->snapshots().sample(now);
         publish(now);
     }
-    env_.strand.postAfter(early ? kEarlyTick : kTick, lifetime_.guard([this] { tick(); }));
+    env_.strand.postAfter(early ? kEarlyTick : kTick,
+                          lifetime_.guard([this, count = ticks_.usual + ticks_.early] {
+                              if (ticks_.usual + ticks_.early == count)
+                                  tick();  // else an extra tick has replaced this one
+                          }));
 }
 
 void ControlDriver::perform(Effects effects)
