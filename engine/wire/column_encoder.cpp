@@ -29,8 +29,9 @@ inline std::int64_t placeOf(BytesView text, BytesView raw)
 inline char* copyRow(BytesView row, char* to)
 {
     constexpr std::size_t kStep = 64;
-    if (row.size() < kStep || row.size() > 2 * kStep) return std::copy(row.begin(), row.end(), to);
+    if (row.size() < kStep || row.size() > 3 * kStep) return std::copy(row.begin(), row.end(), to);
     std::memcpy(to, row.data(), kStep);
+    if (row.size() > 2 * kStep) std::memcpy(to + kStep, row.data() + kStep, kStep);
     std::memcpy(to + row.size() - kStep, row.end() - kStep, kStep);
     return to + row.size();
 }
