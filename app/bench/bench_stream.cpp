@@ -213,8 +213,7 @@ Status BenchStream::writeRows(const std::string& path, std::uint64_t passes, con
         if (block.size() >= kWriteBytes) FS_TRY_STATUS(flush());
     }
     FS_TRY_STATUS(flush());
-    // Otherwise the kernel writes the file back during a measurement, and delays the engine's
-    // syncs.
+    // Otherwise the kernel may write the file back during a measurement.
     return syncData(file.get(), path);
 }
 
