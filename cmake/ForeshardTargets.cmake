@@ -1,5 +1,7 @@
 # The two ways to declare code in this project: fs_add_module and fs_add_test.
 
+include(${CMAKE_CURRENT_LIST_DIR}/ForeshardTestPrograms.cmake)
+
 add_library(fs_common INTERFACE)
 target_compile_options(fs_common INTERFACE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
@@ -23,26 +25,25 @@ function(fs_add_module name)
     target_link_libraries(fs_${name} PUBLIC ${ARG_DEPENDS} PRIVATE fs_common ${ARG_PRIVATE_DEPENDS})
 endfunction()
 
-# fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 60])
-# A Qt Test program, run without a display.
+# fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 60] [ALONE])
+# A Qt Test, run without a display. The tests of a folder share one program, and tests/NAME in the
+# build folder is a link to it. ALONE gives a test a program of its own.
 function(fs_add_test name)
-    cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;DEPENDS" ${ARGN})
+    cmake_parse_arguments(ARG "ALONE" "TIMEOUT" "SOURCES;DEPENDS" ${ARGN})
     if(NOT ARG_TIMEOUT)
         set(ARG_TIMEOUT 60)
     endif()
-    add_executable(${name} ${ARG_SOURCES})
-    # moc 6.4 cannot parse libstdc++ 12's <concepts> when it comes before any Qt header; it needs nothing of it.
-    set_target_properties(${name} PROPERTIES AUTOMOC ON AUTOMOC_MOC_OPTIONS "-D_GLIBCXX_CONCEPTS=1"
-        RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-    # It is empty, since a test includes its own .moc.
-    set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/${name}_autogen/mocs_compilation.cpp
-        PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+    if(ARG_ALONE)
+        fs_add_test_program(${name} ${ARG_SOURCES})
+    else()
+        fs_add_test_objects(${name} ${ARG_SOURCES})
+    endif()
     target_link_libraries(${name} PRIVATE fs_common fs_qt_common ${ARG_DEPENDS} Qt6::Test)
     target_compile_definitions(${name} PRIVATE
         FORESHARD_SOURCE_DIR="${CMAKE_SOURCE_DIR}" FORESHARD_BIN_DIR="${CMAKE_BINARY_DIR}/bin")
     # What is tested is optimised; a test's own code is compiled for longer than it runs.
     target_compile_options(${name} PRIVATE -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-    add_test(NAME ${name} COMMAND ${name})
+    add_test(NAME ${name} COMMAND ${CMAKE_BINARY_DIR}/tests/${name})
     set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT}
         ENVIRONMENT "QT_QPA_PLATFORM=offscreen;OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
 endfunction()

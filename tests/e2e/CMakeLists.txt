@@ -60,10 +60,10 @@ set_tests_properties(tst_busy_machine tst_disk_faults tst_figures tst_files_gone
 
 # What the console reads, without its window.
 if(TARGET fs_app_links)
-    fs_add_test(tst_directory_view SOURCES tst_directory_view.cpp
+    fs_add_test(tst_directory_view ALONE SOURCES tst_directory_view.cpp
         DEPENDS fs_e2e_support fs_app_links TIMEOUT 300)
     add_dependencies(tst_directory_view foreshard)
-    fs_add_test(tst_console_trouble SOURCES tst_console_trouble.cpp
+    fs_add_test(tst_console_trouble ALONE SOURCES tst_console_trouble.cpp
         DEPENDS fs_e2e_support fs_app_links fs_ui TIMEOUT 300)
     add_dependencies(tst_console_trouble foreshard)
     set_tests_properties(tst_console_trouble PROPERTIES RUN_SERIAL ON)

@@ -1,3 +1,3 @@
 if(TARGET fs_scripted_link)
-    fs_add_test(tst_pointer SOURCES tst_pointer.cpp DEPENDS fs_scripted_link fs_ui)
+    fs_add_test(tst_pointer ALONE SOURCES tst_pointer.cpp DEPENDS fs_scripted_link fs_ui)
 endif()

@@ -8,4 +8,4 @@ fs_add_test(tst_zmtp_check SOURCES tst_zmtp_check.cpp DEPENDS fs_engine_env_real
 fs_add_test(tst_process_stats SOURCES tst_process_stats.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_mapped_witness SOURCES tst_mapped_witness.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_write_times SOURCES tst_write_times.cpp DEPENDS fs_engine_env_real)
-fs_add_test(tst_cage SOURCES tst_cage.cpp DEPENDS fs_engine_env_real)
+fs_add_test(tst_cage ALONE SOURCES tst_cage.cpp DEPENDS fs_engine_env_real)
