@@ -1,4 +1,5 @@
 // A plug-in as UserCode. The dynamic loader knows real files only, so this goes past env.h.
+#include "engine/base/sha256.h"
 #include "engine/model/plain_text.h"
 #include "engine/operator/user_code.h"
 
@@ -8,7 +9,6 @@
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <filesystem>
-#include <sodium.h>
 #include <stdexcept>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -99,10 +99,7 @@ Status LibraryFile::read(std::size_t size)
     if (!bytes.starts_with("\177ELF")) return buildIt("it is no shared library");
     // Loading runs a library's constructors: not those of any that happens to be installed.
     if (bytes.find("foreshard_abi") == Bytes::npos) return lacks("foreshard_abi");
-    std::array<unsigned char, crypto_hash_sha256_BYTES> digest{};
-    crypto_hash_sha256(digest.data(), reinterpret_cast<const unsigned char*>(bytes.data()), size);
-    std::array<char, 2 * crypto_hash_sha256_BYTES + 1> hex{};
-    hash_ = sodium_bin2hex(hex.data(), hex.size(), digest.data(), digest.size());
+    hash_ = sha256Digits(bytes);
     return {};
 }
 

@@ -1,10 +1,10 @@
 #include "engine/predict/model_manifest.h"
 
+#include "engine/base/sha256.h"
 #include "engine/predict/features.h"
 
 #include <cmath>
 #include <nlohmann/json.hpp>
-#include <sodium.h>
 
 namespace foreshard {
 namespace {
@@ -62,18 +62,7 @@ std::string manifestJson(const ModelManifest& manifest)
     return root.dump(1) + "\n";
 }
 
-std::string sha256Hex(BytesView data)
-{
-    unsigned char digest[crypto_hash_sha256_BYTES];
-    crypto_hash_sha256(digest, reinterpret_cast<const unsigned char*>(data.data()), data.size());
-    std::string hex;
-    for (const unsigned char byte : digest) {
-        constexpr char kDigits[] = "0123456789abcdef";
-        hex += kDigits[byte >> 4U];
-        hex += kDigits[byte & 15U];
-    }
-    return hex;
-}
+std::string sha256Hex(BytesView data) { return sha256Digits(data); }
 
 Status verifyModelBytes(const ModelManifest& manifest, const std::string& modelPath,
                         BytesView model)

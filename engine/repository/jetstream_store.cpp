@@ -1,8 +1,8 @@
 #include "engine/repository/jetstream_store.h"
 
+#include "engine/base/sha256.h"
 #include "engine/broker/nats_client.h"
 #include "engine/repository/piece_reader.h"
-#include "engine/repository/sha256.h"
 #include "engine/wire/little_endian.h"
 
 #include <optional>
@@ -46,7 +46,7 @@ public:
         const std::uint64_t size = sizeOf(data);
         Bytes manifest;
         appendNumber(manifest, size);
-        manifest += ObjectHash().addAll(data).finish();
+        manifest += Sha256().addAll(data).digest();
         // A refused compare-and-swap is where the replicas of old servers begin to differ.
         if (again) {
             FS_TRY(const NatsMessage there, last(manifestOf(name)));
@@ -84,7 +84,7 @@ public:
             data += payloadOf(chunk);
         }
         data += payloadOf(manifest).substr(kManifestHeadBytes);
-        if (data.size() != size || ObjectHash().add(data).finish() != hash) return damaged(name);
+        if (data.size() != size || Sha256().add(data).digest() != hash) return damaged(name);
         return data;
     }
 

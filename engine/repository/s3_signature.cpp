@@ -1,7 +1,7 @@
 #include "engine/repository/s3_signature.h"
 
 #include "engine/base/hex.h"
-#include "engine/repository/sha256.h"
+#include "engine/base/sha256.h"
 
 #include <utility>
 
@@ -41,7 +41,7 @@ std::vector<std::string> signedHeaders(const S3Request& request, const S3Credent
     const Bytes key = hmac(hmac(hmac(hmac("AWS4" + credentials.secret, day), request.region), "s3"),
                            "aws4_request");
     const Bytes signature = hmac(key, "AWS4-HMAC-SHA256\n" + request.time + "\n" + scope + "\n"
-                                          + toHex(ObjectHash().add(canonical).finish()));
+                                          + toHex(Sha256().add(canonical).digest()));
     lines.push_back("authorization: AWS4-HMAC-SHA256 Credential=" + credentials.keyId + "/" + scope
                     + ", SignedHeaders=" + names + ", Signature=" + toHex(signature));
     return lines;

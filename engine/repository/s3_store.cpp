@@ -1,11 +1,11 @@
 #include "engine/repository/s3_store.h"
 
+#include "engine/base/sha256.h"
 #include "engine/broker/broker_address.h"
 #include "engine/broker/handle.h"
 #include "engine/format/readable.h"
 #include "engine/repository/piece_reader.h"
 #include "engine/repository/s3_signature.h"
-#include "engine/repository/sha256.h"
 
 #include <algorithm>
 #include <array>
@@ -172,8 +172,8 @@ private:
         if (!curl_ || ending_) return Error{Errc::kUnavailable, "libcurl cannot start a request"};
         const std::string key = name.empty() ? "" : "/" + address_.prefix + name;
         const S3Request request{
-            method,          address_.host, "/" + address_.bucket + key,          query,
-            address_.region, timeNow(),     ObjectHash().addAll(payload).finish()};
+            method,          address_.host, "/" + address_.bucket + key,      query,
+            address_.region, timeNow(),     Sha256().addAll(payload).digest()};
         std::vector<std::string> lines = signedHeaders(request, credentials_);
         lines.emplace_back("Expect:");  // it would cost a round trip
         Handle<curl_slist, curl_slist_free_all> headers;

@@ -1,29 +1,30 @@
 #pragma once
-// SHA-256, as 32 bytes. Pure; internal to this folder.
+// SHA-256, as 32 bytes. Pure; a target that includes this header links libsodium.
 #include "engine/base/shared_bytes.h"
 
 #include <sodium.h>
+#include <string>
 
 namespace foreshard {
 
 inline constexpr std::size_t kSha256Bytes = crypto_hash_sha256_BYTES;
 
-class ObjectHash {
+class Sha256 {
 public:
-    ObjectHash() { crypto_hash_sha256_init(&state_); }
-    ObjectHash& add(BytesView bytes)
+    Sha256() { crypto_hash_sha256_init(&state_); }
+    Sha256& add(BytesView bytes)
     {
         crypto_hash_sha256_update(&state_, reinterpret_cast<const unsigned char*>(bytes.data()),
                                   bytes.size());
         return *this;
     }
-    ObjectHash& addAll(const Pieces& pieces)
+    Sha256& addAll(const Pieces& pieces)
     {
         for (const SharedBytes& piece : pieces)
             add(piece);
         return *this;
     }
-    Bytes finish()
+    Bytes digest()
     {
         Bytes hash(kSha256Bytes, '\0');
         crypto_hash_sha256_final(&state_, reinterpret_cast<unsigned char*>(hash.data()));
@@ -33,5 +34,16 @@ public:
 private:
     crypto_hash_sha256_state state_{};
 };
+
+// As 64 lowercase digits.
+inline std::string sha256Digits(BytesView bytes)
+{
+    const Bytes digest = Sha256().add(bytes).digest();
+    std::string hex(2 * kSha256Bytes + 1, '\0');
+    sodium_bin2hex(hex.data(), hex.size(), reinterpret_cast<const unsigned char*>(digest.data()),
+                   digest.size());
+    hex.pop_back();
+    return hex;
+}
 
 }  // namespace foreshard
