@@ -1,5 +1,7 @@
 #include "engine/edge/replica_link.h"
 
+#include "engine/env/forwarding_disk.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -8,16 +10,16 @@ namespace {
 
 // Notes the files that a source saves. The source is read on workers, so `saved` is changed by a
 // task of `strand`, which runs before the block that was being read is appended.
-class NotingDisk final : public Disk {
+class NotingDisk final : public ForwardingDisk {
 public:
     NotingDisk(Disk& disk, Strand& strand, std::vector<SourceAid>& saved)
-        : disk_(disk), strand_(strand), saved_(saved)
+        : ForwardingDisk(disk), strand_(strand), saved_(saved)
     {
     }
 
     Status writeWhole(const std::string& path, BytesView data) override
     {
-        FS_TRY_STATUS(disk_.writeWhole(path, data));
+        FS_TRY_STATUS(inner().writeWhole(path, data));
         const std::string name = path.substr(path.rfind('/') + 1);
         if (!SourceAid::isOne(name)) return {};
         strand_.post(lifetime_.guard([this, aid = SourceAid{name, Bytes(data)}] {
@@ -26,37 +28,8 @@ public:
         }));
         return {};
     }
-    Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override
-    {
-        return disk_.open(path, mode);
-    }
-    Result<std::unique_ptr<Input>> openInput(const std::string& path) override
-    {
-        return disk_.openInput(path);
-    }
-    Result<std::vector<std::string>> list(const std::string& directory) override
-    {
-        return disk_.list(directory);
-    }
-    Status createDirectories(const std::string& directory) override
-    {
-        return disk_.createDirectories(directory);
-    }
-    Status remove(const std::string& path) override { return disk_.remove(path); }
-    Result<Bytes> readWhole(const std::string& path) override { return disk_.readWhole(path); }
-    Status syncDirectory(const std::string& path) override { return disk_.syncDirectory(path); }
-    Result<std::shared_ptr<void>> lock(const std::string& path) override
-    {
-        return disk_.lock(path);
-    }
-    Result<std::uint64_t> freeBytes(const std::string& path) override
-    {
-        return disk_.freeBytes(path);
-    }
-    void shrink(const std::string& path) override { disk_.shrink(path); }
 
 private:
-    Disk& disk_;
     Strand& strand_;
     std::vector<SourceAid>& saved_;
     Lifetime lifetime_;

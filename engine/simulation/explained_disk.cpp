@@ -55,62 +55,37 @@ private:
 
 Result<std::unique_ptr<File>> ExplainedDisk::open(const std::string& path, OpenMode mode)
 {
-    FS_TRY(std::unique_ptr<File> file, disk_.open(path, mode));
+    FS_TRY(std::unique_ptr<File> file, inner().open(path, mode));
     if (mode == OpenMode::kCreate) say_("create " + path);
     return std::unique_ptr<File>(std::make_unique<ExplainedFile>(std::move(file), say_));
 }
 
-Result<std::unique_ptr<Input>> ExplainedDisk::openInput(const std::string& path)
-{
-    return disk_.openInput(path);
-}
-
-Result<std::vector<std::string>> ExplainedDisk::list(const std::string& directory)
-{
-    return disk_.list(directory);
-}
-
-Status ExplainedDisk::createDirectories(const std::string& directory)
-{
-    return disk_.createDirectories(directory);
-}
-
 Status ExplainedDisk::remove(const std::string& path)
 {
-    const Status status = disk_.remove(path);
+    const Status status = inner().remove(path);
     say_("remove " + path + outcome(status));
     return status;
 }
 
 Status ExplainedDisk::writeWhole(const std::string& path, BytesView data)
 {
-    const Status status = disk_.writeWhole(path, data);
+    const Status status = inner().writeWhole(path, data);
     say_("replace " + path + ", " + bytes(data.size()) + outcome(status));
     return status;
 }
 
 Result<Bytes> ExplainedDisk::readWhole(const std::string& path)
 {
-    Result<Bytes> data = disk_.readWhole(path);
+    Result<Bytes> data = inner().readWhole(path);
     say_("read " + path + (data.ok() ? ", " + bytes(data->size()) : outcome(data.error())));
     return data;
 }
 
 Status ExplainedDisk::syncDirectory(const std::string& directory)
 {
-    const Status status = disk_.syncDirectory(directory);
+    const Status status = inner().syncDirectory(directory);
     say_("sync folder " + directory + outcome(status));
     return status;
-}
-
-Result<std::shared_ptr<void>> ExplainedDisk::lock(const std::string& path)
-{
-    return disk_.lock(path);
-}
-
-Result<std::uint64_t> ExplainedDisk::freeBytes(const std::string& path)
-{
-    return disk_.freeBytes(path);
 }
 
 }  // namespace foreshard::sim

@@ -1,7 +1,7 @@
 #pragma once
 // A disk door that counts the appends and syncs of some files, notes what may shrink, and can hold
 // back what nobody waits for.
-#include "engine/env/env.h"
+#include "engine/env/forwarding_disk.h"
 
 #include <cstdint>
 #include <functional>
@@ -12,10 +12,10 @@
 
 namespace foreshard::test {
 
-class CountingDisk final : public Disk {
+class CountingDisk final : public ForwardingDisk {
 public:
     // Counts for files whose path contains `part`. `disk` outlives it, and it what it opens.
-    CountingDisk(Disk& disk, std::string part) : disk_(disk), part_(std::move(part)) {}
+    CountingDisk(Disk& disk, std::string part) : ForwardingDisk(disk), part_(std::move(part)) {}
 
     std::uint64_t appends = 0;
     std::uint64_t syncs = 0;
@@ -31,48 +31,18 @@ public:
 
     Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override
     {
-        FS_TRY(std::unique_ptr<File> file, disk_.open(path, mode));
+        FS_TRY(std::unique_ptr<File> file, inner().open(path, mode));
         if (path.find(part_) == std::string::npos) return file;
         return std::unique_ptr<File>(std::make_unique<CountedFile>(*this, std::move(file)));
-    }
-    Result<std::unique_ptr<Input>> openInput(const std::string& path) override
-    {
-        return disk_.openInput(path);
-    }
-    Result<std::vector<std::string>> list(const std::string& directory) override
-    {
-        return disk_.list(directory);
-    }
-    Status createDirectories(const std::string& directory) override
-    {
-        return disk_.createDirectories(directory);
-    }
-    Status remove(const std::string& path) override { return disk_.remove(path); }
-    Status writeWhole(const std::string& path, BytesView data) override
-    {
-        return disk_.writeWhole(path, data);
     }
     void writeWholeLater(const std::string& path, std::function<Bytes()> make, Strand& strand,
                          File::Done done) override
     {
         auto write = [this, path, make = std::move(make), &strand, done = std::move(done)] {
-            disk_.writeWholeLater(path, make, strand, done);
+            inner().writeWholeLater(path, make, strand, done);
         };
         if (!holdsLater) return write();
         held_.push_back(std::move(write));
-    }
-    Result<Bytes> readWhole(const std::string& path) override { return disk_.readWhole(path); }
-    Status syncDirectory(const std::string& directory) override
-    {
-        return disk_.syncDirectory(directory);
-    }
-    Result<std::shared_ptr<void>> lock(const std::string& path) override
-    {
-        return disk_.lock(path);
-    }
-    Result<std::uint64_t> freeBytes(const std::string& path) override
-    {
-        return disk_.freeBytes(path);
     }
     void shrink(const std::string& path) override { shrunk.push_back(path); }
 
@@ -102,7 +72,6 @@ private:
         std::unique_ptr<File> file_;
     };
 
-    Disk& disk_;
     std::string part_;
     std::vector<std::function<void()>> held_;
 };

@@ -1,6 +1,6 @@
 #pragma once
 // Doors that break a promise on purpose, so that the checkers can show they would notice.
-#include "engine/env/env.h"
+#include "engine/env/forwarding_disk.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 
@@ -30,48 +30,14 @@ private:
     std::unique_ptr<File> file_;
 };
 
-class UnsyncedDisk final : public Disk {
+class UnsyncedDisk final : public ForwardingDisk {
 public:
-    explicit UnsyncedDisk(Disk& disk) : disk_(disk) {}
+    explicit UnsyncedDisk(Disk& disk) : ForwardingDisk(disk) {}
     Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override
     {
-        FS_TRY(std::unique_ptr<File> file, disk_.open(path, mode));
+        FS_TRY(std::unique_ptr<File> file, inner().open(path, mode));
         return std::unique_ptr<File>(std::make_unique<UnsyncedFile>(std::move(file)));
     }
-    Result<std::unique_ptr<Input>> openInput(const std::string& path) override
-    {
-        return disk_.openInput(path);
-    }
-    Result<std::vector<std::string>> list(const std::string& directory) override
-    {
-        return disk_.list(directory);
-    }
-    Status createDirectories(const std::string& directory) override
-    {
-        return disk_.createDirectories(directory);
-    }
-    Status remove(const std::string& path) override { return disk_.remove(path); }
-    Status writeWhole(const std::string& path, BytesView data) override
-    {
-        return disk_.writeWhole(path, data);
-    }
-    Result<Bytes> readWhole(const std::string& path) override { return disk_.readWhole(path); }
-    Status syncDirectory(const std::string& directory) override
-    {
-        return disk_.syncDirectory(directory);
-    }
-    Result<std::shared_ptr<void>> lock(const std::string& path) override
-    {
-        return disk_.lock(path);
-    }
-    Result<std::uint64_t> freeBytes(const std::string& path) override
-    {
-        return disk_.freeBytes(path);
-    }
-    void shrink(const std::string& path) override { disk_.shrink(path); }
-
-private:
-    Disk& disk_;
 };
 
 // Hands every message to `change` before it goes out.
