@@ -1,6 +1,8 @@
 #include "engine/model/policy_text.h"
 
-#include <array>
+#include "engine/model/byte_size.h"
+#include "engine/model/event_time.h"
+
 #include <charconv>
 #include <cmath>
 #include <cstdio>
@@ -16,37 +18,34 @@ constexpr std::string_view kPromise = "promise:";
 constexpr double kBackWithinMsMin = 50;
 constexpr double kBackWithinMsMax = 600'000;
 
-// A number with its unit; the factor brings it to the unit that is kept.
-struct Unit {
-    std::string_view name;
-    double factor;
-};
-constexpr std::array kMillis{Unit{"ms", 1}, Unit{"s", 1000}};
-constexpr std::array kParts{Unit{"%", 10'000}};
-constexpr std::array kBytes{Unit{"kB", 1e3}, Unit{"MB", 1e6}, Unit{"GB", 1e9}};
+std::optional<double> parseOnePercent(std::string_view text)
+{
+    return text == "1%" ? std::optional(10'000.0) : std::nullopt;
+}
 
-template <std::size_t kCount>
-std::optional<double> parse(std::string_view text, const std::array<Unit, kCount>& units)
+// A number, also with a fraction, and its unit. `parseWhole` reads whole numbers, and so tells what
+// one unit is worth.
+template <class ParseWhole>
+std::optional<double> parse(std::string_view text, ParseWhole parseWhole)
 {
     double number = 0;
     const char* const last = text.data() + text.size();
     const auto [end, error] = std::from_chars(text.data(), last, number);
     if (error != std::errc{} || !std::isfinite(number) || number <= 0) return std::nullopt;
-    for (const Unit& unit : units)
-        if (std::string_view(end, static_cast<std::size_t>(last - end)) == unit.name)
-            return number * unit.factor;
-    return std::nullopt;
+    const auto one = parseWhole("1" + std::string(end, last));
+    return one ? std::optional(number * static_cast<double>(*one)) : std::nullopt;
 }
 
 // One limit of a promise; false: it is none.
 bool take(std::string_view part, IntervalPolicySetting& policy)
 {
-    if (const auto ms = parse(part, kMillis);
+    if (const auto ms = parse(part, parseSpanMs);
         ms && *ms >= kBackWithinMsMin && *ms <= kBackWithinMsMax) {
         policy.backWithinMs = static_cast<std::uint32_t>(*ms);
-    } else if (const auto ppm = parse(part, kParts); ppm && *ppm >= 1000 && *ppm <= 900'000) {
+    } else if (const auto ppm = parse(part, parseOnePercent);
+               ppm && *ppm >= 1000 && *ppm <= 900'000) {
         policy.overheadMaxPpm = static_cast<std::uint32_t>(*ppm);
-    } else if (const auto bytes = parse(part, kBytes); bytes && *bytes <= 1e15) {
+    } else if (const auto bytes = parse(part, parseByteSize); bytes && *bytes <= 1e15) {
         policy.bufferedBytesMax = static_cast<std::uint64_t>(*bytes);
     } else {
         return false;

@@ -19,6 +19,8 @@ private Q_SLOTS:
         QCOMPARE(parsePolicy("promise")->backWithinMs, 1000U);
         QCOMPARE(parsePolicy("promise:1.5s")->backWithinMs, 1500U);
         QCOMPARE(parsePolicy("promise:8kB")->bufferedBytesMax, std::uint64_t{8000});
+        QCOMPARE(parsePolicy("promise:1.5MiB")->bufferedBytesMax, std::uint64_t{3} << 19U);
+        QCOMPARE(parsePolicy("promise:2m")->backWithinMs, 120'000U);
     }
 
     void others_areRefused_byName()
