@@ -22,7 +22,7 @@ endfunction()
 function(fs_add_test_objects name)
     set(source ${CMAKE_CURRENT_SOURCE_DIR}/${name}.cpp)
     add_custom_command(OUTPUT ${name}.moc DEPENDS ${source} VERBATIM
-        COMMAND Qt6::moc --no-notes -i ${source} -o ${name}.moc)
+        COMMAND Qt6::moc --no-notes -DQT_NO_KEYWORDS -i ${source} -o ${name}.moc)
     add_library(${name} OBJECT ${ARGN} ${CMAKE_CURRENT_BINARY_DIR}/${name}.moc)
     target_include_directories(${name} PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
     target_include_directories(${name} SYSTEM BEFORE PRIVATE ${CMAKE_BINARY_DIR}/test_include)

@@ -5,3 +5,5 @@ fs_add_module(ui_views
         machine_panel.cpp operators_view.cpp pages.cpp raft_view.cpp record_life.cpp
         result_chart_panel.cpp result_texts.cpp results_view.cpp save_page.cpp streams_view.cpp
     DEPENDS fs_ui_board fs_ui_heatmap fs_ui_models fs_ui_timeline fs_ui_widgets Qt6::Charts Qt6::Svg)
+# Its enum Page would clash with the struct of pages.h.
+set_source_files_properties(load_charts.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
