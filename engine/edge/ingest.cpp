@@ -35,6 +35,15 @@ bool nodesLag(const FrameCache& cache, const EdgeOptions& options)
            > std::min(options.boxes.cacheBytesMax / 8 * 7, options.backlogBytesMax / 2);
 }
 
+// About what a block that is still being read or cut will add to the backlog. Each shard may get a
+// frame, and with many shards their headers outweigh the input.
+std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
+{
+    constexpr std::uint64_t kFrameOverheadBytes = 256;
+    const std::uint64_t shards = std::min(routing.sharder->highestShard().value, kSlotCount) + 1;
+    return options.batchBytes + shards * kFrameOverheadBytes;
+}
+
 Routing routingOf(const BatchCore& batches, const StreamTimeCore& time, const EdgeOptions& options,
                   bool compress)
 {
@@ -114,7 +123,7 @@ void Ingest::goOn()
                           reading_.holds,
                           reading_.keepsUp,
                           batchesInFlight() + blocks,
-                          backlog_.bytes() + blocks * options_.batchBytes};
+                          backlog_.bytes() + blocks * blockBytesOf(routing, options_)};
     switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;

@@ -17,6 +17,8 @@ add_test(NAME seed_kill_with_a_slow_append_to_a_file_that_was_opened_again
     COMMAND foreshard simulate --seed 712989 --faults all,operators,pieces,plans,standby,members)
 add_test(NAME seed_windows_closed_again_by_a_shard_that_went_back_across_two_splits
     COMMAND foreshard simulate --seed 813489 --faults all,operators)
+add_test(NAME seed_several_blocks_of_short_frames_pass_the_backlog_limit
+    COMMAND foreshard simulate --seed 5102397 --faults all,operators)
 add_test(NAME seed_of_a_large_cluster
     COMMAND foreshard simulate --seed 1 --nodes 10 --shards 200 --plans 100)
 add_test(NAME seed_of_a_large_cluster_with_eight_edges
