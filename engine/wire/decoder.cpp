@@ -1,6 +1,7 @@
 // The half of codec.h that decodes.
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/codec.h"
+#include "engine/wire/column_codec.h"
 #include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_reader.h"
@@ -135,11 +136,19 @@ Status readFrame(BytesView envelope, FrameHeader& header, Bytes* expanded, Take 
     }
     if (opened.type == typeNumber(WireType::kCompressedFrame))
         return readCompressedFrame(opened.payload, header, expanded);
-    return readPayload<schema::Frame>(opened.payload, [&](auto root, Damage& damage) {
-        read(root.getHeader(), header, damage);
-        const capnp::Data::Reader records = root.getRecords();
-        take(BytesView(reinterpret_cast<const char*>(records.begin()), records.size()));
-    });
+    bool columns = false;
+    const Status status =
+        readPayload<schema::Frame>(opened.payload, [&](auto root, Damage& damage) {
+            read(root.getHeader(), header, damage);
+            const capnp::Data::Reader data = root.getRecords();
+            const BytesView records(reinterpret_cast<const char*>(data.begin()), data.size());
+            columns = isColumnar(records);
+            take(records);
+        });
+    if (!status.ok() || !columns) return status;
+    return Error{Errc::kCorrupt,
+                 "decode frame: a frame of format 2 holds columns: the bytes are damaged: check "
+                 "the file with verify"};
 }
 
 }  // namespace

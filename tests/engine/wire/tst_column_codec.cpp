@@ -211,6 +211,18 @@ private Q_SLOTS:
         }
     }
 
+    void columnsInAFrameOfFormat2_areRefused()
+    {
+        const Bytes rows(21, 'r');
+        const Bytes stored = encodeFrame({{}, rows});
+        const EnvelopeView opened = openEnvelope(stored).value();
+        Bytes payload(opened.payload);
+        QVERIFY(decodeFrame(seal(opened.type, payload)).ok());
+        payload.replace(payload.find(rows), 8, compressedFrameOf("x").records().substr(0, 8));
+        const Result<Frame> frame = decodeFrame(seal(opened.type, payload));
+        QVERIFY(!frame.ok() && frame.error().code == Errc::kCorrupt);
+    }
+
     void randomBytes_getNoCompressedForm()
     {
         SplitMix64 random(1);
