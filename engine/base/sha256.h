@@ -3,7 +3,6 @@
 #include "engine/base/shared_bytes.h"
 
 #include <sodium.h>
-#include <string>
 
 namespace foreshard {
 
@@ -34,16 +33,5 @@ public:
 private:
     crypto_hash_sha256_state state_{};
 };
-
-// As 64 lowercase digits.
-inline std::string sha256Digits(BytesView bytes)
-{
-    const Bytes digest = Sha256().add(bytes).digest();
-    std::string hex(2 * kSha256Bytes + 1, '\0');
-    sodium_bin2hex(hex.data(), hex.size(), reinterpret_cast<const unsigned char*>(digest.data()),
-                   digest.size());
-    hex.pop_back();
-    return hex;
-}
 
 }  // namespace foreshard

@@ -1,4 +1,5 @@
 // A plug-in as UserCode. The dynamic loader knows real files only, so this goes past env.h.
+#include "engine/base/hex.h"
 #include "engine/base/sha256.h"
 #include "engine/model/plain_text.h"
 #include "engine/operator/user_code.h"
@@ -99,7 +100,7 @@ Status LibraryFile::read(std::size_t size)
     if (!bytes.starts_with("\177ELF")) return buildIt("it is no shared library");
     // Loading runs a library's constructors: not those of any that happens to be installed.
     if (bytes.find("foreshard_abi") == Bytes::npos) return lacks("foreshard_abi");
-    hash_ = sha256Digits(bytes);
+    hash_ = toHex(Sha256().add(bytes).digest());
     return {};
 }
 

@@ -1,5 +1,6 @@
 #include "engine/predict/model_manifest.h"
 
+#include "engine/base/hex.h"
 #include "engine/base/sha256.h"
 #include "engine/predict/features.h"
 
@@ -62,7 +63,7 @@ std::string manifestJson(const ModelManifest& manifest)
     return root.dump(1) + "\n";
 }
 
-std::string sha256Hex(BytesView data) { return sha256Digits(data); }
+std::string sha256Hex(BytesView data) { return toHex(Sha256().add(data).digest()); }
 
 Status verifyModelBytes(const ModelManifest& manifest, const std::string& modelPath,
                         BytesView model)

@@ -5,7 +5,6 @@
 #include "engine/model/slot_cover.h"
 
 #include <algorithm>
-#include <array>
 #include <string>
 #include <utility>
 

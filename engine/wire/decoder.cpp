@@ -136,19 +136,13 @@ Status readFrame(BytesView envelope, FrameHeader& header, Bytes* expanded, Take 
     }
     if (opened.type == typeNumber(WireType::kCompressedFrame))
         return readCompressedFrame(opened.payload, header, expanded);
-    bool columns = false;
-    const Status status =
-        readPayload<schema::Frame>(opened.payload, [&](auto root, Damage& damage) {
-            read(root.getHeader(), header, damage);
-            const capnp::Data::Reader data = root.getRecords();
-            const BytesView records(reinterpret_cast<const char*>(data.begin()), data.size());
-            columns = isColumnar(records);
-            take(records);
-        });
-    if (!status.ok() || !columns) return status;
-    return Error{Errc::kCorrupt,
-                 "decode frame: a frame of format 2 holds columns: the bytes are damaged: check "
-                 "the file with verify"};
+    return readPayload<schema::Frame>(opened.payload, [&](auto root, Damage& damage) {
+        read(root.getHeader(), header, damage);
+        const capnp::Data::Reader data = root.getRecords();
+        const BytesView records(reinterpret_cast<const char*>(data.begin()), data.size());
+        if (isColumnar(records)) damage.mark("a frame of format 2 holds columns");
+        take(records);
+    });
 }
 
 }  // namespace
