@@ -548,8 +548,10 @@ void SourceIdentityTest::recordsPerSecond_ofAResumedRun_areItsOwn()
     running.kill();
     QVERIFY(running.waitForEnd(10'000));
     append("more,1\n");
+    // The new record is due after 100 ms, however fast the engine ends. A replay is not paced.
     const Outcome second =
-        runProgram(arguments(true) << QStringLiteral("--report") << QStringLiteral("-"));
+        runProgram(arguments(true) << QStringLiteral("--rate") << QStringLiteral("10")
+                                   << QStringLiteral("--report") << QStringLiteral("-"));
     QVERIFY2(second.exitCode == 0, qPrintable(described(second)));
     const double perSecond =
         parseJson(second.out)[QStringLiteral("records_per_second_run")].toDouble();
