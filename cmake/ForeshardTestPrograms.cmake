@@ -17,8 +17,8 @@ function(fs_add_test_program name)
         PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 endfunction()
 
-# The test's main() gets the test's name. moc reads NAME.cpp without its headers, which is much
-# faster than AUTOMOC.
+# The test's main() gets the test's name. moc reads NAME.cpp alone, without the headers that
+# AUTOMOC would have it parse.
 function(fs_add_test_objects name)
     set(source ${CMAKE_CURRENT_SOURCE_DIR}/${name}.cpp)
     add_custom_command(OUTPUT ${name}.moc DEPENDS ${source} VERBATIM
