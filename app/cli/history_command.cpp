@@ -36,6 +36,7 @@ Json jsonOf(const HistoryRow& row)
                  {"severity", nameOf(event.severity)},
                  {"kind", row.kind},
                  {"text", event.text}};
+    if (row.kind != "sample") json["code"] = nameOf(event.code);
     if (event.shard) json["shard"] = event.shard->value;
     if (event.node) json["node"] = event.node->value;
     if (!event.actor.empty()) json["actor"] = event.actor;

@@ -135,8 +135,7 @@ LogSink logFor(const RunFlags& flags, const std::shared_ptr<ErrorLog>& errors)
     const bool tells = flags.summary && !flags.words.scenario.empty();
     return [errors, tells](LogLevel level, std::string_view text) {
         // A run may wait for its sink without end, and who is not let in cannot ask why.
-        const bool urgent =
-            text.starts_with("sink: ") || text.find(" is not let in: ") != text.npos;
+        const bool urgent = text.starts_with("sink: ") || text.starts_with("refused: ");
         if (level == LogLevel::kWarning && urgent) level = LogLevel::kError;
         errors->take(level, text);
         const bool news = level == LogLevel::kWarning || text.starts_with("drill: ");

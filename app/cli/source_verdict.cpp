@@ -108,7 +108,7 @@ Status checkOperators(const ClusterSnapshot& last, const RowLimit& late)
 
 void sayOfSource(const SourceSnapshot& source, const std::string& data)
 {
-    const auto leftOut = [](const SourcePart& part) { return part.state.starts_with("left out"); };
+    const auto leftOut = [](const SourcePart& part) { return part.skipped; };
     const std::vector<SourcePart>& parts = source.sight.parts;
     if (const auto first = std::find_if(parts.begin(), parts.end(), leftOut);
         first != parts.end()) {

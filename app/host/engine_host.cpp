@@ -393,7 +393,7 @@ void EngineHost::prepareHistory(ControlOptions& control)
     history.bytesMax = options_.historyBytes;
     history.trouble = [this](const std::string& text) {
         parts_->controlSeats()->post([text](ControlDriver& driver) {
-            driver.note(EventSeverity::kWarning, EventKind::kHistory, text);
+            driver.note(EventSeverity::kWarning, EventCode::kHistoryProblem, text);
         });
     };
     history_ = std::make_unique<HistoryDriver>(*historyStrand_, std::move(history));

@@ -97,11 +97,11 @@ public:
     // Runs on the control strand: as if an operator had asked.
     void command(Command command);
     // An event for people.
-    void note(EventSeverity severity, EventKind kind, std::string text)
+    void note(EventSeverity severity, EventCode code, std::string text)
     {
         parts_->controlSeats()->post(
-            [severity, kind, text = std::move(text)](ControlDriver& control) {
-                control.note(severity, kind, text);
+            [severity, code, text = std::move(text)](ControlDriver& control) {
+                control.note(severity, code, text);
             });
     }
     ZmqNetwork& network() { return *network_; }

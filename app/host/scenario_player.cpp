@@ -56,7 +56,7 @@ void ScenarioPlayer::begin(Instant now)
 void ScenarioPlayer::play(const ShopScript::Cue& cue)
 {
     std::visit(Overloaded{[this](const std::string& text) {
-                              engine_.note(EventSeverity::kInfo, EventKind::kDrill,
+                              engine_.note(EventSeverity::kInfo, EventCode::kScenarioStep,
                                            std::string(kActor) + ": " + text);
                           },
                           [this](const DrillCommand& drill) {

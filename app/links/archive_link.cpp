@@ -53,7 +53,7 @@ Status ArchiveLink::readAgain()
         snapshot.events.empty() ? checkHistory(dataDirectory_.history()) : Status{};
     if (!history.ok())
         snapshot.events.push_back({1, snapshot.wallMs, EventSeverity::kWarning, EventKind::kHistory,
-                                   history.error().message});
+                                   history.error().message, EventCode::kHistoryProblem});
     snapshot.seq = ++seq_;
     const std::lock_guard<std::mutex> lock(mutex_);
     snapshot_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));

@@ -61,6 +61,7 @@ std::vector<HistoryRow> rememberedRows(const ui::SnapshotHistory& history, Shard
         said.wallMs = event.wallMs;
         said.severity = event.severity;
         said.kind = event.kind;
+        said.code = event.code;
         said.text = event.text;
         rows.push_back(rowOf(std::move(said)));
     }

@@ -503,7 +503,7 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
         engine.withControl([node](ControlDriver& control) { control.nodeGone(node); });
     };
     lead.trouble = [&engine](const std::string& text) {
-        engine.note(EventSeverity::kError, EventKind::kDisk, text);
+        engine.note(EventSeverity::kError, EventCode::kDiskProblem, text);
     };
     lead.countTries = [this, &engine](NodeId node, std::vector<OperatorMark> marks, auto done) {
         engine.withControl([this, node, marks, done](ControlDriver& control) mutable {
@@ -554,7 +554,7 @@ void MachineHost::audit(const std::string& text)
 {
     EngineHost* const engine = edge_->engine;
     if (engine == nullptr) return member_->untold.push_back(text);
-    engine->note(EventSeverity::kInfo, EventKind::kCommand, text);
+    engine->note(EventSeverity::kInfo, EventCode::kCommandReceived, text);
     edge_->auditWritten = std::chrono::steady_clock::now() + kAuditTakes;
 }
 

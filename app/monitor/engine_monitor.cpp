@@ -60,7 +60,7 @@ EngineMonitor::EngineMonitor(EngineHost& engine, MetricsServer* metrics)
     const Status opened = engine_.network().open(
         kEdgeProbe, strand_, [this](const std::string&, const Bytes&) { onEdgeAnswer(); });
     if (!opened.ok())
-        engine_.note(EventSeverity::kError, EventKind::kOther,
+        engine_.note(EventSeverity::kError, EventCode::kMonitorFailed,
                      opened.error().during("watch the edge").message);
     strand_.post([this] { look(); });
 }

@@ -241,7 +241,7 @@ void addRaft(Families& out, const RaftSnapshot& raft)
 void addPredictor(Families& out, const PredictorStatus& predictor)
 {
     out.add("foreshard_predictor_in_use", "1 while the model's forecasts count.",
-            predictor.gate == "model");
+            predictor.gateCode == GateCode::kModel);
     out.add("foreshard_predictor_answers_total", "Forecasts that came in time.",
             predictor.answered);
     out.add("foreshard_predictor_misses_total", "Forecasts that did not come in time.",

@@ -71,7 +71,8 @@ Json sinkJson(const ClusterSnapshot& snapshot)
             {"bytes", sink.bytes},
             {"pending_bytes", sink.pendingBytes},
             {"caught_up", sinkHasAll(snapshot)},
-            {"problem", sink.problem}};
+            {"problem", sink.problem},
+            {"problem_code", problemCodeOf(sink)}};
 }
 
 Json shardJson(const ShardSnapshot& shard, WallMillis now)
@@ -94,6 +95,7 @@ Json shardJson(const ShardSnapshot& shard, WallMillis now)
                  {"waiting", shareOf(shard.waiting)},
                  {"interval_ms", shard.intervalMs},
                  {"interval_reason", shard.intervalReason},
+                 {"interval_reason_code", nameOf(shard.intervalCode)},
                  {"buffered_bytes", shard.bufferedBytes},
                  {"buffered_records", shard.bufferedRecords},
                  {"records_in", shard.recordsIn},
@@ -182,6 +184,7 @@ Json eventsJson(const ClusterSnapshot& snapshot)
                           {"wall_ms", event.wallMs},
                           {"severity", nameOf(event.severity)},
                           {"kind", nameOf(event.kind)},
+                          {"code", nameOf(event.code)},
                           {"text", event.text}});
     }
     return events;
@@ -245,6 +248,8 @@ void addTotals(Json& json, const ClusterSnapshot& s)
     json["state"] = nameOf(s.state);
     json["failure"] = s.failure;
     json["problem"] = s.source.problem.empty() ? s.sink.problem : s.source.problem;
+    json["problem_code"] =
+        s.source.problem.empty() ? problemCodeOf(s.sink) : problemCodeOf(s.source);
     json["version"] = s.raft.commit;
     json["records_in"] = s.source.recordsIn;
     json["records_applied"] = s.recordsApplied;
@@ -300,12 +305,16 @@ Json fullJson(const ClusterSnapshot& s)
     json["recoveries"] = recoveriesJson(s);
     json["recovery_count"] = s.recoveriesDone;
     json["restore_count"] = s.restoresDone;
-    json["predictor"] = {
-        {"model", s.predictor.model},        {"gate", s.predictor.gate},
-        {"mae_ratio", s.predictor.maeRatio}, {"error_ratio", s.predictor.errorRatio},
-        {"experts", s.predictor.experts},    {"coverage_p90", s.predictor.coverageP90},
-        {"batch_ms", s.predictor.batchMs},   {"answered", s.predictor.answered},
-        {"missed", s.predictor.missed}};
+    json["predictor"] = {{"model", s.predictor.model},
+                         {"gate", s.predictor.gate},
+                         {"gate_code", nameOf(s.predictor.gateCode)},
+                         {"mae_ratio", s.predictor.maeRatio},
+                         {"error_ratio", s.predictor.errorRatio},
+                         {"experts", s.predictor.experts},
+                         {"coverage_p90", s.predictor.coverageP90},
+                         {"batch_ms", s.predictor.batchMs},
+                         {"answered", s.predictor.answered},
+                         {"missed", s.predictor.missed}};
     json["events"] = eventsJson(s);
     return json;
 }

@@ -155,6 +155,7 @@ Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<Wa
         all.until = answer.at;
         all.limit = 8;
         FS_TRY(const std::vector<HistoryRow> rows, read(all));
+        // Only old history files contain dry runs.
         for (const HistoryRow& row : rows)
             if (!row.event.shard && row.event.text.find("(dry run)") == std::string::npos)
                 answer.around.push_back(row);
@@ -186,7 +187,9 @@ std::string textOf(const ShardMoment& answer,
     if (answer.decisions.size() > 1 && !keepsTheInterval(answer.decisions.back())) {
         const HistoryEvent& before = answer.decisions.front().event;
         // Its reason is mostly that of the line above, with other figures.
-        const std::string what = before.text.substr(0, before.text.find(", "));
+        const std::string what =
+            nameOf(answer.shard) + ": checkpoint every "
+            + std::to_string(numberOf(detailOf(answer.decisions.front()), "interval_ms")) + " ms";
         out += "    instead of: " + shown(what) + " (" + ago(before.wallMs, answer.at) + ")\n";
         out += groundsOf(answer.decisions.front());
     }

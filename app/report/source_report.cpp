@@ -63,6 +63,7 @@ Json sourceJson(const SourceSnapshot& source)
             {"last_reject", source.lastReject},
             {"rejects", rejectsJson(source)},
             {"problem", source.problem},
+            {"problem_code", problemCodeOf(source)},
             {"note", source.note},
             {"acknowledgement", source.acknowledgement},
             {"waiting_for", source.sight.waitingFor},

@@ -3,7 +3,6 @@
 #include "engine/archive/archive.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
-#include "engine/model/end_words.h"
 #include "engine/wire/codec.h"
 
 #include <algorithm>
@@ -53,8 +52,8 @@ bool sourceEnded(const std::vector<EventSnapshot>& events)
     bool stopping = false;
     bool ended = false;
     for (const EventSnapshot& event : events) {
-        if (event.text == kStoppingWords) stopping = true;
-        if (event.text != kSettledWords) continue;
+        if (event.code == EventCode::kEngineStopping) stopping = true;
+        if (event.code != EventCode::kEngineFinished) continue;
         ended = !stopping;
         stopping = false;
     }

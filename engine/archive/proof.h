@@ -119,6 +119,7 @@ private:
     bool loadBlockOf(Offset offset);
     const ProofTag* tagAt(Offset offset);
     bool addRaw(BytesView raw);
+    bool holds(Offset wanted, BytesView bytes);
     bool fail(std::string problem);
     std::string explain(Offset offset, BytesView rest);
 

@@ -143,15 +143,17 @@ const ProofTag* ProofChecker::tagAt(Offset offset)
     return index < tags_.size() ? &tags_[index] : nullptr;
 }
 
+bool ProofChecker::holds(Offset wanted, BytesView bytes)
+{
+    const ProofTag* tag = tagAt(wanted);
+    return tag != nullptr && tag->length <= bytes.size()
+           && tagOf(recordHash(wanted, bytes.substr(0, tag->length))) == tag->hash;
+}
+
 // Names what stands in the place of the record at `offset`: the next, the one before, or a changed
 // one.
 std::string ProofChecker::explain(Offset offset, BytesView rest)
 {
-    const auto holds = [&](Offset wanted, BytesView bytes) {
-        const ProofTag* tag = tagAt(wanted);
-        return tag != nullptr && tag->length <= bytes.size()
-               && tagOf(recordHash(wanted, bytes.substr(0, tag->length))) == tag->hash;
-    };
     if (rest.empty()) return at(offset) + " is missing, and everything behind it";
     if (holds(offset + 1, rest)) {
         const std::size_t length = tagAt(offset + 1)->length;
@@ -202,8 +204,7 @@ bool ProofChecker::addStream(BytesView bytes)
         bytes.remove_prefix(length);
     }
     if (bytes.empty()) return true;
-    if (next_ > proof_.totals_.from && explain(next_, bytes).ends_with("doubled"))
-        return fail(explain(next_, bytes));
+    if (next_ > proof_.totals_.from && holds(next_ - 1, bytes)) return fail(explain(next_, bytes));
     return fail(std::to_string(bytes.size()) + " bytes follow the last record, at offset "
                 + std::to_string(next_ == 0 ? 0 : next_ - 1));
 }

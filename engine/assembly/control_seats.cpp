@@ -227,7 +227,7 @@ Status ControlSeats::startDriver(Seat& seat)
     seat.driver = std::make_unique<ControlDriver>(*seat.env, supervisor_, std::move(options));
     FS_TRY_STATUS(seat.driver->start());
     for (const auto& [wallMs, text] : std::exchange(seat.elections, {}))
-        seat.driver->note(EventSeverity::kInfo, EventKind::kEngine, text, wallMs);
+        seat.driver->note(EventSeverity::kInfo, EventCode::kLeaderChanged, text, wallMs);
     if (stopping_) seat.driver->stop();
     return {};
 }
@@ -235,7 +235,8 @@ Status ControlSeats::startDriver(Seat& seat)
 void ControlSeats::noteElection(Seat& seat, std::string text)
 {
     constexpr std::size_t kKept = 16;
-    if (seat.driver) return seat.driver->note(EventSeverity::kInfo, EventKind::kEngine, text);
+    if (seat.driver)
+        return seat.driver->note(EventSeverity::kInfo, EventCode::kLeaderChanged, text);
     if (seat.elections.size() == kKept) seat.elections.erase(seat.elections.begin());
     seat.elections.emplace_back(seat.env->strand.wallNow(), std::move(text));
 }

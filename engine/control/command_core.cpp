@@ -93,6 +93,7 @@ void CommandCore::plan(Instant now, const std::string& from, const Command& comm
     if (command.dryRun) {
         CommandReply reply = accepted(view_.assignment, command, dryRun(command, outcome.text));
         reply.forecast = outcome.forecast;
+        if (outcome.entry) reply.steps = outcome.entry->steps;
         return effects.send(from, std::move(reply));
     }
     if (!outcome.entry) return answer(from, command, outcome.text, effects);
@@ -243,7 +244,8 @@ void CommandCore::committed(Instant now, std::uint64_t number, const Result<LogI
     if (const auto* mode = std::get_if<BalanceCommand>(&body)) parts_.balancer.set(mode->mode);
     const bool interval = std::holds_alternative<IntervalCommand>(body)
                           || std::holds_alternative<PolicyCommand>(body);
-    effects.say(EventSeverity::kInfo, interval ? EventKind::kInterval : EventKind::kMove,
+    effects.say(EventSeverity::kInfo,
+                interval ? EventCode::kIntervalSet : EventCode::kAssignmentChanged,
                 asked.done + ", committed at " + std::to_string(*index));
     parts_.ownership.routes().send(now, effects);
     for (const ShardId shard : asked.changed)

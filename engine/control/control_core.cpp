@@ -4,7 +4,6 @@
 #include "engine/base/slow_pace.h"
 #include "engine/control/log/assignment_core.h"
 #include "engine/model/addresses.h"
-#include "engine/model/end_words.h"
 #include "engine/model/plain_text.h"
 
 namespace foreshard {
@@ -195,7 +194,7 @@ void ControlCore::nodeFailed(Instant now, const NodeReport& report, Effects& eff
     const bool first = placement.noteFailed(now, node);
     const bool wasDead = nodes_.of(node).restarting;
     if (first || !wasDead) {
-        effects.say(EventSeverity::kError, EventKind::kRecovery,
+        effects.say(EventSeverity::kError, EventCode::kNodeFailed,
                     nameOf(node)
                         + " has failed, and counts as gone: " + printable(report.failure->message));
     }
@@ -281,7 +280,7 @@ void ControlCore::watchNodes(Instant now, Nanos ran, const std::vector<NodePulse
             if (placement.takeTry(now, silent)) effects.add(RestartNode{silent});
             continue;
         }
-        effects.say(EventSeverity::kError, EventKind::kRecovery,
+        effects.say(EventSeverity::kError, EventCode::kNodeUnresponsive,
                     nameOf(silent) + " says nothing: starting it again");
         effects.add(RestartNode{silent});
         ownership_.nodeGone(now, silent, RestoreCause::kNodeSilent, effects);
@@ -292,7 +291,7 @@ void ControlCore::nodeGone(Instant now, NodeId node, Effects& effects)
 {
     if (!life_.ready || life_.over || nodes_.of(node).restarting) return;
     nodes_.noteKilled(node, now);
-    effects.say(EventSeverity::kError, EventKind::kRecovery,
+    effects.say(EventSeverity::kError, EventCode::kNodeExited,
                 nameOf(node) + " has ended: starting it again");
     effects.add(RestartNode{node});
     ownership_.nodeGone(now, node, RestoreCause::kNodeKilled, effects);
@@ -304,8 +303,8 @@ void ControlCore::watchSink(Instant now, Effects& effects)
     if (sink.ask) effects.send("sink", SinkAsk{});
     if (!sink.news) return;
     if (sink.news->empty())
-        return effects.say(EventSeverity::kInfo, EventKind::kSink, "it takes rows again");
-    effects.say(EventSeverity::kWarning, EventKind::kSink, *sink.news);
+        return effects.say(EventSeverity::kInfo, EventCode::kSinkRecovered, "it takes rows again");
+    effects.say(EventSeverity::kWarning, EventCode::kSinkProblem, *sink.news);
 }
 
 void ControlCore::appended(Instant now, const Ticket& ticket, const Outcome& outcome,
@@ -352,7 +351,8 @@ void ControlCore::stop(Effects& effects)
 {
     if (life_.stopping) return;
     life_.stopping = true;
-    effects.say(EventSeverity::kInfo, EventKind::kEngine, kStoppingWords);
+    effects.say(EventSeverity::kInfo, EventCode::kEngineStopping,
+                "stopping: input is closed and every shard takes a final checkpoint");
     effects.add(SetState{EngineState::kDraining});
     effects.send("edge", Stop{});
 }

@@ -5,7 +5,6 @@
 #include "engine/checkpoint/checkpoint_store.h"
 #include "engine/control/repository_keeper.h"
 #include "engine/model/data_directory.h"
-#include "engine/model/end_words.h"
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/senders.h"
 
@@ -123,14 +122,14 @@ Status ControlDriver::open()
         const std::vector<DrillSnapshot> over =
             core_->snapshots().goOn(began_, env_.strand.wallNow(), std::move(past));
         for (const DrillSnapshot& drill : over)
-            note(EventSeverity::kInfo, EventKind::kDrill, describe(drill));
+            note(EventSeverity::kInfo, EventCode::kDrillFinished, describe(drill));
         core_->balancer().goOn(core_->snapshots().lastProposal());
     }
     gate_ = std::make_unique<MessageGate>(options_, supervisor_, core_->view());
     if (Repository* const repository = env_.disk.repository()) {
         looked_.keeper = std::make_unique<RepositoryKeeper>(
             env_.strand, *repository, log_->state().state,
-            [this](const Say& e) { note(e.severity, e.kind, e.text); });
+            [this](const Say& e) { note(e.severity, e.code, e.text); });
     }
     return {};
 }
@@ -143,7 +142,7 @@ Status ControlDriver::countTries(const std::vector<OperatorMark>& marks)
     for (const CheckpointInfo& info : core_->view().checkpoints.all())
         FS_TRY_STATUS(suspects.saved(info.shard, info.n));
     for (const Suspect& suspect : tried) {
-        note(EventSeverity::kWarning, EventKind::kPoison,
+        note(EventSeverity::kWarning, EventCode::kOperatorCrashed,
              describe(suspect.place) + ": " + suspect.reason + ", try "
                  + std::to_string(suspect.tries) + " of " + std::to_string(kOperatorTriesMax));
     }
@@ -206,7 +205,7 @@ void ControlDriver::nodeGone(NodeId node)
 void ControlDriver::turnedAway(const std::string& text)
 {
     if (gate_) gate_->turnedAway();
-    if (!text.empty()) note(EventSeverity::kWarning, EventKind::kRefused, text);
+    if (!text.empty()) note(EventSeverity::kWarning, EventCode::kKeyRefused, text);
 }
 
 void ControlDriver::take(const std::string& from, const std::string& to, const Bytes& bytes)
@@ -234,7 +233,7 @@ void ControlDriver::updateReserve(const EdgeReport& report)
 {
     const bool news = report.tick == core_->view().edge.report().tick && !report.failure;
     if (!news || !reserve_.update(report.diskFreeBytes)) return;
-    note(EventSeverity::kWarning, EventKind::kDisk,
+    note(EventSeverity::kWarning, EventCode::kReserveReleased,
          "the disk is full: the reserve was given up, so that checkpoints can be finished");
 }
 
@@ -285,7 +284,8 @@ void ControlDriver::performOne(Effect effect)
     SnapshotBuilder& shown = core_->snapshots();
     const auto append = [this](auto& change) { log_->append(std::move(change)); };
     const auto warn = [this](const Status& status) {
-        if (!status.ok()) note(EventSeverity::kWarning, EventKind::kDisk, status.error().message);
+        if (!status.ok())
+            note(EventSeverity::kWarning, EventCode::kDiskProblem, status.error().message);
     };
     std::visit(
         Overloaded{
@@ -293,7 +293,7 @@ void ControlDriver::performOne(Effect effect)
                 env_.network.send("control", e.to, encode(e.message));
                 if (e.passed) crashPoint(*e.passed);
             },
-            [&](Say& e) { note(e.severity, e.kind, e.text); },
+            [&](Say& e) { note(e.severity, e.code, e.text); },
             [&](ProposeAssignment& e) { append(e); },
             [&](ListCheckpoint& e) { append(e); },
             [&](JudgeCheckpoints& e) { append(e); },
@@ -339,7 +339,8 @@ void ControlDriver::endIfSettled()
     if (const Status status = filesThere(*log_, env_.disk, options_); !status.ok())
         return fail(status.error());
     if (!checkpointsThere()) return;
-    note(EventSeverity::kInfo, EventKind::kEngine, kSettledWords);
+    note(EventSeverity::kInfo, EventCode::kEngineFinished,
+         "every record is applied and every shard is checkpointed");
     setState(EngineState::kDone);
 }
 
@@ -351,7 +352,7 @@ void ControlDriver::watchFiles(Instant now)
     } else if (now - looked_.garbage >= kGarbageEvery) {
         looked_.garbage = now;
         if (const Status status = log_->collectGarbage(); !status.ok())
-            note(EventSeverity::kWarning, EventKind::kDisk, status.error().message);
+            note(EventSeverity::kWarning, EventCode::kCleanupFailed, status.error().message);
     }
     if (now - looked_.files < kLookAtFilesEvery) return;
     looked_.files = now;
@@ -445,12 +446,13 @@ const Bytes& ControlDriver::sealedSnapshot()
     return shown_.sealed;
 }
 
-void ControlDriver::note(EventSeverity severity, EventKind kind, const std::string& text,
+void ControlDriver::note(EventSeverity severity, EventCode code, const std::string& text,
                          std::optional<WallMillis> wallMs)
 {
     const WallMillis now = wallMs.value_or(env_.strand.wallNow());
-    if (core_) core_->snapshots().note(Say{severity, kind, text}, now);
-    history_.note(HistoryEvent{now, severity, kind, text, {}, {}, {}, {}});
+    if (core_) core_->snapshots().note(Say{severity, code, text}, now);
+    const EventKind kind = kindOf(code);
+    history_.note(HistoryEvent{now, severity, kind, text, {}, {}, {}, {}, code});
     if (options_.log) options_.log(levelOf(severity), std::string(nameOf(kind)) + ": " + text);
 }
 
@@ -473,7 +475,7 @@ void ControlDriver::fail(const Error& error)
 {
     if (state_ == EngineState::kFailed) return;
     failure_ = error.message;
-    note(EventSeverity::kError, EventKind::kEngine, error.message);
+    note(EventSeverity::kError, EventCode::kEngineFailed, error.message);
     setState(EngineState::kFailed, &error);
 }
 

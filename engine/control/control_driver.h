@@ -48,7 +48,7 @@ public:
         return core_->view().nodes.of(node).report.latencyBuckets;
     }
     // Reports an event that happened outside of control, now unless `wallMs` says when.
-    void note(EventSeverity severity, EventKind kind, const std::string& text,
+    void note(EventSeverity severity, EventCode code, const std::string& text,
               std::optional<WallMillis> wallMs = {});
 
 private:

@@ -115,7 +115,7 @@ void DrillCore::begin(Instant now, const DrillCommand& drill, const std::string&
     running.card.id = static_cast<std::uint64_t>(now.nanos) / 1'000'000;
     running.card.kind = drill.kind;
     running.card.target = drill.node.value;
-    effects.say(EventSeverity::kWarning, EventKind::kDrill, text);
+    effects.say(EventSeverity::kWarning, EventCode::kDrillStarted, text);
     switch (drill.kind) {
         case DrillKind::kKillNode:
             killNode(now, drill.node, running, effects);
@@ -278,7 +278,7 @@ void DrillCore::step(Instant now, Effects& effects)
             card.shards = 0;
             card.outcome = "not over after " + millisText(kPatience) + ": look at `shards`";
         }
-        effects.say(EventSeverity::kInfo, EventKind::kDrill, foreshard::describe(card));
+        effects.say(EventSeverity::kInfo, EventCode::kDrillFinished, foreshard::describe(card));
         effects.add(NoteDrill{std::move(card)});
         return true;
     });

@@ -94,7 +94,7 @@ void HistoryWatch::decisions(const ShardTable<LoadTracker::ShardLoad>& loads, Wa
         if (decided == before) continue;
         note(eventOf(IntervalChange{now, id, decided.ms, before.ms, decided.loadClass,
                                     load.interval.reason, load.forecast, load.rate.load,
-                                    load.tick.backlog}));
+                                    load.tick.backlog, load.interval.code}));
         before = decided;
     }
 }
@@ -102,22 +102,22 @@ void HistoryWatch::decisions(const ShardTable<LoadTracker::ShardLoad>& loads, Wa
 void HistoryWatch::predictor(const PredictorStatus& status, WallMillis now)
 {
     if (!sink_) return;
-    const auto say = [&](std::string text) {
+    const auto say = [&](EventCode code, std::string text) {
         HistoryEvent event;
         event.wallMs = now;
         event.kind = EventKind::kPredictor;
+        event.code = code;
         event.text = std::move(text);
         note(std::move(event));
     };
-    // Its error changes with every tick.
-    const auto decider = [](const std::string& gate) {
-        return gate.substr(0, gate.find(": error"));
-    };
-    if (decider(status.gate) != decider(gate_))
-        say("loads are decided by " + status.gate + (gate_.empty() ? "" : ", was " + gate_));
+    // The text contains an error ratio that changes with every tick.
+    if (std::exchange(gateCode_, status.gateCode) != status.gateCode)
+        say(EventCode::kForecasterChanged,
+            "loads are decided by " + status.gate + (gate_.empty() ? "" : ", was " + gate_));
     gate_ = status.gate;
     // A model that has learnt, or learns anew, has another title.
-    if (status.model != model_ && !model_.empty()) say("the model is " + status.model);
+    if (status.model != model_ && !model_.empty())
+        say(EventCode::kModelChanged, "the model is " + status.model);
     model_ = status.model;
 }
 
@@ -128,6 +128,7 @@ void HistoryWatch::command(const Command& command, WallMillis now)
     HistoryEvent event;
     event.wallMs = now;
     event.kind = EventKind::kCommand;
+    event.code = EventCode::kCommandReceived;
     event.actor = command.actor;
     event.text = textOf(command.body);
     if (event.text.empty()) return;
@@ -142,6 +143,7 @@ void HistoryWatch::assignment(const AssignmentEntry& entry)
     HistoryEvent event;
     event.wallMs = entry.wallMs;
     event.kind = EventKind::kAssignment;
+    event.code = EventCode::kAssignmentCommitted;
     event.actor = entry.actor;
     event.text = "version " + std::to_string(entry.index) + ": " + entry.reason;
     if (entry.shards.size() == 1) {

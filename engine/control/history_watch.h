@@ -42,6 +42,7 @@ private:
     HistorySink sink_;
     std::map<ShardId, Decision> decisions_;
     std::map<std::pair<PlanId, ShardId>, MovePhase> phases_;  // of the newest moves
+    GateCode gateCode_ = GateCode::kUnknown;
     std::string gate_;
     std::string model_;
 };

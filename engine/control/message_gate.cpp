@@ -88,7 +88,7 @@ void MessageGate::refuse(Instant now, const std::string& from, const std::string
     const auto [said, first] = lastSaid_.try_emplace(peer ? peer->key : "", now);
     if (!first && now - said->second < kSayAgain) return;
     said->second = now;
-    effects.say(EventSeverity::kWarning, EventKind::kRefused,
+    effects.say(EventSeverity::kWarning, EventCode::kMessageRefused,
                 (peer ? describe(*peer) : from) + " sent " + what
                     + ": it may not say that, and nothing of it was done ("
                     + std::to_string(refused_) + " refused so far)");

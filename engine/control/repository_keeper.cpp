@@ -67,8 +67,10 @@ void RepositoryKeeper::watchTrouble(Instant now)
     if (now - saidTrue_ < kTroubleLasts) return;
     troubled_ = !troubled_;
     saidTrue_ = now;
-    if (!troubled_) return say_({EventSeverity::kInfo, EventKind::kDisk, "the repository is back"});
-    say_({EventSeverity::kError, EventKind::kDisk,
+    if (!troubled_)
+        return say_(
+            {EventSeverity::kInfo, EventCode::kRepositoryRecovered, "the repository is back"});
+    say_({EventSeverity::kError, EventCode::kRepositoryUnavailable,
           "checkpoints wait for the repository, and the buffer boxes keep all meanwhile: "
               + trouble});
 }
@@ -111,7 +113,7 @@ void RepositoryKeeper::removed(const Status& status)
 {
     --underWay_;
     if (std::exchange(leftGarbage_, !status.ok()) || status.ok()) return;
-    say_({EventSeverity::kWarning, EventKind::kDisk,
+    say_({EventSeverity::kWarning, EventCode::kCleanupFailed,
           "old checkpoints stay in the repository for now: " + status.error().message});
 }
 

@@ -27,7 +27,8 @@ const T& renew(BoundedRing<T>& ring, const T& newest, WallMillis now)
 
 const EventSnapshot& SnapshotBuilder::note(const Say& event, WallMillis now)
 {
-    rings_.events.push({++rings_.eventSeq, now, event.severity, event.kind, event.text});
+    rings_.events.push(
+        {++rings_.eventSeq, now, event.severity, kindOf(event.code), event.text, event.code});
     return rings_.events.items().back();
 }
 
@@ -118,6 +119,7 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
     shard.nanosPerRecord = load.nanosPerRecord;
     shard.intervalMs = load.interval.ms;
     shard.intervalReason = load.interval.reason;
+    shard.intervalCode = load.interval.code;
     shard.bufferedBytes = edge.bufferedBytes;
     shard.bufferedRecords = edge.bufferedRecords;
     shard.recordsIn = edge.recordsIn;
@@ -280,6 +282,7 @@ SinkSnapshot SnapshotBuilder::sink() const
     snapshot.rows = parts_.sink.status().rows;
     snapshot.bytes = parts_.sink.status().bytes;
     snapshot.problem = parts_.sink.problem();
+    snapshot.problemCode = parts_.sink.problemCode();
     for (const auto& [id, node] : view_.nodes.all()) {
         if (parts_.ownership.placement().isAway(id)) continue;  // others owe that now
         for (const NodeShardReport& shard : node.report.shards)
@@ -368,7 +371,10 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.dataDirectory = options_.dataDirectory;
     snapshot.source = edge.source;
     snapshot.source.uri = options_.sourceUri;
-    if (snapshot.source.problem.empty()) snapshot.source.problem = parts_.checkpoints.problem();
+    if (snapshot.source.problem.empty() && !parts_.checkpoints.problem().empty()) {
+        snapshot.source.problem = parts_.checkpoints.problem();
+        snapshot.source.problemCode = ProblemCode::kCheckpointsInvalid;
+    }
     snapshot.routing = view_.assignment.routing;
     snapshot.policy = view_.assignment.policy;
     snapshot.balance = engine.balance;

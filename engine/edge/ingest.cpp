@@ -143,7 +143,7 @@ bool Ingest::spaceIsLow()
     const bool asked = spaceAsked_.nanos > 0 && now - spaceAsked_ < kSpaceEvery;
     if (asked && !space_.low() && !boxes_.waitingForSpace()) return false;
     spaceAsked_ = now;
-    notes_.problem({});
+    notes_.problem(ProblemCode::kUnknown, {});
     if (boxes_.waitingForSpace()) notes_.fullDisk(options_.dataDirectory);
     if (space_.lowBytes() == 0) return false;
     const Result<std::uint64_t> free = env_.disk.freeBytes(options_.dataDirectory);
@@ -159,7 +159,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     reading_.openRowLine = news.openRowLine;
     if (news.sight) notes_.saw(std::move(*news.sight));
     if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
-    if (reading_.holds) notes_.problem(news.heldFor);
+    if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
     const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
     if (news.records > 0) reading_.keepsUp = !full;

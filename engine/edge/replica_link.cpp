@@ -87,6 +87,7 @@ void ReplicaLink::describe(SourceSnapshot& source) const
         + sight.caveat;
     source.replicaNews = std::move(sight.news);
     if (sight.trouble.empty() || !source.problem.empty()) return;
+    source.problemCode = ProblemCode::kReplicaUnavailable;
     source.problem =
         "the second copy of the buffer boxes cannot be written, so "
         + std::string(local ? "records are taken as far as the backlog allows, but not applied: "

@@ -115,6 +115,7 @@ void SourceNotes::durable(std::uint64_t records, const SourcePosition& after)
 
 void SourceNotes::fullDisk(const std::string& directory)
 {
+    report_.problemCode = ProblemCode::kDiskFull;
     report_.problem = "reading has stopped: the disk of " + directory
                       + " is full: free some space, and it goes on by itself";
 }
@@ -122,6 +123,7 @@ void SourceNotes::fullDisk(const std::string& directory)
 void SourceNotes::lowSpace(const std::string& directory, std::uint64_t freeBytes,
                            std::uint64_t lowBytes)
 {
+    report_.problemCode = ProblemCode::kDiskLow;
     report_.problem = "reading has stopped: the disk of " + directory + " has "
                       + std::to_string(freeBytes / kMebi) + " MiB left, and "
                       + std::to_string(lowBytes / kMebi)
@@ -131,12 +133,13 @@ void SourceNotes::lowSpace(const std::string& directory, std::uint64_t freeBytes
 
 void SourceNotes::openRow(std::uint64_t line, Instant now)
 {
-    if (report_.problem.empty()) report_.problem = report_.sight.waitingFor;
+    if (report_.problem.empty()) problem(ProblemCode::kSourceWaiting, report_.sight.waitingFor);
     if (line != openRowLine_) {
         openRowLine_ = line;
         openRowSince_ = now;
     }
     if (line == 0 || now - openRowSince_ < kOpenRowNamed || !report_.problem.empty()) return;
+    report_.problemCode = ProblemCode::kRowUnterminated;
     report_.problem = "the row at line " + std::to_string(line) + " of " + report_.uri
                       + " has been open for "
                       + std::to_string((now - openRowSince_).count() / 1'000'000'000)

@@ -25,7 +25,12 @@ public:
     // A batch with so many data records is durable.
     void durable(std::uint64_t records, const SourcePosition& after);
 
-    void problem(std::string text) { report_.problem = std::move(text); }
+    // An empty text clears the problem.
+    void problem(ProblemCode code, std::string text)
+    {
+        report_.problemCode = text.empty() ? ProblemCode::kUnknown : code;
+        report_.problem = std::move(text);
+    }
     // No batch can be written: the disk has no room at all.
     void fullDisk(const std::string& directory);
     // Little room is left, and it is kept for checkpoints.

@@ -91,6 +91,7 @@ void HistoryDriver::flush()
         event.wallMs = strand_.wallNow();
         event.severity = EventSeverity::kWarning;
         event.kind = EventKind::kHistory;
+        event.code = EventCode::kHistoryProblem;
         event.text = std::to_string(entries - toldEntries_) + " entries and "
                      + std::to_string(samples - toldSamples_)
                      + " samples were not recorded: the disk was too slow or refused";

@@ -8,23 +8,24 @@ namespace {
 constexpr std::int64_t kSampleRowsMax = 400'000;  // of each table
 
 const char* const kEvents =
-    "SELECT id, wall_ms, severity, kind, shard, node, actor, text, detail FROM event";
+    "SELECT id, wall_ms, severity, kind, shard, node, actor, text, detail, ";
 const char* const kCheckpoints =
-    "SELECT id, wall_ms, 0, 'checkpoint', shard, node, '', text, detail FROM checkpoint";
+    "SELECT id, wall_ms, 0, 'checkpoint', shard, node, '', text, detail, 'checkpoint-committed' "
+    "FROM checkpoint";
 const char* const kSamples = R"(
 SELECT id, wall_ms, 0, 'sample', shard, node, '',
     printf('shard %d: predicted %g, actual %g per mille, interval %d ms, lag %d', shard, predicted,
         actual, interval_ms, lag),
     json_object('predicted', predicted, 'actual', actual, 'interval_ms', interval_ms, 'lag', lag,
-        'buffered_bytes', buffered_bytes, 'buffered_records', buffered_records) FROM sample_shard
+        'buffered_bytes', buffered_bytes, 'buffered_records', buffered_records), '' FROM sample_shard
 UNION ALL SELECT id, wall_ms, 0, 'sample', NULL, node, '',
     printf('node %d: cpu %g per mille, %d bytes', node, cpu, rss_bytes),
-    json_object('cpu', cpu, 'rss_bytes', rss_bytes) FROM sample_node
+    json_object('cpu', cpu, 'rss_bytes', rss_bytes), '' FROM sample_node
 UNION ALL SELECT id, wall_ms, 0, 'sample', NULL, NULL, '',
     printf('%d records applied, %.0f per second', records_applied, records_per_second),
     json_object('records_applied', records_applied, 'records_per_second', records_per_second,
         'bytes_per_second', bytes_per_second, 'box_bytes', box_bytes, 'disk_free_bytes',
-        disk_free_bytes, 'latency_p99_us', latency_p99_us) FROM sample_total)";
+        disk_free_bytes, 'latency_p99_us', latency_p99_us), '' FROM sample_total)";
 
 // A column in per mille.
 std::string ppmOf(const std::string& column)
@@ -32,12 +33,26 @@ std::string ppmOf(const std::string& column)
     return "CAST(round(" + column + " * 1000) AS INTEGER)";
 }
 
-std::string rowsOf(const std::string& kind)
+std::string rowsOf(const std::string& kind, bool hasCodes)
 {
     if (kind == "sample") return kSamples;
     if (kind == "checkpoint") return kCheckpoints;
-    if (kind.empty()) return std::string(kEvents) + " UNION ALL " + kCheckpoints;
-    return std::string(kEvents) + " WHERE kind = ?";
+    const std::string events = std::string(kEvents) + (hasCodes ? "code" : "NULL") + " FROM event";
+    return kind.empty() ? events + " UNION ALL " + kCheckpoints : events + " WHERE kind = ?";
+}
+
+// Rows of earlier releases have no code. These texts are the ones those releases wrote for the
+// events that readers act on, and must not be reworded.
+EventCode codeOfOldRow(const HistoryEvent& event)
+{
+    if (event.text == "stopping: no more input, then a last checkpoint of every shard")
+        return EventCode::kEngineStopping;
+    if (event.text == "every record is applied and every shard is checkpointed")
+        return EventCode::kEngineFinished;
+    if (event.text.starts_with("scenario: ")) return EventCode::kScenarioStep;
+    if (event.text.find("`accept` proposal") != std::string::npos)
+        return EventCode::kProposalOpened;
+    return EventCode::kUnknown;
 }
 
 HistoryRow rowOf(const SqliteStatement& row)
@@ -54,6 +69,8 @@ HistoryRow rowOf(const SqliteStatement& row)
     event.actor = row.text(6);
     event.text = row.text(7);
     event.detail = row.text(8);
+    event.code = row.isNull(9) ? codeOfOldRow(event)
+                               : named<EventCode>(row.text(9)).value_or(EventCode::kUnknown);
     return out;
 }
 
@@ -79,8 +96,9 @@ Result<std::vector<HistoryRow>> HistoryReader::read(const HistoryQuery& query)
 {
     const bool oneKind =
         !query.kind.empty() && query.kind != "sample" && query.kind != "checkpoint";
+    FS_TRY(const bool hasCodes, database_->hasColumn("event", "code"));
     FS_TRY(SqliteStatement rows,
-           database_->prepare("SELECT * FROM (" + rowsOf(query.kind)
+           database_->prepare("SELECT * FROM (" + rowsOf(query.kind, hasCodes)
                               + ") WHERE wall_ms >= ? AND wall_ms <= ? AND (? < 0 OR shard = ?) "
                                 "ORDER BY wall_ms DESC, id DESC LIMIT ?"));
     if (oneKind) rows.bind(query.kind);

@@ -26,6 +26,7 @@ HistoryEvent eventOfCheckpoint(const CheckpointInfo& info)
     HistoryEvent event;
     event.wallMs = info.wallMs;
     event.kind = EventKind::kCheckpoint;
+    event.code = EventCode::kCheckpointCommitted;
     event.shard = info.shard;
     event.node = info.node;
     const bool full = info.kind == CheckpointKind::kFull;
@@ -59,6 +60,7 @@ HistoryEvent eventOfRecovery(const RecoverySnapshot& recovery)
     HistoryEvent event;
     event.wallMs = recovery.wallMs;
     event.kind = EventKind::kRecovery;
+    event.code = EventCode::kShardRecovered;
     event.shard = recovery.shard;
     event.text = nameOf(recovery.shard) + " is back after " + std::to_string(recovery.totalMs)
                  + " ms (" + nameOf(recovery.cause)
@@ -80,6 +82,7 @@ HistoryEvent eventOfMove(const MoveSnapshot& move)
     HistoryEvent event;
     event.wallMs = move.startedWallMs + move.pauseMs;
     event.kind = EventKind::kMove;
+    event.code = EventCode::kMoveProgress;
     event.shard = move.shard;
     event.node = move.to;
     event.text = nameOf(move.shard) + ": node " + std::to_string(move.from.value) + " to node "

@@ -15,7 +15,7 @@ constexpr std::array<const char*, 5> kTables = {"event", "checkpoint", "sample_s
 
 const char* const kSchema = R"(
 CREATE TABLE event(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, severity INTEGER,
-    kind TEXT, shard INTEGER, node INTEGER, actor TEXT, text TEXT, detail TEXT);
+    kind TEXT, shard INTEGER, node INTEGER, actor TEXT, text TEXT, detail TEXT, code TEXT);
 CREATE TABLE checkpoint(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, shard INTEGER,
     node INTEGER, text TEXT, detail TEXT);
 CREATE TABLE sample_shard(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, shard INTEGER,
@@ -37,10 +37,10 @@ std::int64_t asInt(std::uint64_t value) { return static_cast<std::int64_t>(value
 // Files that are older than these columns get them.
 Status HistoryStore::addLateColumns(Sqlite& database)
 {
-    FS_TRY(const std::int64_t known,
-           database.number("SELECT count(*) FROM pragma_table_info('sample_shard') "
-                           "WHERE name='hottest_key'"));
-    if (known > 0) return {};
+    FS_TRY(const bool coded, database.hasColumn("event", "code"));
+    if (!coded) FS_TRY_STATUS(database.execute("ALTER TABLE event ADD COLUMN code TEXT"));
+    FS_TRY(const bool known, database.hasColumn("sample_shard", "hottest_key"));
+    if (known) return {};
     return database.execute(
         "ALTER TABLE sample_shard ADD COLUMN hottest_key TEXT; "
         "ALTER TABLE sample_shard ADD COLUMN hottest_share REAL");
@@ -89,7 +89,8 @@ Status HistoryStore::prepare()
         statement.emplace(std::move(made));
         return {};
     };
-    FS_TRY_STATUS(insert("event(wall_ms,severity,kind,shard,node,actor,text,detail)", 8, event_));
+    FS_TRY_STATUS(
+        insert("event(wall_ms,severity,kind,shard,node,actor,code,text,detail)", 9, event_));
     FS_TRY_STATUS(insert("checkpoint(wall_ms,shard,node,text,detail)", 5, checkpoint_));
     FS_TRY_STATUS(
         insert("sample_shard(wall_ms,shard,node,predicted,actual,interval_ms,lag,"
@@ -134,7 +135,7 @@ Status HistoryStore::addEvent(const HistoryEvent& event)
     };
     bindId(event.shard);
     bindId(event.node);
-    if (!checkpoint) row.bind(event.actor);
+    if (!checkpoint) row.bind(event.actor).bind(std::string_view(nameOf(event.code)));
     return row.bind(event.text).bind(event.detail).run();
 }
 

@@ -39,7 +39,7 @@ std::vector<EventSnapshot> eventsOf(HistoryReader& reader)
         if (event.kind == EventKind::kCheckpoint) continue;
         const std::string by = event.actor.empty() ? "" : ", by " + event.actor;
         events.push_back({static_cast<std::uint64_t>(row.id), event.wallMs, event.severity,
-                          event.kind, event.text + by});
+                          event.kind, event.text + by, event.code});
     }
     return events;
 }

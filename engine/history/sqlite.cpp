@@ -182,6 +182,12 @@ Result<std::int64_t> Sqlite::number(const std::string& sql)
     return row ? statement.number(0) : 0;
 }
 
+Result<bool> Sqlite::hasColumn(const std::string& table, const std::string& column)
+{
+    FS_TRY(SqliteStatement statement, prepare("SELECT 1 FROM pragma_table_info(?) WHERE name=?"));
+    return statement.bind(table).bind(column).step();
+}
+
 Result<std::string> Sqlite::word(const std::string& sql)
 {
     FS_TRY(SqliteStatement statement, prepare(sql));

@@ -60,6 +60,7 @@ public:
     // The first column of the first row; 0 without one.
     Result<std::int64_t> number(const std::string& sql);
     Result<std::string> word(const std::string& sql);
+    Result<bool> hasColumn(const std::string& table, const std::string& column);
     Error error(int code) const;
 
 private:

@@ -172,7 +172,8 @@ struct CommandReply {
     std::vector<LocateHit> hits;
     std::uint64_t segmentsAsked = 0;  // for locate: filters asked, and how many said maybe
     std::uint64_t segmentsMaybe = 0;
-    PlanForecast forecast = {};  // of a dry run
+    PlanForecast forecast = {};        // of a dry run
+    std::vector<PlanStep> steps = {};  // that a dry run of a plan would take
 };
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 // Something that has happened, in words for people.
 #include "engine/base/names.h"
 #include "engine/base/time.h"
+#include "engine/model/event_code.h"
 
 #include <cstdint>
 #include <string>
@@ -44,12 +45,15 @@ inline constexpr std::array kNames<EventKind> = {
     "engine",     "history",    "interval", "move",   "poison",   "predictor", "recovery",
     "refused",    "restore",    "sink",     "source", "other"};
 
+EventKind kindOf(EventCode code);
+
 struct EventSnapshot {
     std::uint64_t seq = 0;
     WallMillis wallMs = 0;
     EventSeverity severity = EventSeverity::kInfo;
     EventKind kind = EventKind::kEngine;
     std::string text;
+    EventCode code = EventCode::kUnknown;
     friend bool operator==(const EventSnapshot&, const EventSnapshot&) = default;
 };
 

@@ -22,6 +22,7 @@ struct HistoryEvent {
     std::optional<NodeId> node;
     std::string actor;
     std::string detail;  // one JSON object, or empty
+    EventCode code = EventCode::kUnknown;
 };
 
 using HistoryEntry = std::variant<HistoryEvent, CheckpointInfo, RecoverySnapshot, MoveSnapshot>;

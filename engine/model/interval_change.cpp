@@ -20,6 +20,7 @@ HistoryEvent eventOf(const IntervalChange& decision)
     HistoryEvent event;
     event.wallMs = decision.wallMs;
     event.kind = EventKind::kDecision;
+    event.code = EventCode::kIntervalChosen;
     event.shard = decision.shard;
     const bool stays = decision.wasMs == decision.intervalMs;
     event.text = nameOf(decision.shard) + ": checkpoint every "
@@ -31,7 +32,8 @@ HistoryEvent eventOf(const IntervalChange& decision)
                    + nameOf(decision.loadClass) + "\",\"p10\":" + perMille(decision.forecast.p10)
                    + ",\"p50\":" + perMille(decision.forecast.p50) + ",\"p90\":"
                    + perMille(decision.forecast.p90) + ",\"actual\":" + perMille(decision.actual)
-                   + ",\"backlog\":" + perMille(decision.waiting) + "}";
+                   + ",\"backlog\":" + perMille(decision.waiting) + ",\"reason_code\":\""
+                   + nameOf(decision.code) + "\"}";
     return event;
 }
 

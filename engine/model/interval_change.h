@@ -19,6 +19,7 @@ struct IntervalChange {
     LoadForecast forecast = {};
     Ppm actual = 0;
     Ppm waiting = 0;  // work that lay undone
+    IntervalCode code = IntervalCode::kUnknown;
 };
 
 // As the history keeps it.

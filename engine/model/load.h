@@ -4,6 +4,7 @@
 // thousandth of a node.
 #include "engine/base/ids.h"
 #include "engine/base/names.h"
+#include "engine/model/status_codes.h"
 
 #include <array>
 #include <cstdint>
@@ -70,6 +71,7 @@ struct PredictorStatus {
     double batchMs = 0;      // last answer's time
     std::uint64_t answered = 0;
     std::uint64_t missed = 0;
+    GateCode gateCode = GateCode::kUnknown;
 };
 
 }  // namespace foreshard

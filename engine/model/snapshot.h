@@ -79,7 +79,8 @@ struct ShardSnapshot {
     std::vector<LoadForecast> ahead;  // the same for each of kHorizonMs
     Ppm actual = 0;                   // mean of the last second
     std::uint32_t intervalMs = 1000;
-    std::string intervalReason;       // "medium: predicted 42 % of a node"
+    std::string intervalReason;  // "medium: predicted 42 % of a node"
+    IntervalCode intervalCode = IntervalCode::kUnknown;
     std::uint64_t bufferedBytes = 0;  // behind the newest checkpoint: replayed if the node died now
     std::uint64_t bufferedRecords = 0;
     std::uint64_t recordsIn = 0;
@@ -202,6 +203,7 @@ struct SinkSnapshot {
     std::uint64_t bytes = 0;
     std::uint64_t pendingBytes = 0;  // made, but not confirmed by the sink
     std::string problem;             // "the sink does not answer: ..."
+    ProblemCode problemCode = ProblemCode::kUnknown;
 };
 
 struct ClusterSnapshot {

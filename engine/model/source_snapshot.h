@@ -1,6 +1,7 @@
 #pragma once
 // What the edge says of its source: a part of the cluster snapshot.
 #include "engine/model/record.h"
+#include "engine/model/status_codes.h"
 
 #include <cstdint>
 #include <string>
@@ -14,6 +15,7 @@ struct SourcePart {
     std::uint64_t position = 0;  // of what is read next
     std::uint64_t end = 0;       // behind the newest that is known to be there; at least `position`
     std::string state = {};      // a word or two: "reading", "at its end", "rotated"
+    bool skipped = false;        // a duplicate of other input; `state` has the reason
 };
 
 // Where a source stands, as only the source knows.
@@ -56,8 +58,9 @@ struct SourceSnapshot {
     Offset nextOffset = 0;
     Offset startOffset = 0;  // where this start began to read
     bool end = false;
-    std::string lastReject;                      // "line 17: value is not a number"
-    std::string problem;                         // why reading has stopped, when it has
+    std::string lastReject;  // "line 17: value is not a number"
+    std::string problem;     // why reading has stopped, when it has
+    ProblemCode problemCode = ProblemCode::kUnknown;
     std::string note;                            // what was made of it, when that is not plain
     std::vector<std::uint64_t> rejectsByReason;  // by RejectReason; shorter: the rest is 0
     std::uint64_t rejectedLines = 0;             // a row may have several

@@ -116,6 +116,7 @@ PredictorStatus ForecastCore::status(Instant now) const
     PredictorStatus status;
     status.model = model_.empty() ? "reactive" : model_;
     status.gate = gate_.text(now);
+    status.gateCode = gate_.code(now);
     status.maeRatio = gate_.maeRatio();
     status.errorRatio = std::min(experts_.maeRatio(), 1.0);  // else the mean itself is in force
     status.experts = expertsText(now);

@@ -85,20 +85,39 @@ bool ForecastGate::useModel(Instant now) const
     return scoredSince_ && now - *scoredSince_ >= options_.trial;
 }
 
+GateCode ForecastGate::code(Instant now) const
+{
+    if (useModel(now)) return GateCode::kModel;
+    if (!answeredAt_) return GateCode::kNoModel;
+    if (now - *answeredAt_ > options_.silence) return GateCode::kNoAnswer;
+    if (!failure_.empty()) return GateCode::kFailed;
+    if (isSenseless_) return GateCode::kInvalidForecast;
+    return isBenched_ ? GateCode::kInaccurate : GateCode::kOnTrial;
+}
+
 std::string ForecastGate::text(Instant now) const
 {
-    if (useModel(now)) return "model";
-    if (!answeredAt_) return "reactive (no model so far)";
-    if (now - *answeredAt_ > options_.silence) {
-        const auto limit = static_cast<long long>(toMillis(options_.silence));
-        return "reactive (no answer for " + std::to_string(limit) + " ms)";
-    }
-    if (!failure_.empty()) return "reactive (" + failure_ + ")";
-    if (isSenseless_) return "reactive (model benched: senseless forecast)";
-    if (isBenched_) {
-        char ratio[32];
-        std::snprintf(ratio, sizeof ratio, "%.2f", maeRatio());
-        return std::string("reactive (model benched: error ") + ratio + "x reactive)";
+    switch (code(now)) {
+        case GateCode::kModel:
+            return "model";
+        case GateCode::kNoModel:
+            return "reactive (no model so far)";
+        case GateCode::kNoAnswer: {
+            const auto limit = static_cast<long long>(toMillis(options_.silence));
+            return "reactive (no answer for " + std::to_string(limit) + " ms)";
+        }
+        case GateCode::kFailed:
+            return "reactive (" + failure_ + ")";
+        case GateCode::kInvalidForecast:
+            return "reactive (model benched: senseless forecast)";
+        case GateCode::kInaccurate: {
+            char ratio[32];
+            std::snprintf(ratio, sizeof ratio, "%.2f", maeRatio());
+            return std::string("reactive (model benched: error ") + ratio + "x reactive)";
+        }
+        case GateCode::kUnknown:
+        case GateCode::kOnTrial:
+            break;
     }
     return "reactive (model on trial)";
 }

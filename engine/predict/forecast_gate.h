@@ -37,6 +37,7 @@ public:
     bool useModel(Instant now) const;
     // "model", "reactive (model loading)", "reactive (model benched: error 1.30x reactive)", ...
     std::string text(Instant now) const;
+    GateCode code(Instant now) const;
     double maeRatio() const;     // model over reactive; 0 without evidence
     double coverageP90() const;  // share of actual loads at or below the model's p90
 

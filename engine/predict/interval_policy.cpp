@@ -34,6 +34,7 @@ std::string secondsText(double value)
 IntervalDecision decideClasses(const IntervalInputs& inputs)
 {
     IntervalDecision decision;
+    decision.code = IntervalCode::kLoadClass;
     switch (inputs.loadClass) {
         case LoadClass::kHigh:
             decision.ms = 100;
@@ -97,13 +98,18 @@ Promised promisedInterval(const IntervalPolicySetting& policy, const IntervalInp
             limit};
 }
 
+IntervalCode targetCode(const Promised& interval)
+{
+    return interval.reachable ? IntervalCode::kRecoveryTarget : IntervalCode::kRecoveryTargetMissed;
+}
+
 }  // namespace
 
 IntervalDecision decidePromise(const IntervalPolicySetting& policy, const IntervalInputs& inputs)
 {
     const NodeAhead& node = inputs.node;
     const Promised kept = promisedInterval(policy, inputs);
-    IntervalDecision decision{kept.ms, {}, kept.reachable};
+    IntervalDecision decision{kept.ms, {}, kept.reachable, targetCode(kept)};
     const std::string promised = secondsText(policy.backWithinMs / 1000.0);
     std::string ahead = "its node has " + percent(node.load) + " ahead, and " + percent(inputs.load)
                         + " of that node is this shard's";
@@ -124,15 +130,17 @@ bool stillHolds(const IntervalDecision& inForce, const IntervalPolicySetting& po
                 const IntervalInputs& inputs)
 {
     if (policy.kind != PolicyKind::kPromise || inputs.overrideMs > 0) return false;
-    if (!inForce.reason.starts_with("promise")) return false;
     const Promised next = promisedInterval(policy, inputs);
     const double ratio = static_cast<double>(next.ms) / std::max(inForce.ms, 1U);
-    return next.reachable == inForce.reachable && ratio > 0.8 && ratio < 1.25;
+    return targetCode(next) == inForce.code && ratio > 0.8 && ratio < 1.25;
 }
 
 IntervalDecision decideInterval(const IntervalPolicySetting& policy, const IntervalInputs& inputs)
 {
-    if (inputs.overrideMs > 0) return {.ms = inputs.overrideMs, .reason = "override: set by hand"};
+    if (inputs.overrideMs > 0)
+        return {.ms = inputs.overrideMs,
+                .reason = "override: set by hand",
+                .code = IntervalCode::kOverride};
     switch (policy.kind) {
         case PolicyKind::kClasses:
             return decideClasses(inputs);
@@ -142,7 +150,8 @@ IntervalDecision decideInterval(const IntervalPolicySetting& policy, const Inter
             break;
     }
     return {.ms = std::max<std::uint32_t>(policy.fixedMs, 1),
-            .reason = "fixed: " + std::to_string(policy.fixedMs) + " ms"};
+            .reason = "fixed: " + std::to_string(policy.fixedMs) + " ms",
+            .code = IntervalCode::kFixed};
 }
 
 }  // namespace foreshard

@@ -15,6 +15,7 @@ struct IntervalDecision {
     std::string reason;  // "high: predicted 81 % of a node"
     // False when the promised recovery time would not be kept now: ask for a re-shard.
     bool reachable = true;
+    IntervalCode code = IntervalCode::kUnknown;
 };
 
 // What the promise looks at of a node: all its shards are restored together when it dies.

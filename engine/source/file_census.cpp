@@ -215,9 +215,11 @@ Result<bool> FileCensus::examine(Listed& one)
     // Without a row, a copy that is being made cannot be told from another file.
     const bool unknown = !rules_.finishAtEnd && !one.head.hasRow() && one.rotated();
     if (text.empty() || copy || unknown) {
-        outcome_.leftOut.push_back({one.file, copy && !text.empty()
-                                                  ? "left out: a copy of the file beside it"
-                                                  : "its last row has no end yet"});
+        const bool duplicate = copy && !text.empty();
+        outcome_.leftOut.push_back(
+            {one.file,
+             duplicate ? "left out: a copy of the file beside it" : "its last row has no end yet",
+             duplicate});
         return false;
     }
     const std::vector<Number> relatives = relativesOf(one);

@@ -26,6 +26,7 @@ public:
     struct LeftOut {
         FileFacts file;
         std::string why;
+        bool duplicate = false;
     };
     struct Outcome {
         bool settled = true;     // false: a file moved meanwhile; the next look will tell

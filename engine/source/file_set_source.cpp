@@ -274,6 +274,7 @@ SourceSight FileSetSource::sight(Instant now)
         if (mark.gone) continue;
         SourcePart& part =
             sight.parts.emplace_back(SourcePart{mark.file.path, mark.file.size, mark.file.size});
+        part.skipped = mark.skipped;
         part.state = mark.skipped   ? "left out: rotated, and nothing new"
                      : mark.missing ? "removed or cut"
                                     : "at its end";
@@ -293,8 +294,8 @@ SourceSight FileSetSource::sight(Instant now)
                 + " stays open: a quote without an end holds back the lines behind it: end the row "
                   "in the source";
     }
-    for (const auto& [file, why] : seen_.leftOut)
-        sight.parts.push_back({file.path, file.size, file.size, why});
+    for (const auto& [file, why, duplicate] : seen_.leftOut)
+        sight.parts.push_back({file.path, file.size, file.size, why, duplicate});
     if (findsNothing())
         sight.waitingFor = "no file matches " + uri_ + " yet: reading begins when one does";
     return sight;

@@ -162,6 +162,7 @@ FS_MESSAGE(CommandReply)
     FS_DETAIL(segmentsAsked, SegmentsAsked);
     FS_DETAIL(segmentsMaybe, SegmentsMaybe);
     FS_DETAIL(forecast, Forecast);
+    FS_DETAIL(steps, Steps);
 }
 
 FS_MESSAGE(LocateRequest)

@@ -105,6 +105,7 @@ FS_DESCRIBE(PredictorStatus)
     FS_DETAIL(missed, Missed);
     FS_DETAIL(errorRatio, ErrorRatio);
     FS_DETAIL(experts, Experts);
+    FS_DETAIL(gateCode, GateCode);
 }
 
 FS_DESCRIBE(RecordPlace)

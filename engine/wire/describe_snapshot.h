@@ -42,6 +42,7 @@ FS_DESCRIBE(ShardSnapshot)
     FS_DETAIL(waiting, Waiting);
     FS_DETAIL(promiseKept, PromiseKept);
     FS_DETAIL(closing, Closing);
+    FS_DETAIL(intervalCode, IntervalCode);
 }
 
 FS_DESCRIBE(NodePlace)
@@ -105,6 +106,7 @@ FS_DESCRIBE(EventSnapshot)
     FS_DETAIL(severity, Severity);
     FS_DETAIL(kind, Kind);
     FS_DETAIL(text, Text);
+    FS_DETAIL(code, Code);
 }
 
 FS_DESCRIBE(RecoverySnapshot)
@@ -149,6 +151,7 @@ FS_DESCRIBE(SinkSnapshot)
     FS_DETAIL(bytes, Bytes);
     FS_DETAIL(pendingBytes, PendingBytes);
     FS_DETAIL(problem, Problem);
+    FS_DETAIL(problemCode, ProblemCode);
 }
 
 FS_DESCRIBE(PlanSnapshot)

@@ -11,6 +11,7 @@ FS_DESCRIBE(SourcePart)
     FS_DETAIL(position, Position);
     FS_DETAIL(end, End);
     FS_DETAIL(state, State);
+    FS_DETAIL(skipped, Skipped);
 }
 
 FS_DESCRIBE(SourceSight)
@@ -66,6 +67,7 @@ FS_DESCRIBE(SourceSnapshot)
     FS_DETAIL(replicaNews, ReplicaNews);
     FS_DETAIL(instructionSet, InstructionSet);
     FS_DETAIL(slowRows, SlowRows);
+    FS_DETAIL(problemCode, ProblemCode);
 }
 
 }  // namespace foreshard

@@ -56,8 +56,12 @@ template <Named Enum>
 void readEnum(capnp::Text::Reader in, Enum& out, Damage& damage)
 {
     const std::optional<Enum> found = named<Enum>({in.begin(), in.size()});
-    if (!found) return damage.mark("an enum has an unknown word");
-    out = *found;
+    if constexpr (requires { Enum::kUnknown; }) {
+        out = found.value_or(Enum::kUnknown);  // a code of another version is not damage
+    } else {
+        if (!found) return damage.mark("an enum has an unknown word");
+        out = *found;
+    }
 }
 
 template <class Reader, class List>

@@ -157,6 +157,7 @@ struct PredictorStatus {
   missed @6 :UInt64;
   errorRatio @7 :Float64;
   experts @8 :Text;
+  gateCode @9 :Text;
 }
 
 struct MoveCommand {
@@ -237,6 +238,7 @@ struct CommandReply {
   segmentsAsked @6 :UInt64;
   segmentsMaybe @7 :UInt64;
   forecast @8 :PlanForecast;
+  steps @9 :List(PlanStep);
 }
 
 struct NodeForecast {
@@ -766,6 +768,7 @@ struct ShardSnapshot {
   waiting @32 :Int32;
   promiseKept @33 :Bool = true;
   closing @34 :Int32;
+  intervalCode @35 :UInt8;
 }
 
 struct NodeSnapshot {
@@ -806,6 +809,7 @@ struct EventSnapshot {
   severity @2 :UInt8;
   kind @3 :Text;
   text @4 :Text;
+  code @5 :Text;
 }
 
 struct RecoverySnapshot {
@@ -844,6 +848,7 @@ struct SourcePart {
   position @1 :UInt64;
   end @2 :UInt64;
   state @3 :Text;
+  skipped @4 :Bool;
 }
 
 struct SourceSight {
@@ -895,6 +900,7 @@ struct SourceSnapshot {
   replicaNews @24 :List(ReplicaNews);
   instructionSet @25 :Text;
   slowRows @26 :UInt64;
+  problemCode @27 :Text;
 }
 
 struct SinkSnapshot {
@@ -904,6 +910,7 @@ struct SinkSnapshot {
   bytes @3 :UInt64;
   pendingBytes @4 :UInt64;
   problem @5 :Text;
+  problemCode @6 :Text;
 }
 
 struct PlanSnapshot {

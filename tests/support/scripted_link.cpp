@@ -211,6 +211,7 @@ void ScriptedLink::stepLoad(Shard& shard)
     const LoadClass before = now.loadClass;
     now.loadClass = classOf(now.predicted);
     now.intervalMs = shard.overrideMs != 0 ? shard.overrideMs : intervalOf(now.loadClass);
+    now.intervalCode = shard.overrideMs != 0 ? IntervalCode::kOverride : IntervalCode::kLoadClass;
     now.intervalReason = shard.overrideMs != 0
                              ? "override: set by hand"
                              : std::string(nameOf(now.loadClass)) + ": predicted "

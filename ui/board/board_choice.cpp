@@ -19,7 +19,7 @@ bool isNumber(const QString& word)
 
 }  // namespace
 
-bool isPinned(const ShardSnapshot& shard) { return shard.intervalReason.starts_with("override"); }
+bool isPinned(const ShardSnapshot& shard) { return shard.intervalCode == IntervalCode::kOverride; }
 
 bool fits(const ShardSnapshot& shard, const QStringList& words)
 {

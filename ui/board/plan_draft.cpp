@@ -9,7 +9,6 @@
 #include <QKeyEvent>
 #include <QLabel>
 #include <QPushButton>
-#include <QRegularExpression>
 #include <QVBoxLayout>
 
 #include <algorithm>
@@ -68,21 +67,6 @@ QString stateText(const PlanForecast& forecast)
         .arg(forecast.durationMs)
         .arg(forecast.pauseMs)
         .arg(formatBytes(forecast.bytes), formatCount(forecast.records));
-}
-
-// The moves that a dry run names; none unless it names all its steps.
-std::vector<PlanStep> movesOf(const CommandReply& reply)
-{
-    static const QRegularExpression kMove(
-        QStringLiteral("move shard (\\d{1,9}) to node (\\d{1,9})"));
-    std::vector<PlanStep> moves;
-    for (auto found = kMove.globalMatch(QString::fromStdString(reply.message)); found.hasNext();) {
-        const QRegularExpressionMatch move = found.next();
-        moves.push_back({PlanStepKind::kMove, ShardId{move.captured(1).toUInt()},
-                         NodeId{move.captured(2).toUInt()}});
-    }
-    if (moves.size() != reply.forecast.steps) moves.clear();
-    return moves;
 }
 
 }  // namespace
@@ -266,9 +250,9 @@ void PlanDraft::take(const CommandReply& reply)
     carryOut_->setEnabled(reply.ok);
     // Asked again, the engine would balance the loads of then: its first answer is the draft.
     if (reply.ok && std::holds_alternative<RebalanceCommand>(body_)) {
-        if (std::vector<PlanStep> moves = movesOf(reply); !moves.empty()) {
-            draw(PlanCommand{moves}, what_);
-            steps_ = std::move(moves);
+        if (!reply.steps.empty()) {
+            draw(PlanCommand{reply.steps}, what_);
+            steps_ = reply.steps;
             return;
         }
         carryOut_->setEnabled(changes);

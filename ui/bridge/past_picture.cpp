@@ -66,6 +66,7 @@ ShardSnapshot shardAt(ShardSnapshot shard, const LoadSample& sample)
     shard.promiseKept = true;
     shard.ahead.clear();
     shard.intervalReason.clear();
+    shard.intervalCode = IntervalCode::kUnknown;
     shard.hottestKey.clear();
     shard.hasCheckpoint = shard.hasStandby = false;
     return shard;
@@ -102,8 +103,10 @@ void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, Cl
         if (decision.wallMs > then.wallMs) break;
         const auto at =
             std::lower_bound(then.shards.begin(), then.shards.end(), decision.shard, byId);
-        if (at != then.shards.end() && at->id == decision.shard)
+        if (at != then.shards.end() && at->id == decision.shard) {
             at->intervalReason = decision.reason;
+            at->intervalCode = decision.code;
+        }
     }
 }
 

@@ -244,6 +244,7 @@ void SnapshotHistory::addDecisions(const ClusterSnapshot& snapshot)
         IntervalChange decision{snapshot.wallMs, shard.id,        shard.intervalMs,
                                 wasMs,           shard.loadClass, shard.intervalReason};
         decision.forecast = {shard.id, shard.predictedP10, shard.predicted, shard.predictedP90};
+        decision.code = shard.intervalCode;
         decision.actual = shard.actual;
         decision.waiting = shard.waiting;
         keep(decisions_, std::move(decision), kDecisions);

@@ -106,7 +106,7 @@ QString quietTextOf(const SnapshotHistory& history)
     // A proposal's event is worded for the command line, and outlasts it.
     const auto& events = history.events();
     const auto newest = std::find_if(events.rbegin(), events.rend(), [](const EventSnapshot& one) {
-        return one.text.find("`accept` proposal") == std::string::npos;
+        return one.code != EventCode::kProposalOpened;
     });
     if (history.cluster().empty() && events.empty()) return {};
     if (newest == events.rend()) return QObject::tr("No move, failure or warning so far.");

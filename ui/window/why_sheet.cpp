@@ -26,8 +26,7 @@ void write(QPlainTextEdit& sheet, const std::string& answer, ShardId shard)
         QString line = engineText(said.toStdString(), kLineMax).trimmed();
         const bool detail = said.startsWith(QStringLiteral("    "));
         const bool topic = !detail && said.startsWith(u' ') && line.contains(u':');
-        if (topic || said.startsWith(QStringLiteral("    instead of")))
-            line.remove(shardName(shard) + QStringLiteral(": "));
+        if (topic || detail) line.remove(shardName(shard) + QStringLiteral(": "));
         if (!cursor.atStart()) cursor.insertBlock();
         if (topic) cursor.insertBlock();
         if (detail) line.prepend(QStringLiteral("\u2022 "));

@@ -301,7 +301,7 @@ void Balancer::propose(Instant now, const std::map<NodeId, double>& nodes, Draft
     effects.add(NoteProposal{shown});
     if (mode_ != BalanceMode::kPropose) return;
     proposed_ = now;
-    effects.say(EventSeverity::kWarning, EventKind::kMove,
+    effects.say(EventSeverity::kWarning, EventCode::kProposalOpened,
                 shown.need + ": `" + shown.command + "` would bring it to " + outcomeOf(shown)
                     + ": `accept` proposal " + std::to_string(shown.id)
                     + ", or let the planner act by itself with `balance auto`");
@@ -346,7 +346,7 @@ void Balancer::make(Instant now, const std::string& actor, Effects& effects)
     quiet_ = now;
     since_.reset();
     effects.add(NoteProposal{made.shown});
-    effects.say(EventSeverity::kInfo, EventKind::kMove,
+    effects.say(EventSeverity::kInfo, EventCode::kProposalAccepted,
                 made.shown.need + ": " + (actor == kActor ? "the planner" : actor) + " asks for `"
                     + made.shown.command + "`, which brings it to " + outcomeOf(made.shown));
 }
@@ -497,7 +497,8 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
     }
     const bool vain = shown.state == ProposalState::kVain;
     if (real)
-        effects.say(vain ? EventSeverity::kWarning : EventSeverity::kInfo, EventKind::kMove,
+        effects.say(vain ? EventSeverity::kWarning : EventSeverity::kInfo,
+                    EventCode::kProposalEvaluated,
                     "proposal " + std::to_string(shown.id) + (vain ? " was in vain: " : ": ")
                         + shown.verdict);
     const double gain = static_cast<double>(shown.without) - shown.has;
@@ -512,7 +513,7 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
         why = trust_.made(gain, vain);
     if (!why) return;
     set(BalanceMode::kPropose);
-    effects.say(EventSeverity::kWarning, EventKind::kMove,
+    effects.say(EventSeverity::kWarning, EventCode::kPlannerSuspended,
                 *why + ": the planner only proposes from now on; `balance auto` lets it act again");
 }
 

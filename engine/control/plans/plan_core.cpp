@@ -29,7 +29,8 @@ void PlanCore::step(Instant now, Nanos latency, Effects& effects)
     }
     const bool slow = latency > kLatencyMax;
     if (slow != slow_) {
-        effects.say(slow ? EventSeverity::kWarning : EventSeverity::kInfo, EventKind::kMove,
+        effects.say(slow ? EventSeverity::kWarning : EventSeverity::kInfo,
+                    slow ? EventCode::kPlanThrottled : EventCode::kPlanUnthrottled,
                     slow ? "plans go on one step at a time: one record in a hundred takes more "
                            "than "
                                + std::to_string(static_cast<std::int64_t>(toMillis(latency)))
@@ -80,7 +81,7 @@ bool PlanCore::avoidAbsent(const OpenPlan& plan, Effects& effects)
             steps.push_back({PlanStepKind::kMove, step.shard, homes.at(step.shard)});
     }
     const std::string why = nameOf(first->to) + " stays away";
-    effects.say(EventSeverity::kWarning, EventKind::kMove,
+    effects.say(EventSeverity::kWarning, EventCode::kPlanRerouted,
                 "plan " + std::to_string(plan.index) + ": " + why + ": "
                     + std::to_string(plan.left.size() - steps.size()) + " moves are left out, "
                     + std::to_string(homes.size()) + " go to other nodes");

@@ -32,7 +32,7 @@ void PromiseWatch::step(Instant now, Effects& effects)
     if (now - since_ < kLasts) return;
     if (!broken) {
         if (std::exchange(told_, false))
-            effects.say(EventSeverity::kInfo, EventKind::kInterval,
+            effects.say(EventSeverity::kInfo, EventCode::kRecoveryTargetMet,
                         "every shard would be back within the promised time again");
         return;
     }
@@ -40,7 +40,7 @@ void PromiseWatch::step(Instant now, Effects& effects)
     told_ = true;
     said_ = now;
     const ShardId shard = longest->first;
-    effects.say(EventSeverity::kWarning, EventKind::kInterval,
+    effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
                 nameOf(shard) + " would be away for " + seconds(longest->second.time) + " if "
                     + nameOf(view_.owner(shard)->node) + " died now, and " + seconds(promised)
                     + " are promised: " + seconds(Nanos{loads_.of(shard).tick.backlog * 1000LL})

@@ -194,7 +194,7 @@ void CheckpointCore::invalidate(ShardId shard, CheckpointId id, const std::strin
 {
     const CheckpointInfo* info = view_.checkpoints.find(shard, id);
     if (info == nullptr || info->state == CheckpointState::kInvalidated) return;
-    effects.say(EventSeverity::kError, EventKind::kDamage,
+    effects.say(EventSeverity::kError, EventCode::kCheckpointInvalid,
                 nameOf(*info) + " is invalidated, the one before it counts: " + text);
     unsound_.insert(shard);
     problem_ = "checkpoints do not hold, and are tried again with a growing pause: " + text;
@@ -218,7 +218,7 @@ std::vector<std::vector<CheckpointInfo>> CheckpointCore::repairable(ShardId shar
 void CheckpointCore::reinstate(const std::vector<CheckpointInfo>& chain, Effects& effects)
 {
     const ShardId shard = chain.back().shard;
-    effects.say(EventSeverity::kWarning, EventKind::kDamage,
+    effects.say(EventSeverity::kWarning, EventCode::kCheckpointRepaired,
                 nameOf(chain.back()) + " holds again: it was repaired");
     std::vector<CheckpointId> ids;
     for (const CheckpointInfo& part : chain)
@@ -398,7 +398,7 @@ void CheckpointCore::noteSound(ShardId shard, Effects& effects)
 {
     if (unsound_.erase(shard) == 0 || !unsound_.empty()) return;
     problem_.clear();
-    effects.say(EventSeverity::kInfo, EventKind::kEngine, "checkpoints hold again");
+    effects.say(EventSeverity::kInfo, EventCode::kCheckpointsRecovered, "checkpoints hold again");
 }
 
 }  // namespace foreshard

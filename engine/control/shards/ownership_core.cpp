@@ -19,7 +19,7 @@ void noteRestoreFromNothing(const ControlView& view, ShardId shard, Effects& eff
 {
     const ManifestCore& manifest = view.checkpoints;
     if (manifest.newest(shard) != nullptr || manifest.of(shard).empty()) return;
-    effects.say(EventSeverity::kError, EventKind::kDamage,
+    effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
                 nameOf(shard)
                     + " has no checkpoint left that holds: it starts from nothing and needs every "
                       "frame from 1 on");
@@ -142,7 +142,7 @@ AssignmentEntry entryOf(const MoveCore& move, ShardAssignment& owner)
 
 void sayLive(Instant now, const MoveCore& move, Effects& effects)
 {
-    effects.say(EventSeverity::kInfo, EventKind::kMove,
+    effects.say(EventSeverity::kInfo, EventCode::kMoveFinished,
                 nameOf(move.shard()) + " is live on " + nameOf(move.to()) + " after a pause of "
                     + std::to_string(millis(move.pause(now))) + " ms, committed at "
                     + std::to_string(move.committedAt()));
@@ -247,7 +247,7 @@ void OwnershipCore::letStandbysOwn(Instant now, const NodeTable::Return& gone, E
     }
     if (followed.empty()) return;
     const std::string what = nameOf(gone.node) + " is gone: " + nameOf(gone.cause);
-    effects.say(EventSeverity::kWarning, EventKind::kRecovery,
+    effects.say(EventSeverity::kWarning, EventCode::kFailover,
                 what + ": " + std::to_string(followed.size())
                     + " shards go on with the nodes that followed them");
     takeOver(std::move(followed), gone.cause, what + ", its standbys take over", effects);
@@ -287,7 +287,7 @@ void OwnershipCore::spread(Instant now, Effects& effects)
         }
     }
     const auto [cause, what] = whySpread(view_, placement_, homes);
-    effects.say(EventSeverity::kWarning, EventKind::kRecovery, what);
+    effects.say(EventSeverity::kWarning, EventCode::kFailover, what);
     takeOver(std::move(homes), cause, what, effects);
 }
 
@@ -309,7 +309,7 @@ void OwnershipCore::nodeReturned(Instant now, const NodeTable::Return& back, Eff
         shards_[id].detectMs = millis(now - back.downSince);
     }
     const std::string again = nameOf(back.node) + " was started again";
-    effects.say(EventSeverity::kWarning, EventKind::kRecovery,
+    effects.say(EventSeverity::kWarning, EventCode::kNodeRestarted,
                 again + " (" + nameOf(back.cause) + "), "
                     + (lost.empty() ? "and has no shard to restore"
                                     : std::to_string(lost.size()) + " shards restore"));
@@ -454,7 +454,7 @@ void OwnershipCore::startMove(Instant now, PlanId plan, ShardId id, NodeId to,
     moves_.emplace_back(plan, id, owner.node, to, owner.epoch, now, actor, group);
     noteMove(now, moves_.back(), effects);
     effects.say(
-        EventSeverity::kInfo, EventKind::kMove,
+        EventSeverity::kInfo, EventCode::kMoveStarted,
         nameOf(id) + ": " + nameOf(owner.node) + " to " + nameOf(to) + ", asked by " + actor);
     if (standbys_.movesFollow())
         return letFollow(view_, loads_, now, moves_.back(), shards_[id].lastFollow, effects);
@@ -492,7 +492,7 @@ void OwnershipCore::step(Instant now, Effects& effects)
             noteMove(now, move, effects);
             const std::string why =
                 nameOf(move.shard()) + " stays: " + nameOf(move.to()) + " is gone";
-            effects.say(EventSeverity::kWarning, EventKind::kMove, why);
+            effects.say(EventSeverity::kWarning, EventCode::kMoveCancelled, why);
             // A source that came back was given no new epoch: the shard was about to leave.
             if (move.hasLostSource()) takeOver({*owner}, RestoreCause::kNodeSilent, why, effects);
             continue;
@@ -526,7 +526,7 @@ void OwnershipCore::moveCommitted(Instant now, ShardId id, const Result<LogIndex
         effects.send(nodeAddress(move->from()), Revoke{id, move->fromEpoch()});
     } else {
         move->failed(now);
-        effects.say(EventSeverity::kError, EventKind::kMove,
+        effects.say(EventSeverity::kError, EventCode::kMoveCancelled,
                     nameOf(id) + " stays: " + index.error().message);
     }
     noteMove(now, *move, effects);

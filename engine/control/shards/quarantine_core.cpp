@@ -34,7 +34,7 @@ void QuarantineCore::written(std::uint64_t number, const Status& status, Effects
     // Letters of other shards have taken the last places.
     if (!status.ok() && status.error().code == Errc::kUnavailable) return stopFull(letter, effects);
     if (!status.ok()) return effects.fail(status.error().during("write a dead letter"));
-    effects.say(EventSeverity::kError, EventKind::kPoison,
+    effects.say(EventSeverity::kError, EventCode::kDeadLetter,
                 describe(letter.place) + " goes to the dead-letter log after "
                     + std::to_string(letter.tries) + " tries: " + letter.reason);
     effects.send(nodeAddress(poisoned.node),

@@ -261,7 +261,8 @@ void ReshardCore::committed(Instant now, std::uint64_t number, const Status& sta
         !status.ok() && (status.error().code == Errc::kStale || status.error().code == Errc::kBusy);
     if (overtaken) return;
     if (!status.ok()) return effects.fail(status.error().during("end a shard"));
-    effects.say(EventSeverity::kInfo, EventKind::kMove, nameOf(shard) + " is merged and gone");
+    effects.say(EventSeverity::kInfo, EventCode::kShardMerged,
+                nameOf(shard) + " is merged and gone");
     ownership_.routes().send(now, effects);
     const FrameNo last = view_.edge.of(shard).lastN;
     effects.send("edge", Truncate{shard, last, last, view_.fence(shard)});

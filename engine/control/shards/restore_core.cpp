@@ -247,7 +247,7 @@ void RestoreCore::listed(Instant now, std::uint64_t number, const Result<Checkpo
     const std::string text = nameOf(id) + " is set back to " + placeOf(restore.to) + " at epoch "
                              + std::to_string(info->epoch.value) + ", asked by "
                              + restore.command.actor;
-    effects.say(EventSeverity::kWarning, EventKind::kRestore, text);
+    effects.say(EventSeverity::kWarning, EventCode::kShardRestored, text);
     ownership_.routes().send(now, effects);
     end(id, accepted(view_.assignment, restore.command, text), effects);
     ownership_.assignNow(now, id, effects);

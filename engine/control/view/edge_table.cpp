@@ -14,7 +14,7 @@ void sayReasons(const SourceSnapshot& before, const SourceSnapshot& now, bool en
         const std::uint64_t said =
             end || i >= before.rejectsByReason.size() ? 0 : before.rejectsByReason[i];
         if (std::bit_width(count) <= std::bit_width(said)) continue;
-        effects.say(EventSeverity::kInfo, EventKind::kSource,
+        effects.say(EventSeverity::kInfo, EventCode::kRowsRejected,
                     "rejected " + std::to_string(count) + (end ? " in this run: " : " so far: ")
                         + rejectReasonText(static_cast<RejectReason>(i)));
     }
@@ -26,12 +26,42 @@ void sayOfReplica(const SourceSnapshot& before, const SourceSnapshot& now, Effec
     for (const ReplicaNews& news : now.replicaNews) {
         if (news.seq <= said) continue;
         if (news.seq > said + 1)
-            effects.say(EventSeverity::kWarning, EventKind::kDamage,
+            effects.say(EventSeverity::kWarning, EventCode::kReplicaRepair,
                         std::to_string(news.seq - said - 1)
                             + " more notes on the copies of the buffer boxes are in the log only");
-        effects.say(EventSeverity::kWarning, EventKind::kDamage, news.text);
+        effects.say(EventSeverity::kWarning, EventCode::kReplicaRepair, news.text);
         said = news.seq;
     }
+}
+
+// A problem of the source has begun or ended.
+void reportProblem(const SourceSnapshot& before, const SourceSnapshot& now, Effects& effects)
+{
+    const bool ended = now.problem.empty();
+    const auto report = [&](EventCode begins, EventCode ends, const char* resolution) {
+        if (ended) return effects.say(EventSeverity::kInfo, ends, resolution);
+        effects.say(EventSeverity::kError, begins, now.problem);
+    };
+    switch (ended ? before.problemCode : now.problemCode) {
+        case ProblemCode::kReplicaUnavailable:
+            return report(EventCode::kReplicaUnavailable, EventCode::kReplicaRecovered,
+                          "the buffer box replica is writable again");
+        case ProblemCode::kRowUnterminated:
+            return report(EventCode::kSourceProblem, EventCode::kSourceResumed,
+                          "the unterminated row has ended: reading resumes");
+        case ProblemCode::kDiskFull:
+        case ProblemCode::kDiskLow:
+            return report(EventCode::kDiskProblem, EventCode::kDiskRecovered,
+                          "disk space is available again: reading resumes");
+        case ProblemCode::kUnknown:
+        case ProblemCode::kSourceWaiting:
+        case ProblemCode::kCheckpointsInvalid:
+        case ProblemCode::kSinkUnreachable:
+        case ProblemCode::kSinkFailing:
+            break;
+    }
+    report(EventCode::kSourceProblem, EventCode::kSourceResumed,
+           "the source is available again: reading resumes");
 }
 
 }  // namespace
@@ -51,11 +81,12 @@ void EdgeTable::sayNews(const EdgeReport& report, Effects& effects)
 {
     const SourceSnapshot& before = report_.source;
     const SourceSnapshot& now = report.source;
-    if (now.note != before.note) effects.say(EventSeverity::kWarning, EventKind::kSource, now.note);
+    if (now.note != before.note)
+        effects.say(EventSeverity::kWarning, EventCode::kSourceNotice, now.note);
     // A source with many of them would leave no room for other news.
     if (now.lastReject != before.lastReject && now.recordsRejected >= 2 * saidRejected_) {
         saidRejected_ = now.recordsRejected;
-        effects.say(EventSeverity::kWarning, EventKind::kSource,
+        effects.say(EventSeverity::kWarning, EventCode::kRowsRejected,
                     "rejected " + std::to_string(now.recordsRejected)
                         + " rows so far, the last one at " + now.lastReject);
     }
@@ -66,21 +97,10 @@ void EdgeTable::sayNews(const EdgeReport& report, Effects& effects)
         };
         if (sample.reason == RejectReason::kLostInput
             && std::none_of(before.rejectSamples.begin(), before.rejectSamples.end(), same))
-            effects.say(EventSeverity::kError, EventKind::kSource, sample.text);
+            effects.say(EventSeverity::kError, EventCode::kInputLost, sample.text);
     }
     sayOfReplica(before, now, effects);
-    if (now.problem.empty() == before.problem.empty()) return;
-    if (now.problem.empty() && before.problem.starts_with("the second copy"))
-        return effects.say(EventSeverity::kInfo, EventKind::kDisk,
-                           "the second copy of the buffer boxes is written again");
-    const bool row = (now.problem + before.problem).starts_with("the row");
-    const bool waits = !now.sight.waitingFor.empty() || !before.sight.waitingFor.empty();
-    const EventKind kind = row || waits ? EventKind::kSource : EventKind::kDisk;
-    if (!now.problem.empty()) return effects.say(EventSeverity::kError, kind, now.problem);
-    effects.say(EventSeverity::kInfo, kind,
-                row     ? "the open row has ended: reading goes on"
-                : waits ? "the wait for the source is over: reading goes on"
-                        : "there is room again: reading goes on");
+    if (now.problem.empty() != before.problem.empty()) reportProblem(before, now, effects);
 }
 
 const EdgeShardReport& EdgeTable::of(ShardId shard) const

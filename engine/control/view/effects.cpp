@@ -23,9 +23,9 @@ void Effects::send(std::string to, Message message, CrashPoint passed)
     add(Send{std::move(to), std::move(message), passed});
 }
 
-void Effects::say(EventSeverity severity, EventKind kind, std::string text)
+void Effects::say(EventSeverity severity, EventCode code, std::string text)
 {
-    add(Say{severity, kind, std::move(text)});
+    add(Say{severity, code, std::move(text)});
 }
 
 void Effects::fail(Error error) { add(Fail{std::move(error)}); }

@@ -48,7 +48,7 @@ struct Send {
 };
 struct Say {  // to people: an event
     EventSeverity severity = EventSeverity::kInfo;
-    EventKind kind = EventKind::kEngine;
+    EventCode code = EventCode::kUnknown;
     std::string text;
 };
 // Appends. The driver keeps count of those under way by shard; see PendingAppends.
@@ -149,7 +149,7 @@ public:
 
     void send(std::string to, Message message);
     void send(std::string to, Message message, CrashPoint passed);
-    void say(EventSeverity severity, EventKind kind, std::string text);
+    void say(EventSeverity severity, EventCode code, std::string text);
     void fail(Error error);
     void add(Effect effect);
 

@@ -31,6 +31,9 @@ SinkMonitor::Effects SinkMonitor::tick(Instant now)
     std::string problem = problemAt(now);
     if (problem == problem_) return effects;
     problem_ = std::move(problem);
+    problemCode_ = problem_.empty()           ? ProblemCode::kUnknown
+                   : now - *heard_ > kSilence ? ProblemCode::kSinkUnreachable
+                                              : ProblemCode::kSinkFailing;
     effects.news = problem_;
     return effects;
 }

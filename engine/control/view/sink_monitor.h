@@ -4,6 +4,7 @@
 // each call; what it wants to be done it returns.
 #include "engine/base/time.h"
 #include "engine/model/message.h"
+#include "engine/model/status_codes.h"
 
 #include <optional>
 #include <string>
@@ -37,6 +38,7 @@ public:
 
     // Empty: it takes rows, as far as is known.
     const std::string& problem() const { return problem_; }
+    ProblemCode problemCode() const { return problemCode_; }
     const SinkStatus& status() const { return status_; }
 
 private:
@@ -44,6 +46,7 @@ private:
 
     std::string uri_;
     SinkStatus status_;
+    ProblemCode problemCode_ = ProblemCode::kUnknown;
     std::string problem_;
     std::optional<Instant> heard_;
     std::optional<Instant> asked_;

@@ -1,7 +1,6 @@
 // A data directory as a snapshot, without an engine: what its files say, and what the history adds.
 #include "engine/archive/directory_picture.h"
 #include "engine/journal/clean_seal.h"
-#include "engine/model/end_words.h"
 #include "tests/engine/archive/directory_feeder.h"
 
 #include <QtTest>
@@ -103,14 +102,14 @@ private Q_SLOTS:
         SimRig rig;
         fillDirectory(rig);
         HistoryPicture history;
-        const auto happens = [&history](const char* text) {
-            history.events.push_back({1, 100, EventSeverity::kInfo, EventKind::kEngine, text});
+        const auto happens = [&history](EventCode code) {
+            history.events.push_back({1, 100, EventSeverity::kInfo, EventKind::kEngine, "", code});
         };
         QVERIFY(!read(rig, history).snapshot.source.end);
-        happens(kStoppingWords);
-        happens(kSettledWords);
+        happens(EventCode::kEngineStopping);
+        happens(EventCode::kEngineFinished);
         QVERIFY(!read(rig, history).snapshot.source.end);
-        happens(kSettledWords);  // of the run after that
+        happens(EventCode::kEngineFinished);  // of the run after that
         QVERIFY(read(rig, history).snapshot.source.end);
         QVERIFY(!read(rig, history, EngineSight::kKilled).snapshot.source.end);
     }

@@ -369,7 +369,7 @@ private Q_SLOTS:
         rig.say(report);
         rig.core->snapshots().sample(kNow);
         QCOMPARE(rig.core->snapshots()
-                     .note(Say{EventSeverity::kInfo, EventKind::kEngine, "hello"}, 5)
+                     .note(Say{EventSeverity::kInfo, EventCode::kLeaderChanged, "hello"}, 5)
                      .seq,
                  std::uint64_t{1});
         MoveSnapshot move;

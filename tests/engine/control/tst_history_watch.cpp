@@ -20,6 +20,7 @@ private Q_SLOTS:
         });
         PredictorStatus status;
         status.gate = "model";
+        status.gateCode = GateCode::kModel;
         for (const char* model :
              {"m 1", "m 1", "m 1, learning anew: the loads have changed", "m 1, learnt once"}) {
             status.model = model;

@@ -266,6 +266,29 @@ private Q_SLOTS:
         QCOMPARE((*reader)->samples(0, 600'000)->size(), std::size_t{2});
     }
 
+    void eventCode_isStored_andDerivedForRowsOfEarlierReleases()
+    {
+        const auto codes = [this] {
+            std::vector<EventCode> found;
+            const auto rows = (*HistoryReader::open(path()))->read({});
+            for (const HistoryRow& row : *rows)
+                found.push_back(row.event.code);
+            return found;
+        };
+        const auto append = [this](const HistoryEvent& event) {
+            return (*HistoryStore::open(path(), HistoryStore::kBytesMin))->write({event}, {}).ok();
+        };
+        QVERIFY(append(made("stopping: no more input, then a last checkpoint of every shard")));
+        QVERIFY(append(made("another event")));
+        QVERIFY((*Sqlite::open(path(), false))->execute("ALTER TABLE event DROP COLUMN code").ok());
+        QCOMPARE(codes(), (std::vector{EventCode::kEngineStopping, EventCode::kUnknown}));
+        HistoryEvent finished = made("any wording");
+        finished.code = EventCode::kEngineFinished;
+        QVERIFY(append(finished));
+        QCOMPARE(codes(), (std::vector{EventCode::kEngineStopping, EventCode::kUnknown,
+                                       EventCode::kEngineFinished}));
+    }
+
     void reading_withoutAWriter_leavesNothingBeside()
     {
         const QString odd = folder_->filePath(QStringLiteral("a ?b#c%20\u00E4"));

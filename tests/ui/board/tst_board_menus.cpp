@@ -227,7 +227,7 @@ private Q_SLOTS:
         stage.press(Qt::Key_B);
         CommandReply reply;
         reply.id = stage.link.sent().back().id;
-        reply.message = "2 moves, about 9 ms; move shard 3 to node 0; move shard 7 to node 1";
+        reply.steps = {{PlanStepKind::kMove, {3}, {0}}, {PlanStepKind::kMove, {7}, {1}}};
         reply.forecast.steps = 2;
         Q_EMIT stage.bridge.replyArrived(reply);
         QCoreApplication::processEvents();

@@ -516,7 +516,8 @@ private Q_SLOTS:
     {
         ClusterSnapshot snapshot;
         snapshot.seq = 1;
-        snapshot.events = {{1, 5000, EventSeverity::kInfo, EventKind::kDrill, "scenario: a sale"},
+        snapshot.events = {{1, 5000, EventSeverity::kInfo, EventKind::kDrill, "scenario: a sale",
+                            EventCode::kScenarioStep},
                            {2, 6000, EventSeverity::kInfo, EventKind::kDrill, "another event"}};
         SnapshotHistory history;
         history.add(snapshot);

@@ -24,6 +24,7 @@ EdgeReport edgeAt(std::uint64_t tick, const std::string& problem = {}, std::stri
     EdgeReport report;
     report.tick = tick;
     report.source.problem = problem;
+    if (!problem.empty()) report.source.problemCode = ProblemCode::kDiskFull;
     report.source.lastReject = std::move(reject);
     return report;
 }
@@ -127,7 +128,27 @@ private Q_SLOTS:
         QVERIFY(edge.heard(edgeAt(2, "the disk is full", "line 7"), again));
         QVERIFY(again.empty());
         QVERIFY(edge.heard(edgeAt(3, "", "line 7"), again));
-        QVERIFY(says(again, "there is room again"));
+        QVERIFY(says(again, "disk space is available again"));
+    }
+
+    void sourceProblem_isClassifiedByItsCode_whateverItsText()
+    {
+        const std::tuple<ProblemCode, EventCode, EventCode> cases[] = {
+            {ProblemCode::kDiskLow, EventCode::kDiskProblem, EventCode::kDiskRecovered},
+            {ProblemCode::kReplicaUnavailable, EventCode::kReplicaUnavailable,
+             EventCode::kReplicaRecovered},
+            {ProblemCode::kRowUnterminated, EventCode::kSourceProblem, EventCode::kSourceResumed}};
+        for (const auto& [problem, begins, ends] : cases) {
+            EdgeTable edge;
+            Effects effects;
+            EdgeReport report = edgeAt(1, "the row of the second copy");
+            report.source.problemCode = problem;
+            QVERIFY(edge.heard(report, effects));
+            QVERIFY(edge.heard(edgeAt(2), effects));
+            QCOMPARE(effects.list().size(), std::size_t{2});
+            QCOMPARE(std::get<Say>(effects.list()[0]).code, begins);
+            QCOMPARE(std::get<Say>(effects.list()[1]).code, ends);
+        }
     }
 
     void replicaNews_areSaidOnceEach_andThoseMissedAreCounted()
