@@ -25,7 +25,7 @@ Status eachRow(Sqlite& database, const std::string& select, ui::WallRange range,
 
 Result<std::string> verdictOn(const std::string& path)
 {
-    FS_TRY(const auto database, Sqlite::open(path, true));
+    FS_TRY(const auto database, openHistory(path, true));
     return database->word("PRAGMA quick_check(1)");
 }
 
@@ -61,7 +61,7 @@ Result<ui::KeptHistory> readKeptHistory(const std::string& path, ui::WallRange r
         sample.recordsPerSecond = static_cast<double>(row.number(1));
         sample.latency.p99 = row.number(2);
     };
-    FS_TRY(const auto database, Sqlite::open(path, true));
+    FS_TRY(const auto database, openHistory(path, true));
     FS_TRY_STATUS(eachRow(*database,
                           "SELECT wall_ms, severity, text FROM event WHERE severity > 0 AND", range,
                           takeEvent));

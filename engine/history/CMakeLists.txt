@@ -1,5 +1,4 @@
-# The only folder that knows SQLite.
 fs_add_module(engine_history
-    SOURCES history_driver.cpp history_reader.cpp history_rows.cpp history_store.cpp read_picture.cpp sqlite.cpp
-    DEPENDS fs_engine_env fs_engine_model
+    SOURCES history_driver.cpp history_file.cpp history_reader.cpp history_rows.cpp history_store.cpp read_picture.cpp
+    DEPENDS fs_engine_env fs_engine_model fs_engine_sqlite
     PRIVATE_DEPENDS PkgConfig::SQLITE nlohmann_json::nlohmann_json)

@@ -78,7 +78,7 @@ HistoryRow rowOf(const SqliteStatement& row)
 
 Result<std::unique_ptr<HistoryReader>> HistoryReader::open(const std::string& path)
 {
-    Result<std::unique_ptr<Sqlite>> database = Sqlite::open(path, true);
+    Result<std::unique_ptr<Sqlite>> database = openHistory(path, true);
     if (!database.ok()) {
         return Error{Errc::kNotFound, path + " cannot be opened: no history was kept here, or the "
                                              "folder cannot be read: look with `ls`"};

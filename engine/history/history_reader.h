@@ -1,7 +1,7 @@
 #pragma once
 // Reads a history file, also beside an engine that writes it.
+#include "engine/history/history_file.h"
 #include "engine/history/history_rows.h"
-#include "engine/history/sqlite.h"
 #include "engine/model/snapshot.h"
 
 #include <limits>

@@ -67,7 +67,7 @@ Status HistoryStore::check(Sqlite& database)
 Result<std::unique_ptr<HistoryStore>> HistoryStore::open(const std::string& path,
                                                          std::uint64_t bytesMax)
 {
-    FS_TRY(std::unique_ptr<Sqlite> database, Sqlite::open(path, false));
+    FS_TRY(std::unique_ptr<Sqlite> database, openHistory(path, false));
     FS_TRY_STATUS(check(*database));
     FS_TRY_STATUS(database->execute("PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL"));
     std::unique_ptr<HistoryStore> store(
@@ -111,7 +111,7 @@ Result<std::string> HistoryStore::setAside(const std::string& path)
 {
     for (int i = 1; i <= 9; ++i) {
         const std::string name = path + ".set-aside-" + std::to_string(i);
-        if (Sqlite::open(name, true).ok()) continue;  // there is one
+        if (openHistory(name, true).ok()) continue;  // there is one
         if (std::rename(path.c_str(), name.c_str()) != 0) break;
         // The -wal file is not there after a clean end.
         static_cast<void>(std::rename((path + "-wal").c_str(), (name + "-wal").c_str()));

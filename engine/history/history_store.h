@@ -1,8 +1,8 @@
 #pragma once
 // HistoryStore is the writing end of the history file (FORMAT.md): what happened and once-a-second
 // samples, in one SQLite database of bounded size. For one strand.
+#include "engine/history/history_file.h"
 #include "engine/history/history_rows.h"
-#include "engine/history/sqlite.h"
 #include "engine/model/snapshot.h"
 
 #include <cstdint>

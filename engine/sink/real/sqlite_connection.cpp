@@ -1,9 +1,9 @@
 #include "engine/sink/real/sqlite_connection.h"
 
 #include "engine/base/overloaded.h"
-#include "engine/broker/handle.h"
 #include "engine/model/event_time.h"
 #include "engine/model/plain_text.h"
+#include "engine/sqlite/sqlite.h"
 
 #include <sqlite3.h>
 
@@ -12,18 +12,12 @@ namespace {
 
 constexpr int kLockPatienceMs = 500;
 
-int bindValue(sqlite3_stmt* statement, int place, const SqlValue& value)
+void bindValue(SqliteStatement& statement, const SqlValue& value)
 {
-    const auto text = [&](const std::string& bytes) {
-        // SQLITE_TRANSIENT, whose macro casts in the old way.
-        const auto copy = reinterpret_cast<sqlite3_destructor_type>(std::intptr_t{-1});
-        return sqlite3_bind_text64(statement, place, bytes.data(), bytes.size(), copy, SQLITE_UTF8);
-    };
-    return std::visit(
-        Overloaded{text, [&](std::monostate) { return sqlite3_bind_null(statement, place); },
-                   [&](std::int64_t whole) { return sqlite3_bind_int64(statement, place, whole); },
-                   [&](double number) { return sqlite3_bind_double(statement, place, number); },
-                   [&](std::chrono::milliseconds time) { return text(isoMoment(time.count())); }},
+    std::visit(
+        Overloaded{[&](std::monostate) { statement.bindNull(); },
+                   [&](std::chrono::milliseconds time) { statement.bind(isoMoment(time.count())); },
+                   [&](const auto& plain) { statement.bind(plain); }},
         value);
 }
 
@@ -37,10 +31,7 @@ public:
     {
         prepared_.reset();
         database_.reset();
-        const int code = sqlite3_open_v2(path_.c_str(), Into(database_),
-                                         SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, nullptr);
-        FS_TRY_STATUS(outcome(code));
-        sqlite3_busy_timeout(database_.get(), kLockPatienceMs);
+        FS_TRY(database_, Sqlite::open(path_, {false, kLockPatienceMs, explain}));
         FS_TRY_STATUS(run({"PRAGMA journal_mode=WAL"}));
         FS_TRY_STATUS(run({"PRAGMA synchronous=FULL"}));
         return {};
@@ -48,38 +39,32 @@ public:
 
     Result<std::string> run(const SqlStatement& statement) override
     {
-        int moved = 0;
-        sqlite3_file_control(database_.get(), "main", SQLITE_FCNTL_HAS_MOVED, &moved);
-        if (moved != 0)
+        if (!database_) return Error{Errc::kUnavailable, "the database is not open"};
+        if (database_->hasMoved())
             return Error{
                 Errc::kCorrupt,
                 std::string("the file is gone: it was removed or renamed: put it back, or ")
                     + kResinkAdvice};
-        if (!prepared_ || statement.text != sqlite3_sql(prepared_.get())) {
+        if (!prepared_ || statement.text != preparedText_) {
             prepared_.reset();
-            FS_TRY_STATUS(outcome(sqlite3_prepare_v2(database_.get(), statement.text.c_str(), -1,
-                                                     Into(prepared_), nullptr)));
+            FS_TRY(SqliteStatement made, database_->prepare(statement.text));
+            prepared_.emplace(std::move(made));
+            preparedText_ = statement.text;
         }
-        sqlite3_stmt* const prepared = prepared_.get();
-        sqlite3_reset(prepared);
-        int place = 0;
+        prepared_->reset();
         for (const SqlValue& value : statement.values)
-            FS_TRY_STATUS(outcome(bindValue(prepared, ++place, value)));
-        std::string first;
-        int code = sqlite3_step(prepared);
-        if (const auto* text = code == SQLITE_ROW ? sqlite3_column_text(prepared, 0) : nullptr)
-            first = reinterpret_cast<const char*>(text);
-        while (code == SQLITE_ROW)
-            code = sqlite3_step(prepared);
-        FS_TRY_STATUS(outcome(code));
+            bindValue(*prepared_, value);
+        FS_TRY(const bool hasRow, prepared_->step());
+        if (!hasRow) return std::string();
+        std::string first = prepared_->text(0);
+        FS_TRY_STATUS(prepared_->run());
         return first;
     }
 
 private:
-    Status outcome(int code) const
+    static Error explain(int code, const std::string& message)
     {
-        if (code == SQLITE_OK || code == SQLITE_DONE) return {};
-        const std::string why = printable(sqlite3_errmsg(database_.get()));
+        const std::string why = printable(message);
         if (code == SQLITE_BUSY || code == SQLITE_LOCKED || code == SQLITE_PROTOCOL)
             return Error{Errc::kUnavailable,
                          why + ": another program writes to it: end that one's transaction"};
@@ -92,8 +77,9 @@ private:
     }
 
     std::string path_;
-    Handle<sqlite3, sqlite3_close_v2> database_;
-    Handle<sqlite3_stmt, sqlite3_finalize> prepared_;  // the last one: long ones come in runs
+    std::unique_ptr<Sqlite> database_;
+    std::string preparedText_;
+    std::optional<SqliteStatement> prepared_;  // the last one: long ones come in runs
 };
 
 }  // namespace

@@ -245,7 +245,7 @@ private Q_SLOTS:
             auto store = HistoryStore::open(path(), HistoryStore::kBytesMin);
             QVERIFY(store.ok());
             QVERIFY((*store)->write({}, {sample(1'000)}).ok());
-            const auto database = Sqlite::open(path(), false);
+            const auto database = openHistory(path(), false);
             QVERIFY(database.ok());
             store->reset();
             QVERIFY((*database)
@@ -280,7 +280,7 @@ private Q_SLOTS:
         };
         QVERIFY(append(made("stopping: no more input, then a last checkpoint of every shard")));
         QVERIFY(append(made("another event")));
-        QVERIFY((*Sqlite::open(path(), false))->execute("ALTER TABLE event DROP COLUMN code").ok());
+        QVERIFY((*openHistory(path(), false))->execute("ALTER TABLE event DROP COLUMN code").ok());
         QCOMPARE(codes(), (std::vector{EventCode::kEngineStopping, EventCode::kUnknown}));
         HistoryEvent finished = made("any wording");
         finished.code = EventCode::kEngineFinished;

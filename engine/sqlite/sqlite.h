@@ -1,9 +1,10 @@
 #pragma once
 // A thin cover over SQLite's C interface: one connection, statements that are prepared once. For
-// one thread. Errors are Result; a damaged or foreign file is kCorrupt, a full disk kNoSpace.
+// one thread. The caller decides what an SQLite error means.
 #include "engine/base/result.h"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,14 +42,24 @@ public:
     bool isNull(int column) const;
 
 private:
+    SqliteStatement& bound(int code);
+
     Sqlite* database_;
     sqlite3_stmt* statement_;
     int next_ = 1;
+    int bindFailure_ = 0;  // step() reports it
 };
 
 class Sqlite {
 public:
-    static Result<std::unique_ptr<Sqlite>> open(const std::string& path, bool readOnly);
+    struct Options {
+        bool readOnly = false;
+        int lockWaitMs = 0;
+        // Turns SQLite's primary result code and message into an error.
+        std::function<Error(int code, const std::string& message)> explain;
+    };
+
+    static Result<std::unique_ptr<Sqlite>> open(const std::string& path, Options options);
     ~Sqlite();
     Sqlite(const Sqlite&) = delete;
     Sqlite& operator=(const Sqlite&) = delete;
@@ -64,9 +75,9 @@ public:
     Error error(int code) const;
 
 private:
-    explicit Sqlite(std::string path) : path_(std::move(path)) {}
+    explicit Sqlite(Options options) : options_(std::move(options)) {}
 
-    std::string path_;
+    Options options_;
     sqlite3* database_ = nullptr;
 };
 

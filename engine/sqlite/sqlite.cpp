@@ -1,4 +1,4 @@
-#include "engine/history/sqlite.h"
+#include "engine/sqlite/sqlite.h"
 
 #include <array>
 #include <cctype>
@@ -40,40 +40,45 @@ std::string readOnlyName(const std::string& path)
 SqliteStatement::SqliteStatement(SqliteStatement&& other) noexcept
     : database_(other.database_),
       statement_(std::exchange(other.statement_, nullptr)),
-      next_(other.next_)
+      next_(other.next_),
+      bindFailure_(other.bindFailure_)
 {
 }
 
 SqliteStatement::~SqliteStatement() { sqlite3_finalize(statement_); }
 
+SqliteStatement& SqliteStatement::bound(int code)
+{
+    if (code != SQLITE_OK) bindFailure_ = code;
+    return *this;
+}
+
 SqliteStatement& SqliteStatement::bind(std::int64_t value)
 {
-    sqlite3_bind_int64(statement_, next_++, value);
-    return *this;
+    return bound(sqlite3_bind_int64(statement_, next_++, value));
 }
 
 SqliteStatement& SqliteStatement::bind(double value)
 {
-    sqlite3_bind_double(statement_, next_++, value);
-    return *this;
+    return bound(sqlite3_bind_double(statement_, next_++, value));
 }
 
 SqliteStatement& SqliteStatement::bind(std::string_view value)
 {
     // No destructor: SQLite must copy. The macro for that casts in the old way.
     const auto copy = reinterpret_cast<sqlite3_destructor_type>(std::intptr_t{-1});
-    sqlite3_bind_text64(statement_, next_++, value.data(), value.size(), copy, SQLITE_UTF8);
-    return *this;
+    return bound(
+        sqlite3_bind_text64(statement_, next_++, value.data(), value.size(), copy, SQLITE_UTF8));
 }
 
 SqliteStatement& SqliteStatement::bindNull()
 {
-    sqlite3_bind_null(statement_, next_++);
-    return *this;
+    return bound(sqlite3_bind_null(statement_, next_++));
 }
 
 Result<bool> SqliteStatement::step()
 {
+    if (bindFailure_ != SQLITE_OK) return database_->error(bindFailure_);
     const int code = sqlite3_step(statement_);
     if (code == SQLITE_ROW) return true;
     if (code == SQLITE_DONE) return false;
@@ -84,6 +89,7 @@ void SqliteStatement::reset()
 {
     sqlite3_reset(statement_);
     next_ = 1;
+    bindFailure_ = SQLITE_OK;
 }
 
 Status SqliteStatement::run()
@@ -113,16 +119,17 @@ bool SqliteStatement::isNull(int column) const
     return sqlite3_column_type(statement_, column) == SQLITE_NULL;
 }
 
-Result<std::unique_ptr<Sqlite>> Sqlite::open(const std::string& path, bool readOnly)
+Result<std::unique_ptr<Sqlite>> Sqlite::open(const std::string& path, Options options)
 {
-    std::unique_ptr<Sqlite> database(new Sqlite(path));
+    const bool readOnly = options.readOnly;
+    std::unique_ptr<Sqlite> database(new Sqlite(std::move(options)));
     const int flags = readOnly ? SQLITE_OPEN_READONLY | SQLITE_OPEN_URI
                                : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
     const std::string name = readOnly ? readOnlyName(path) : path;
     const int code =
         sqlite3_open_v2(name.c_str(), &database->database_, flags | SQLITE_OPEN_NOMUTEX, nullptr);
     if (code != SQLITE_OK) return database->error(code);
-    sqlite3_busy_timeout(database->database_, 200);
+    sqlite3_busy_timeout(database->database_, database->options_.lockWaitMs);
     return database;
 }
 
@@ -131,27 +138,7 @@ Sqlite::~Sqlite() { sqlite3_close_v2(database_); }
 Error Sqlite::error(int code) const
 {
     const std::string why = database_ == nullptr ? "no memory" : sqlite3_errmsg(database_);
-    Errc errc = Errc::kIo;
-    switch (code & 0xff) {
-        case SQLITE_CORRUPT:
-        case SQLITE_NOTADB:
-        case SQLITE_ERROR:  // no such table: somebody else's database
-            errc = Errc::kCorrupt;
-            break;
-        case SQLITE_FULL:
-            errc = Errc::kNoSpace;
-            break;
-        case SQLITE_BUSY:
-        case SQLITE_LOCKED:
-            errc = Errc::kBusy;
-            break;
-        case SQLITE_READONLY:
-            errc = Errc::kReadOnly;
-            break;
-        default:
-            break;
-    }
-    return {errc, "history " + path_ + ": " + why + ": look at the file and the disk it is on"};
+    return options_.explain(code & 0xff, why);
 }
 
 bool Sqlite::hasMoved() const
