@@ -4,7 +4,7 @@
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 
 #include <algorithm>
 #include <array>

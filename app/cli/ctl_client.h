@@ -1,6 +1,6 @@
 #pragma once
 // One question or command to an engine, or to a cluster through any of its members.
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/model/message.h"
 
 #include <string>

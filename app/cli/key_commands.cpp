@@ -4,7 +4,7 @@
 #include "app/cli/commands.h"
 #include "app/host/model_keys.h"
 #include "app/host/wire_keys.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/model/endpoint.h"
 
 #include <memory>

@@ -14,7 +14,7 @@
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/real/whole_file.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/model/endpoint.h"
 #include "engine/predict/predictor_service.h"
 #include "engine/predict/torch_forecaster.h"

@@ -1,6 +1,6 @@
 #include "app/cli/silence_advice.h"
 
-#include "engine/env/real/endpoint_probe.h"
+#include "engine/env/zmq/endpoint_probe.h"
 #include "engine/model/endpoint_list.h"
 
 #include <future>

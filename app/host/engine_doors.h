@@ -2,7 +2,7 @@
 // What an engine in one process and the machines of a cluster have in common.
 #include "engine/env/operator_watch.h"
 #include "engine/env/real/posix_disk.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 
 #include <cstdint>
 #include <memory>

@@ -11,7 +11,7 @@
 #include "engine/env/real/side_thread.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/history/history_driver.h"
 #include "engine/model/cluster.h"
 #include "engine/predict/model_signature.h"

@@ -4,7 +4,7 @@
 // record is taken once. Any thread may call.
 #include "engine/delivery/producer_core.h"
 #include "engine/env/real/strand_thread.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 
 #include <chrono>
 #include <condition_variable>

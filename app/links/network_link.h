@@ -2,7 +2,7 @@
 // The console's link to an engine over the engine's own messages: the same code for the engine in
 // this process and for one at an endpoint, so a widget cannot tell them apart.
 #include "engine/env/real/strand_thread.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/model/message.h"
 #include "ui/bridge/engine_link.h"
 

@@ -6,7 +6,7 @@
 #include "engine/env/real/private_file.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/real/system_random.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/model/data_directory.h"
 #include "engine/wire/cluster_codec.h"
 

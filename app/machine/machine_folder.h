@@ -1,7 +1,7 @@
 #pragma once
 // The data directory of a machine in a cluster: that of an engine, and beside it who the machine is
 // (FORMAT.md of engine/cluster). Any thread; every call reads or writes the files.
-#include "engine/env/real/key_folder.h"
+#include "engine/env/zmq/key_folder.h"
 #include "engine/model/cluster.h"
 
 #include <string>

@@ -1,8 +1,8 @@
 #include "app/monitor/metrics_server.h"
 
 #include "engine/env/real/helper_thread.h"
-#include "engine/env/real/peer_door.h"
-#include "engine/env/real/zmq_receiver.h"
+#include "engine/env/zmq/peer_door.h"
+#include "engine/env/zmq/zmq_receiver.h"
 #include "engine/model/endpoint.h"
 
 #include <array>

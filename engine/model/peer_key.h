@@ -1,6 +1,6 @@
 #pragma once
 // Whose public key it is, and what its holder may do: a line of the allow-list that a process has
-// for its tcp endpoints (engine/env/real/FORMAT.md). Pure.
+// for its tcp endpoints (engine/env/zmq/FORMAT.md). Pure.
 #include "engine/base/names.h"
 #include "engine/base/result.h"
 

@@ -73,12 +73,12 @@ endif()
 target_link_libraries(tst_aggregates PRIVATE PkgConfig::SQLITE)
 
 # It plays an engine itself, too.
-target_link_libraries(tst_ctl PRIVATE fs_engine_env_real fs_engine_wire)
+target_link_libraries(tst_ctl PRIVATE fs_engine_env_zmq fs_engine_wire)
 # And an attacker.
-target_link_libraries(tst_hostile_senders PRIVATE fs_engine_env_real fs_engine_simulation)
+target_link_libraries(tst_hostile_senders PRIVATE fs_engine_env_zmq fs_engine_simulation)
 
 # It plays another program.
-target_link_libraries(tst_answers PRIVATE fs_engine_env_real)
+target_link_libraries(tst_answers PRIVATE fs_engine_env_zmq)
 
 # Not a test: `./dev soak MINUTES`.
 add_executable(soak soak.cpp)

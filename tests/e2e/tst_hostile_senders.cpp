@@ -1,7 +1,7 @@
 // Somebody reaches the endpoint of `run --listen` and says everything that the parts of an engine
 // say to each other. Nothing of it is done, and it is counted.
 #include "engine/base/split_mix.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/simulation/hostile_messages.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"

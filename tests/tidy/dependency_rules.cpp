@@ -36,6 +36,7 @@ const FolderTable& allowedFolders()
             {"model", {"base"}},
             {"env", {"base", "model"}},
             {"env/real", {"base", "model", "env"}},
+            {"env/zmq", {"base", "model", "env", "env/real"}},
             {"env/sim", {"base", "env"}},
             {"wire", {"base", "model"}},
             {"sharding", {"base", "model"}},
@@ -82,8 +83,8 @@ const FolderTable& allowedFolders()
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");
         table["directory"] = table["migration"];
-        table["directory"].insert({"migration", "env/real", "broker", "consensus", "node",
-                                   "repository", "sink", "sink/real"});
+        table["directory"].insert({"migration", "env/real", "env/zmq", "broker", "consensus",
+                                   "node", "repository", "sink", "sink/real"});
         table["assembly"] = kBelowArchive;
         table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
         table["simulation"] = table["assembly"];
@@ -184,7 +185,7 @@ const std::vector<LibraryHome>& libraryHomes()
     static const std::vector<LibraryHome> kHomes = {
         {"Qt", {"Q"}, {"ui/", "app/console/", "tests/"}},
         {"LibTorch", {"torch/", "ATen/", "c10/", "caffe2/"}, {"engine/predict/torch/", "tests/"}},
-        {"ZeroMQ", {"zmq"}, {"engine/env/real/", "app/", "tests/", "resources/examples/"}},
+        {"ZeroMQ", {"zmq"}, {"engine/env/zmq/", "app/", "tests/", "resources/examples/"}},
         {"SQLite",
          {"sqlite3"},
          {"engine/sqlite/", "engine/history/", "engine/expression/", "engine/sink/real/",
@@ -200,15 +201,16 @@ const std::vector<LibraryHome>& libraryHomes()
         {"threads",
          {"thread>", "mutex>", "shared_mutex>", "condition_variable>", "future>", "semaphore>",
           "latch>", "barrier>", "pthread.h>"},
-         {"engine/env/real/", "engine/broker/", "engine/etcd/", "engine/replica/",
-          "engine/repository/", "engine/sink/real/", "engine/directory/resink.cpp", "app/",
-          "tests/"}},
+         {"engine/env/real/", "engine/env/zmq/", "engine/broker/", "engine/etcd/",
+          "engine/replica/", "engine/repository/", "engine/sink/real/",
+          "engine/directory/resink.cpp", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
-         {"engine/env/real/", "engine/predict/torch/", "engine/operator/plugin_code.cpp",
-          "engine/broker/broker_address.cpp", "engine/sink/real/file_publisher.cpp",
-          "engine/repository/folder_store.cpp", "engine/migration/migration.cpp",
-          "engine/directory/", "app/", "tests/", "resources/examples/"}},
+         {"engine/env/real/", "engine/env/zmq/", "engine/predict/torch/",
+          "engine/operator/plugin_code.cpp", "engine/broker/broker_address.cpp",
+          "engine/sink/real/file_publisher.cpp", "engine/repository/folder_store.cpp",
+          "engine/migration/migration.cpp", "engine/directory/", "app/", "tests/",
+          "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;
@@ -349,8 +351,9 @@ void checkPurity(const Files& files, Found& found)
                 }
             }
         }
-        if (inAny(file.path, {"engine/env/real/", "engine/predict/torch/", "engine/broker/",
-                              "engine/replica/", "engine/repository/", "engine/sink/real/"}))
+        if (inAny(file.path,
+                  {"engine/env/real/", "engine/env/zmq/", "engine/predict/torch/", "engine/broker/",
+                   "engine/replica/", "engine/repository/", "engine/sink/real/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {

@@ -141,7 +141,8 @@ void checkUnorderedLoops(const Files& files, Found& found)
     }
     for (const auto& file : files) {
         if (!isCpp(file.path) || !startsWith(file.path, "engine/")
-            || startsWith(file.path, "engine/env/real/"))
+            || startsWith(file.path, "engine/env/real/")
+            || startsWith(file.path, "engine/env/zmq/"))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto& name : names[stem(file.path)]) {

@@ -256,7 +256,7 @@ void SourceRulesTest::libraries_awayFromHome_areReported()
     QVERIFY(!reported("app/console/main.cpp", "QApplication"));
     QVERIFY(reported("engine/predict/a.cpp", "torch/script.h"));
     QVERIFY(reported("engine/edge/a.cpp", "zmq.hpp"));
-    QVERIFY(!reported("engine/env/real/a.cpp", "zmq.hpp"));
+    QVERIFY(!reported("engine/env/zmq/a.cpp", "zmq.hpp"));
     QVERIFY(reported("engine/journal/a.cpp", "capnp/message.h"));
     QVERIFY(reported("engine/node/a.cpp", "mutex"));
     QVERIFY(reported("engine/env/sim/a.cpp", "random"));

@@ -3,15 +3,11 @@ fs_add_module(engine_env_real
         cage.cpp
         compressed_file.cpp
         crash_handler.cpp
-        curve_guard.cpp
-        endpoint_probe.cpp
         file_shrinker.cpp
         helper_thread.cpp
-        key_folder.cpp
         last_words.cpp
         lock_probe.cpp
         mapped_witness.cpp
-        peer_door.cpp
         posix_disk.cpp
         posix_file.cpp
         posix_file_tree.cpp
@@ -25,9 +21,5 @@ fs_add_module(engine_env_real
         whole_file.cpp
         worker_pool.cpp
         write_times.cpp
-        zmq_mailbox.cpp
-        zmq_network.cpp
-        zmq_receiver.cpp
-        zmtp_check.cpp
     DEPENDS fs_engine_env fs_engine_model
-    PRIVATE_DEPENDS cppzmq PkgConfig::SECCOMP PkgConfig::SODIUM PkgConfig::ZSTD Threads::Threads)
+    PRIVATE_DEPENDS PkgConfig::SECCOMP PkgConfig::SODIUM PkgConfig::ZSTD Threads::Threads)

@@ -6,5 +6,5 @@ fs_add_test(tst_backpressure SOURCES tst_backpressure.cpp DEPENDS fs_engine_edge
 # Brings a memcpy of its own, as the sanitizers do.
 if(NOT FORESHARD_SANITIZE AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     fs_add_test(tst_record_copies ALONE SOURCES tst_record_copies.cpp
-        DEPENDS fs_engine_edge fs_engine_env_real fs_engine_operator)
+        DEPENDS fs_engine_edge fs_engine_env_zmq fs_engine_operator)
 endif()

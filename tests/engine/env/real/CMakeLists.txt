@@ -3,8 +3,6 @@ fs_add_test(tst_side_thread SOURCES tst_side_thread.cpp DEPENDS fs_engine_env_re
 fs_add_test(tst_posix_disk SOURCES tst_posix_disk.cpp DEPENDS fs_engine_env_real fs_small_mount)
 fs_add_test(tst_compressed_file SOURCES tst_compressed_file.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_posix_input SOURCES tst_posix_input.cpp DEPENDS fs_engine_env_real)
-fs_add_test(tst_zmq_network SOURCES tst_zmq_network.cpp DEPENDS fs_engine_env_real)
-fs_add_test(tst_zmtp_check SOURCES tst_zmtp_check.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_process_stats SOURCES tst_process_stats.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_mapped_witness SOURCES tst_mapped_witness.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_write_times SOURCES tst_write_times.cpp DEPENDS fs_engine_env_real)

@@ -1,4 +1,4 @@
-#include "engine/env/real/endpoint_probe.h"
+#include "engine/env/zmq/endpoint_probe.h"
 
 #include "engine/env/real/unique_fd.h"
 

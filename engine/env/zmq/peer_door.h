@@ -15,9 +15,9 @@
 // door does not wait for tcp, which tries ever more seldom while packets are lost: it ends a
 // connection that is cut for a second, and asks for a new one several times a second.
 #include "engine/base/result.h"
-#include "engine/env/real/door_tally.h"
 #include "engine/env/real/unique_fd.h"
-#include "engine/env/real/zmtp_check.h"
+#include "engine/env/zmq/door_tally.h"
+#include "engine/env/zmq/zmtp_check.h"
 
 #include <chrono>
 #include <cstdint>

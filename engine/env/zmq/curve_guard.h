@@ -3,8 +3,8 @@
 // CurveZMQ (rfc.zeromq.org/spec/26) proves their keys, and this says whose they are. The list is
 // read again every second, so a key that is revoked stops counting on open connections, too.
 // Internal to ZmqNetwork; one thread at a time. What takes a socket throws zmq::error_t.
-#include "engine/env/real/key_folder.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/key_folder.h"
+#include "engine/env/zmq/zmq_network.h"
 
 #include <zmq.hpp>
 

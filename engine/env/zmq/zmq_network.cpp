@@ -1,8 +1,8 @@
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 
-#include "engine/env/real/peer_door.h"
 #include "engine/env/real/unique_fd.h"
-#include "engine/env/real/zmq_receiver.h"
+#include "engine/env/zmq/peer_door.h"
+#include "engine/env/zmq/zmq_receiver.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/endpoint_list.h"
 

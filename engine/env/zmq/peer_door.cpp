@@ -1,4 +1,4 @@
-#include "engine/env/real/peer_door.h"
+#include "engine/env/zmq/peer_door.h"
 
 #include "engine/env/real/helper_thread.h"
 

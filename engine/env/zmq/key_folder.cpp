@@ -1,4 +1,4 @@
-#include "engine/env/real/key_folder.h"
+#include "engine/env/zmq/key_folder.h"
 
 #include "engine/env/real/posix_io.h"
 

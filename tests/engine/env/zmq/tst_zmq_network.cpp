@@ -1,5 +1,5 @@
 #include "engine/env/real/strand_thread.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/zmq_network.h"
 
 #include <QTemporaryDir>
 #include <QtTest>

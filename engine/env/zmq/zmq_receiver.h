@@ -2,10 +2,10 @@
 // The thread that owns the listening and the dialing sockets of a ZmqNetwork. Internal to
 // ZmqNetwork; the constructor throws zmq::error_t.
 #include "engine/env/env.h"
-#include "engine/env/real/curve_guard.h"
-#include "engine/env/real/door_tally.h"
-#include "engine/env/real/zmq_mailbox.h"
-#include "engine/env/real/zmq_network.h"
+#include "engine/env/zmq/curve_guard.h"
+#include "engine/env/zmq/door_tally.h"
+#include "engine/env/zmq/zmq_mailbox.h"
+#include "engine/env/zmq/zmq_network.h"
 #include "engine/model/endpoint_list.h"
 
 #include <zmq.hpp>

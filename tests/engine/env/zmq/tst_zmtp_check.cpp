@@ -1,4 +1,4 @@
-#include "engine/env/real/zmtp_check.h"
+#include "engine/env/zmq/zmtp_check.h"
 
 #include <QtTest>
 

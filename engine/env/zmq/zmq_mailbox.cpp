@@ -1,4 +1,4 @@
-#include "engine/env/real/zmq_mailbox.h"
+#include "engine/env/zmq/zmq_mailbox.h"
 
 #include <utility>
 

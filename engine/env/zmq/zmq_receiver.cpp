@@ -1,4 +1,4 @@
-#include "engine/env/real/zmq_receiver.h"
+#include "engine/env/zmq/zmq_receiver.h"
 
 #include "engine/base/hex.h"
 #include "engine/env/real/helper_thread.h"

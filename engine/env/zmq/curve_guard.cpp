@@ -1,4 +1,4 @@
-#include "engine/env/real/curve_guard.h"
+#include "engine/env/zmq/curve_guard.h"
 
 #include "engine/base/hex.h"
 

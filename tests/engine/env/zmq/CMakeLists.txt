@@ -1,0 +1,2 @@
+fs_add_test(tst_zmq_network SOURCES tst_zmq_network.cpp DEPENDS fs_engine_env_zmq)
+fs_add_test(tst_zmtp_check SOURCES tst_zmtp_check.cpp DEPENDS fs_engine_env_zmq)
