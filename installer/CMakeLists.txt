@@ -135,10 +135,11 @@ set(CPACK_DEBIAN_ENGINE_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_DEPENDS tzdata)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_RECOMMENDS foreshard-predictor)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_SUGGESTS foreshard-console)
-set(CPACK_DEBIAN_ENGINE_DESCRIPTION "stream processing with predicted shard load
-Foreshard splits a data stream into shards by predicted load, gives every shard
-its own checkpoint interval, and moves shards between nodes while they run,
-losing and repeating nothing. This package holds the headless program.")
+set(CPACK_DEBIAN_ENGINE_DESCRIPTION "stream processing engine with predictive sharding
+Foreshard partitions a data stream into shards by predicted load, gives each
+shard its own checkpoint interval, and moves running shards between nodes
+without losing or duplicating records. This package contains the engine and its
+command-line interface.")
 
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_NAME foreshard-console)
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_SECTION net)
@@ -147,9 +148,9 @@ set(CPACK_DEBIAN_CONSOLE_PACKAGE_DEPENDS "libqt6svg6")
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard-predictor, fonts-dejavu-core")
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_SUGGESTS foreshard)
 set(CPACK_DEBIAN_CONSOLE_DESCRIPTION "desktop console for Foreshard stream processing
-Shows shards, nodes, predicted and actual load, checkpoint timelines and the
-assignment log of a Foreshard engine, live, and lets an operator move shards by
-dragging them. An engine is built in.")
+The console is a live view of a Foreshard engine's shards, nodes, predicted and
+actual load, checkpoint timelines and control log. Shards can be moved between
+nodes by drag and drop. The console includes an embedded engine.")
 
 set(CPACK_DEBIAN_PREDICTOR_PACKAGE_NAME foreshard-predictor)
 set(CPACK_DEBIAN_PREDICTOR_PACKAGE_SECTION net)
@@ -157,7 +158,7 @@ set(CPACK_DEBIAN_PREDICTOR_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PREDICTOR_PACKAGE_DEPENDS "libopenblas0-pthread | libblas.so.3")
 set(CPACK_DEBIAN_PREDICTOR_PACKAGE_ENHANCES "foreshard, foreshard-console")
 set(CPACK_DEBIAN_PREDICTOR_DESCRIPTION "load predictor for Foreshard stream processing
-The learned load model of Foreshard and the LibTorch plug-in that runs it.
-Without this package the engine decides from measured load alone.")
+This package contains Foreshard's trained load forecast model and the LibTorch
+plug-in that runs it. Without it, the engine relies on measured load only.")
 
 include(CPack)

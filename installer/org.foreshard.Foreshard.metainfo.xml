@@ -4,18 +4,18 @@
   <metadata_license>FSFAP</metadata_license>
   <project_license>GPL-3.0-or-later</project_license>
   <name>Foreshard Console</name>
-  <summary>See and change a sharded data stream while it runs</summary>
+  <summary>Monitor and manage sharded stream processing jobs</summary>
   <description>
     <p>
-      Foreshard splits a data stream into shards by predicted load and gives every shard its own
-      checkpoint interval. The console shows all of it live: shards and nodes, predicted and actual
-      load, checkpoint timelines, recoveries and the assignment log.
+      Foreshard partitions a data stream into shards by predicted load and gives each shard its own
+      checkpoint interval. The console is a live view of the shards and nodes, predicted and actual
+      load, checkpoint timelines, recoveries and the control log.
     </p>
-    <p>An operator can:</p>
+    <p>You can use it to:</p>
     <ul>
-      <li>move a shard to another node by dragging it, without losing or repeating a record</li>
-      <li>set the checkpoint interval of a shard, or leave it to the policy</li>
-      <li>stop a node on purpose and see how long recovery took</li>
+      <li>move a shard to another node by dragging it, without losing or duplicating records</li>
+      <li>set a shard's checkpoint interval, or let the interval policy choose it</li>
+      <li>kill a node in a drill and measure the recovery time</li>
     </ul>
   </description>
   <launchable type="desktop-id">org.foreshard.Foreshard.desktop</launchable>

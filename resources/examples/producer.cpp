@@ -64,7 +64,7 @@ void checkAnswer(const std::string& answer)
 {
     if (answer.substr(0, 6) != "FSV1" + bytesOf(kProduced, 2)
         || numberAt(answer, 12, 4) != crc32c(answer.substr(4, 8) + answer.substr(16)))
-        throw std::runtime_error("the answer is not an engine's: check the endpoint");
+        throw std::runtime_error("the reply is not from an engine: check the endpoint");
     const std::size_t pointer = 32 + 8 * numberAt(answer, 28, 2);
     const std::size_t text = pointer + 8 + numberAt(answer, pointer, 4) / 4 * 8;
     const std::size_t length = numberAt(answer, pointer + 4, 4) / 8;
@@ -75,7 +75,7 @@ class ExampleProducer {
 public:
     explicit ExampleProducer(const std::string& endpoint)
     {
-        if (getentropy(&id_, sizeof id_) != 0) throw std::runtime_error("no random id to be had");
+        if (getentropy(&id_, sizeof id_) != 0) throw std::runtime_error("cannot generate an ID");
         socket_.set(zmq::sockopt::immediate, true);  // nothing piles up for an engine that is away
         socket_.set(zmq::sockopt::linger, 1000);
         socket_.connect(endpoint);
@@ -101,7 +101,7 @@ private:
     {
         std::string data(kReadBytes, '\0');
         const ssize_t got = read(source, data.data(), data.size());
-        if (got < 0) throw std::runtime_error("the input cannot be read");
+        if (got < 0) throw std::runtime_error("cannot read the input");
         rest_.append(data, 0, static_cast<std::size_t>(got));
         ended_ = got == 0;
         if (ended_ && !rest_.empty()) rest_ += '\n';

@@ -50,7 +50,7 @@ def decode_answer(message):
     """The number up to which all is durable, and the credit. ValueError: a refusal."""
     checksum = struct.pack("<I", crc32c(message[4:12] + message[16:]))
     if message[:6] != b"FSV1" + struct.pack("<H", PRODUCED) or message[12:16] != checksum:
-        raise ValueError("the answer is not an engine's: check the endpoint")
+        raise ValueError("the reply is not from an engine: check the endpoint")
     words, n, credit = struct.unpack_from("<H10xQ8xQ", message, 28)
     pointer = 32 + 8 * words
     distance, length = struct.unpack_from("<II", message, pointer)
@@ -121,7 +121,7 @@ def push_all(producer, source):
             rest += b"\n" if ended and rest else data
             lines, line_end, rest = rest.rpartition(b"\n")
             if len(rest) > LINE_BYTES_MAX:
-                raise ValueError("a line is longer than 16 MiB: check the line ends")
+                raise ValueError("a line is longer than 16 MiB: check the line endings")
             if line_end:
                 producer.unsent.append(lines + line_end)
         producer.take_answers()

@@ -1,5 +1,5 @@
-# Alerting rules for engines that run with --metrics. Name this file under rule_files in
-# prometheus.yml, and call the scrape job "foreshard".
+# Alerting rules for engines that run with --metrics. List this file under rule_files in
+# prometheus.yml, and name the scrape job "foreshard".
 groups:
   - name: foreshard
     rules:
@@ -8,43 +8,43 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "The engine does not answer scrapes."
-          description: "It has ended, or is still starting: see its log."
+          summary: "The engine is not responding to scrapes."
+          description: "It has exited or is still starting. Check its log."
       - alert: ForeshardHangs
         expr: time() - foreshard_heartbeat_timestamp_seconds > 60
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Control or edge does not answer."
-          description: "Check the disk, and start the engine again."
+          summary: "The engine's control or edge component is not responding."
+          description: "Check the disk, then restart the engine."
       - alert: ForeshardRestarts
         expr: >-
           changes(process_start_time_seconds[15m]) > 3 and on (job, instance) foreshard_build_info
         labels: {severity: warning}
         annotations:
-          summary: "The engine starts again and again."
-          description: "An operator may crash on records: see the log."
+          summary: "The engine is restarting repeatedly."
+          description: "An operator may be crashing on some records. Check the engine's log."
       - alert: ForeshardNoLeader
         expr: foreshard_raft_has_leader == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The control log has no leader, so no checkpoint counts."
-          description: "Start its other members."
+          summary: "The control log has no leader, so checkpoints cannot be committed."
+          description: "Start its other members to restore a quorum."
       - alert: ForeshardMemberSilent
         expr: foreshard_raft_member_silence_seconds > 30
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Member {{ $labels.member }} of the control log is silent."
-          description: "Start it before another one fails."
+          summary: "Control log member {{ $labels.member }} is unreachable."
+          description: "Restart it before another member fails."
       - alert: ForeshardSourceProblem
         expr: foreshard_source_problem == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Reading is held up."
-          description: "`foreshard ctl status` says by what."
+          summary: "Reading from the source has stalled."
+          description: "Run `foreshard ctl status` to see the cause."
       - alert: ForeshardFallsBehind
         expr: >-
           min_over_time(foreshard_source_lag[5m]) > max_over_time(foreshard_source_lag[5m] offset
@@ -52,8 +52,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The source grows faster than it is read."
-          description: "Look at the load of the nodes, the sink and --rate."
+          summary: "Source lag is growing."
+          description: "Check the node load, the sink and the --rate limit."
       - alert: ForeshardRejects
         expr: >-
           sum without (reason) (rate(foreshard_source_rejected_records_total[5m])) > 0.01 *
@@ -61,8 +61,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "More than one row in a hundred is rejected."
-          description: "`foreshard rejects` shows them."
+          summary: "More than 1 % of input rows are being rejected."
+          description: "Run `foreshard rejects` to list them."
       - alert: ForeshardInputLost
         expr: >-
           foreshard_source_rejected_records_total{reason="lost-input"} > 0 unless
@@ -70,53 +70,53 @@ groups:
           offset 15m
         labels: {severity: critical}
         annotations:
-          summary: "Input was gone before it was read."
-          description: "`foreshard rejects --reason lost-input` names it."
+          summary: "Input was deleted or damaged before it was read."
+          description: "Run `foreshard rejects --reason lost-input` to see what was lost."
       - alert: ForeshardDeadLetters
         expr: delta(foreshard_dead_letters[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The operator has failed on records."
-          description: "`foreshard deadletter` shows them."
+          summary: "Records were written to the dead-letter log after operator failures."
+          description: "Run `foreshard deadletter` to list them."
       - alert: ForeshardSinkProblem
         expr: foreshard_sink_problem == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "The sink takes no outputs."
-          description: "They are kept; `foreshard ctl status` says what is wrong."
+          summary: "The sink is not accepting output."
+          description: "The output is retained. Run `foreshard ctl status` to see the cause."
       - alert: ForeshardNoCheckpoints
         expr: foreshard_replay_bytes > 0 and increase(foreshard_checkpoints_total[10m]) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Records wait for a checkpoint and none is made."
+          summary: "No checkpoints are being taken, although there are new records."
           description: "Check the disk and --policy."
       - alert: ForeshardShardsAway
         expr: sum without (state) (foreshard_shards{state=~"unowned|restoring"}) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Shards do not come back."
-          description: "`foreshard history` shows what happens to them."
+          summary: "Shards are not recovering."
+          description: "Run `foreshard history` to see their recent events."
       - alert: ForeshardRecoveryTooSlow
         expr: foreshard_shards_over_promise > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "A recovery would take longer than promised."
-          description: "Consider --standby, or more nodes."
+          summary: "Some shards would miss the recovery target."
+          description: "Consider using --standby or adding nodes."
       - alert: ForeshardNodeOverloaded
         expr: avg_over_time(foreshard_node_load_ratio[5m]) > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.node }} has more work than it can do."
-          description: "`foreshard ctl proposals` says what would help."
+          summary: "Node {{ $labels.node }} is above 90 % of its capacity."
+          description: "Run `foreshard ctl proposals` to see plans that would reduce its load."
       - alert: ForeshardDiskFills
         expr: predict_linear(foreshard_disk_free_bytes[30m], 4 * 3600) < 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The disk will be full within four hours."
-          description: "Free some space, or give --retain-bytes."
+          summary: "The disk is forecast to be full within four hours."
+          description: "Free some space, or limit retention with --retain-bytes."
