@@ -34,7 +34,7 @@ Status addDiskLimit(Bench& bench, std::vector<double>& commits)
         bench.report.note(
             "the file system refuses O_DIRECT: disk_limit is buffered, its pages "
             "dropped after each commit");
-    if (!disk.allocated) bench.report.note("the file system does not allocate ahead");
+    if (!disk.allocated) bench.report.note("the file system does not support preallocation");
     return {};
 }
 
@@ -80,10 +80,10 @@ constexpr FromMemory kFromMemory[] = {
 Status runPipeline(Bench& bench)
 {
     bench.report.note(
-        "pipeline: csv file to keyed state with synced boxes and checkpoints, 4 "
-        "nodes, 16 shards, no predictor; its latency is at full speed, so it holds "
-        "the wait behind everything that was read before; from_memory: the same records, read and "
-        "parsed beforehand; unsynced: from memory, too, with --durability none");
+        "pipeline: CSV file to keyed state with synced buffer boxes and checkpoints, 4 nodes, 16 "
+        "shards, no predictor; latency is measured at full speed and includes queueing; "
+        "from_memory: the same records, parsed in advance; unsynced: from_memory with --durability "
+        "none");
     std::shared_ptr<const ParsedFile> parsed;
     const auto fromMemory = [&](const EngineWork& work) -> Status {
         if (!parsed) {
@@ -167,8 +167,8 @@ Status checkNumbers(const BenchOptions& options)
                       && options.rows <= 100'000'000;
     if (good) return {};
     return Error{Errc::kInvalid,
-                 "bench cannot be run: seconds, rounds or records are out of range: give more "
-                 "than 0 and at most 600 seconds, 1 round or more, at most 100000000 records"};
+                 "cannot run the benchmark: an option is out of range: use more than 0 and up to "
+                 "600 seconds, at least 1 round and up to 100000000 records"};
 }
 
 }  // namespace
@@ -191,7 +191,7 @@ Result<std::string> runBench(const BenchOptions& options)
         for (const std::string& name : benchNames())
             names += (names.empty() ? "" : ", ") + name;
         return Error{Errc::kInvalid, "bench '" + options.name
-                                         + "' not found: there is none of this name: use " + names};
+                                         + "' not found: no benchmark has this name: use " + names};
     }
     FS_TRY_STATUS(checkNumbers(options));
     FS_TRY(const std::unique_ptr<ScratchFolder> folder, ScratchFolder::make(options.directory));

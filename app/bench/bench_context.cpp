@@ -30,8 +30,8 @@ void Bench::add(const std::string& name, const std::string& unit, const Round& r
     if (options.watch) options.watch(++parts, 0);
     if (round.foreignCores > kQuietCores)
         report.note(
-            "other programs used more than 0.3 of a processor in some rounds: trust "
-            "the ratios and the CPU time per item, not the rates");
+            "other programs used more than 0.3 of a processor in some rounds: the ratios and the "
+            "CPU time per item are reliable, the rates are not");
 }
 
 Result<EngineRound> engineRound(const Bench& bench, EngineWork work, const EngineBody& body)

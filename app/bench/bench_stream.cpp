@@ -106,8 +106,8 @@ void putJson(const char* record, char* to)
 Error mismatch(const std::string& what)
 {
     return {Errc::kCorrupt, "check of the engine's result: " + what
-                                + ": records were lost, doubled or changed: run verify on a data "
-                                  "directory made with the same source, and report it"};
+                                + ": records were lost, changed or duplicated: run `foreshard "
+"verify` on a data directory with the same source, and report this bug"};
 }
 
 }  // namespace
@@ -196,7 +196,7 @@ Status BenchStream::writeRows(const std::string& path, std::uint64_t passes, con
                               void (*putRow)(const char* record, char* to)) const
 {
     FS_TRY(const UniqueFd file,
-           openFile(path, O_WRONLY | O_CREAT | O_TRUNC, "write the bench's stream"));
+           openFile(path, O_WRONLY | O_CREAT | O_TRUNC, "write the benchmark's stream"));
     FS_TRY_STATUS(writeAt(file.get(), header, 0, path));
     std::uint64_t position = header.size();
     Bytes block;

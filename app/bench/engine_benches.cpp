@@ -98,8 +98,8 @@ Status runCsv(Bench& bench)
     bench.report.addRatio("parse_2_threads", "parse", false);
     if (!against.empty()) bench.report.addRatio("csv", "peer", false);
     bench.report.note(
-        "csv: from the file to exactly-once state, all of it synced; parse: the "
-        "same rows cut, read and dropped");
+        "csv: from the file to exactly-once state, fully synced; parse: the same rows parsed and "
+        "discarded");
     return {};
 }
 
@@ -124,9 +124,9 @@ Status runJson(Bench& bench)
     bench.report.addRatio("parse_2_threads", "parse", false);
     bench.report.addRatio("json", "simdjson", false);
     bench.report.note(
-        "json: from the file to exactly-once state, all of it synced; simdjson: key and value of "
-        "the same lines read by that library, one thread, and dropped; parse: all of each line "
-        "cut, read and checked, and dropped");
+        "json: from the file to exactly-once state, fully synced; simdjson: that library reads the "
+        "key and value of the same lines on one thread; parse: each line fully parsed, validated "
+        "and discarded");
     return {};
 }
 
@@ -224,8 +224,8 @@ Status runLatency(Bench& bench)
         }
     }
     bench.report.note(
-        "latency: from when a record was due to when it was applied, durable by "
-        "then; open loop; bare_fdatasync: 4 KiB appended to a file and synced");
+        "latency: from a record's scheduled time until it is durable and applied; open loop; "
+        "bare_fdatasync: 4 KiB appended to a file and synced");
     return {};
 }
 
@@ -259,8 +259,8 @@ Status runProduce(Bench& bench)
     }
     bench.report.addRatio("produce", kPlainLoop, false);
     bench.report.note(
-        "produce: one call a record in the same process, over a socket, until all "
-        "are acknowledged as durable");
+        "produce: one call per record in the same process, over a socket, until all are "
+        "acknowledged as durable");
     return {};
 }
 

@@ -46,8 +46,8 @@ Result<EngineHostOptions> optionsFor(const EngineWork& work)
 
 Error tooLong(const std::string& what)
 {
-    return {Errc::kTimeout, what + ": not over after 10 minutes: the disk or the machine is very "
-                                   "slow: bench fewer seconds"};
+    return {Errc::kTimeout, what + ": not finished after 10 minutes: the disk or the machine is "
+"very slow: use fewer --seconds"};
 }
 
 Status check(const EngineWork& work, const Result<ResultTable>& table)

@@ -20,7 +20,9 @@ Status readLines(const std::string& path, const std::function<void(BytesView)>& 
         const int got = gzread(file.get(), &block[kept], kBlockBytes - static_cast<unsigned>(kept));
         if (got == 0) return {};
         if (got < 0)
-            return Error{Errc::kIo, "read " + path + ": it is gone or damaged: bench again"};
+            return Error{
+                Errc::kIo,
+                "read " + path + ": the file is missing or damaged: run the benchmark again"};
         const BytesView text(block.data(), kept + static_cast<std::size_t>(got));
         const std::size_t whole = text.rfind('\n') + 1;
         take(text.substr(0, whole));
@@ -36,7 +38,8 @@ Status writeGzip(const std::string& path)
         written = written && gzfwrite(lines.data(), 1, lines.size(), file.get()) == lines.size();
     }));
     if (written && gzclose(file.release()) == Z_OK) return {};
-    return Error{Errc::kNoSpace, "write " + path + ".gz: the disk is full: bench on another one"};
+    return Error{Errc::kNoSpace,
+                 "write " + path + ".gz: the disk is full: use another --directory"};
 }
 
 Status compareFile(const SourceTrial& trial, const char* name, const std::string& path)

@@ -32,7 +32,7 @@ bool readLines(simdjson::ondemand::parser& parser, const Bytes& block, std::uint
 
 Result<Round> parseJsonLines(const std::string& path)
 {
-    FS_TRY(const UniqueFd file, openFile(path, O_RDONLY, "read the bench's stream"));
+    FS_TRY(const UniqueFd file, openFile(path, O_RDONLY, "read the benchmark's stream"));
     const Meter meter;
     simdjson::ondemand::parser parser;
     std::uint64_t position = 0;
@@ -46,8 +46,8 @@ Result<Round> parseJsonLines(const std::string& path)
         const bool whole = !block.empty();
         block.append(simdjson::SIMDJSON_PADDING, ' ');
         if (whole && readLines(parser, block, lines, sum)) continue;
-        return Error{Errc::kCorrupt, "read " + path + ": no JSON line in front of byte "
-                                         + std::to_string(position) + ": make the file again"};
+        return Error{Errc::kCorrupt, "read " + path + ": no JSON line before byte "
+                                         + std::to_string(position) + ": create the file again"};
     }
     return sum > 0 ? meter.lap(lines, position) : Round{};
 }

@@ -15,7 +15,7 @@ Status fine(rd_kafka_resp_err_t error)
 {
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
     return Error{Errc::kUnavailable, std::string("the mock cluster has failed: ")
-                                         + rd_kafka_err2str(error) + ": bench fewer --rows"};
+                                         + rd_kafka_err2str(error) + ": use fewer --rows"};
 }
 
 std::int32_t partitionOf(std::uint64_t row)
@@ -73,7 +73,7 @@ Status consume(const SourceTrial& trial, const BrokerAddress& address, Tally& ta
 Status benchKafka(const SourceTrial& trial)
 {
     const std::int32_t partitions = partitionOf(trial.rows() - 1) + 1;
-    trial.bench.report.note("kafka: a JSON message a row, in " + std::to_string(partitions)
+    trial.bench.report.note("kafka: one JSON message per row, in " + std::to_string(partitions)
         + " partitions of librdkafka's mock broker in this process; kafka_loop: "
           "rd_kafka_consume_callback_queue() on all of them, without a group");
     FS_TRY(const auto host, KafkaClient::open({}, {RD_KAFKA_PRODUCER}));

@@ -24,9 +24,9 @@ void keep(const void* memory) { asm volatile("" : : "r"(memory) : "memory"); }
 
 Error zmqRefused(const zmq::error_t& error)
 {
-    return {Errc::kIo, std::string("measure ZeroMQ: ") + error.what()
-                           + ": the process has too few files or too little memory: raise its "
-                             "limits"};
+    return {Errc::kIo,
+            std::string("measure ZeroMQ: ") + error.what()
+                + ": the process is out of file descriptors or memory: raise its limits"};
 }
 
 // Sends for `seconds`, then an empty message; the error if there was one.

@@ -64,7 +64,7 @@ public:
         }
         return Error{
             Errc::kUnavailable,
-            "nats-server has not started: it may be too old: see what `nats-server -js` says"};
+            "nats-server did not start: it may be too old: check the output of `nats-server -js`"};
     }
 
 private:
@@ -76,7 +76,7 @@ Status fine(natsStatus status)
 {
     if (status == NATS_OK) return {};
     return Error{Errc::kUnavailable,
-                 "nats-server has failed: " + natsReason(status) + ": bench fewer --rows"};
+                 "nats-server has failed: " + natsReason(status) + ": use fewer --rows"};
 }
 
 Status fill(const SourceTrial& trial, const BrokerAddress& address)
@@ -138,12 +138,13 @@ Status benchJetStream(const SourceTrial& trial)
     const std::string program = findServer();
     if (program.empty()) {
         trial.bench.report.note(
-            "jetstream is left out: there is no nats-server in PATH or /usr/sbin");
+            "jetstream is skipped: there is no nats-server in PATH or /usr/sbin");
         return {};
     }
     trial.bench.report.note(
-        "jetstream: a JSON message a row, in the files of one nats-server, which counts as another "
-        "program; jetstream_loop: natsSubscription_NextMsg() on the ordered consumer of libnats");
+        "jetstream: one JSON message per row, in the files of one nats-server, which counts as "
+        "another program; jetstream_loop: natsSubscription_NextMsg() on the ordered consumer of "
+        "libnats");
     FS_TRY_STATUS(compareOn(Server(program, trial.bench), trial));
     trial.bench.folder.drop(trial.bench.path("jetstream"));
     return {};

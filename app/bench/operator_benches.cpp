@@ -31,7 +31,7 @@ Status writeRows(const std::string& path, std::uint64_t count,
         file << 'k' << row.key << ',' << i * 7919 % 1000 << ',' << kBeginMs + row.ms << '\n';
     }
     if (file.flush()) return {};
-    return Error{Errc::kNoSpace, "write " + path + ": the disk is full: bench on another one"};
+    return Error{Errc::kNoSpace, "write " + path + ": the disk is full: use another --directory"};
 }
 
 RunWords wordsFor(const Bench& bench, const std::string& text)
@@ -61,8 +61,8 @@ Result<Round> runEngine(const RunWords& words, const std::function<bool(EngineHo
         if (look && !look(*host)) host->stop();
         if (meter.elapsedSeconds() > kSecondsMax)
             return Error{Errc::kTimeout,
-                         "operators: not over after 10 minutes: the machine is very busy: bench on "
-                         "a quiet one"};
+                         "operators: not finished after 10 minutes: the machine is overloaded: use "
+                         "an idle one"};
     }
     FS_TRY_STATUS(host->outcome());
     const SourceSnapshot source = host->snapshot().source;
@@ -103,7 +103,7 @@ Status compare(Bench& bench, const std::string& name, const RunWords& words)
     FS_TRY(const ResultTable table, readResults(disk, words.data, *keyed));
     if (formatCsv(table) == formatCsv({*keyed, std::move(states), 0, ms})) return {};
     return Error{Errc::kCorrupt,
-                 name + ": the engine's results are not the loop's: this is a bug: report it"};
+                 name + ": the engine's results differ from the loop's: this is a bug: report it"};
 }
 
 }  // namespace
@@ -173,7 +173,7 @@ Status benchOperatorMemory(Bench& bench)
                }));
         bench.report.note(text + ": " + std::to_string(count)
                           + " open, each with a key of its own: the process had "
-                          + std::to_string(most / 1'000'000) + " MB at most; the handbook says "
+                          + std::to_string(most / 1'000'000) + " MB at most; the reference states "
                           + std::to_string((kBytesOfEngine + count * kBytesEach) / 1'000'000));
     }
     return {};

@@ -66,7 +66,7 @@ Status repeatRows(const std::string& from, bool header, const std::string& to, d
     FS_TRY(const Bytes all, disk.readWhole(from));
     const std::size_t begin = header ? all.find('\n') + 1 : 0;
     const auto lines = static_cast<double>(std::count(all.begin(), all.end(), '\n'));
-    if (lines < 2) return Error{Errc::kInvalid, from + " has too few lines: give a longer stream"};
+    if (lines < 2) return Error{Errc::kInvalid, from + " has too few lines: use a longer stream"};
     std::ofstream out(to, std::ios::binary);
     out << all.substr(0, begin);
     for (double written = 0; written < rows && out; written += lines)
@@ -89,9 +89,10 @@ Result<Stream> prepareStream(const Bench& bench)
     const std::size_t colon = given.find(':');
     const std::string kind = given.substr(0, colon);
     if (colon == std::string::npos || (kind != "csv" && kind != "lines" && kind != "jsonl"))
-        return Error{Errc::kInvalid, "--source " + given
-                                         + ": the bench reads it again and again: give a csv:, "
-                                           "jsonl: or lines: file"};
+        return Error{
+            Errc::kInvalid,
+            "--source " + given
+                + ": the benchmark reads its input repeatedly: use a csv:, jsonl: or lines: file"};
     FS_TRY_STATUS(repeatRows(given.substr(colon + 1), kind == "csv", path, rows));
     return Stream{kind + ":" + path, bench.options.key, bench.options.pattern};
 }
@@ -195,7 +196,7 @@ Result<DrillSnapshot> kill(EngineHost& host, NodeId node)
             return now.drills.back();
     }
     FS_TRY_STATUS(host.outcome());
-    return Error{Errc::kInvalid, "the stream ended too early: bench fewer seconds"};
+    return Error{Errc::kInvalid, "the stream ended too early: use fewer --seconds"};
 }
 
 Result<Sight> drillFor(const Bench& bench, const Stream& stream, const Part& part, double scale)
@@ -287,21 +288,20 @@ void add(Bench& bench, const Part& part, const Sight& sight)
     const std::string name = policy + ": ";
     bench.report.note(
         name
-        + line("%zu drills, %.1f %% back within %lld ms (the longest took %lld), "
-               "forecast within 20 %% in %.1f %%, or %.0f ms in %.1f %%, %llu frames lost",
+        + line("%zu drills, %.1f %% recovered within %lld ms (the longest took %lld), forecast "
+               "within 20 %% in %.1f %%, or %.0f ms in %.1f %%, %llu frames lost",
                sight.drills.size(), percent(kept, sight.drills.size()),
                static_cast<long long>(kPromisedMs), static_cast<long long>(longest),
                percent(foreseen, sight.drills.size()), kNoiseMs,
                percent(nearly, sight.drills.size()), static_cast<unsigned long long>(lost)));
-    bench.report.note(
-        name
-        + line("%.2f %% of the nodes' time on checkpoints, p99 of all records %.0f ms, p99.9 "
-               "before the first drill %.0f ms; the busiest node had up to %.0f %%",
-               100 * sight.overhead, sight.p99Ms, static_cast<double>(sight.queueMicros) / 1000,
-               100 * sight.busiest));
     bench.report.note(name
-                      + line("high %.0f %%, medium %.0f %%, low %.0f %% of shard-time; another "
-                             "interval at %.0f %% of the looks",
+                      + line("%.2f %% of the nodes' time on checkpoints, p99 of all records %.0f "
+                             "ms, p99.9 before the first drill %.0f ms; peak node load %.0f %%",
+                             100 * sight.overhead, sight.p99Ms,
+                             static_cast<double>(sight.queueMicros) / 1000, 100 * sight.busiest));
+    bench.report.note(name
+                      + line("high %.0f %%, medium %.0f %%, low %.0f %% of shard-time; the "
+                             "interval changed in %.0f %% of the samples",
                              shareOf(LoadClass::kHigh), shareOf(LoadClass::kMedium),
                              shareOf(LoadClass::kLow), percent(sight.intervals, sight.looks)));
     bench.report.note(name + (part.dear ? dearGoal(sight, p99Ms) : goal(sight, p99Ms)));
@@ -373,13 +373,13 @@ Status runPolicy(Bench& bench)
         FS_TRY(const Sight sight, drillFor(bench, stream, part, scale));
         add(bench, part, sight);
     }
-    bench.report.note(line(
-        "4 nodes, 16 shards; %.0f records a second on average, %.0f %% more and less within "
-        "%.0f s; records cost so much that the busiest node has %.0f %% to do at the highest rate",
-        kRate, 100 * kSwing, kPeriod, 100 * kBusiest));
     bench.report.note(
-        "dear: as if there were much state, a checkpoint takes its node 10 to 110 ms and a shard "
-        "half a second longer to load");
+        line("4 nodes, 16 shards; %.0f records per second on average, varying by %.0f %% within "
+             "%.0f s; the record cost is set for a peak node load of %.0f %%",
+             kRate, 100 * kSwing, kPeriod, 100 * kBusiest));
+    bench.report.note(
+        "expensive: simulates large state; a checkpoint takes its node 10 to 110 ms, and a shard "
+        "loads half a second longer");
     return {};
 }
 

@@ -74,9 +74,9 @@ Status pull(const SourceTrial& trial, Tally& tally)
 Status benchProducers(const SourceTrial& trial)
 {
     trial.bench.report.note(
-        "zmq: 2 producers in this process send JSON lines over ipc, a call a row, and wait until "
-        "all are durable; zmq_loop: 2 PUSH sockets send them in batches of 64 KiB to one PULL "
-        "socket, unacknowledged");
+        "zmq: 2 producers in this process send JSON lines over ipc, one call per row, and wait "
+        "until all are durable; zmq_loop: 2 PUSH sockets send them in batches of 64 KiB to one "
+        "PULL socket, unacknowledged");
     const std::string endpoint = "ipc://" + trial.bench.path("in.sock");
     const auto engine = [&](EngineWork work) {
         work.produce = [&]() -> Status {

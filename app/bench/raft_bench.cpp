@@ -121,8 +121,8 @@ public:
             std::this_thread::sleep_for(std::chrono::microseconds(200));
         }
         return Error{Errc::kTimeout,
-                     "no member leads after ten seconds: the machine is too busy: "
-                     "run it again alone"};
+                     "no leader was elected in ten seconds: the machine is overloaded: run the "
+                     "benchmark alone"};
     }
     // Commits on the leader for `seconds`, with so many under way all the time.
     Result<Round> commit(std::uint64_t inFlight, double seconds)
@@ -203,7 +203,7 @@ Status runRaft(Bench& bench)
                       + std::to_string(std::lround(longest / 1000)) + " ms");
     bench.report.note(
         "raft: three members in one process, each with a thread and a journal, durable on two of "
-        "them; without_a_leader: from a leader's death, which nobody announces, until the next");
+        "them; without_a_leader: from the leader's unannounced failure until the next election");
     return {};
 }
 

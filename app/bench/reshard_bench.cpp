@@ -137,11 +137,10 @@ const char* reached(bool yes) { return yes ? "reached" : "NOT reached"; }
 
 void tell(Bench& bench, const Case& one, const char* how, const Outcome& outcome)
 {
-    bench.report.note(
-        line("%s, %s: p99 %.0f ms, mean %.0f ms, %.0f s of nodes with too much, "
-             "%.1f moves a minute",
-             one.name.c_str(), how, outcome.p99Ms, outcome.meanMs, outcome.fullSeconds,
-             outcome.movesAMinute));
+    bench.report.note(line(
+        "%s, %s: p99 %.0f ms, mean %.0f ms, %.0f node-seconds of overload, %.1f moves per minute",
+        one.name.c_str(), how, outcome.p99Ms, outcome.meanMs, outcome.fullSeconds,
+        outcome.movesAMinute));
 }
 
 }  // namespace
@@ -161,14 +160,14 @@ Status runReshard(Bench& bench)
         FS_TRY(const Outcome stays, play(one.loads, BalanceMode::kOff, true));
         FS_TRY(const Outcome reacts, play(one.loads, BalanceMode::kAuto, false));
         FS_TRY(const Outcome foresees, play(one.loads, BalanceMode::kAuto, true));
-        tell(bench, one, "shards stay", stays);
+        tell(bench, one, "no moves", stays);
         tell(bench, one, "by recent loads", reacts);
         tell(bench, one, "by forecasts", foresees);
         (one.isRecorded ? recorded : keyed).add(foresees, reacts);
     }
     bench.report.note(
-        line("goal: forecasts beside recent loads, keyed streams: p99 %.2f times (at "
-             "most 0.55), too much %.2f (0.5), %s",
+        line("goal: forecasts compared with recent loads, keyed streams: p99 %.2f times (at most "
+             "0.55), overload %.2f (0.5), %s",
              keyed.p99(), keyed.tooMuch(), reached(keyed.p99() <= 0.55 && keyed.tooMuch() <= 0.5)));
     if (!bench.options.traces.empty())
         bench.report.note(
@@ -176,7 +175,7 @@ Status runReshard(Bench& bench)
                  "moves %.2f (1), %s",
                  recorded.mean(), recorded.moves(),
                  reached(recorded.mean() <= 0.9 && recorded.moves() <= 1)));
-    bench.report.note(line("%d nodes with %.0f %% to do on average, %d s each",
+    bench.report.note(line("%d nodes at an average load of %.0f %%, %d s each",
                            static_cast<int>(kNodes), 100 * kMean, static_cast<int>(kSeconds)));
     return {};
 }

@@ -53,11 +53,12 @@ Result<std::unique_ptr<ScratchFolder>> ScratchFolder::make(const std::string& pa
     const fs::path below = parent.empty() ? defaultParent() : fs::path(parent);
     std::error_code error;
     fs::create_directories(below, error);
-    if (error) return posixError(error.value(), "make a folder for the bench", below.string());
+    if (error)
+        return posixError(error.value(), "create a folder for the benchmark", below.string());
     removeAbandoned(below);
     std::string path = (below / (std::string(kName) + "XXXXXX")).string();
     if (::mkdtemp(path.data()) == nullptr)
-        return posixError(errno, "make a folder for the bench", below.string());
+        return posixError(errno, "create a folder for the benchmark", below.string());
     UniqueFd lock = lockFolder(path);
     return std::unique_ptr<ScratchFolder>(new ScratchFolder(std::move(path), std::move(lock)));
 }
@@ -69,10 +70,11 @@ Status ScratchFolder::mustHold(std::uint64_t bytes) const
     std::error_code error;
     const fs::space_info space = fs::space(path_, error);
     if (error || space.available >= bytes) return {};
-    return Error{Errc::kNoSpace,
-                 "bench in " + path_ + ": it needs " + std::to_string(bytes >> 20U) + " MiB and "
-                     + std::to_string(space.available >> 20U)
-                     + " MiB are free: free some, give another directory, or fewer seconds"};
+    return Error{
+        Errc::kNoSpace,
+        "benchmark in " + path_ + ": it needs " + std::to_string(bytes >> 20U) + " MiB and "
+            + std::to_string(space.available >> 20U)
+            + " MiB are free: free some space, or use another --directory or fewer --seconds"};
 }
 
 void ScratchFolder::drop(const std::string& path) const

@@ -40,7 +40,7 @@ Status writeKeys(const std::string& path, std::uint64_t keys, std::uint64_t rows
 {
     constexpr std::size_t kBlock = 4U << 20U;
     FS_TRY(const UniqueFd file,
-           openFile(path, O_WRONLY | O_CREAT | O_TRUNC, "write the bench's stream"));
+           openFile(path, O_WRONLY | O_CREAT | O_TRUNC, "write the benchmark's stream"));
     SplitMix64 random(7);
     Bytes block = "key,value,payload\n";
     std::uint64_t position = 0;
@@ -98,8 +98,8 @@ Result<double> waitUntil(EngineHost& host, const char* what, Holds holds)
     while (!holds(host.snapshot())) {
         if (host.waitUntilOver(kLook)) {
             FS_TRY_STATUS(host.outcome());
-            return Error{Errc::kInvalid, std::string(what) + ": the stream ended too early: bench "
-                                                             "fewer seconds"};
+            return Error{Errc::kInvalid,
+                         std::string(what) + ": the stream ended too early: use fewer --seconds"};
         }
         if (meter.elapsedSeconds() > kPatience)
             return Error{Errc::kTimeout, std::string(what) + ": not within five minutes: the disk "
@@ -297,7 +297,7 @@ Status moveAtSize(Bench& bench, const Size& size)
     splits.add(bench.report, name + "_split");
     merges.add(bench.report, name + "_merge");
     bench.report.note(name + ": " + std::to_string(keys) + " keys in two shards, "
-                      + std::to_string(most / 2) + " records a second: half of the most");
+                      + std::to_string(most / 2) + " records per second: half of the maximum");
     return {};
 }
 
@@ -433,8 +433,8 @@ Status runRecovery(Bench& bench)
     bench.report.addLatency("shard_with_standby", std::move(followed));
     FS_TRY_STATUS(backlogRounds(bench));
     bench.report.note(
-        "shard: from the death of its node, which nobody announces, until it is live elsewhere; "
-        "100000 records a second, a checkpoint every 100 ms");
+        "shard: from its node's unannounced failure until it is live elsewhere; 100000 records per "
+        "second, a checkpoint every 100 ms");
     return {};
 }
 

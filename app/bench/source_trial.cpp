@@ -53,7 +53,7 @@ Status measure(const SourceTrial& trial, const std::string& name, const SourceTr
     if (tally.rows() == trial.rows()) return {};
     return Error{Errc::kCorrupt, name + " has counted " + std::to_string(tally.rows()) + " rows of "
                                      + std::to_string(trial.rows())
-                                     + ": its source has failed: bench again"};
+                                     + ": its source has failed: run the benchmark again"};
 }
 
 }  // namespace

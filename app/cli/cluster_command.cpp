@@ -78,8 +78,8 @@ Result<Bytes> readSettings(const ClusterFlags& flags)
     const std::string path = flags.configFile();
     if (path.empty())
         return Error{Errc::kInvalid,
-                     "the stream is not named: give --config FILE, with the flags "
-                     "of `foreshard run` in its section [run]"};
+                     "no job is configured: pass --config FILE, with the flags of `foreshard run` "
+                     "in its [run] section"};
     FS_TRY(const Bytes whole, PosixDisk().readWhole(path));
     std::istringstream lines(whole);
     Bytes settings;
@@ -98,10 +98,10 @@ Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster&
     std::vector<std::string> unused;
     FS_TRY(const RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
     for (const std::string& key : unused)
-        say("'" + key + "' of [run] means nothing in a cluster, and is left out", Tone::kWarning);
+        say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
     FS_TRY(EngineHostOptions options, clusterEngineOptions(words, roster, flags.folder.path));
     if (!roster.replica.empty() && isOnDisk(options.sink))
-        say("the sink is a file: another edge can go on only where it finds the same file",
+        say("the sink is a file: failover works only to an edge that can reach the same file",
             Tone::kWarning);
     return options;
 }
@@ -130,13 +130,13 @@ Status checkPlaces(const ClusterFlags& flags)
     const Roster& roster = flags.roster;
     if (roster.checkpoints.empty())
         return Error{Errc::kInvalid,
-                     "nodes must find each other's checkpoints: give --checkpoints, or --replica"};
+                     "nodes need shared checkpoint storage: specify --checkpoints or --replica"};
     if (!roster.replica.empty()) FS_TRY_STATUS(checkReplicaUri(roster.replica).during("--replica"));
     FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints).during("--checkpoints"));
     if (roster.checkpoints.starts_with("dir:") && !roster.checkpoints.starts_with("dir:/"))
         return Error{Errc::kInvalid,
-                     "--checkpoints: each machine would look in another folder: "
-                     "give a path from the root, on a file system that all have"};
+                     "--checkpoints: a relative path differs between machines: use an absolute "
+                     "path on a shared file system"};
     return roster.etcd.empty() ? Status{} : checkEtcdUri(roster.etcd);
 }
 
@@ -150,7 +150,7 @@ void tryBucket(const Roster& roster)
         return {};
     }();
     if (!tried.ok())
-        say("no checkpoint could be kept now: " + tried.error().message, Tone::kWarning);
+        say("the checkpoint repository is not usable: " + tried.error().message, Tone::kWarning);
 }
 
 MachineRoles rolesOfToken(const Roster& roster)
@@ -164,8 +164,8 @@ Status printToken(const std::string& token)
 {
     if (writeOut(token + '\n') && std::fflush(stdout) == 0) return {};
     return Error{Errc::kIo,
-                 "write the token: standard output is closed or full: let `foreshard "
-                 "cluster token` make another"};
+                 "write the token: standard output is closed or full: create another with "
+                 "`foreshard cluster token`"};
 }
 
 void sayNextStep(const MachineFolder& folder, const Machine& self, const std::string& what)
@@ -194,7 +194,8 @@ Status init(ClusterFlags& flags)
     FS_TRY(const Roster roster, founded(blank, first));
     FS_TRY_STATUS(flags.folder.keep(roster));
     sayNextStep(flags.folder, first, "is the first machine");
-    say("with the token on standard output others join for a day: `foreshard cluster join`");
+    say("other machines can join with the token on standard output for 24 hours: `foreshard "
+        "cluster join`");
     return printToken(tokenText(roster, token.secret, rolesOfToken(roster)));
 }
 
@@ -210,8 +211,8 @@ Result<Token> readToken(const std::string& given)
     const Result<Bytes> text = PosixDisk().readWhole(given);
     if (text.ok()) return parseToken(*text);
     return Error{Errc::kInvalid,
-                 "--token is no token, and no file that can be read: give the line "
-                 "that `foreshard cluster init` has printed, a file with it, or -"};
+                 "--token is neither a token nor a readable file: pass the line printed by "
+                 "`foreshard cluster init`, a file containing it, or -"};
 }
 
 Status join(ClusterFlags& flags)
@@ -241,10 +242,11 @@ Status leave(ClusterFlags& flags)
                      "there is no machine " + name + ": see `foreshard cluster status`"};
     FS_TRY(const Roster roster, ask(flags, here, LeaveAsked{name}));
     if (name == here.self.name) FS_TRY_STATUS(writePrivate(flags.folder.leftMark(), {}));
-    say(name + " has left: its key is not let in any more, and its shards go to the other nodes");
-    if (name != here.self.name) say("it is not told: stop its `foreshard serve`, if that runs");
+    say(name + " has left: its key is revoked, and its shards move to the other nodes");
+    if (name != here.self.name)
+        say("that machine is not notified: stop its `foreshard serve` if it is still running");
     if (roster.etcd.empty() && countOf(roster, MachineRole::kControl) == 2)
-        say("two machines have the role control: without either, the cluster stands still",
+        say("only two machines have the role control: if either fails, the cluster stops",
             Tone::kWarning);
     return {};
 }
@@ -254,7 +256,7 @@ Status token(ClusterFlags& flags)
     FS_TRY(const Membership here, flags.folder.read());
     if (flags.revoke) {
         FS_TRY_STATUS(ask(flags, here, InviteAsked{}));
-        say("no token is valid any more");
+        say("all tokens are revoked");
         return {};
     }
     MachineRoles roles = rolesOfToken(here.roster);
@@ -273,8 +275,8 @@ Status settings(ClusterFlags& flags)
     FS_TRY(Membership here, flags.folder.read());
     if (!here.self.is(MachineRole::kEdge))
         return Error{Errc::kReadOnly,
-                     "only an edge can see whether settings fit the stream: run "
-                     "it on a machine with that role"};
+                     "only an edge can validate settings against the stream: run this on a machine "
+                     "with the role edge"};
     FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
     const std::string inForce = here.roster.settings;
     FS_TRY(here.roster.settings, readSettings(flags));
@@ -282,15 +284,15 @@ Status settings(ClusterFlags& flags)
     if ((now.shards != 0 && now.shards != before.shards) || now.routing != before.routing
         || now.policy != before.policy || now.balance != before.balance)
         return Error{Errc::kInvalid,
-                     "shards, routing, policy and balance are kept in the control log: leave them "
-                     "as they were, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
+                     "shards, routing, policy and balance are stored in the control log: leave "
+                     "them unchanged, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
     PosixDisk disk;
     FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
     FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(options), 0));
     FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
-    say(inForce == here.roster.settings ? "these settings are in force already"
-                                        : "the engine starts again with these settings");
+    say(inForce == here.roster.settings ? "these settings are already in effect"
+                                        : "the engine restarts with these settings");
     return {};
 }
 
@@ -303,7 +305,7 @@ std::string healthOf(const ClusterSnapshot& snapshot)
         snapshot.shards, [](const auto& shard) { return shard.state != ShardState::kLive; });
     if (away > 0)
         text += std::to_string(away) + " of " + std::to_string(snapshot.shards.size())
-                + " shards are not live: where that lasts, `foreshard ctl events` says why\n";
+                + " shards are not live: if this persists, see `foreshard ctl events`\n";
     const std::string& meaning = snapshot.source.acknowledgement;
     return meaning.empty() ? text : text + printable(meaning) + '\n';
 }
@@ -336,9 +338,10 @@ Status status(ClusterFlags& flags)
     FS_TRY(const auto holder, lockHolder(DataDirectory(flags.folder.path).lock()));
     if (!holder)
         return Error{Errc::kUnavailable,
-                     "nothing runs here: start `foreshard serve --data " + flags.folder.path + '`'};
+                     "this machine is not running: start `foreshard serve --data "
+                         + flags.folder.path + '`'};
     for (const Machine& machine : here.roster.machines)
-        say("in the roster: " + machine.name + ' ' + rolesText(machine.roles) + ' '
+        say("in the membership list: " + machine.name + ' ' + rolesText(machine.roles) + ' '
             + machine.address);
     return snapshot.error();
 }
@@ -346,31 +349,33 @@ Status status(ClusterFlags& flags)
 void addMachineOptions(CLI::App& command, ClusterFlags& flags, const std::string& usualRoles)
 {
     addOption(command, "--address HOST:PORT", flags.machine.address,
-              "where the other machines reach this one; for the roles control and edge");
+              "address at which the other machines reach this one; required for the roles control "
+              "and edge");
     addOption(command, "--roles LIST", flags.roles,
-              "of control (keeps the control log), edge (may lead, and then reads the source; "
+              "any of control (stores the control log), edge (can lead and read the source; "
               "includes control), node, predictor ("
                   + usualRoles + ")");
-    addOption(command, "--name NAME", flags.machine.name, "of this machine (that of the host)");
+    addOption(command, "--name NAME", flags.machine.name, "name of this machine (the host name)");
     addOption(command, "--host NAME", flags.machine.place.host,
-              "of the computer, where one has several machines (that of the host)");
+              "physical host, if several machines share one (the host name)");
     addOption(command, "--zone NAME", flags.machine.place.zone,
-              "rack or room: a standby is kept in another one");
+              "rack or availability zone; standbys are placed in a different one");
 }
 
 void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 {
     addOption(command, "--replica jetstream:URLS", flags.roster.replica,
-              "second copy of the buffer boxes, from which another edge goes on: "
+              "replicate the buffer boxes so that another edge can take over: "
               "jetstream:nats://a:4222,nats://b:4222,nats://c:4222");
-    addOption(command, "--ack replicated|local", flags.ack,
-              "a record is acknowledged when both copies have it (replicated), or the edge's disk")
+    addOption(
+        command, "--ack replicated|local", flags.ack,
+        "acknowledge a record once it is in both copies (replicated) or on the edge's disk (local)")
         ->check(CLI::IsMember({"replicated", "local"}));
     addOption(command, "--checkpoints dir:PATH|jetstream:URLS|s3:URL", flags.roster.checkpoints,
-              "where every machine finds the checkpoints (where the replica is)");
-    addOption(command, "--etcd URLS", flags.roster.etcd,
-              "keep the control log there, not by Raft among the machines: "
-              "http://a:2379,http://b:2379");
+              "checkpoint storage shared by all machines (the replica's servers)");
+    addOption(
+        command, "--etcd URLS", flags.roster.etcd,
+        "store the control log in etcd instead of the built-in Raft: http://a:2379,http://b:2379");
 }
 
 }  // namespace
@@ -379,14 +384,15 @@ void addClusterCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<ClusterFlags>();
     flags->configFile = [&app] { return app.get_config_ptr()->as<std::string>(); };
-    CLI::App* cluster = app.add_subcommand("cluster", "make several machines one engine");
+    CLI::App* cluster = app.add_subcommand("cluster", "set up and manage a cluster of machines");
     cluster->require_subcommand(1);
     const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {
         CLI::App* command = cluster->add_subcommand(name, help);
         addOption(*command, "--data DIR", flags->folder.path, "data directory of this machine")
             ->required();
         if (work != init && work != status)
-            addOption(*command, "--timeout SECONDS", flags->timeout, "to wait for a leader (30)")
+            addOption(*command, "--timeout SECONDS", flags->timeout,
+                      "seconds to wait for a leader (30)")
                 ->check(CLI::Range(1U, 3600U));
         command->callback([flags, work, &exitCode] {
             flags->folder.path = std::filesystem::absolute(flags->folder.path).lexically_normal();
@@ -396,25 +402,26 @@ void addClusterCommand(CLI::App& app, int& exitCode)
         return command;
     };
     CLI::App* first = add("init",
-                          "make this the first machine of a cluster for the stream in section "
-                          "[run] of --config FILE; prints a token",
+                          "create a cluster for the job in the [run] section of --config FILE, and "
+                          "print a join token",
                           init);
     addMachineOptions(*first, *flags, "edge,node");
     addPlaceOptions(*first, *flags);
     CLI::App* next = add("join", "add this machine to a running cluster", join);
-    addOption(*next, "--token TOKEN|FILE|-", flags->token, "of `cluster init` or `cluster token`")
+    addOption(*next, "--token TOKEN|FILE|-", flags->token,
+              "token from `cluster init` or `cluster token`")
         ->required();
-    addMachineOptions(*next, *flags, "edge,node with --address, else node");
-    addOption(*add("leave", "remove a machine for good; `ctl drain` its node first", leave),
-              "name NAME", flags->name, "of the machine (this one)");
-    add("status", "the machines, and who leads", status)
-        ->add_flag("--json", flags->json, "all of the status, as JSON");
-    CLI::App* invite = add("token", "print a token with which machines join", token);
-    addOption(*invite, "--roles LIST", flags->roles, "that they may have (all)");
-    addOption(*invite, "--hours N", flags->hours, "for which it is valid (24)")
+    addMachineOptions(*next, *flags, "edge,node with --address, otherwise node");
+    addOption(*add("leave", "remove a machine permanently; `ctl drain` its node first", leave),
+              "name NAME", flags->name, "name of the machine (this one)");
+    add("status", "list the machines and the leader", status)
+        ->add_flag("--json", flags->json, "print the full status as JSON");
+    CLI::App* invite = add("token", "print a new join token", token);
+    addOption(*invite, "--roles LIST", flags->roles, "roles that the token permits (all)");
+    addOption(*invite, "--hours N", flags->hours, "hours until the token expires (24)")
         ->check(CLI::Range(1U, 8760U));
-    invite->add_flag("--revoke", flags->revoke, "end all tokens instead");
-    add("settings", "let the engine go on with section [run] of --config FILE", settings);
+    invite->add_flag("--revoke", flags->revoke, "revoke all tokens instead");
+    add("settings", "restart the engine with the [run] section of --config FILE", settings);
 }
 
 }  // namespace foreshard

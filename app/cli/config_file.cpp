@@ -50,10 +50,10 @@ std::string takeString(std::string& rest, const std::string& place)
         static const std::map<char, char> kEscapes = {
             {'"', '"'}, {'\\', '\\'}, {'n', '\n'}, {'t', '\t'}, {'r', '\r'}};
         const auto escape = ++i < rest.size() ? kEscapes.find(rest[i]) : kEscapes.end();
-        if (escape == kEscapes.end()) refuse(place, "an escape that is not known");
+        if (escape == kEscapes.end()) refuse(place, "unknown escape sequence");
         out += escape->second;
     }
-    refuse(place, "the string has no end");
+    refuse(place, "the string is not terminated");
 }
 
 // Null when there is none of this name.
@@ -109,8 +109,8 @@ ConfigFile::Value ConfigFile::parseValue(const std::string& text, const std::str
                         && std::all_of(word.begin(), word.end(),
                                        [](char c) { return (c >= '0' && c <= '9') || c == '_'; });
     if (!number)
-        refuse(place, "'" + word + "' is no value: give a \"string\", a whole number, true or "
-                                   "false, or a list of strings");
+        refuse(place, "'" + word + "' is not a valid value: use a \"string\", a whole number, "
+"true or false, or a list of strings");
     word.erase(std::remove(word.begin(), word.end(), '_'), word.end());
     return {Value::Kind::kNumber, {word}};
 }
@@ -124,7 +124,7 @@ void ConfigFile::check(const std::string& section, const std::string& key, const
     const CLI::Option* option = command->get_option_no_throw("--" + key);
     const bool usable = option != nullptr && option->get_configurable() && key != "config";
     if (!usable) {
-        refuse(place, section.empty() ? "it is in no [section]: write [run] above it"
+        refuse(place, section.empty() ? "the setting is outside any [section]: add [run] above it"
                                       : "`foreshard " + section + "` has no flag --" + key);
     }
     const bool flag = option->get_items_expected_max() == 0;
@@ -138,7 +138,7 @@ void ConfigFile::check(const std::string& section, const std::string& key, const
             : value.kind == Value::Kind::kNumber
                   && (!text || key == "rate" || key == "max-rejects" || key == "time-year");
     if (fits) return;
-    refuse(place, std::string("the value is of the wrong type: give ")
+    refuse(place, std::string("the value has the wrong type: expected ")
                       + (flag   ? "true or false"
                          : many ? "a list of strings"
                          : text ? "a \"string\""
@@ -171,7 +171,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         const std::string key = trimmed(line.substr(0, equals));
         const bool ofSource = section == "run" && isOfSource(key, *commandOf(app_, section));
         if (equals == std::string::npos || !(ofSource || isName(key)))
-            refuse(where + ": ", "'" + line + "' is no `name = value`");
+            refuse(where + ": ", "'" + line + "' is not of the form `name = value`");
         const std::string place = where + ", key '" + key + "': ";
         const Value value = parseValue(trimmed(line.substr(equals + 1)), place);
         if (ofSource || (section == "run" && key == "set")) {
@@ -187,7 +187,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         const bool twice = std::any_of(entries.begin(), entries.end(), [&](const auto& other) {
             return other.name == item.name && other.parents == item.parents;
         });
-        if (twice) refuse(place, "it is there twice");
+        if (twice) refuse(place, "the setting appears twice");
         places_[key] = place;
         said += " " + key + "=";
         for (const std::string& text : value.texts)

@@ -20,9 +20,9 @@ int printCrashPoints()
                 + std::string(point.where) + "\n";
     }
     if (writeOut(text)) return 0;
-    return reportError(Error{Errc::kIo,
-                             "write to standard output: it is closed or full: "
-                             "give it a reader or room"});
+    return reportError(
+        Error{Errc::kIo,
+              "write to standard output: it is closed or full: check the pipe or free some space"});
 }
 
 }  // namespace
@@ -35,9 +35,10 @@ Status armCrashPointFromEnvironment()
 
 void addCrashPointsCommand(CLI::App& app, int& exitCode)
 {
-    CLI::App* command = app.add_subcommand(
-        "crash-points",
-        "for tests: the points at which FORESHARD_CRASH_AT=POINT:N[:stop] kills or stops");
+    CLI::App* command =
+        app.add_subcommand("crash-points",
+                           "for tests: list the points at which FORESHARD_CRASH_AT=POINT:N[:stop] "
+                           "kills or stops the process");
     command->callback([&exitCode] { exitCode = printCrashPoints(); });
 }
 

@@ -92,10 +92,10 @@ private:
         if (snapshot_->raft.term != asked.term) return "another member leads the control log";
         const bool over = snapshot_->state == EngineState::kDone;
         const bool another = std::abs(startOf(*snapshot_) - asked.start) > kInexactMs;
-        if (another && !over) return "the engine was started again";
+        if (another && !over) return "the engine has restarted";
         const bool passedOn = others_ > 0 || !snapshot_->machines.empty();
         const bool lost = passedOn && gapEnded_ && Clock::now() - *gapEnded_ > kSilenceMax;
-        return lost ? "the way to the leader was broken" : nullptr;
+        return lost ? "the connection to the leader was lost" : nullptr;
     }
 
     CommandReply refusal(const Command& command) const
@@ -130,21 +130,21 @@ private:
             const bool silent = Clock::now() - heardAt_ > kSilenceMax;
             if (silent || Clock::now() - sent > kCommandMax) {
                 const char* const cause = others_ > 0
-                                              ? ": the member it was sent to has fallen silent"
-                                              : ": the engine ended or hangs";
+                                              ? ": the member that received it stopped responding"
+                                              : ": the engine has exited or is hung";
                 return Error{Errc::kUnavailable,
-                             "ask " + endpoint_ + ": the command is not answered"
+                             "ask " + endpoint_ + ": no reply to the command"
                                  + (silent ? cause : " within 10 minutes")
-                                 + ": it may be carried out or not: look with `foreshard ctl "
-                                   "--connect " + endpoint_ + " status`"};
+                                 + ": it may or may not have been applied: check with "
+"`foreshard ctl --connect " + endpoint_ + " status`"};
             }
             if (const char* const gone = whyGone(asked)) {
                 heard_.wait_for(lock, kProbeEvery, answered);
                 if (reply_) break;
                 return Error{Errc::kUnavailable,
                              "ask " + endpoint_ + ": " + gone
-                                 + " since: the command may be carried out or not: look with "
-                                   "`foreshard ctl --connect "
+                                 + " since the command was sent: it may or may not have been "
+"applied: check with `foreshard ctl --connect "
                                  + endpoint_ + " plans`"};
             }
             probe(lock, answered);

@@ -88,9 +88,9 @@ int setInterval(const CtlFlags& flags)
         const Result<IntervalPolicySetting> fixed = parsePolicy("fixed:" + flags.word);
         if (!fixed.ok()) {
             return reportError(
-                Error{Errc::kInvalid, "interval " + flags.word
-                                          + ": this is no interval: give 10 to 600000 "
-                                            "(milliseconds), or auto"});
+                Error{Errc::kInvalid,
+                      "interval " + flags.word
+                          + ": invalid interval: use 10 to 600000 (milliseconds), or auto"});
         }
         interval.intervalMs = fixed->fixedMs;
     }
@@ -107,7 +107,7 @@ int setStandby(const CtlFlags& flags)
 {
     const std::optional<StandbyWish> wish = named<StandbyWish>(flags.word);
     if (wish) return tell(flags, StandbyCommand{ShardId{flags.shard}, *wish});
-    return reportError(Error{Errc::kInvalid, "standby " + flags.word + ": give on, off or auto"});
+    return reportError(Error{Errc::kInvalid, "standby " + flags.word + ": use on, off or auto"});
 }
 
 int setBalance(const CtlFlags& flags)
@@ -115,7 +115,7 @@ int setBalance(const CtlFlags& flags)
     const std::optional<BalanceMode> mode = named<BalanceMode>(flags.word);
     if (mode) return tell(flags, BalanceCommand{*mode});
     return reportError(
-        Error{Errc::kInvalid, "balance " + flags.word + ": give off, propose or auto"});
+        Error{Errc::kInvalid, "balance " + flags.word + ": use off, propose or auto"});
 }
 
 // Whose drills an engine lists, and the newest of them.
@@ -184,9 +184,9 @@ int runDrill(const CtlFlags& flags, const DrillCommand& drill)
     if (!reply->ok) return reportError(Error{reply->code, reply->message});
     if (!follows || card) return 0;
     return reportError(
-        Error{Errc::kTimeout, "drill " + flags.word
-                                  + ": its end was not seen: the engine has ended, or needs "
-                                    "longer: look at `drills`"});
+        Error{Errc::kTimeout,
+              "drill " + flags.word
+                  + ": no result yet: the engine has exited or needs more time: see `drills`"});
 }
 
 std::string drillNames(const std::string& between)
@@ -204,15 +204,17 @@ int drill(const CtlFlags& flags)
                              && *kind != DrillKind::kPartitionLeader
                              && *kind != DrillKind::kBreakModel;
     if (needsNumber && !flags.nodeGiven) {
-        return reportError(Error{Errc::kInvalid, "drill " + flags.word
-                                                     + ": which one is not said: give its number "
-                                                       "behind the name"});
+        return reportError(
+            Error{Errc::kInvalid,
+                  "drill " + flags.word
+                      + ": the target is missing: add its number after the drill's name"});
     }
     if (kind && !needsNumber && flags.nodeGiven)
-        return reportError(
-            Error{Errc::kInvalid, "drill " + flags.word + ": it takes no number: leave it out"});
+        return reportError(Error{
+            Errc::kInvalid, "drill " + flags.word + ": this drill takes no number: remove it"});
     if (kind && *kind != DrillKind::kBreakModel && flags.faultGiven)
-        return reportError(Error{Errc::kInvalid, "--fault is of drill break-model: leave it out"});
+        return reportError(
+            Error{Errc::kInvalid, "--fault applies only to drill break-model: remove it"});
     if (kind) {
         const std::optional<ModelFault> fault = named<ModelFault>(flags.fault);
         return runDrill(flags, {*kind, NodeId{flags.nodeGiven ? flags.node : 0},
@@ -221,8 +223,7 @@ int drill(const CtlFlags& flags)
     CommandReply refused;
     refused.ok = false;
     refused.code = Errc::kNotFound;
-    refused.message =
-        "drill " + flags.word + ": there is none of this name: give one of " + drillNames(", ");
+    refused.message = "drill " + flags.word + ": unknown drill: use one of " + drillNames(", ");
     if (flags.json) static_cast<void>(printOut(replyJson(refused)));
     return reportError(Error{refused.code, refused.message});
 }
@@ -231,41 +232,42 @@ using Flags = std::shared_ptr<CtlFlags>;
 
 void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
-    ctl.add_subcommand("status", "everything at a glance")->callback([flags, &exitCode] {
+    ctl.add_subcommand("status", "show an overview of the engine")->callback([flags, &exitCode] {
         exitCode = show(*flags, "");
     });
-    ctl.add_subcommand("events", "what control has told since it began; `history` has the rest")
+    ctl.add_subcommand("events", "list events since control started; `history` has earlier ones")
         ->callback([flags, &exitCode] { exitCode = show(*flags, "events"); });
     for (const char* part :
          {"shards", "nodes", "raft", "checkpoints", "plans", "proposals", "drills", "operators"}) {
-        ctl.add_subcommand(part, std::string("the ") + part)->callback([flags, part, &exitCode] {
-            exitCode = show(*flags, part);
-        });
+        ctl.add_subcommand(part, std::string("list the ") + part)
+            ->callback([flags, part, &exitCode] { exitCode = show(*flags, part); });
     }
 }
 
 void addPlans(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     CLI::App* command = ctl.add_subcommand(
-        "drain", "move all shards of a node to the others; it gets none until `cordon --lift`");
+        "drain", "move all shards off a node, and cordon it until `cordon --lift`");
     command->add_option("node", flags->node)->required();
     command->callback(
         [flags, &exitCode] { exitCode = tell(*flags, DrainCommand{NodeId{flags->node}}); });
-    command = ctl.add_subcommand("cordon", "give a node no shard that is not named for it");
+    command =
+        ctl.add_subcommand("cordon", "stop placing shards on a node, except by explicit moves");
     command->add_option("node", flags->node)->required();
-    command->add_flag("--lift", flags->lift, "it may get shards again");
+    command->add_flag("--lift", flags->lift, "uncordon the node");
     command->callback([flags, &exitCode] {
         exitCode = tell(*flags, CordonCommand{NodeId{flags->node}, flags->lift});
     });
-    ctl.add_subcommand("rebalance", "move shards until the nodes have about as much to do")
+    ctl.add_subcommand("rebalance", "move shards to even out the nodes' load")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, RebalanceCommand{}); });
-    command = ctl.add_subcommand("rescale", "split or merge until there are so many shards");
+    command = ctl.add_subcommand("rescale", "split or merge shards to reach this number");
     command->add_option("shards", flags->count)->required();
     command->callback(
         [flags, &exitCode] { exitCode = tell(*flags, RescaleCommand{flags->count}); });
-    command = ctl.add_subcommand("cancel", "end a plan where it is");
-    command->add_option("plan", flags->plan, "its number in `plans`; otherwise the newest");
-    CLI::Option* shard = command->add_option("--shard", flags->shard, "the move of this shard");
+    command = ctl.add_subcommand("cancel", "cancel the remaining steps of a plan");
+    command->add_option("plan", flags->plan, "plan number from `plans` (the latest)");
+    CLI::Option* shard =
+        command->add_option("--shard", flags->shard, "cancel the move of this shard");
     command->callback([flags, shard, &exitCode] {
         const ShardId of = shard->count() > 0 ? ShardId{flags->shard} : kNoShard;
         exitCode = tell(*flags, CancelCommand{flags->plan, of});
@@ -284,11 +286,11 @@ void addIsolate(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     CLI::App* command = ctl.add_subcommand("isolate", "give a key's slot a shard of its own");
     command->add_option("key", flags->locate.key)->required();
-    command->add_option("node", flags->node, "where that shard lives (the idlest node)");
+    command->add_option("node", flags->node, "node for the new shard (the least loaded)");
     command
         ->add_option("--over", flags->other,
-                     "so many shards that get the key's records in turn, for a key that is more "
-                     "than a node can do; results put their parts together")
+                     "spread the key's records round-robin over this many shards, for a key that "
+                     "overloads a node; `results` combines the parts")
         ->check(CLI::Range(1U, 64U));
     command->callback([flags, &exitCode] {
         exitCode = tell(*flags, IsolateCommand{flags->locate.key, NodeId{flags->node},
@@ -298,18 +300,19 @@ void addIsolate(CLI::App& ctl, const Flags& flags, int& exitCode)
 
 void addDrill(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
-    CLI::App* command = ctl.add_subcommand(
-        "drill",
-        "a fault on purpose, and how the cluster comes through it: kill-node NODE, freeze-node "
-        "NODE, delay-box NODE, lose-checkpoint SHARD, break-model, kill-leader, partition-leader, "
-        "slow-disk MEMBER");
+    CLI::App* command =
+        ctl.add_subcommand("drill",
+                           "inject a fault and measure the recovery: kill-node NODE, freeze-node "
+                           "NODE, delay-box NODE, lose-checkpoint SHARD, break-model, kill-leader, "
+                           "partition-leader, slow-disk MEMBER");
     addOption(*command, "name " + drillNames("|"), flags->word)->required();
-    CLI::Option* which = command->add_option("number", flags->node, "of the node, shard or member");
+    CLI::Option* which =
+        command->add_option("number", flags->node, "the node, shard or member to target");
     CLI::Option* fault = command
                              ->add_option("--fault", flags->fault,
-                                          "of break-model: constant, senseless, tenfold, stale")
+                                          "for break-model: constant, senseless, tenfold, stale")
                              ->check(CLI::IsMember({"constant", "senseless", "tenfold", "stale"}));
-    command->add_flag("--no-wait", flags->noWait, "do not wait for its end");
+    command->add_flag("--no-wait", flags->noWait, "do not wait for the drill to finish");
     command->callback([flags, which, fault, &exitCode] {
         flags->nodeGiven = which->count() > 0;
         flags->faultGiven = fault->count() > 0;
@@ -322,9 +325,9 @@ void addDecisions(CLI::App& ctl, const Flags& flags, int& exitCode)
     for (const bool accept : {true, false}) {
         CLI::App* command = ctl.add_subcommand(
             accept ? "accept" : "reject",
-            accept ? "carry out what the planner proposes" : "turn down what the planner proposes");
+            accept ? "apply the planner's proposal" : "reject the planner's proposal");
         command->add_option("proposal", flags->plan,
-                            "its number in `proposals`; else the open one");
+                            "proposal number from `proposals` (the open one)");
         command->callback([flags, accept, &exitCode] {
             exitCode = tell(*flags, DecideCommand{flags->plan, accept});
         });
@@ -334,7 +337,7 @@ void addDecisions(CLI::App& ctl, const Flags& flags, int& exitCode)
 void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     CLI::App* command = ctl.add_subcommand("move", "move shards to a node");
-    command->add_option("shard", flags->shards, "one shard or more, and behind them the node")
+    command->add_option("shard", flags->shards, "one or more shards, followed by the node")
         ->required()
         ->expected(2, CLI::detail::expected_max_vector_size);
     command->callback([flags, &exitCode] {
@@ -344,40 +347,40 @@ void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
             move.shards.push_back(ShardId{shard});
         exitCode = tell(*flags, std::move(move));
     });
-    command = ctl.add_subcommand("split", "give half of a shard's load to a new shard");
+    command = ctl.add_subcommand("split", "move half of a shard's load to a new shard");
     command->add_option("shard", flags->shard)->required();
-    command->add_option("node", flags->node, "where the new shard lives (the idlest node)");
+    command->add_option("node", flags->node, "node for the new shard (the least loaded)");
     command->callback([flags, &exitCode] {
         exitCode = tell(*flags, SplitCommand{ShardId{flags->shard}, NodeId{flags->node}});
     });
-    command = ctl.add_subcommand("merge", "let a shard take over all of another, which then ends");
+    command = ctl.add_subcommand("merge", "merge another shard into a shard");
     command->add_option("shard", flags->shard)->required();
-    command->add_option("other", flags->other, "the shard that ends")->required();
+    command->add_option("other", flags->other, "the shard to merge and remove")->required();
     command->callback([flags, &exitCode] {
         exitCode = tell(*flags, MergeCommand{ShardId{flags->shard}, ShardId{flags->other}});
     });
     addIsolate(ctl, flags, exitCode);
     addPlans(ctl, flags, exitCode);
-    command = ctl.add_subcommand("undo", "take a plan back: a move, split, merge or several");
-    command->add_option("plan", flags->plan, "its number in `plans`; otherwise the newest");
+    command = ctl.add_subcommand("undo", "revert a plan: its moves, splits and merges");
+    command->add_option("plan", flags->plan, "plan number from `plans` (the latest)");
     command->callback([flags, &exitCode] { exitCode = tell(*flags, UndoCommand{flags->plan}); });
-    command = ctl.add_subcommand("interval", "fix a shard's checkpoint interval, or auto");
+    command = ctl.add_subcommand("interval",
+                                 "set a shard's checkpoint interval in milliseconds, or auto");
     command->add_option("shard", flags->shard)->required();
     addOption(*command, "ms MS|auto", flags->word)->required();
     command->callback([flags, &exitCode] { exitCode = setInterval(*flags); });
-    command = ctl.add_subcommand(
-        "standby",
-        "let a second node follow a shard all the time, to take over at once: on or "
-        "off; auto: as `run --standby` says");
+    command = ctl.add_subcommand("standby",
+                                 "keep a live copy of a shard on a second node for fast failover: "
+                                 "on, off, or auto (follows `run --standby`)");
     command->add_option("shard", flags->shard)->required();
     addOption(*command, "wish on|off|auto", flags->word)->required();
     command->callback([flags, &exitCode] { exitCode = setStandby(*flags); });
     command = ctl.add_subcommand(
-        "restore", "set a shard back to a checkpoint that `run --keep-checkpoints` has kept");
+        "restore", "restore a shard to a checkpoint retained by `run --keep-checkpoints`");
     command->add_option("shard", flags->shard)->required();
     command
         ->add_option("checkpoint", flags->checkpoint,
-                     "its id; a wrong one is answered with those there are")
+                     "checkpoint id; for an unknown id, the error lists the available ones")
         ->required();
     command->callback([flags, &exitCode] {
         exitCode =
@@ -387,19 +390,19 @@ void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
     command->add_option("shard", flags->shard)->required();
     command->callback(
         [flags, &exitCode] { exitCode = tell(*flags, CheckpointCommand{ShardId{flags->shard}}); });
-    command = ctl.add_subcommand("policy", "classes, promise, promise:1s,10%,64MB or fixed:MS");
+    command = ctl.add_subcommand("policy",
+                                 "set the interval policy: promise (a recovery target), "
+                                 "promise:1s,10%,64MB, classes or fixed:MS");
     addOption(*command, "name promise|promise:LIMITS|classes|fixed:MS", flags->word)->required();
     command->callback([flags, &exitCode] { exitCode = setPolicy(*flags); });
-    command = ctl.add_subcommand("balance",
-                                 "what the planner does when a node gets too much to do: off, "
-                                 "propose or auto");
+    command = ctl.add_subcommand(
+        "balance", "set what the planner does about an overloaded node: off, propose or auto");
     addOption(*command, "mode off|propose|auto", flags->word)->required();
     command->callback([flags, &exitCode] { exitCode = setBalance(*flags); });
     addDecisions(ctl, flags, exitCode);
     addDrill(ctl, flags, exitCode);
-    ctl.add_subcommand("stop", "checkpoint everything and end")->callback([flags, &exitCode] {
-        exitCode = tell(*flags, StopCommand{});
-    });
+    ctl.add_subcommand("stop", "checkpoint all shards and stop the engine")
+        ->callback([flags, &exitCode] { exitCode = tell(*flags, StopCommand{}); });
 }
 
 }  // namespace
@@ -407,28 +410,28 @@ void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
 void addCtlCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<CtlFlags>();
-    CLI::App* ctl = app.add_subcommand("ctl", "ask and tell a running engine");
+    CLI::App* ctl = app.add_subcommand("ctl", "query and control a running engine");
     ctl->require_subcommand(1);
     ctl->fallthrough();
     addOption(*ctl, "--connect ENDPOINT", flags->endpoint,
-              "endpoint the engine listens at; of a cluster several, with commas between them")
+              "the engine's endpoint; for a cluster, a comma-separated list")
         ->required();
     addDialOptions(*ctl, flags->security);
-    ctl->add_flag("--json", flags->json, "one JSON document");
-    ctl->add_flag("--dry-run", flags->dryRun, "say what would happen, change nothing");
+    ctl->add_flag("--json", flags->json, "print one JSON document");
+    ctl->add_flag("--dry-run", flags->dryRun, "show what would happen without changing anything");
     ctl->add_option("--expect-version", flags->expectVersion,
                     "refuse unless the shard map is at this version");
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
-    CLI::App* command = ctl->add_subcommand("locate", "where a record or a key is");
+    CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");
     CLI::Option* offset =
         addOption(*command, "--offset OFFSET", flags->locate.offset, "record at this offset");
     CLI::Option* key = addOption(*command, "--key K", flags->locate.key, "records of this key");
     offset->excludes(key);
     command->callback([flags, offset, key, &exitCode] {
         if (offset->count() + key->count() == 0) {
-            exitCode = reportError(
-                Error{Errc::kInvalid, "locate: nothing to look for: give --offset N or --key K"});
+            exitCode = reportError(Error{
+                Errc::kInvalid, "locate: nothing to search for: specify --offset N or --key K"});
             return;
         }
         flags->locate.byKey = key->count() > 0;

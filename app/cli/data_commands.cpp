@@ -65,15 +65,15 @@ void sayBeyond(const ResultTable& table, const std::string& format)
         rounded.note(inexact, table.key(row));
     }
     if (overflown.keys > 0) {
-        say(overflown.who() + "sum beyond what a double can hold: it is printed as "
+        say(overflown.who() + "sum that overflows a double: it is printed as "
                 + (format == "jsonl" ? "null" : "inf or nan")
-                + ": count, min and max hold; scale the values down at the source",
+                + ": count, min and max are valid; scale the values down at the source",
             Tone::kWarning);
     }
     if (rounded.keys > 0) {
         say(rounded.who()
-            + "sum beyond 2^53, which is rounded to the nearest number that a double can hold: "
-              "scale the values down at the source where each unit counts",
+            + "sum above 2^53, which is rounded to the nearest double: if you need exact sums, "
+"scale the values down at the source",
             Tone::kWarning);
     }
 }
@@ -130,7 +130,7 @@ int results(const ResultFlags& flags)
         });
         const std::string more = ranks ? "; a top list has only the first k" : "";
         return reportError({Errc::kNotFound, "results: no " + what + " has the key " + *query.key
-                                                 + ": check how it is written" + more});
+                                                 + ": check its spelling" + more});
     }
     if (const Status chosen = chooseRows(*table, flags); !chosen.ok())
         return reportError(chosen.error());
@@ -138,7 +138,8 @@ int results(const ResultFlags& flags)
         std::string names;
         for (const OperatorSnapshot& one : table->operators())
             names += (names.empty() ? "" : ", ") + one.name;
-        say("results: of the first of the operators " + names + ": --operator NAME chooses",
+        say("results: showing the first of the operators " + names
+                + ": select another with --operator NAME",
             Tone::kNote);
     }
     if (format == "jsonl") return printOut(formatJsonl(*table));
@@ -150,20 +151,21 @@ Status checkRange(const Archive& archive, const std::string& data, Offset from,
                   std::optional<Offset> to)
 {
     if (to && from > *to) {
-        return Error{Errc::kInvalid, "rebuild --from " + std::to_string(from) + " --to "
-                                         + std::to_string(*to)
-                                         + ": the range ends before it begins: give a --to that "
-                                           "is not below --from"};
+        return Error{
+            Errc::kInvalid,
+            "rebuild --from " + std::to_string(from) + " --to " + std::to_string(*to)
+                + ": the range ends before it starts: use a --to that is not below --from"};
     }
     const bool beyond = from > archive.end();
     if (!beyond && (!to || *to <= archive.promisedEnd())) return {};
     FS_TRY_STATUS(archive.endHolds());
     if (from <= archive.promisedEnd() && (!to || *to <= archive.promisedEnd())) return {};
     const std::string end = std::to_string(archive.end());
-    return Error{Errc::kGap, std::string("rebuild ") + (beyond ? "--from " : "--to ")
-                                 + std::to_string(beyond ? from : *to) + ": the stream in " + data
-                                 + " ends at " + end + ", it has " + end
-                                 + " records, header and rejected rows included: use that or less"};
+    return Error{Errc::kGap,
+                 std::string("rebuild ") + (beyond ? "--from " : "--to ")
+                     + std::to_string(beyond ? from : *to) + ": the stream in " + data + " ends at "
+                     + end + ", it has " + end
+                     + " records, including header and rejected rows: use that number or less"};
 }
 
 // Which of several sources has this name. Nothing: all are wanted.
@@ -174,9 +176,9 @@ Result<std::optional<std::size_t>> sourceNamed(Disk& disk, const std::string& da
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     for (std::size_t i = 0; i < schema.sources.size(); ++i)
         if (schema.sources[i].name == name) return {i};
-    return Error{Errc::kInvalid, "rebuild --source " + name + ": the stream is of "
+    return Error{Errc::kInvalid, "rebuild --source " + name + ": the stream's sources are "
                                      + sourcesOf(schema)
-                                     + ": give the name of one of several, or leave it out"};
+                                     + ": name one of several sources, or omit --source"};
 }
 
 int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
@@ -197,8 +199,8 @@ int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
     const auto out = [](BytesView bytes) -> Status {
         if (writeOut(Bytes(bytes))) return {};
         return Error{Errc::kIo,
-                     "write the rebuilt stream: standard output is closed or full: "
-                     "give it a reader or room"};
+                     "write the rebuilt stream: standard output is closed or full: check the pipe "
+                     "or free some space"};
     };
     // On a terminal the stream itself shows how far it is.
     ProgressLine progress("rebuild", "bytes",
@@ -255,9 +257,10 @@ int verify(const std::string& data, bool json)
     if (!report.ok()) return reportError(report.error());
     const auto history = openHistory(data);
     if (!history.ok() && history.error().code == Errc::kCorrupt)
-        report->problems.push_back({"history.sqlite", 0,
-                                    "it cannot be read: records and results do not need it, and "
-                                    "the next start sets it aside and begins another one"});
+        report->problems.push_back(
+            {"history.sqlite", 0,
+             "the history is unreadable: records and results are not affected; the next start "
+             "renames the file and begins a new one"});
     int printed = 0;
     if (json) {
         const std::string text =
@@ -276,7 +279,7 @@ int verify(const std::string& data, bool json)
             static_cast<unsigned long long>(report->rejected),
             static_cast<unsigned long long>(report->deadLetters),
             static_cast<unsigned long long>(report->checkpoints),
-            report->problems.empty() ? "all sound" : "PROBLEMS");
+            report->problems.empty() ? "no problems found" : "PROBLEMS");
     }
     for (const VerifyProblem& problem : report->problems) {
         say("verify: " + problem.file + ", offset " + std::to_string(problem.position) + ": "
@@ -296,18 +299,18 @@ void addLocate(CLI::App& app, int& exitCode)
         bool json = false;
     };
     const auto flags = std::make_shared<Flags>();
-    CLI::App* command =
-        app.add_subcommand("locate", "which shard, box, segment and checkpoint holds it");
+    CLI::App* command = app.add_subcommand(
+        "locate", "find the shard, buffer box, segment and checkpoint of a record or key");
     addOption(*command, "--data DIR", flags->data, "data directory")->required();
     CLI::Option* offset =
         addOption(*command, "--offset OFFSET", flags->what.offset, "record at this offset");
     CLI::Option* key = addOption(*command, "--key K", flags->what.key, "records of this key");
     offset->excludes(key);
-    command->add_flag("--json", flags->json, "one JSON document");
+    command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, offset, key, &exitCode] {
         if (offset->count() + key->count() == 0) {
-            exitCode = reportError(
-                Error{Errc::kInvalid, "locate: nothing to look for: give --offset N or --key K"});
+            exitCode = reportError(Error{
+                Errc::kInvalid, "locate: nothing to search for: specify --offset N or --key K"});
             return;
         }
         flags->what.byKey = key->count() > 0;
@@ -321,8 +324,8 @@ Status checkStream(Disk& disk, const Proof& proof, const std::string& path)
     FS_TRY(const Bytes bytes, disk.readWhole(path));
     ProofChecker checker(proof);
     if (checker.addStream(bytes) && checker.finish(std::nullopt)) return {};
-    return Error{Errc::kCorrupt, path + " is not what the proof says: " + checker.problem()
-                                     + ": rebuild it again, or take the proof of this stream"};
+    return Error{Errc::kCorrupt, path + " does not match the proof: " + checker.problem()
+                                     + ": rebuild it, or use the proof of this stream"};
 }
 
 int verifyProof(const std::string& path, const std::string& data, const std::string& stream,
@@ -355,7 +358,7 @@ int verifyProof(const std::string& path, const std::string& data, const std::str
         const std::string out = report.dump(2, ' ', false, Json::error_handler_t::replace);
         printed = printOut(out + "\n");
     } else if (status.ok()) {
-        std::printf("the proof holds: offsets %llu to %llu, %llu bytes\n",
+        std::printf("the proof is valid: offsets %llu to %llu, %llu bytes\n",
                     static_cast<unsigned long long>(totals.from),
                     static_cast<unsigned long long>(totals.to),
                     static_cast<unsigned long long>(totals.bytes));
@@ -374,18 +377,17 @@ void addVerify(CLI::App& app, int& exitCode)
         app.add_subcommand("verify", "check every checksum and link of a data directory");
     addOption(*command, "--data DIR", flags->data, "data directory");
     addOption(*command, "--proof FILE", flags->proof,
-              "check against this proof of `rebuild` instead");
+              "check against this proof from `rebuild` instead");
     addOption(*command, "--stream FILE", flags->stream,
               "with --proof: check this rebuilt file, not a data directory");
-    command->add_flag("--json", flags->json, "one JSON document");
+    command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] {
         const bool sensible = flags->stream.empty() ? !flags->data.empty()
                                                     : flags->data.empty() && !flags->proof.empty();
         if (!sensible) {
-            exitCode =
-                reportError(Error{Errc::kInvalid,
-                                  "verify: it is not clear what to check: give --data DIR, or "
-                                  "--proof FILE with --data DIR or --stream FILE"});
+            exitCode = reportError(Error{Errc::kInvalid,
+                                         "verify: nothing to check: specify --data DIR, or --proof "
+                                         "FILE with --data DIR or --stream FILE"});
         } else if (flags->proof.empty()) {
             exitCode = verify(flags->data, flags->json);
         } else {
@@ -407,31 +409,32 @@ void addDataCommands(CLI::App& app, int& exitCode)
         std::optional<Offset> to;
     };
     const auto flags = std::make_shared<Flags>();
-    CLI::App* command = app.add_subcommand("results", "final keyed state, sorted by key");
+    CLI::App* command = app.add_subcommand("results", "print the results, sorted by key");
     addOption(*command, "--data DIR", flags->results.data, "data directory")->required();
-    command->add_option("--format", flags->results.format, "how rows are written (csv)")
+    command->add_option("--format", flags->results.format, "output format (csv)")
         ->check(CLI::IsMember({"csv", "jsonl"}));
     addOption(*command, "--as-of OFFSET", flags->results.query.asOf,
-              "the state after exactly the records with an offset below this");
+              "show the state after the records below this offset");
     addOption(*command, "--key K", flags->results.query.key,
-              "the rows of this key only; of several fields: a,b");
+              "only rows of this key; for a composite key: a,b");
     addOption(*command, "--operator NAME", flags->results.query.name,
-              "which of several operators (the first)");
+              "operator to show, if there are several (the first)");
     addOption(*command, "--where EXPR", flags->results.where,
-              "only rows for which this SQL expression over the header's columns holds");
+              "only rows that match this SQL condition on the output columns");
     addOption(*command, "--order-by COLUMN", flags->results.orderBy,
-              "by a column of the header (key), lowest first; \"count desc\": highest first");
+              "sort by this column (key); \"count desc\" sorts in descending order");
     addOption(*command, "--limit N", flags->results.limit, "the first N rows only");
     command->callback([flags, &exitCode] { exitCode = results(flags->results); });
 
-    command =
-        app.add_subcommand("rebuild", "the original stream, byte for byte, on standard output");
+    command = app.add_subcommand("rebuild",
+                                 "write the original stream, byte for byte, to standard output");
     addOption(*command, "--data DIR", flags->data, "data directory")->required();
     addOption(*command, "--from OFFSET", flags->from, "first offset");
     addOption(*command, "--to OFFSET", flags->to, "one past the last offset");
-    addOption(*command, "--proof FILE", flags->proof, "write what the range consists of to FILE");
+    addOption(*command, "--proof FILE", flags->proof,
+              "write a proof (hashes) of the range to FILE");
     addOption(*command, "--source NAME", flags->source,
-              "of several sources this one alone, as its file was")
+              "rebuild only this source, as its original file")
         ->excludes("--proof");
     command->callback([flags, &exitCode] {
         exitCode = rebuild(flags->data, flags->from, flags->to, flags->proof, flags->source);

@@ -78,9 +78,10 @@ void addDeadletterCommand(CLI::App& app, int& exitCode)
     };
     const auto flags = std::make_shared<Flags>();
     CLI::App* command = app.add_subcommand(
-        "deadletter", "the records that were left out because the operator failed on them");
+        "deadletter", "list the records that were skipped because the operator failed on them");
     addOption(*command, "--data DIR", flags->data, "data directory")->required();
-    command->add_flag("--json", flags->json, "one JSON document, with the records' bytes");
+    command->add_flag("--json", flags->json,
+                      "print one JSON document, including the records' bytes");
     command->callback([flags, &exitCode] { exitCode = list(flags->data, flags->json); });
 }
 

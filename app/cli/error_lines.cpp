@@ -28,7 +28,7 @@ std::string ErrorLines::take(std::chrono::milliseconds now, std::string_view tex
         return {};
     }
     std::string line(text);
-    if (kind.kept > 0) line += " (and " + std::to_string(kind.kept) + " more of this kind before)";
+    if (kind.kept > 0) line += " (and " + std::to_string(kind.kept) + " earlier ones of this kind)";
     kind.kept = 0;
     kind.lastSaid = now;
     ++kind.said;
@@ -42,8 +42,8 @@ std::string ErrorLines::atTheEnd() const
         kept += kind.kept;
     if (kept == 0) return {};
     return std::to_string(kept)
-           + " more errors of the kinds above were not shown: --verbose shows each, `foreshard "
-             "history` keeps them";
+           + " more errors of these kinds were not shown: see `foreshard history`, or use "
+             "--verbose";
 }
 
 }  // namespace foreshard

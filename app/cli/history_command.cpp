@@ -89,8 +89,8 @@ int history(HistoryFlags& flags)
                + "\n";
     }
     if (rows->size() == flags.query.limit && !flags.since.empty())
-        say("the newest " + std::to_string(rows->size())
-            + " lines: give --limit for more, or --kind for some");
+        say("showing the latest " + std::to_string(rows->size())
+            + " lines: use --limit for more, or --kind to filter");
     if (flags.json) {
         out = Json{{"rows", all}}.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
     }
@@ -111,17 +111,17 @@ Result<std::unique_ptr<HistoryReader>> openHistory(const std::string& data)
 void addHistoryCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<HistoryFlags>();
-    CLI::App* command = app.add_subcommand("history", "what happened on a data directory");
+    CLI::App* command = app.add_subcommand("history", "list the events stored in a data directory");
     addOption(*command, "--data DIR", flags->data, "data directory")->required();
     std::string kinds;
     for (const std::string& kind : kindsOfHistory())
         kinds += (kinds.empty() ? "" : "|") + kind;
     addOption(*command, "--kind " + kinds, flags->query.kind, "only this kind");
     addOption(*command, "--since TIME", flags->since,
-              "not before: 30m, 12h or 7d ago, 14:03, a date with a time");
-    command->add_option("--limit", flags->query.limit, "the newest N (1000)")
+              "start time: 30m, 12h or 7d ago, 14:03, or a date and time");
+    command->add_option("--limit", flags->query.limit, "show the latest N (1000)")
         ->check(CLI::Range(1U, 1'000'000U));
-    command->add_flag("--json", flags->json, "one JSON document");
+    command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] { exitCode = history(*flags); });
 }
 

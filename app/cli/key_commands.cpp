@@ -58,16 +58,17 @@ Result<std::string> list(const KeyFlags& flags)
 void addDialOptions(CLI::App& command, WireSecurity& security)
 {
     addOption(command, "--keys DIR", security.keys,
-              "folder of `foreshard keys new`: tcp is encrypted, and only with those that it "
-              "allows (or FORESHARD_KEYS)")
+              "key folder from `foreshard keys new`; encrypts tcp and admits only allowed peers "
+              "(or FORESHARD_KEYS)")
         ->envname("FORESHARD_KEYS");
 }
 
 void addListenOptions(CLI::App& command, WireSecurity& security)
 {
     addDialOptions(command, security);
-    command.add_flag("--insecure", security.insecure,
-                     "without --keys, listen at tcp://127.0.0.1 for every user of this machine");
+    command.add_flag(
+        "--insecure", security.insecure,
+        "allow listening on tcp://127.0.0.1 without --keys; every local user can then connect");
     security.refused = [](const std::string& text) { say(text, Tone::kWarning); };
 }
 
@@ -76,8 +77,8 @@ WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoin
     if (!security.keys.empty() || security.insecure) return security;
     if (!checkEndpoint("--listen", endpoint).ok() || !isLoopbackTcp(endpoint)) return security;
     say("--listen " + endpoint
-            + " has no keys: every user of this machine can connect: give --keys DIR or use "
-              "ipc://PATH; --insecure silences this warning",
+            + " has no keys: every local user can connect: use --keys DIR or ipc://PATH; "
+"--insecure silences this warning",
         Tone::kWarning);
     security.insecureEndpoint = endpoint;
     return security;
@@ -86,33 +87,36 @@ WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoin
 void addKeysCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<KeyFlags>();
-    CLI::App* keys = app.add_subcommand("keys", "keys for tcp and for models, and who is allowed");
+    CLI::App* keys = app.add_subcommand(
+        "keys", "manage keys for tcp connections and models, and the allowed peers");
     keys->require_subcommand(1);
     const auto add = [&](const char* name, const char* help, auto* work) {
         CLI::App* command = keys->add_subcommand(name, help);
-        addOption(*command, "folder DIR", flags->folder.path, "your own folder of keys")
-            ->required();
+        addOption(*command, "folder DIR", flags->folder.path, "your key folder")->required();
         return command->callback([flags, work, &exitCode] {
             const Result<std::string> text = work(*flags);
             exitCode = text.ok() ? printOut(*text) : reportError(text.error());
         });
     };
-    CLI::App* command =
-        add("new", "make curve.key for tcp and signing.key for models; each has a .pub for others",
-            makeKeys);
+    CLI::App* command = add(
+        "new", "create curve.key for tcp and signing.key for models, each with a public .pub file",
+        makeKeys);
     addOption(*command, "--name NAME", flags->name,
-              "who signs models: others see it in their status");
-    command = add("allow", "talk to the holder of a key; he has to allow yours, too", allow);
+              "signer's name, shown in the status of engines that use your models");
+    command = add("allow", "allow a peer's key; the peer must also allow yours", allow);
     addOption(*command, "role viewer|operator|control|producer|sink|predictor", flags->role,
-              "what he is; control: an engine, or a member of its log")
+              "the peer's role; control is an engine or a member of its control log")
         ->required();
-    addOption(*command, "name NAME", flags->name, "as events and the audit call him")->required();
-    addOption(*command, "key FILE", flags->key, "his curve.pub, or the digits in it")->required();
-    command =
-        add("revoke", "stop talking to somebody, within a second; damaged lines of the list go too",
-            revokeName);
-    addOption(*command, "name NAME", flags->name, "as `keys list` has it")->required();
-    add("list", "who is allowed: role, name and key", list);
+    addOption(*command, "name NAME", flags->name, "the peer's name in events and the audit log")
+        ->required();
+    addOption(*command, "key FILE", flags->key, "the peer's curve.pub file, or the key itself")
+        ->required();
+    command = add(
+        "revoke",
+        "revoke a peer's key, effective within a second; also removes damaged lines from the list",
+        revokeName);
+    addOption(*command, "name NAME", flags->name, "name from `keys list`")->required();
+    add("list", "list the allowed peers: role, name and key", list);
 }
 
 void addSignCommand(CLI::App& predict, int& exitCode)
@@ -124,9 +128,10 @@ void addSignCommand(CLI::App& predict, int& exitCode)
     const auto flags = std::make_shared<Flags>();
     CLI::App* command =
         predict.add_subcommand("sign", "sign a model and its manifest: writes MODEL's .sig file");
-    addOption(*command, "--model FILE", flags->model, "model file, its manifest beside it")
+    addOption(*command, "--model FILE", flags->model,
+              "model file; its manifest must be in the same folder")
         ->required();
-    addOption(*command, "--key FILE", flags->key, "signing.key of `foreshard keys new`")
+    addOption(*command, "--key FILE", flags->key, "signing.key from `foreshard keys new`")
         ->required();
     command->callback([flags, &exitCode] {
         const Result<Bytes> secret = readSigningSecret(flags->key);

@@ -5,8 +5,8 @@
 #include "app/host/program_paths.h"
 #include "engine/directory/data_format.h"
 #include "engine/directory/unused_directory.h"
-#include "engine/env/real/last_words.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/env/zmq/last_words.h"
 #include "engine/model/plain_text.h"
 
 #include <CLI/CLI.hpp>
@@ -22,7 +22,8 @@ namespace {
 
 Error noOutput()
 {
-    return {Errc::kIo, "write to standard output: it is closed or full: give it a reader or room"};
+    return {Errc::kIo,
+            "write to standard output: it is closed or full: check the pipe or free some space"};
 }
 
 }  // namespace
@@ -82,7 +83,7 @@ Status prepareDataFormatAloud(const std::string& data)
 
 Status checkDataFolder(const std::string& data)
 {
-    constexpr const char* kNextStep = ": give the directory that `run --data` was given";
+    constexpr const char* kNextStep = ": use the directory that was passed to `run --data`";
     std::error_code error;
     const bool folder = std::filesystem::is_directory(data, error);
     if (error == std::errc::permission_denied) {
@@ -92,13 +93,13 @@ Status checkDataFolder(const std::string& data)
     }
     if (!folder) {
         return Error{Errc::kNotFound,
-                     data + " holds no stream: it is missing or no folder" + kNextStep};
+                     data + " contains no stream: it is missing or not a folder" + kNextStep};
     }
     FS_TRY_STATUS(prepareDataFormatAloud(data));
     PosixDisk disk;
     if (!tookNoStream(disk, data)) return {};
     return Error{Errc::kNotFound,
-                 data + " holds no stream: no engine has taken a record in there yet" + kNextStep};
+                 data + " contains no stream: no record has been ingested yet" + kNextStep};
 }
 
 void leaveAtOnce(int exitCode)
@@ -140,23 +141,23 @@ int main(int argc, char** argv)
     if (const Status armed = armCrashPointFromEnvironment(); !armed.ok())
         return reportError(armed.error());
     CLI::App app{
-        "Foreshard: dynamic data sharding with predictive checkpointing.\n"
-        "Shards a stream by predicted load, keeps it in buffer boxes, checkpoints every "
-        "shard at its own pace,\nand loses and repeats nothing.",
+        "Foreshard: dynamic data sharding with predictive checkpointing.\nShards a stream by "
+        "predicted load, logs it in buffer boxes, checkpoints each shard at its own interval,\nand "
+        "processes every record exactly once.",
         "foreshard"};
     app.formatter(helpFormatter());
     app.set_version_flag("--version", std::string("foreshard ") + programVersion());
     app.set_config("--config", "",
-                   "options from a TOML file, a [section] per command; the command "
-                   "line wins")
+                   "read options from a TOML file with one [section] per command; the command line "
+                   "overrides it")
         ->option_text("FILE");
     const auto config = std::make_shared<ConfigFile>(app);
     app.config_formatter(config);
     app.require_subcommand(1);
     app.fallthrough();
     app.footer(
-        "Exit codes: 0 done, 1 failed, 2 wrong usage or configuration, 3 the data has a gap, "
-        "4 damaged data, 5 refused.");
+        "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration, 3 gap in the data, 4 "
+        "damaged data, 5 refused.");
     int exitCode = 0;
     addRunCommand(app, exitCode);
     addDataCommands(app, exitCode);

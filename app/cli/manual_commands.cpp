@@ -18,16 +18,14 @@ extern const std::string_view kManualText;  // of manual.txt, built in by CMake
 void addManualCommands(CLI::App& app, int& exitCode)
 {
     const auto shell = std::make_shared<std::string>();
-    CLI::App* command = app.add_subcommand(
-        "completion", "print a script that lets a shell complete commands, options and paths");
-    command->add_option("shell", *shell, "which one it is for")
+    CLI::App* command = app.add_subcommand("completion", "print a shell completion script");
+    command->add_option("shell", *shell, "the target shell")
         ->required()
         ->check(CLI::IsMember({"bash", "zsh", "fish"}));
     command->footer(
-        "The Debian package has them installed. For this session alone:\n"
-        "  source <(foreshard completion bash)\n"
-        "  source <(foreshard completion zsh)\n"
-        "  foreshard completion fish | source");
+        "The Debian package installs these scripts. To load one in the current shell:\n  source "
+        "<(foreshard completion bash)\n  source <(foreshard completion zsh)\n  foreshard "
+        "completion fish | source");
     command->callback([&app, shell, &exitCode] {
         const Shell kind = *shell == "bash"  ? Shell::kBash
                            : *shell == "zsh" ? Shell::kZsh

@@ -53,8 +53,9 @@ Result<MemberDoor::Names> bindName(Disk& disk, const MemberFlags& flags, std::ui
         FS_TRY(std::vector<std::string> files, disk.list(flags.data));
         std::erase(files, "LOCK");
         if (!files.empty())
-            return Error{Errc::kInvalid, flags.data + " has other files, like " + files.front()
-                                             + ": give this member a directory of its own"};
+            return Error{Errc::kInvalid, flags.data + " contains other files, such as "
+                                             + files.front()
+                                             + ": use a separate directory for this member"};
         names.members[MemberId{flags.number}] = copyIfNew;
         FS_TRY_STATUS(keepName(disk, flags, names));
         return names;
@@ -63,10 +64,10 @@ Result<MemberDoor::Names> bindName(Disk& disk, const MemberFlags& flags, std::ui
     std::uint64_t copy = 0;
     std::istringstream words(*kept);
     if (!(words >> number >> copy >> names.engine) || copy == 0)
-        return Error{Errc::kCorrupt, data.memberNumber() + " is damaged: restore it from a copy"};
+        return Error{Errc::kCorrupt, data.memberNumber() + " is damaged: restore it from a backup"};
     if (number != flags.number)
-        return Error{Errc::kInvalid, flags.data + " is the copy of member " + std::to_string(number)
-                                         + ": start it with that --number, or give another --data"};
+        return Error{Errc::kInvalid, flags.data + " belongs to member " + std::to_string(number)
+                                         + ": start it with that --number, or use another --data"};
     names.members[MemberId{number}] = copy;
     return names;
 }
@@ -89,7 +90,7 @@ public:
         };
         door.refused = [this](const std::string& why) {
             if (!refused.exchange(true))
-                say(nameOf(MemberId{flags_.number}) + " is not taken: " + why);
+                say(nameOf(MemberId{flags_.number}) + " was refused: " + why);
         };
         door_ = std::make_unique<MemberDoor>(env_, std::move(door));
         FS_TRY_STATUS(door_->start());
@@ -156,10 +157,10 @@ Status serveMember(const MemberFlags& flags)
     while (status.ok() && !seat.failed && !seat.refused && waitForSignal(200) == 0) {
     }
     strand.stop();
-    if (seat.refused) return Error{Errc::kBusy, "member: it does not go on"};
+    if (seat.refused) return Error{Errc::kBusy, "member: cannot continue"};
     if (!status.ok() || !seat.failed) return status;
-    return Error{Errc::kIo, flags.data + ": this copy of the control log cannot be written to any "
-                                         "more: look after the disk and start the member again"};
+    return Error{Errc::kIo, flags.data + ": this copy of the control log is no longer writable: "
+"check the disk and restart the member"};
 }
 
 }  // namespace
@@ -167,16 +168,15 @@ Status serveMember(const MemberFlags& flags)
 void addMemberCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<MemberFlags>();
-    CLI::App* command =
-        app.add_subcommand("member", "a member of an engine's control log as a process of its own");
-    addOption(*command, "--join ENDPOINT", flags->join,
-              "endpoint that the engine has as --members-at")
+    CLI::App* command = app.add_subcommand(
+        "member", "run a member of an engine's control log as a separate process");
+    addOption(*command, "--join ENDPOINT", flags->join, "the engine's --members-at endpoint")
         ->required();
     addDialOptions(*command, flags->security);
-    command->add_option("--number", flags->number, "which member this is: 1, 2...; each once")
+    command->add_option("--number", flags->number, "unique member number: 1, 2, ...")
         ->required()
         ->check(CLI::Range(1U, kMembersMax - 1));
-    addOption(*command, "--data DIR", flags->data, "directory of its own, for the copy of the log")
+    addOption(*command, "--data DIR", flags->data, "directory for this member's copy of the log")
         ->required();
     command->callback([flags, &exitCode] {
         blockSignals();

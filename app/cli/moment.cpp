@@ -46,9 +46,8 @@ Result<WallMillis> parseMoment(const std::string& option, const std::string& tex
     if (const auto moment = timeOfDay(text, now)) return *moment;
     if (const auto moment = parseEventTime(text); moment && text.size() > 8) return *moment;
     return Error{Errc::kInvalid, option + " " + text
-                                     + ": this is no time: give 30m, 12h or 7d before now, 14:03, "
-                                       "a date with a time (2026-11-22 14:03:07, UTC), or "
-                                       "milliseconds since 1970"};
+                                     + ": invalid time: use 30m, 12h or 7d (ago), 14:03, a UTC "
+"date and time (2026-11-22 14:03:07), or Unix milliseconds"};
 }
 
 }  // namespace foreshard

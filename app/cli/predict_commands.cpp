@@ -87,7 +87,7 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
     });
     const Status listening = network.listen(flags.listen, "predictor");
     if (listening.ok()) {
-        say("predictor listens at " + flags.listen);
+        say("predictor is listening on " + flags.listen);
         while (waitForSignal(1000) == 0) {
         }
     }
@@ -102,7 +102,7 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
 int runPredictor(const PredictorFlags& flags)
 {
     constexpr Nanos kModelPatience = 1s;
-    const Status written = checkEndpoint("--listen: listen at", flags.listen);
+    const Status written = checkEndpoint("--listen: listen on", flags.listen);
     if (!written.ok()) return reportError(written.error());
     Result<std::vector<SigningKey>> keys = readModelKeys(flags.keys);
     if (!keys.ok()) return reportError(keys.error());
@@ -153,10 +153,10 @@ void addTrain(CLI::App& predict, int& exitCode)
     CLI::App* command =
         predict.add_subcommand("train", "train a TorchScript model and write its manifest");
     addOption(*command, "--trace FILE", options->traces,
-              "CSV files of load series, beside generated streams");
+              "CSV files of load series, in addition to generated streams");
     addOption(*command, "--column NAME", options->column, "column of the traces (the last one)");
     addOption(*command, "--out FILE", options->out, "model file to write")->required();
-    command->add_option("--seed", options->seed, "of the generated streams and the weights");
+    command->add_option("--seed", options->seed, "seed for the generated streams and the weights");
     command->add_option("--epochs", options->epochs, "passes over the data");
     addOption(*command, "--key FILE", *key, "sign the model, as `foreshard predict sign` does");
     command->callback([options, key, &exitCode] { exitCode = train(*options, *key); });
@@ -200,17 +200,18 @@ void addGoals(CLI::App& predict, int& exitCode)
     const auto costs = std::make_shared<CostFlags>();
     eval->trainFraction = 0.7;
     CLI::App* command = predict.add_subcommand(
-        "goals", "what the forecasts are to reach, beside what they do, and without each part");
+        "goals", "compare forecast accuracy with its goals, also with each component removed");
     addOption(*command, "--trace FILE", eval->traces, "CSV files with a header")->required();
     addOption(*command, "--column NAME", eval->column, "column with the values (the last one)");
-    command->add_option("--train-fraction", eval->trainFraction, "not scored (0.7)");
+    command->add_option("--train-fraction", eval->trainFraction,
+                        "fraction excluded from scoring (0.7)");
     addOption(*command, "--costs csv:FILE|jsonl:FILE|lines:FILE", costs->source,
-              "a stream, as `run --source`, whose records cost what --value says");
-    addOption(*command, "--type FIELD", costs->type, "of --costs, as of `run`");
+              "a stream, as in `run --source`, with each record's cost in --value");
+    addOption(*command, "--type FIELD", costs->type, "applies to --costs, as in `run`");
     addOption(*command, "--value FIELD", costs->value,
-              "of --costs: what a record costs, in any unit");
-    addOption(*command, "--time FIELD", costs->time, "of --costs, as of `run`");
-    addOption(*command, "--pattern REGEX", costs->pattern, "of --costs, as of `run`");
+              "applies to --costs: field with a record's cost, in any unit");
+    addOption(*command, "--time FIELD", costs->time, "applies to --costs, as in `run`");
+    addOption(*command, "--pattern REGEX", costs->pattern, "applies to --costs, as in `run`");
     command->callback([eval, costs, &exitCode] {
         eval->modelPath = findModel();
         eval->modulePaths = predictorModulePaths();
@@ -253,18 +254,18 @@ void addPredictCommands(CLI::App& app, int& exitCode)
     addSignCommand(*predict, exitCode);
     const auto eval = std::make_shared<EvalOptions>();
     CLI::App* command = predict->add_subcommand(
-        "eval", "score the forecasts on traces: errors beside those of the last value");
+        "eval", "score forecasts on traces, compared with repeating the last value");
     addOption(*command, "--trace FILE", eval->traces, "CSV files with a header")->required();
     addOption(*command, "--column NAME", eval->column, "column with the values (the last one)");
     addOption(*command, "--horizons LIST", eval->horizons, "steps ahead, e.g. 1,5,10")
         ->delimiter(',');
-    command->add_option("--train-fraction", eval->trainFraction, "part used for fitting");
-    addOption(*command, "--model FILE", eval->modelPath, "model file (the shipped one)");
-    command->add_flag("--json", eval->json, "one JSON document, with each part alone");
+    command->add_option("--train-fraction", eval->trainFraction, "fraction used for fitting");
+    addOption(*command, "--model FILE", eval->modelPath, "model file (the bundled one)");
+    command->add_flag("--json", eval->json,
+                      "print one JSON document, including each component's score");
     const auto plot = std::make_shared<std::string>();
     addOption(*command, "--plot FILE", *plot,
-              "write a picture (SVG) of the forecasts for the first of --horizons beside "
-              "what came");
+              "write an SVG chart of forecast and actual values for the first of --horizons");
     command->callback([eval, plot, &exitCode] {
         if (eval->modelPath.empty()) eval->modelPath = findModel();
         eval->modulePaths = predictorModulePaths();
@@ -275,12 +276,12 @@ void addPredictCommands(CLI::App& app, int& exitCode)
         exitCode = runCagedModel();
     });
     const auto flags = std::make_shared<PredictorFlags>();
-    command = app.add_subcommand("predictor", "the Shard Predictor as a microservice");
+    command = app.add_subcommand("predictor", "run the Shard Predictor as a microservice");
     addOption(*command, "--listen ENDPOINT", flags->listen,
               "endpoint, e.g. ipc:///run/predictor.sock")
         ->required();
     addListenOptions(*command, flags->security);
-    addOption(*command, "--model FILE", flags->model, "model file (the shipped one)");
+    addOption(*command, "--model FILE", flags->model, "model file (the bundled one)");
     addOption(*command, "--model-key FILE", flags->keys, "see `foreshard run --help`");
     command->callback([flags, &exitCode] {
         if (flags->model.empty()) flags->model = findModel();

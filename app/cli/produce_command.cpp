@@ -63,8 +63,8 @@ public:
             if (silent >= kSayAfter && !said_) {
                 said_ = true;
                 progress_.clear();
-                say("nothing is acknowledged at " + flags_.to
-                        + " yet: does an engine run with this --source? It is tried on",
+                say("no acknowledgement from " + flags_.to
+                        + " yet: check that an engine is running with this --source; retrying",
                     Tone::kWarning);
             }
             const bool over = flags_.patience > 0 && toSeconds(silent) >= flags_.patience;
@@ -103,8 +103,8 @@ Status forEachLine(Input& input, const std::function<Status(BytesView)>& take)
         const BytesView head = BytesView(chunk.data).substr(0, position == 0 ? kTextHeadBytes : 0);
         if (!head.empty() && (Decompressor::of(head) || !wideEncodingOf(head).empty()))
             return Error{Errc::kInvalid,
-                         "the input is compressed, or UTF-16 or UTF-32: lines are sent as they "
-                         "are: pipe it in through gzip -d, zstd -d or iconv"};
+                         "the input is compressed, UTF-16 or UTF-32: lines are sent unchanged: "
+                         "pipe it through gzip -d, zstd -d or iconv"};
         position += chunk.data.size();
         end = chunk.end;
         held += chunk.data;
@@ -165,7 +165,7 @@ public:
         file_.open(path, std::ios::app);
         if (!file_)
             return Error{Errc::kInvalid,
-                         "--chunks " + path + ": it cannot be written: give another file"};
+                         "--chunks " + path + ": cannot write the file: use another path"};
         return Producer::Noted([this](const Producer::Chunk& chunk) {
             file_ << std::hex << chunk.producer << std::dec << ' ' << chunk.number << ' '
                   << chunk.firstRecord << ' ' << chunk.lastRecord << '\n';
@@ -175,8 +175,9 @@ public:
     Status outcome() const
     {
         if (!failed_) return {};
-        return Error{Errc::kIo,
-                     "--chunks: the list is not complete: is its disk full? Keep it on another"};
+        return Error{
+            Errc::kIo,
+            "--chunks: the list is incomplete: its disk may be full: write it to another disk"};
     }
 
 private:
@@ -188,15 +189,15 @@ int produce(const ProduceFlags& flags)
 {
     blockSignals();
     if (!std::isfinite(flags.rate) || !std::isfinite(flags.patience)) {
-        return reportError(
-            Error{Errc::kInvalid, "--rate or --patience: this is no number: give one, or 0"});
+        return reportError(Error{
+            Errc::kInvalid, "--rate or --patience: invalid number: use a positive number or 0"});
     }
     const Result<SourceUri> to = parseSourceUri(flags.to);
     if (!to.ok() || to->kind != SourceKind::kPushed) {
-        return reportError(Error{Errc::kInvalid,
-                                 "--to " + flags.to
-                                     + ": this is no place to push to: give what the engine has as "
-                                       "its --source, like zmq:tcp://127.0.0.1:7071"});
+        return reportError(
+            Error{Errc::kInvalid, "--to " + flags.to
+                                      + ": invalid destination: use the engine's --source, such as "
+                                        "zmq:tcp://127.0.0.1:7071"});
     }
     PosixDisk disk;
     const Result<std::unique_ptr<Input>> input = disk.openInput(flags.file);
@@ -213,12 +214,12 @@ int produce(const ProduceFlags& flags)
     (*producer)->leave();
     const std::uint64_t durable = (*producer)->recordsDurable();
     say(std::to_string(durable) + " of " + std::to_string(pushed)
-        + " records that were sent are durable; `foreshard ctl status` counts those that were "
-          "rejected because they do not fit");
+        + " sent records are durable; `foreshard ctl status` shows how many were rejected");
     if (durable < pushed)
-        say("of the others some may count as well: look at the status before you send them again");
+        say("some of the others may also have been ingested: check the status before you resend "
+            "them");
     if (durable < pushed && to->path.starts_with("tcp:"))
-        say("an engine is silent, too, unless it allows your --keys as a producer's");
+        say("an engine also does not respond unless it allows your --keys with the role producer");
     return status.ok() ? 0 : reportError(status.error());
 }
 
@@ -228,24 +229,27 @@ void addProduceCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<ProduceFlags>();
     CLI::App* command =
-        app.add_subcommand("produce", "push the lines of a file into `run --source zmq:ENDPOINT`");
+        app.add_subcommand("produce", "send the lines of a file to `run --source zmq:ENDPOINT`");
     addOption(*command, "--to zmq:ENDPOINT", flags->to,
-              "where an engine has its --source; of a cluster several, with commas between them")
+              "the engine's --source; for a cluster, a comma-separated list")
         ->required();
     addDialOptions(*command, flags->security);
-    command->add_option("--rate", flags->rate, "lines per second; 0: as fast as they are taken")
+    command
+        ->add_option("--rate", flags->rate,
+                     "lines per second; 0: as fast as the engine accepts them")
         ->check(CLI::Range(0.0, 1e12));
     addOption(*command, "--patience SECONDS", flags->patience,
-              "seconds without any acknowledgement until it gives up (30); 0: never")
+              "seconds to wait for an acknowledgement before giving up (30); 0: wait indefinitely")
         ->check(CLI::Range(0.0, 1e9));
     addOption(*command, "--chunks FILE", flags->chunks,
-              "append PRODUCER CHUNK FIRST-LINE LAST-LINE for each chunk: a cluster with --ack "
-              "local names what it has lost by chunks");
+              "append PRODUCER CHUNK FIRST-LINE LAST-LINE for each chunk; a cluster with --ack "
+              "local reports lost input by chunk");
     addOption(*command, "FILE FILE", flags->file,
-              "JSON lines, or any where the engine has zmq:ENDPOINT?format=lines; - is "
+              "JSON lines, or any lines if the engine uses zmq:ENDPOINT?format=lines; - is "
               "standard input")
         ->required();
-    command->footer("Each record is taken once, also when the engine is killed and started again.");
+    command->footer(
+        "Each record is ingested exactly once, even if the engine is killed and restarted.");
     command->callback([flags, &exitCode] { exitCode = produce(*flags); });
 }
 

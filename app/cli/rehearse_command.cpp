@@ -90,8 +90,8 @@ std::optional<CommandBody> parseCommand(const std::string& text)
 }
 
 constexpr const char* kNotUnderstood =
-    "': not understood: give \"move SHARD NODE\", \"split SHARD NODE\", \"merge SHARD OTHER\", "
-    "\"isolate KEY SHARDS\", \"drain NODE\", \"rescale SHARDS\", \"rebalance\", or a drill, as "
+    "': invalid step: use \"move SHARD NODE\", \"split SHARD NODE\", \"merge SHARD OTHER\", "
+    "\"isolate KEY SHARDS\", \"drain NODE\", \"rescale SHARDS\", \"rebalance\", or a drill such as "
     "\"kill-node NODE\"";
 
 Result<std::vector<CommandBody>> parseCommands(const std::vector<std::string>& texts)
@@ -121,7 +121,8 @@ Result<RecordedLoads> recorded(HistoryReader& reader, std::optional<WallMillis> 
     if (at)
         std::erase_if(samples, [&](const ClusterSnapshot& one) { return one.wallMs > *at + span; });
     if (samples.empty())
-        return Error{Errc::kNotFound, "no loads were recorded then: see `history --kind sample`"};
+        return Error{Errc::kNotFound,
+                     "no loads were recorded at that time: see `history --kind sample`"};
     return recordedLoads(samples);
 }
 
@@ -175,8 +176,8 @@ std::string verdictOf(const Rehearsed& was, const Rehearsed& with)
                           : std::abs(load) > kLoadTells ? load
                                                         : 0;
     return line(
-        "The busiest node would have had %.0f %% on average instead of %.0f %%, and 99 %% of "
-        "the records would have waited up to %.0f ms instead of %.0f ms: %s.\n",
+        "The busiest node would have averaged %.0f %% instead of %.0f %%, and p99 latency would "
+        "have been %.0f ms instead of %.0f ms: %s.\n",
         100 * mostOf(with), 100 * mostOf(was), 1000 * with.waitP99, 1000 * was.waitP99,
         change < 0   ? "the plan would have helped"
         : change > 0 ? "the plan would have made it worse"
@@ -185,22 +186,22 @@ std::string verdictOf(const Rehearsed& was, const Rehearsed& with)
 
 std::string textOf(const Rehearsed& was, const Rehearsed& with, std::size_t seconds)
 {
-    std::string text = line("%zu s of recorded loads\n%-34s %12s %12s\n", seconds, "", "as it was",
-                            "with the plan");
+    std::string text =
+        line("%zu s of recorded loads\n%-34s %12s %12s\n", seconds, "", "without", "with the plan");
     for (const auto& [id, node] : was.nodes) {
         const auto other = with.nodes.find(id);
         const RehearsedNode then = other == with.nodes.end() ? RehearsedNode{} : other->second;
         text += line("%-34s %6.0f %4.0f %% %6.0f %4.0f %%\n",
-                     ("node " + std::to_string(id.value) + ": mean and highest load").c_str(),
+                     ("node " + std::to_string(id.value) + ": mean and peak load").c_str(),
                      100 * node.mean, 100 * node.most, 100 * then.mean, 100 * then.most);
     }
     const auto row = [&text](const char* what, double a, double b, const char* unit) {
         text += line("%-34s %9.0f %-2s %9.0f %-2s\n", what, a, unit, b, unit);
     };
-    row("a record was applied after, median", 1000 * was.waitP50, 1000 * with.waitP50, "ms");
-    row("99 % of them within", 1000 * was.waitP99, 1000 * with.waitP99, "ms");
-    row("the last one after", 1000 * was.waitMost, 1000 * with.waitMost, "ms");
-    row("time of nodes that had too much", was.fullSeconds, with.fullSeconds, "s");
+    row("latency, median", 1000 * was.waitP50, 1000 * with.waitP50, "ms");
+    row("latency, p99", 1000 * was.waitP99, 1000 * with.waitP99, "ms");
+    row("latency, maximum", 1000 * was.waitMost, 1000 * with.waitMost, "ms");
+    row("node time overloaded", was.fullSeconds, with.fullSeconds, "s");
     for (const PlanSnapshot& plan : with.plans)
         text += line("%s: took %lld ms, no shard paused for more than %lld ms\n",
                      printable(plan.reason).c_str(), static_cast<long long>(plan.tookMs),
@@ -208,8 +209,7 @@ std::string textOf(const Rehearsed& was, const Rehearsed& with, std::size_t seco
     for (const DrillSnapshot& drill : with.drills)
         text += describe(drill) + "\n";
     if (!with.plans.empty()) text += verdictOf(was, with);
-    return text + "Played on a virtual cluster with the same loads; its shards have hardly any "
-                  "state.\n";
+    return text + "Simulated on a virtual cluster with the same loads and almost no state.\n";
 }
 
 int rehearsePlan(const RehearseFlags& flags)
@@ -222,7 +222,7 @@ int rehearsePlan(const RehearseFlags& flags)
     if (!loads.ok()) return reportError(loads.error());
     ProgressLine progress("rehearse", "", errorScreen());
     if (loads->seconds.size() > kLong && !progress.watched())
-        std::fprintf(stderr, "playing %zu s of loads twice: this takes a while\n",
+        std::fprintf(stderr, "simulating %zu s of load twice: this takes a while\n",
                      loads->seconds.size());
     std::uint64_t before = 0;
     const auto tell = [&](std::uint64_t done, std::uint64_t total) {
@@ -239,7 +239,7 @@ int rehearsePlan(const RehearseFlags& flags)
     const std::size_t reached = with->plans.size() + with->drills.size();
     if (reached < commands->size())
         say("rehearse: " + std::to_string(commands->size() - reached)
-            + " of the steps were not reached in that time: give a longer --for");
+            + " of the steps were not reached in that time: use a longer --for");
     if (!flags.json) return printOut(textOf(*was, *with, loads->seconds.size()));
     return printOut(Json{{"seconds", loads->seconds.size()},
                          {"as_it_was", jsonOf(*was)},
@@ -253,23 +253,21 @@ int rehearsePlan(const RehearseFlags& flags)
 void addRehearseCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<RehearseFlags>();
-    CLI::App* command = app.add_subcommand(
-        "rehearse", "what a plan would have done to the loads that were recorded");
+    CLI::App* command = app.add_subcommand("rehearse", "simulate a plan on recorded loads");
     command
-        ->add_option("steps", flags->steps,
-                     "each in double quotes, a key with spaces in single ones: \"move SHARD "
-                     "NODE\", \"split SHARD NODE\", \"merge SHARD "
-                     "OTHER\", \"isolate KEY SHARDS\", \"drain NODE\", \"rescale SHARDS\", "
-                     "\"rebalance\", or a drill, as \"kill-node NODE\"")
+        ->add_option(
+            "steps", flags->steps,
+            "each in double quotes, with single quotes around a key with spaces: \"move SHARD "
+            "NODE\", \"split SHARD NODE\", \"merge SHARD OTHER\", \"isolate KEY SHARDS\", \"drain "
+            "NODE\", \"rescale SHARDS\", \"rebalance\", or a drill such as \"kill-node NODE\"")
         ->required();
-    addOption(*command, "--data DIR", flags->data, "data directory, also of a running engine")
+    addOption(*command, "--data DIR", flags->data, "data directory; an engine may be running on it")
         ->required();
     addOption(*command, "--at TIME", flags->at,
-              "from then on: 14:03, 5m ago as 5m, a date with a time (UTC); otherwise the "
-              "newest loads");
+              "start time: 14:03, 5m (ago), or a UTC date and time (the latest loads)");
     addOption(*command, "--for SECONDS", flags->seconds, "seconds (60)")
         ->check(CLI::Range(1U, 86'400U));
-    command->add_flag("--json", flags->json, "one JSON document");
+    command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] { exitCode = rehearsePlan(*flags); });
 }
 

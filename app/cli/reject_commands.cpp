@@ -2,6 +2,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/retry.h"
 #include "app/cli/row_options.h"
+#include "app/report/reject_keys.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
 #include "engine/format/readable.h"
@@ -26,14 +27,15 @@ Status prepare(Flags& flags)
     for (int i = 0; i < kRejectReasonCount; ++i) {
         const auto reason = static_cast<RejectReason>(i);
         if (!isFault(reason)) continue;
-        if (flags.reason == rejectReasonName(reason) || flags.reason == rejectReasonText(reason))
+        if (flags.reason == rejectReasonName(reason) || flags.reason == rejectReasonText(reason)
+            || flags.reason == rejectReasonKey(reason))
             flags.words.reason = reason;
         names += (names.empty() ? "" : ", ") + std::string(rejectReasonName(reason));
     }
     if (flags.reason.empty() || flags.words.reason)
         return checkDataFolder(flags.words.changes.data);
     return Error{Errc::kInvalid,
-                 "--reason " + flags.reason + ": there is no such reason: give one of " + names};
+                 "--reason " + flags.reason + ": unknown reason: use one of " + names};
 }
 
 std::string rowText(const RejectedRow& row)
@@ -77,7 +79,7 @@ Status print(const std::string& text)
 {
     if (writeOut(text)) return {};
     return Error{Errc::kIo,
-                 "write to standard output: it is closed or full: give it a reader, or --limit"};
+                 "write to standard output: it is closed or full: check the pipe, or use --limit"};
 }
 
 Status list(const Flags& flags)
@@ -103,10 +105,10 @@ Status list(const Flags& flags)
                      + ",\"from_offset\":" + std::to_string(archive.begin()) + "}\n");
     sayCounts(counts, " rejected as ");
     if (counts.empty())
-        say(flags.words.reason ? "no row is rejected for this reason" : "no row is rejected");
-    if (retried > 0) say(std::to_string(retried) + " earlier ones were fed again by `retry`");
+        say(flags.words.reason ? "no rows were rejected for this reason" : "no rows were rejected");
+    if (retried > 0) say(std::to_string(retried) + " earlier rejects were reprocessed by `retry`");
     if (archive.begin() > 0)
-        say("retention has removed what lay in front of offset " + std::to_string(archive.begin()),
+        say("retention has deleted the records before offset " + std::to_string(archive.begin()),
             Tone::kWarning);
     return {};
 }
@@ -115,15 +117,15 @@ Status retry(const Flags& flags)
 {
     FS_TRY(const RetryOutcome outcome, retryRejects(flags.words));
     const std::string fed = std::to_string(outcome.fed);
-    FS_TRY_STATUS(
-        print(flags.json ? "{\"fed\":" + fed + ",\"left\":" + countsJson(outcome.left)
-                               + ",\"more\":" + (outcome.more ? "true" : "false") + "}\n"
-                         : fed + (flags.words.dryRun ? " would be fed again\n" : " fed again\n")));
-    sayCounts(outcome.left, " left as ");
+    FS_TRY_STATUS(print(
+        flags.json ? "{\"fed\":" + fed + ",\"left\":" + countsJson(outcome.left)
+                         + ",\"more\":" + (outcome.more ? "true" : "false") + "}\n"
+                   : fed + (flags.words.dryRun ? " would be reprocessed\n" : " reprocessed\n")));
+    sayCounts(outcome.left, " still rejected as ");
     for (const std::string& warning : outcome.warnings)
         say(warning, Tone::kWarning);
     if (outcome.more)
-        say("there are more than fit into memory at once: run this again", Tone::kWarning);
+        say("more rejects remain than fit in memory: run this command again", Tone::kWarning);
     return {};
 }
 
@@ -132,8 +134,8 @@ std::shared_ptr<Flags> addCommon(CLI::App& command, Status (*work)(const Flags&)
     auto flags = std::make_shared<Flags>();
     addOption(command, "--data DIR", flags->words.changes.data, "data directory")->required();
     addOption(command, "--reason REASON", flags->reason,
-              "only those rejected for it, e.g. value-not-a-number");
-    command.add_flag("--json", flags->json, "one JSON document");
+              "only rows rejected for this reason, e.g. value-not-a-number");
+    command.add_flag("--json", flags->json, "print one JSON document");
     command.callback([flags, work, &exitCode] {
         Status status = prepare(*flags);
         if (status.ok()) status = work(*flags);
@@ -147,32 +149,32 @@ std::shared_ptr<Flags> addCommon(CLI::App& command, Status (*work)(const Flags&)
 void addRejectCommands(CLI::App& app, int& exitCode)
 {
     CLI::App& rejects = *app.add_subcommand(
-        "rejects", "the rows that could not be read: where, why, and their text");
+        "rejects", "list the rejected rows with their position, reason and text");
     addOption(rejects, "--limit N", addCommon(rejects, list, exitCode)->limit,
-              "list so many at most; all are counted");
+              "maximum number to list; all are counted");
 
     CLI::App& command = *app.add_subcommand(
-        "retry", "read rejected rows again with other flags; those that fit count, once");
+        "retry", "parse rejected rows again with other flags; valid rows are applied exactly once");
     RetryWords& words = addCommon(command, retry, exitCode)->words;
     RunWords& changes = words.changes;
     command.add_flag("--rejects")
-        ->description("what is fed again: the rows that `foreshard rejects` lists")
+        ->description("reprocess the rows that `foreshard rejects` lists")
         ->required();
     addDialOptions(command, changes.security);
-    command.add_flag("--dry-run", words.dryRun, "only say how many would count");
+    command.add_flag("--dry-run", words.dryRun, "only report how many rows would be applied");
     for (const auto& [option, word] : {std::pair{"--key FIELD", &changes.key},
                                        {"--value FIELD", &changes.value},
                                        {"--time FIELD", &changes.time},
                                        {"--type FIELD", &changes.type},
                                        {"--pattern REGEX", &changes.pattern},
                                        {"--where EXPR", &changes.where}})
-        addOption(command, option, *word, "in place of the run's");
+        addOption(command, option, *word, "overrides the run's setting");
     addOption(command, "--let NAME=EXPR", changes.lets,
-              "mends or makes a field: \"total=ltrim(total, '$')\"; again for more")
+              "correct or add a field: \"total=ltrim(total, '$')\"; repeatable")
         ->allow_extra_args(false);
     addDialectOptions(command, changes.dialect);
     addOption(command, "--sink URI", changes.sink,
-              "the run's, if that is a server or is rotated; else it is known");
+              "the run's sink; required only for a server or a rotated file");
 }
 
 }  // namespace foreshard

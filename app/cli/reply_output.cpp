@@ -44,7 +44,7 @@ std::string hitLines(const CommandReply& reply)
     for (const LocateHit& hit : reply.hits) {
         if (&hit == reply.hits.data() + kLinesMax) {
             return lines + "and " + std::to_string(reply.hits.size() - kLinesMax)
-                   + " frames more: see --json\n";
+                   + " more frames: see --json\n";
         }
         char text[256];
         std::snprintf(text, sizeof text,

@@ -85,8 +85,8 @@ Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
         && keyFieldsOf(stored).size() == keyFieldsOf(schema).size())
         return schema;
     return Error{Errc::kInvalid,
-                 "--key or --value: such records would not fit those that are there: give as many "
-                 "fields as the run had, or make the run's fields with --let"};
+                 "--key or --value: the records would not match the stored ones: use as many "
+                 "fields as the run did, or compute the run's fields with --let"};
 }
 
 class RowRereader {
@@ -127,12 +127,12 @@ Result<RowRereader::Reader*> RowRereader::readerFor(const RejectedRow& row)
     if (reader.parser->needsHeader() && row.header.empty())
         return Error{Errc::kInvalid, "the columns of the row at offset "
             + std::to_string(row.record.offset)
-            + " are not known: its file has no header, or retention has removed it: give "
-              "--no-header and --columns"};
+            + " are unknown: its file has no header, or retention has deleted it: specify "
+"--no-header and --columns"};
     FS_TRY(const Bytes header, decoded(row.header, reader.dialect));
     FS_TRY_STATUS(reader.parser->resumeAt({}, header, Before::kOtherLines)
-                      .during("the header does not fit these flags (--columns names the fields of "
-                              "the rows instead)"));
+                      .during("the header does not match these flags (use --columns to name the "
+                              "fields instead)"));
     return &reader;
 }
 
@@ -223,7 +223,7 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
         [&](const SourceRequest& request) -> Result<std::unique_ptr<Source>> {
         if (request.resumeAt.nextOffset != archive.end())
             return Error{Errc::kStale,
-                         data + " has changed meanwhile: another program has used it: try again"};
+                         data + " has changed: another process has used it: try again"};
         return {std::make_unique<RetrySource>(batches, request.resumeAt)};
     };
     FS_TRY(const auto host, EngineHost::start(std::move(options)));
@@ -234,7 +234,7 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     outcome.warnings = operatorWarnings(last);
     if (last.sink.pendingBytes > 0 || !last.sink.problem.empty())
         outcome.warnings.push_back(
-            "outputs are pending, and kept for the next `foreshard run`: "
+            "pending outputs are kept for the next `foreshard run`: "
             + (last.sink.problem.empty() ? "the sink has not confirmed them" : last.sink.problem));
     return outcome;
 }

@@ -63,9 +63,9 @@ Result<Drill> parseDrill(const std::string& text)
     const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), period);
     const bool known = drill.name == "kill-node" || drill.name == "move";
     if (!known || error != std::errc{} || end != number.data() + number.size() || period < 20) {
-        return Error{Errc::kInvalid, "--drill " + text
-                                         + ": this drill is not known: give kill-node:MS or "
-                                           "move:MS with 20 ms or more"};
+        return Error{
+            Errc::kInvalid,
+            "--drill " + text + ": unknown drill: use kill-node:MS or move:MS with at least 20 ms"};
     }
     drill.period = drill.left = std::chrono::milliseconds(period);
     return drill;
@@ -218,7 +218,7 @@ bool superviseRun(EngineHost& engine, std::vector<Drill>& drills, RunTalk& talk,
         if (signal != 0 && stopping) {
             // A second one: at once. Everything acknowledged is durable already.
             progress.clear();
-            say("stopped at once; start again with the same arguments to go on");
+            say("stopped immediately; run the same command again to resume");
             _exit(128 + signal);
         }
         if (signal != 0) {
@@ -230,8 +230,8 @@ bool superviseRun(EngineHost& engine, std::vector<Drill>& drills, RunTalk& talk,
         if (!stopping || engine.hasControl()) controlled = now;
         if (now - controlled > kControlMayCome) {
             progress.clear();
-            say("stopped without last checkpoints: fewer than half of the members of the control "
-                "log answer: start them, and this again with the same arguments, to go on",
+            say("stopped without final checkpoints: the control log has no quorum: start its "
+                "members, then run the same command again to resume",
                 Tone::kError);
             _exit(1);
         }
@@ -251,7 +251,7 @@ Status writeReport(const std::string& path, const std::string& json)
 {
     if (path == "-") {
         if (writeOut(json)) return {};
-        return Error{Errc::kIo, "write the report: standard output is closed: give it a reader"};
+        return Error{Errc::kIo, "write the report: standard output is closed: check the pipe"};
     }
     std::FILE* file = std::fopen(path.c_str(), "w");
     const bool written =
@@ -292,7 +292,8 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
     }
     if (outcome.ok() && !last.source.problem.empty()) say(last.source.problem, Tone::kWarning);
     if (outcome.ok() && !last.sink.problem.empty())
-        say("what the sink has not taken is kept for the next start: " + last.sink.problem,
+        say("output that the sink has not accepted is kept for the next start: "
+                + last.sink.problem,
             Tone::kWarning);
     if (!outcome.ok()) return reportError(outcome.error());
     Status verdict = flags.rejectLimit.check(last.source, true);
@@ -311,7 +312,7 @@ std::string noRestartReason(const std::string& source)
     const bool standardInput = uri->kind == SourceKind::kStandardInput;
     if (!standardInput && !std::filesystem::is_other(uri->path, unknown)) return {};
     return std::string(standardInput ? "standard input" : "a pipe")
-           + " cannot be read again: give it the same input anew";
+           + " cannot be read again: supply the same input from the beginning";
 }
 
 Result<EngineHostOptions> optionsOf(RunFlags& flags)
@@ -385,11 +386,11 @@ int run(RunFlags& flags)
 void addLimitOptions(CLI::App& command, RunFlags& flags)
 {
     addOption(command, "--max-rejects N|P%", flags.maxRejects,
-              "stop with exit code 1 when more rows are rejected; without it a run goes on, and "
-              "fails at its end above 50%");
+              "stop with exit code 1 when more rows than this are rejected; by default a run "
+              "continues, and fails at the end above 50%");
     addOption(command, "--max-late N|P%", flags.maxLate,
-              "at the end, exit code 1 when more records have come late for an operator; without "
-              "it they are only said");
+              "exit with code 1 at the end if an operator had more late records than this; by "
+              "default they are only reported");
 }
 
 // Where others come to it.
@@ -398,7 +399,7 @@ void addDoorOptions(CLI::App& command, RunFlags& flags)
     addOption(command, "--listen ENDPOINT", flags.words.listen,
               "endpoint for ctl and consoles, e.g. ipc:///run/foreshard.sock");
     addOption(command, "--metrics ADDRESS:PORT", flags.metrics,
-              "serve /metrics for Prometheus there, e.g. 127.0.0.1:9464");
+              "serve Prometheus /metrics on this address, e.g. 127.0.0.1:9464");
     addListenOptions(command, flags.words.security);
 }
 
@@ -412,16 +413,16 @@ void addRunCommand(CLI::App& app, int& exitCode)
         const std::string place = config == nullptr ? "" : config->placeOf(message);
         return place.empty() ? place : app.get_config_ptr()->as<std::string>() + ", " + place;
     };
-    CLI::App* command =
-        app.add_subcommand("run", "run an engine on a stream; resumes an existing --data");
+    CLI::App* command = app.add_subcommand("run", "process a stream; resumes if --data exists");
     addEngineOptions(*command, flags->words);
     addLimitOptions(*command, *flags);
     addDoorOptions(*command, *flags);
     addOption(*command, "--report FILE|-", flags->report, "write the final status as JSON");
     addOption(*command, "--drill kill-node:MS|move:MS", flags->drills,
-              "kill a node, or move a shard, every so many milliseconds");
-    command->add_flag("--summary", flags->summary, "a line per second on standard error");
-    command->add_flag("-v,--verbose", flags->verbose, "every change of state on standard error");
+              "kill a node, or move a shard, at this interval");
+    command->add_flag("--summary", flags->summary,
+                      "print a status line every second on standard error");
+    command->add_flag("-v,--verbose", flags->verbose, "log every state change on standard error");
     command->callback([flags, &exitCode] { exitCode = run(*flags); });
 }
 

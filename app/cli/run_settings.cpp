@@ -22,15 +22,14 @@ constexpr std::array<std::string_view, 6> kOfOneProcess = {"data",       "nodes"
 void addStreamOptions(CLI::App& command, RunWords& words)
 {
     CLI::Option* source =
-        addOption(command,
-                  "--source csv:FILE|jsonl:FILE|json:FILE|lines:FILE|-|zmq:ENDPOINT|synth:NAME",
-                  words.moreSources,
-                  "where records come from; FILE may be compressed, a folder, 'logs/*.csv', or - "
-                  "(standard input); zmq: takes what "
-                  "`foreshard produce` pushes; synth:NAME?rate=R&count=N&seed=S makes them up; "
-                  "kafka:BROKERS/TOPIC[,TOPIC] and nats:URL/STREAM read a broker, with "
-                  "?format=json|csv|bytes|lines, start=latest, on-loss=skip, settings=FILE; "
-                  "several files: NAME=URI again and again")
+        addOption(
+            command, "--source csv:FILE|jsonl:FILE|json:FILE|lines:FILE|-|zmq:ENDPOINT|synth:NAME",
+            words.moreSources,
+            "the input. FILE may be compressed, a folder, 'logs/*.csv', or - (standard input). "
+            "zmq: receives from `foreshard produce`. synth:NAME?rate=R&count=N&seed=S generates "
+            "records. kafka:BROKERS/TOPIC[,TOPIC] and nats:URL/STREAM read a broker, with "
+            "?format=json|csv|bytes|lines, start=latest, on-loss=skip, settings=FILE. For several "
+            "files, repeat with NAME=URI")
             ->allow_extra_args(false)
             ->required();
     std::string names;
@@ -40,40 +39,39 @@ void addStreamOptions(CLI::App& command, RunWords& words)
         acts += "; " + scenario.name + ": " + scenario.what;
     }
     addOption(command, "--scenario " + names, words.scenario,
-              "a demo instead of --source: a made-up online shop and its cluster" + acts)
+              "run a demo instead of --source: a synthetic online shop" + acts)
         ->each([source](const std::string&) { source->required(false); });
-    addOption(command, "--key FIELD", words.key,
-              "field that keys the state; several: customer,region");
+    addOption(command, "--key FIELD", words.key, "field to group by; for several: customer,region");
     addOption(command, "--value FIELD", words.value,
-              "numeric field to aggregate: keeps its count, sum, min and max");
+              "numeric field to aggregate: computes its count, sum, min and max");
     addOption(command, "--agg LIST", words.aggregates,
-              "what to keep of a key instead: count, sum(F), avg(F), min(F), max(F), "
-              "first(F), last(F), stddev(F), distinct(F), quantile(F,Q); parted by "
-              "commas");
+              "comma-separated aggregates, instead of --value: count, sum(F), avg(F), min(F), "
+              "max(F), first(F), last(F), stddev(F), distinct(F), quantile(F,Q)");
     addOption(command, "--time FIELD", words.time, "field with the event time");
     addOption(command, "--type FIELD", words.type, "field with the record type");
     addOption(command, "--pattern REGEX", words.pattern,
-              "lines: expression with groups (?P<name>...); a value - counts as 0");
+              "for lines: regular expression with groups (?P<name>...); a value of - is read as 0");
     addDialectOptions(command, words.dialect);
     command.add_flag("--follow", words.follow,
-                     "go on through rotation, by renaming or by copy and truncation, and behind "
-                     "the writers of a FIFO");
+                     "keep reading across file rotation (rename or copy and truncate), and after a "
+                     "FIFO's writers close it");
     addOption(command, "--file-order name|time|found", words.fileOrder,
-              "which of several files that wait is read first (name)");
+              "order in which pending files are read (name)");
     command.add_flag("--adopt-source", words.adoptSource,
-                     "the source of this --data was moved or renamed: go on in it");
+                     "resume from a source that was moved or renamed");
 }
 
 // What is done with them.
 void addOperatorOptions(CLI::App& command, RunWords& words)
 {
-    addOption(command, "--where EXPR", words.where,
-              "only rows for which this SQL expression holds: \"total > 100 AND country = 'DE'\"");
+    addOption(
+        command, "--where EXPR", words.where,
+        "only process rows that match this SQL condition: \"total > 100 AND country = 'DE'\"");
     addOption(command, "--let NAME=EXPR", words.lets,
-              "a field more, for all other flags: 'net=total / 1.19'; again for more")
+              "define a computed field that other flags can use: 'net=total / 1.19'; repeatable")
         ->allow_extra_args(false);
     addOption(command, "--set NAME.OPTION=VALUE", words.sourceOptions,
-              "key, time, type, pattern, where, let, delimiter... of one of several sources: "
+              "set key, time, type, pattern, where, let, delimiter... for one of several sources: "
               "b.key=order_id")
         ->allow_extra_args(false);
     addOption(
@@ -82,16 +80,14 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
         "aggregate|window:tumbling|window:sliding|window:session|topk|distinct|dedup|join|lua:FILE|"
         "plugin:FILE|work",
         words.operators,
-        "what is done with the records (aggregate), in quotes; several: NAME=OPERATOR again and "
-        "again. "
+        "the computation (aggregate), in quotes; for several, repeat with NAME=OPERATOR. "
         "window:tumbling?size=60s, window:sliding?size=60s&every=10s, window:session?gap=30s, each "
-        "with &early=1s and &agg=LIST; "
-        "topk?k=10 of the keys, with &by=COLUMN and &size=1h; topk?k=3&of=FIELD of each key's "
-        "records; distinct?of=FIELD; dedup?within=10m; join?within=60s&kind=inner|left. "
-        "&lateness=10s waits for records out of order, &keep=7d bounds the results, &select=F,G "
-        "names the fields of records that are put out. "
-        "work?scale=S&mode=busy|wait&state=small|large costs time; drill: "
-        "?poison=throw|crash|hang|flaky:KEY misbehaves on that key")
+        "with &early=1s and &agg=LIST; topk?k=10 ranks keys, with &by=COLUMN and &size=1h; "
+        "topk?k=3&of=FIELD ranks each key's records; distinct?of=FIELD; dedup?within=10m; "
+        "join?within=60s&kind=inner|left. &lateness=10s waits for out-of-order records, &keep=7d "
+        "limits how long results are kept, &select=F,G selects output fields. For tests: "
+        "work?scale=S&mode=busy|wait&state=small|large consumes time, and "
+        "?poison=throw|crash|hang|flaky:KEY fails on that key")
         ->allow_extra_args(false);
 }
 
@@ -99,40 +95,41 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
 void addMemberOptions(CLI::App& command, RunWords& words)
 {
     command
-        .add_option("--members", words.members,
-                    "members of the control log (1): with 3 or 5, control goes on when one ends")
+        .add_option(
+            "--members", words.members,
+            "members of the control log (1); with 3 or 5, control survives the failure of one")
         ->check(CLI::IsMember({1, 3, 5}));
     addOption(command, "--members-at ENDPOINT", words.membersAt,
-              "endpoint where the other members join, each a `foreshard member`; "
-              "usually they are in this process");
+              "endpoint at which `foreshard member` processes join; by default the members run in "
+              "this process");
     addOption(command, "--standby none|high|all", words.standby,
-              "shards that a second node follows all the time, to take over at once "
-              "(none); high: those of load class high");
+              "shards with a live copy on a second node for fast failover (none); high: shards of "
+              "load class high");
     addOption(command, "--balance off|propose|auto", words.balance,
-              "when a node is about to have too much to do: propose (usual) says what "
-              "would help, auto moves and splits shards, off does nothing");
+              "response to a forecast overload (propose): propose suggests a plan, auto moves and "
+              "splits shards, off does nothing");
     addOption(command, "--move-bytes BYTES", words.moveBytes,
-              "bytes of state that plans bring to other nodes in a second; 0: no limit");
+              "limit on state moved between nodes by plans, in bytes per second; 0: no limit");
 }
 
 // What lies on the disk, and for how long.
 void addStorageOptions(CLI::App& command, RunWords& words)
 {
     addOption(command, "--disk-reserve BYTES", words.diskReserve,
-              "bytes kept free on the disk: reading waits below (64 MiB); 0: none");
+              "pause reading when free disk space falls below this many bytes (64 MiB); 0: never");
     addOption(command, "--retain-bytes BYTES", words.retain,
-              "history kept behind checkpoints; 0: all");
+              "bytes of already checkpointed records to retain; 0: all");
     command
         .add_option("--keep-checkpoints", words.keepCheckpoints,
                     "older checkpoints kept per shard, for `ctl restore`")
         ->check(CLI::Range(0U, 1000U));
     addOption(command, "--checkpoints dir:PATH|jetstream:SERVERS|s3:URL", words.checkpoints,
-              "keep checkpoints there; those in --data are only a cache then");
+              "checkpoint repository; the copies in --data become a cache");
     addOption(command, "--history-bytes BYTES", words.historyBytes,
-              "size of the history of events and samples (64 MiB); 0: none");
+              "size limit of the event and metrics history (64 MiB); 0: no history");
     addOption(command, "--retain-age AGE", words.retainAge,
-              "keep history this long, e.g. 7d, 12h, 30m; with --retain-bytes the "
-              "tighter one counts");
+              "retain checkpointed records this long, e.g. 7d, 12h, 30m; with --retain-bytes, the "
+              "stricter limit applies");
     addOption(command, "--segment-bytes BYTES", words.segmentBytes,
               "size of a buffer box segment (64 MiB)")
         ->check(CLI::Range(4096U, 1U << 30U));
@@ -148,42 +145,41 @@ void addEngineOptions(CLI::App& command, RunWords& words)
     addOption(command, "--data DIR", words.data, "data directory")->required();
     addOperatorOptions(command, words);
     addOption(command, "--on-poison skip|stop", words.onPoison,
-              "what happens to a record on which the operator fails 3 times (skip): it "
-              "goes to the dead-letter log, or the engine stops");
-    addOption(command, "--operator-timeout SECONDS", words.operatorTimeout,
-              "seconds the operator may take for one record (10); then it hangs, which "
-              "counts as a try")
+              "action when the operator fails 3 times on a record (skip): write it to the "
+              "dead-letter log, or stop the engine");
+    addOption(
+        command, "--operator-timeout SECONDS", words.operatorTimeout,
+        "seconds the operator may spend on one record (10); exceeding this counts as a failure")
         ->check(CLI::Range(0.05, 86'400.0));
-    command.add_option("--nodes", words.nodes, "downstream nodes (4)")->check(CLI::Range(1U, 256U));
+    command.add_option("--nodes", words.nodes, "number of nodes (4)")->check(CLI::Range(1U, 256U));
     command.add_option("--shards", words.shards, "shards (16)")->check(CLI::Range(1U, kSlotCount));
     addMemberOptions(command, words);
     addOption(command, "--policy promise|promise:LIMITS|classes|fixed:MS", words.policy,
-              "how checkpoint intervals are chosen (promise), e.g. "
+              "checkpoint interval policy (promise: meet a recovery target of 1 s), e.g. "
               "promise:1s,10%,64MB or fixed:500");
     addOption(command, "--routing keyed|class", words.routing,
-              "records go to shards by the hash of their key, or by load class (keyed)");
+              "route records to shards by key hash or by load class (keyed)");
     addOption(command, "--rate N|max", words.rate, "records per second (max)");
     addOption(command,
               "--sink "
               "null:|jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS|"
               "zmq:ENDPOINT",
-              words.sink,
-              "where outputs go (null:), with ?mode=committed (usual) or "
-              "?mode=immediate");
+              words.sink, "the output (null:), with ?mode=committed (default) or ?mode=immediate");
     addOption(command, "--durability sync|interval:MS|none", words.durability,
-              "how soon a record must be on the disk (sync)");
+              "when records are synced to disk (sync)");
     addOption(command, "--predictor off|ENDPOINT", words.predictor,
-              "follow measured load alone, or ask the `foreshard predictor` there; "
-              "usually the program has its own");
+              "off: use measured load only; ENDPOINT: use a `foreshard predictor` service; by "
+              "default the predictor runs in this process");
     addOption(command, "--model FILE", words.model,
-              "TorchScript model with its manifest beside it");
+              "TorchScript model; its manifest must be in the same folder");
     addOption(command, "--model-key FILE", words.modelKeys,
-              "public key of `foreshard keys new`; again for more: a model that none of "
-              "them has signed is refused, unless it is the shipped one");
-    addOption(command, "--record-max BYTES", words.recordMax, "longest record in bytes (1 MiB)")
+              "require a model to be signed with this public key from `foreshard keys new`, unless "
+              "it is the bundled model; repeatable");
+    addOption(command, "--record-max BYTES", words.recordMax,
+              "maximum record size in bytes (1 MiB)")
         ->check(CLI::Range(64U, 16U << 20U));
     addStorageOptions(command, words);
-    command.add_flag("--until-end", words.untilEnd, "end when the source does");
+    command.add_flag("--until-end", words.untilEnd, "stop at the end of the source");
 }
 
 void takeFirstSource(RunWords& words)
@@ -219,7 +215,7 @@ Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unu
         engine.parse(arguments);
     } catch (const CLI::Error& error) {
         return Error{Errc::kInvalid,
-                     file.placeOf(error.what()) + error.what() + ": correct its section [run]"};
+                     file.placeOf(error.what()) + error.what() + ": correct its [run] section"};
     }
     takeFirstSource(words);
     return words;

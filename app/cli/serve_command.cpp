@@ -58,7 +58,7 @@ Status serve(ServeFlags& flags)
     while (!stopAsked(kStepMillis)) {
         FS_TRY(const bool belongs, host->step());
         if (belongs) continue;
-        say("machine: it has left the cluster");
+        say("machine: removed from the cluster");
         return {};
     }
     return host->stop();
@@ -70,25 +70,23 @@ void addServeCommand(CLI::App& app, int&)
 {
     const auto flags = std::make_shared<ServeFlags>();
     MachineOptions& machine = flags->machine;
-    CLI::App* command = app.add_subcommand(
-        "serve", "run a machine of a cluster, in the roles with which it has joined");
+    CLI::App* command = app.add_subcommand("serve", "run this machine in its cluster roles");
     addOption(*command, "--data DIR", machine.folder.path,
-              "the directory that `cluster init` or `cluster join` was given")
+              "the directory passed to `cluster init` or `cluster join`")
         ->required();
     addOption(*command, "--listen ENDPOINT", machine.listen,
-              "endpoint for ctl and consoles on other machines, whose keys are allowed in "
-              "DIR/keys; on this one they use ipc://DIR/ctl.sock");
+              "endpoint for remote ctl and consoles, whose keys must be allowed in DIR/keys; local "
+              "ones use ipc://DIR/ctl.sock");
     addOption(*command, "--bind ADDRESS:PORT", machine.bind,
-              "listen there for the other machines, not at the --address that they dial");
+              "listen for other machines on this address instead of the advertised --address");
     addOption(*command, "--producers ENDPOINT", machine.producers,
-              "listen there for producers, not where the source zmq: says");
+              "listen for producers on this address instead of the one in the zmq: source");
     addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
-              "serve /metrics for Prometheus there while this machine leads");
+              "serve Prometheus /metrics on this address while this machine is the leader");
     command
-        ->add_option("--protocol", machine.protocol,
-                     "drill: say to the others that it has this version of the protocol")
+        ->add_option("--protocol", machine.protocol, "for tests: advertise this protocol version")
         ->check(CLI::Range(1U, 1000U));
-    command->add_flag("-v,--verbose", flags->verbose, "every change of state on standard error");
+    command->add_flag("-v,--verbose", flags->verbose, "log every state change on standard error");
     command->callback([flags] {
         const Status status = serve(*flags);
         leaveAtOnce(status.ok() ? 0 : reportError(status.error()));

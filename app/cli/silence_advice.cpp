@@ -14,13 +14,13 @@ const char* wordsOf(Listener listener)
         case Listener::kSilent:
             return " is frozen or busy";
         case Listener::kPeer:
-            return " listens and says nothing";
+            return " accepts connections but does not respond";
         case Listener::kOther:
-            return " ends the connection";
+            return " closes the connection";
         case Listener::kNobody:
             break;
     }
-    return " is not reached";
+    return " is unreachable";
 }
 
 Error silenceOfAll(const std::vector<std::string>& endpoints)
@@ -33,9 +33,9 @@ Error silenceOfAll(const std::vector<std::string>& endpoints)
     for (std::size_t i = 0; i < endpoints.size(); ++i)
         seen.append(i == 0 ? "" : ", ").append(endpoints[i]).append(wordsOf(listeners[i].get()));
     return {Errc::kUnavailable,
-            "ask the cluster: no member answers (" + seen
-                + "): most members are down or cut off, so that none leads, or a key is not "
-                  "allowed on one side: start them again, and look at what they print"};
+            "connect to the cluster: no member responds (" + seen
+                + "): there is no quorum, or a key is not allowed on one side: restart the "
+"members and check their logs"};
 }
 
 }  // namespace
@@ -45,35 +45,33 @@ Error silenceAt(const std::string& endpoint)
 {
     if (const auto endpoints = endpointsOf(endpoint); endpoints.size() > 1)
         return silenceOfAll(endpoints);
-    const std::string asked = "ask " + endpoint + ": ";
+    const std::string asked = "connect to " + endpoint + ": ";
     switch (listenerAt(endpoint)) {
         case Listener::kSilent:
             return {Errc::kUnavailable,
                     asked + "the engine at " + endpoint
-                        + " does not answer: it is frozen or busy: look whether its process "
-                          "is stopped (`ps`, state T: `kill -CONT PID`), and try again"};
+                        + " is not responding: it is frozen or busy: check whether its process "
+"is stopped (state T in `ps`; resume it with `kill -CONT PID`), and try again"};
         case Listener::kPeer:
             if (endpoint.starts_with("tcp:"))
                 return {Errc::kUnavailable,
-                        asked + "what listens there does not answer: a key is not allowed on "
-                                "one side, or the engine is busy: look at what the engine "
-                                "prints, and at `foreshard keys list` on both sides"};
+                        asked + "the listener does not respond: a key is not allowed on one "
+"side, or the engine is busy: check the engine's log, and `foreshard keys list` on both sides"};
             return {Errc::kUnavailable,
-                    asked + "what listens there does not answer: it is an engine that is "
-                            "busy or lacks most members of its control log, or a sink or "
-                            "predictor: start the members again, or look which program it is"};
+                    asked + "the listener does not respond: it is a sink, a predictor, or an "
+"engine that is busy or has no quorum: check which program it is, or restart the control log's "
+"members"};
         case Listener::kOther:
             return {Errc::kUnavailable,
-                    asked + "what listens there ends the connection: another program than "
-                            "foreshard, or an engine with as many peers as it takes: give "
-                            "what `run --listen` was given, or close a console and try "
-                            "again"};
+                    asked + "the listener closed the connection: it is not foreshard, or the "
+"engine is at its connection limit: use the endpoint of `run --listen`, or close a console and "
+"try again"};
         case Listener::kNobody:
             break;
     }
     return {Errc::kUnavailable,
-            asked + "no answer within 5 s: no engine listens there: start one with "
-                    "`foreshard run --listen "
+            asked + "no reply within 5 s: no engine is listening there: start one with "
+"`foreshard run --listen "
                 + endpoint + "`"};
 }
 

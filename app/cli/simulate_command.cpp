@@ -79,13 +79,12 @@ int simulate(const std::string& seeds, sim::SimulateCommand& command,
 {
     if (seeds.empty() && scale == nullptr) {
         return reportError(Error{Errc::kInvalid,
-                                 "simulate: --seed is required: give one seed or first..last, or "
-                                 "--nodes for one large cluster"});
+                                 "simulate: --seed is required: specify one seed or first..last, "
+                                 "or --nodes for one large cluster"});
     }
     if (!seeds.empty() && !parseSeeds(seeds, command)) {
-        return reportError(Error{Errc::kInvalid, "--seed " + seeds
-                                                     + " is not understood: give one seed, or "
-                                                       "first..last"});
+        return reportError(Error{
+            Errc::kInvalid, "--seed " + seeds + " is invalid: specify one seed, or first..last"});
     }
     if (const Status status = sim::checkSimulateCommand(command); !status.ok())
         return reportError(status.error());
@@ -106,31 +105,32 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
     };
     const auto flags = std::make_shared<Flags>();
     CLI::App* command =
-        app.add_subcommand("simulate", "the whole cluster on a virtual clock, with seeded faults");
+        app.add_subcommand("simulate", "simulate a cluster on a virtual clock, with seeded faults");
     addOption(*command, "--seed N|A..B", flags->seeds,
-              "one seed, or first..last; needed, but with --nodes (1)");
+              "one seed, or first..last; optional only with --nodes (1)");
     command->add_option("--minutes", flags->command.minutes, "virtual minutes per seed");
     addOption(*command, "--faults all|none|raft|LIST", flags->command.faults,
-              "all, none, or names with commas; raft: the replicated log alone");
+              "all, none, or a comma-separated list; raft simulates only the replicated log");
     command->add_flag("--explain", flags->command.explain,
-                      "the whole history: of the one seed, or of each that fails");
+                      "print the full trace of the single seed, or of each failing seed");
     addOption(*command, "--mutant NAME", flags->command.mutant,
-              "carry a planted bug, or `all` in turn (build preset `mutants`)");
+              "enable a planted bug, or `all` in turn (build preset `mutants`)");
     command->add_flag("--json", flags->command.json, "JSON");
     sim::ScaleOptions& scale = flags->scale;
-    CLI::Option* const nodes = command->add_option(
-        "--nodes", scale.nodes,
-        "one large cluster instead: a rack fails, nodes are slow, the leading "
-        "edge is lost, all are restarted, plans are made; says what each costs");
+    CLI::Option* const nodes =
+        command->add_option("--nodes", scale.nodes,
+                            "simulate one large cluster instead, and report the cost of a rack "
+                            "failure, slow nodes, a leader failure, a rolling restart and plans");
     for (const char* other : {"--minutes", "--faults", "--explain", "--mutant"})
         nodes->excludes(other);
-    nodes->needs(command->add_option("--shards", scale.shards, "of that cluster")->needs(nodes));
+    nodes->needs(
+        command->add_option("--shards", scale.shards, "shards in that cluster")->needs(nodes));
     command
-        ->add_option("--edges", scale.edges,
-                     "members of its control log (1); one reads at a time, the others stand by")
+        ->add_option(
+            "--edges", scale.edges,
+            "members of its control log (1); one reads the source, the others are on standby")
         ->needs(nodes);
-    command->add_option("--racks", scale.racks, "that its nodes and edges stand in (10)")
-        ->needs(nodes);
+    command->add_option("--racks", scale.racks, "racks for its nodes and edges (10)")->needs(nodes);
     command->add_option("--plans", scale.plans, "moves, splits and merges (2000)")->needs(nodes);
     command->callback([flags, nodes, &exitCode] {
         exitCode =

@@ -36,8 +36,9 @@ Result<SinkUri> targetOf(const std::string& text)
 {
     FS_TRY(SinkUri uri, resolveSinkUri(text));
     if (uri.kind != SinkUri::Kind::kNull && uri.kind != SinkUri::Kind::kZmq) return uri;
-    return Error{Errc::kInvalid,
-                 "--out " + uri.uri + ": this keeps no rows: give a file, a database or a broker"};
+    return Error{
+        Errc::kInvalid,
+        "--out " + uri.uri + ": this sink stores no rows: specify a file, a database or a broker"};
 }
 
 nlohmann::ordered_json verifyJson(const SinkVerifyReport& report)
@@ -72,7 +73,7 @@ int verifySink(const SinkFlags& flags)
         writeOut(std::to_string(report->rows) + " rows, " + std::to_string(report->frames)
                  + " frames, " + std::to_string(report->shards) + " shards, "
                  + std::to_string(report->bytes) + " bytes: "
-                 + (report->problemCount == 0 ? "all sound"
+                 + (report->problemCount == 0 ? "no problems found"
                                               : std::to_string(report->problemCount) + " PROBLEMS")
                  + "\n");
     }
@@ -92,7 +93,7 @@ int verifySink(const SinkFlags& flags)
 int serveSink(const SinkFlags& flags)
 {
     blockSignals();
-    const Status endpoint = checkEndpoint("--listen: listen at", flags.listen);
+    const Status endpoint = checkEndpoint("--listen: listen on", flags.listen);
     if (!endpoint.ok()) return reportError(endpoint.error());
     const Result<SinkUri> uri = targetOf(flags.out);
     if (!uri.ok()) return reportError(uri.error());
@@ -119,7 +120,7 @@ int serveSink(const SinkFlags& flags)
     });
     Status status = started.get_future().get();
     if (status.ok()) status = network.listen(flags.listen, "sink");
-    if (status.ok()) say("sink listens at " + flags.listen);
+    if (status.ok()) say("sink is listening on " + flags.listen);
     const auto over = [&failure] {
         return failure.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
     };
@@ -153,18 +154,18 @@ void addSinkCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<SinkFlags>();
     CLI::App* command = app.add_subcommand(
-        "sink", "take the outputs of `run --sink zmq:ENDPOINT` into a file, database or broker");
+        "sink", "write the outputs of `run --sink zmq:ENDPOINT` to a file, database or broker");
     addOption(*command, "--listen ENDPOINT", flags->listen, "endpoint, e.g. ipc:///run/sink.sock");
     addListenOptions(*command, flags->security);
     addOption(*command,
               "--out jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
-              flags->out, "what to write, as for `run --sink`; goes on with an existing one");
+              flags->out, "destination, as in `run --sink`; an existing one is resumed");
     addOption(*command, "--identity FILE", flags->identity,
-              "stream.secret of the data directory whose outputs these are; without it, "
-              "the first engine heard");
+              "stream.secret of the data directory to accept outputs from; by default, the first "
+              "engine that connects");
     addOption(*command, "--verify FILE", flags->verify,
-              "check every row of this FILE, and that it is whole; nothing is changed");
-    command->add_flag("--json", flags->json, "with --verify: one JSON document");
+              "check that this FILE is complete and every row is valid, without changing it");
+    command->add_flag("--json", flags->json, "with --verify: print one JSON document");
     command->callback([flags, &exitCode] {
         const bool serves = !flags->listen.empty() && !flags->out.empty();
         const bool some = !flags->listen.empty() || !flags->out.empty();
@@ -173,10 +174,9 @@ void addSinkCommand(CLI::App& app, int& exitCode)
         } else if (flags->verify.empty() && serves) {
             exitCode = serveSink(*flags);
         } else {
-            exitCode = reportError(
-                Error{Errc::kInvalid,
-                      "sink: it is not clear what to do: give --listen ENDPOINT and --out "
-                      "SINK, or --verify FILE alone"});
+            exitCode = reportError(Error{Errc::kInvalid,
+                                         "sink: nothing to do: specify --listen ENDPOINT and --out "
+                                         "SINK, or only --verify FILE"});
         }
     });
 }
@@ -184,19 +184,19 @@ void addSinkCommand(CLI::App& app, int& exitCode)
 void addResinkCommand(CLI::App& app, int& exitCode)
 {
     const auto options = std::make_shared<ResinkOptions>();
-    CLI::App* command = app.add_subcommand("resink", "write a sink anew from its data directory");
-    addOption(*command, "--data DIR", options->data, "the data directory; no engine may run on it")
+    CLI::App* command = app.add_subcommand("resink", "rewrite a sink from its data directory");
+    addOption(*command, "--data DIR", options->data,
+              "data directory; no engine may be running on it")
         ->required();
-    addOption(
-        *command,
-        "--sink jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
-        options->sink,
-        "as for `run`, needed for a server or rotation; another one than before is the directory's "
-        "from now on");
+    addOption(*command,
+              "--sink jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS",
+              options->sink,
+              "as in `run`; required for a server or rotation; a different sink permanently "
+              "replaces the previous one");
     command->add_flag("--force", options->force,
-                      "also overwrite files or tables that are not known to be this directory's");
+                      "also overwrite files or tables that may belong to another data directory");
     command->add_flag("--from-checkpoints", options->fromCheckpoints,
-                      "fill tables with the results of the newest checkpoints; needs no records");
+                      "fill tables from the latest checkpoints, without replaying records");
     command->callback([options, &exitCode] { exitCode = runResink(*options); });
 }
 

@@ -35,9 +35,8 @@ Error mostRejectedError(const SourceSnapshot& source)
     return {Errc::kIo, "most rows were rejected, "
                            + std::to_string(source.recordsRejected) + " of "
                            + std::to_string(rows)
-                           + ": the flags that name the fields do not fit the source, or it is "
-                             "not in this format: correct them and start with a new data "
-                             "directory; what was taken stays in this one"};
+                           + ": the field flags or the format do not match the source: correct "
+"them and use a new data directory; this one keeps the rows read so far"};
 }
 
 }  // namespace
@@ -50,8 +49,7 @@ Result<RowLimit> RowLimit::parse(const std::string& flag, const std::string& tex
     if (text.empty() || (limit.most >= 0 && (!share || limit.most <= 100))) return limit;
     return Error{
         Errc::kInvalid,
-        flag + " " + text
-            + ": this value is not understood: give a number of rows, or a share such as 1%"};
+        flag + " " + text + ": invalid value: use a number of rows, or a percentage such as 1%"};
 }
 
 bool RowLimit::isPassed(std::uint64_t rows, std::uint64_t of) const
@@ -80,10 +78,11 @@ Status RejectLimit::check(const SourceSnapshot& source, bool end)
             : read - source.startOffset;
     if (verdict_.ok() && limit_.isPassed(source.recordsRejected, rows)
         && (end || !limit_.isShare() || rows >= kTellingRows))
-        verdict_ = Error{
-            Errc::kIo, std::to_string(source.recordsRejected) + " of " + std::to_string(rows)
-                           + " rows were rejected, more than --max-rejects " + limit_.text
-                           + ": see why with `foreshard rejects`; a new start goes on behind them"};
+        verdict_ =
+            Error{Errc::kIo,
+                  std::to_string(source.recordsRejected) + " of " + std::to_string(rows)
+                      + " rows were rejected, more than --max-rejects " + limit_.text
+                      + ": see the reasons with `foreshard rejects`; a restart resumes after them"};
     return verdict_;
 }
 
@@ -91,17 +90,17 @@ Status checkOperators(const ClusterSnapshot& last, const RowLimit& late)
 {
     using std::to_string;
     if (last.deadLetters > std::max(kFew, last.recordsApplied))
-        return Error{Errc::kIo, "the operator failed on most records, "
-                                    + to_string(last.deadLetters) + " of "
-                                    + to_string(last.deadLetters + last.recordsApplied)
-                                    + ": it does not fit the stream: correct it, and start with a "
-                                      "new data directory"};
+        return Error{
+            Errc::kIo,
+            "the operator failed on most records, " + to_string(last.deadLetters) + " of "
+                + to_string(last.deadLetters + last.recordsApplied)
+                + ": it does not match the stream: correct it, and use a new data directory"};
     for (const OperatorSnapshot& one : last.operators) {
         if (!late.isPassed(one.figures.late, last.recordsApplied)) continue;
         return Error{Errc::kIo, "operator " + one.name + ": " + to_string(one.figures.late) + " of "
                                     + to_string(last.recordsApplied)
-                                    + " records came late, more than --max-late " + late.text
-                                    + ": give it more &lateness=, with another --data"};
+                                    + " records were late, more than --max-late " + late.text
+                                    + ": increase its &lateness=, and use a new --data"};
     }
     return {};
 }
@@ -114,7 +113,7 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
         first != parts.end()) {
         const auto more = std::count_if(first + 1, parts.end(), leftOut);
         say(first->name + " was " + first->state
-            + (more > 0 ? "; so were " + std::to_string(more) + " more files" : ""));
+            + (more > 0 ? "; so were " + std::to_string(more) + " other files" : ""));
     }
     if (!source.note.empty()) say(source.note, Tone::kWarning);
     if (source.recordsRejected > 0) {
@@ -127,26 +126,31 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
             reasons += (reasons.empty() ? "" : ", ") + std::to_string(count) + " \""
                        + rejectReasonText(reason) + '"';
         }
-        say(std::to_string(source.recordsRejected) + " rows ("
-                + std::to_string(source.rejectedLines) + " lines) were rejected since this start ("
-                + reasons + "), the first one at line " + std::to_string(source.firstReject.line)
-                + (file.empty() ? "" : " of " + file) + ": "
-                + rejectReasonText(source.firstReject.reason) + ", the last one at "
-                + source.lastReject
-                + ": they are kept and part of `rebuild`: `foreshard rejects --data " + data
-                + "` lists them, `foreshard retry --rejects` reads them again with other flags",
+        const auto counted = [](std::uint64_t count, const char* noun) {
+            return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+        };
+        const bool one = source.recordsRejected == 1;
+        say(counted(source.recordsRejected, "row") + " (" + counted(source.rejectedLines, "line")
+                + (one ? ") was" : ") were") + " rejected in this run"
+                + (one ? ", at line " : " (" + reasons + "), the first one at line ")
+                + std::to_string(source.firstReject.line) + (file.empty() ? "" : " of " + file)
+                + ": " + rejectReasonText(source.firstReject.reason)
+                + (one ? "" : ", the last one at " + source.lastReject)
+                + ": list rejects with `foreshard rejects --data " + data
+                + "`, or reprocess them with `foreshard retry --rejects`",
             Tone::kWarning);
     }
     if (rejectsFor(source, RejectReason::kKeyNotUtf8) > 0)
-        say("for text that is no UTF-8, give --encoding latin1, or what it is");
+        say("if the text is not UTF-8, specify its --encoding, such as latin1");
     if (rejectsFor(source, RejectReason::kContinuation) > 0)
-        say("for records of several lines, say with --record-start how each begins");
+        say("for multi-line records, specify how each begins with --record-start");
     if (source.recordsFiltered > 0 && source.recordsIn > 0)
-        say("--where left " + std::to_string(source.recordsFiltered) + " rows out", Tone::kNote);
+        say("rows filtered out by --where in this run: " + std::to_string(source.recordsFiltered),
+            Tone::kNote);
     if (source.timesUnreadable > 0) {
         say(std::to_string(source.timesUnreadable)
-                + " records have a time that cannot be read: they count, with an unknown time: "
-                  "check --time, or give --time-format",
+                + " records have an unreadable time: they were applied with an unknown time: "
+"check --time, or specify --time-format",
             Tone::kWarning);
     }
 }

@@ -92,7 +92,7 @@ Found unknownWord(const CLI::App& app, const std::vector<std::string>& words)
                 i = lastOf(*option, words, i);
                 continue;
             }
-            found.cause = name + " is no option of `" + pathOf(*found.command) + "`";
+            found.cause = name + " is not an option of `" + pathOf(*found.command) + "`";
             found.nextStep = didYouMean(name, optionsOf(*found.command));
             return found;
         }
@@ -103,7 +103,8 @@ Found unknownWord(const CLI::App& app, const std::vector<std::string>& words)
         if (next.empty()) {
             found.cause = "`" + pathOf(*found.command) + "` has no command '" + word + "'";
             found.nextStep = didYouMean(word, commands);
-            if (found.nextStep.empty()) found.nextStep = "it has " + listed(commands) + ": ";
+            if (found.nextStep.empty())
+                found.nextStep = "its commands are " + listed(commands) + ": ";
             return found;
         }
         found.command = next.front();
@@ -128,7 +129,7 @@ void takePlainNumbersOnly(CLI::App& app)
         const auto [end, error] = std::from_chars(text.data(), last, number);
         const bool sound =
             error == std::errc{} && end == last && (text.size() == 1 || text.front() != '0');
-        return sound ? std::string() : "'" + text + "' is no whole number like 0 or 4096";
+        return sound ? std::string() : "'" + text + "' is not a whole number such as 0 or 4096";
     };
     for (CLI::Option* option : app.get_options()) {
         if (!option->get_type_name().starts_with("UINT")) continue;
@@ -145,12 +146,12 @@ std::string usageAdvice(const CLI::App& app, const std::vector<std::string>& wor
     Found found = unknownWord(app, words);
     const std::vector<std::string> commands = commandsOf(*found.command);
     if (found.cause.empty() && !commands.empty()) {
-        found.cause = "no command is given";
+        found.cause = "no command was given";
         found.nextStep = "`" + pathOf(*found.command) + "` has " + listed(commands) + ": ";
     } else if (found.cause.empty()) {
         found.cause = what;
     }
-    return "the command line is not understood: " + found.cause + ": " + found.nextStep + "see `"
+    return "invalid command line: " + found.cause + ": " + found.nextStep + "see `"
            + pathOf(*found.command) + " --help`";
 }
 

@@ -33,14 +33,13 @@ void addWhyCommand(CLI::App& app, int& exitCode)
 {
     const auto flags = std::make_shared<WhyFlags>();
     CLI::App* command = app.add_subcommand(
-        "why", "how a shard was at a moment, what was decided for it, and from what");
-    addOption(*command, "--data DIR", flags->data, "data directory, also of a running engine")
+        "why", "explain a shard's state and checkpoint interval at a given time");
+    addOption(*command, "--data DIR", flags->data, "data directory; an engine may be running on it")
         ->required();
-    command->add_option("--shard", flags->shard, "its number")->required();
+    command->add_option("--shard", flags->shard, "shard number")->required();
     addOption(*command, "--at TIME", flags->at,
-              "14:03, 5m ago as 5m, or a date with a time, UTC; otherwise the newest "
-              "moment there is");
-    command->add_flag("--json", flags->json, "one JSON document");
+              "14:03, 5m (ago), or a UTC date and time (the latest sample)");
+    command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] { exitCode = why(*flags); });
 }
 

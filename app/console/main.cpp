@@ -11,7 +11,7 @@
 #include "app/links/stream_preview.h"
 #include "app/links/stream_trial.h"
 #include "engine/base/check.h"
-#include "engine/env/real/last_words.h"
+#include "engine/env/zmq/last_words.h"
 #include "engine/model/endpoint_list.h"
 #include "engine/model/plain_text.h"
 #include "ui/bridge/console_settings.h"
@@ -116,9 +116,9 @@ Status startInside(const ui::SavedCluster& cluster, Backend& backend)
     backend.folder = std::make_unique<QTemporaryDir>(
         QDir::temp().filePath(QStringLiteral("%1%2-XXXXXX").arg(kFolders).arg(getpid())));
     if (!backend.folder->isValid()) {
-        return Error{Errc::kReadOnly, "make a temporary folder for the engine: "
+        return Error{Errc::kReadOnly, "create a temporary folder for the engine: "
                                           + backend.folder->errorString().toStdString()
-                                          + ": set TMPDIR to a folder with room"};
+                                          + ": set TMPDIR to a folder with free space"};
     }
     backend.data = words.data = backend.folder->path().toStdString();
     FS_TRY(EngineHostOptions options, engineOptions(words));
@@ -143,8 +143,8 @@ QString unknownProfile(const QString& name)
     for (const ui::SavedCluster& cluster : ui::savedClusters())
         names << ui::titleOf(cluster);
     return QStringLiteral("no saved cluster is called '%1': %2")
-        .arg(name, names.isEmpty() ? QStringLiteral("the start page saves them")
-                                   : QStringLiteral("give one of ") + names.join(u", "));
+        .arg(name, names.isEmpty() ? QStringLiteral("save one on the start page")
+                                   : QStringLiteral("use one of ") + names.join(u", "));
 }
 
 // What the options name; nothing: somebody is to be asked.
@@ -217,8 +217,8 @@ void takePicture(QWidget& window, const QString& path)
 {
     if (window.grab().save(path)) return QCoreApplication::exit(0);
     std::fprintf(stderr,
-                 "foreshard-console: save the picture %s: the folder is missing or "
-                 "read-only, or the ending is no image format: choose another file\n",
+                 "foreshard-console: save the screenshot %s: the folder is missing or read-only, "
+                 "or the extension is not an image format: choose another file\n",
                  qPrintable(path));
     QCoreApplication::exit(1);
 }
@@ -317,7 +317,8 @@ QString wrongOption(const QCommandLineParser& parser)
     int clusters = 0;
     for (const char* name : {"demo", "open", "connect", "profile"})
         clusters += parser.isSet(QLatin1String(name)) ? 1 : 0;
-    if (clusters > 1) return QStringLiteral("give one of --demo, --open, --connect and --profile");
+    if (clusters > 1)
+        return QStringLiteral("specify only one of --demo, --open, --connect and --profile");
     const QString profile = parser.value(QStringLiteral("profile"));
     if (parser.isSet(QStringLiteral("profile")) && !profileNamed(profile))
         return unknownProfile(profile);
@@ -398,7 +399,8 @@ Status Console::open(ui::SavedCluster cluster)
     cluster = ui::asRemembered(cluster);
     if (window_->showCluster(cluster)) return {};
     if (window_->full())
-        return Error{Errc::kBusy, "open one more cluster: the window is full: close one of them"};
+        return Error{Errc::kBusy,
+                     "open another cluster: the limit of open clusters is reached: close one"};
     Backend opened;
     const QString keys = showing_.parser.value(QStringLiteral("keys"));
     FS_TRY_STATUS(openBackend(

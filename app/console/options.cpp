@@ -21,7 +21,7 @@ namespace {
 
 QString scenarioWords()
 {
-    QString text = QStringLiteral("What happens in the demo.");
+    QString text = QStringLiteral("The demo's scenario.");
     for (const Scenario& scenario : scenarios())
         text +=
             QStringLiteral(" %1: %2.")
@@ -45,35 +45,33 @@ QList<QCommandLineOption> consoleOptions()
     manual.setFlags(QCommandLineOption::HiddenFromHelp);
     return {
         {QStringLiteral("demo"),
-         QStringLiteral("Run an embedded engine on a made-up online shop.")},
+         QStringLiteral("Run an embedded engine on a synthetic online shop.")},
         {QStringLiteral("scenario"), scenarioWords(), scenarioNames()},
-        {QStringLiteral("open"),
-         QStringLiteral("Look at a data directory or a recording, read only."),
+        {QStringLiteral("open"), QStringLiteral("Open a data directory or a recording, read-only."),
          QStringLiteral("DIR|FILE")},
         {QStringLiteral("connect"),
-         QStringLiteral("Operate the engine at an endpoint, or a cluster at several, with commas."),
+         QStringLiteral(
+             "Connect to an engine's endpoint, or to a comma-separated list for a cluster."),
          QStringLiteral("ENDPOINT")},
         {QStringLiteral("profile"),
          QStringLiteral("Open the saved cluster of that name, with its colour and mode."),
          QStringLiteral("NAME")},
         {QStringLiteral("keys"),
-         QStringLiteral("Folder of `foreshard keys new`, for engines at tcp endpoints."),
+         QStringLiteral("Key folder from `foreshard keys new`, for tcp endpoints."),
          QStringLiteral("DIR")},
-        {QStringLiteral("read-only"), QStringLiteral("Show, change nothing.")},
-        {QStringLiteral("view"), QStringLiteral("The page that is shown first."), views},
-        {QStringLiteral("theme"), QStringLiteral("Colours of the window."),
+        {QStringLiteral("read-only"), QStringLiteral("Disable all commands.")},
+        {QStringLiteral("view"), QStringLiteral("The page to open first."), views},
+        {QStringLiteral("theme"), QStringLiteral("The colour theme."),
          QStringLiteral("system|dark|light|contrast")},
-        {QStringLiteral("language"),
-         QStringLiteral("Language of the window; without it the desktop's."),
+        {QStringLiteral("language"), QStringLiteral("The language; the default is the desktop's."),
          QStringLiteral("en|de")},
         {QStringLiteral("size"), QStringLiteral("Window size, e.g. 1280x800."),
          QStringLiteral("WxH")},
-        {QStringLiteral("screenshot"), QStringLiteral("Save a picture of the window and end."),
+        {QStringLiteral("screenshot"), QStringLiteral("Save a screenshot and exit."),
          QStringLiteral("FILE")},
-        {QStringLiteral("after"), QStringLiteral("Seconds to run before the picture (5)."),
+        {QStringLiteral("after"), QStringLiteral("Seconds to run before the screenshot (5)."),
          QStringLiteral("SECONDS"), QStringLiteral("5")},
-        {QStringLiteral("completion"),
-         QStringLiteral("Print a script that lets a shell complete these options, and end."),
+        {QStringLiteral("completion"), QStringLiteral("Print a shell completion script and exit."),
          QStringLiteral("bash|zsh|fish")},
         manual,
     };
@@ -103,7 +101,7 @@ CommandPage consolePage()
     CommandPage page{"foreshard-console",
                      "",
                      {{{"-h", "--help"}, "", "Show the options."},
-                      {{"--help-all"}, "", "Show Qt's own options, too."},
+                      {{"--help-all"}, "", "Show all options, including Qt's."},
                       {{"-v", "--version"}, "", "Show the version."}},
                      {},
                      {}};
@@ -128,7 +126,7 @@ std::optional<int> printAboutOptions(const QCommandLineParser& parser)
     if (shell == QStringLiteral("fish"))
         return print(completionScript(consolePage(), Shell::kFish));
     if (parser.isSet(QStringLiteral("completion"))) {
-        std::fprintf(stderr, "foreshard-console: --completion: give bash, zsh or fish\n");
+        std::fprintf(stderr, "foreshard-console: --completion: use bash, zsh or fish\n");
         return 2;
     }
     if (!parser.isSet(QStringLiteral("manual"))) return std::nullopt;

@@ -384,7 +384,7 @@ void EngineHost::prepareHistory(ControlOptions& control)
     // SQLite gives its files the mode of this one.
     const std::string path = DataDirectory(control.dataDirectory).history();
     if (const auto file = openPrivate(path, O_RDWR | O_CREAT, "open the history"); !file.ok()) {
-        if (control.log) control.log(LogLevel::kError, "history: none: " + file.error().message);
+        if (control.log) control.log(LogLevel::kError, "history: off: " + file.error().message);
         return;
     }
     historyStrand_ = std::make_unique<StrandThread>("fs-history");

@@ -35,7 +35,7 @@ struct EngineHostOptions {
     OperatorSpec operatorSpec;
     Nanos operatorTimeout = 10s;  // for one record; beyond that it counts as hung
     // When the operator ends the process: why it is not to be started again; empty: it is.
-    std::string noRestart = "start it again";
+    std::string noRestart = "restart it";
     SinkUri sink;
     std::string repository;         // of checkpoints; empty: none, or what the data directory has
     bool adoptSource = false;       // the source of the data directory has another name now
@@ -160,7 +160,7 @@ private:
     std::unique_ptr<Env> controlEnv_, edgeEnv_, queryEnv_, predictorEnv_, watchEnv_, sinkEnv_;
     std::unique_ptr<HistoryDriver> history_;
     SideThread model_{"fs-model", "the model"};
-    SideThread learner_{"fs-learner", "the model that learns"};
+    SideThread learner_{"fs-learner", "the online model"};
     std::unique_ptr<SinkDriver> sink_;
     std::vector<Seat> members_;  // of the control log, beside the first
     std::unique_ptr<MemberDoor> memberDoor_;

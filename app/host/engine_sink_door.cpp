@@ -15,9 +15,11 @@ Bytes refusalOf(const std::string& file, const Bytes& message)
     const auto* batch = decoded.ok() ? std::get_if<OutputBatch>(&*decoded) : nullptr;
     if (batch == nullptr) return {};
     OutputTaken taken{*batch, batch->node, 0, {}};
-    taken.failure = Error{Errc::kInvalid, "sink " + file
-                                              + " holds the outputs of another data directory: "
-                                                "they would mix: give this one a file of its own"};
+    taken.failure = Error{
+        Errc::kInvalid,
+        "sink " + file
+            + " contains the outputs of another data directory: the outputs would be mixed: use "
+"a separate file for this one"};
     return encode(taken);
 }
 
@@ -74,9 +76,9 @@ Result<SinkDoor::Options> sinkIdentity(const SinkUri& sink, const std::string& i
     options.onFirstContact = [path, say = options.log](const Bytes& key) -> Status {
         FS_TRY_STATUS(writePrivate(path, key));
         say(LogLevel::kInfo,
-            "first contact: from now on it takes outputs of this engine's data "
-            "directory alone, as "
-                + path + " says");
+            "first connection: this sink now accepts outputs only from this engine's data "
+            "directory, as recorded in "
+                + path);
         return {};
     };
     const Result<Bytes> known = readPrivate(path, kSinkKeyBytes);
@@ -86,8 +88,9 @@ Result<SinkDoor::Options> sinkIdentity(const SinkUri& sink, const std::string& i
     FS_TRY(const Bytes secret, readPrivate(identity, kSinkKeyBytes));
     const Bytes key = sinkKeyOf(secret);
     if (known.ok() && *known != key) {
-        return Error{Errc::kInvalid, file + " belongs to another data directory than " + identity
-                                         + ": outputs would mix: give this one a file of its own"};
+        return Error{Errc::kInvalid,
+                     file + " belongs to a different data directory than " + identity
+                         + ": the outputs would be mixed: use a separate file for this one"};
     }
     if (!known.ok() && isOnDisk(sink)) FS_TRY_STATUS(writePrivate(path, key));
     options.key = key;

@@ -30,8 +30,8 @@ Result<SigningKey> makeSigningKey(const std::string& folder, const std::string& 
     std::filesystem::create_directories(folder, error);
     if (std::filesystem::exists(std::filesystem::symlink_status(secretPath, error))) {
         return Error{Errc::kBusy, secretPath
-                                      + " exists: models may be signed with it, so it is not "
-                                        "replaced: choose another folder"};
+                                      + " exists: it may have signed models, so it is not "
+"replaced: choose another folder"};
     }
     const Bytes secret = newSigningSecret();
     const SigningKey key = keyOfSecret(secret, name);

@@ -48,9 +48,9 @@ Status Producer::send(BytesView record, std::chrono::milliseconds patience)
 {
     if (record.size() > kRecordBytesMax) {
         return Error{Errc::kInvalid, "push a record of " + std::to_string(record.size())
-                                         + " bytes: no engine takes more than "
+                                         + " bytes: the maximum record size is "
                                          + std::to_string(kRecordBytesMax)
-                                         + ": check that the records are parted by line ends"};
+                                         + ": check that the records are separated by line breaks"};
     }
     bool chunkIsFull = false;
     bool lingers = false;
@@ -59,8 +59,8 @@ Status Producer::send(BytesView record, std::chrono::milliseconds patience)
         const auto ready = [this] { return core_.refusal() || !core_.full(); };
         if (!ready() && !changed_.wait_for(lock, patience, ready)) {
             return Error{Errc::kTimeout,
-                         "push records: the engine takes no more: it is stopped, slow or waits for "
-                         "room on its disk: look at its status"};
+                         "push records: the engine accepts no more: it is stopped, slow or out of "
+                         "disk space: check its status"};
         }
         if (core_.refusal()) return *core_.refusal();
         chunkIsFull = core_.add(record);
@@ -131,8 +131,8 @@ Status Producer::waitUntilDurable(std::chrono::milliseconds patience)
     if (!changed_.wait_for(lock, patience, over)) {
         return Error{Errc::kTimeout,
                      std::to_string(core_.recordsAdded() - core_.recordsDurable())
-                         + " records are not acknowledged: the engine is stopped, slow or waits "
-                           "for room on its disk: look at its status"};
+                         + " records are not acknowledged: the engine is stopped, slow or out "
+"of disk space: check its status"};
     }
     return core_.refusal() ? Status{*core_.refusal()} : Status{};
 }

@@ -29,8 +29,7 @@ constexpr std::uint64_t kReserveFileBytes = 4ULL << 20U;
 
 Error invalid(const std::string& flag, const std::string& value, const std::string& wanted)
 {
-    return Error{Errc::kInvalid,
-                 flag + " " + value + ": this value is not understood: give " + wanted};
+    return Error{Errc::kInvalid, flag + " " + value + ": invalid value: use " + wanted};
 }
 
 Result<double> parseRate(const std::string& text)
@@ -98,9 +97,9 @@ Status chooseModel(const RunWords& words, EngineHostOptions& options)
     options.predictor = words.predictor != "off";
     if (options.predictor) options.predictorEndpoint = words.predictor;
     if (!words.modelKeys.empty() && !words.predictor.empty()) {
-        return Error{Errc::kInvalid, "--model-key with --predictor " + words.predictor
-                                         + ": no model is loaded here: give the key to `foreshard "
-                                           "predictor`, which loads one"};
+        return Error{Errc::kInvalid,
+                     "--model-key with --predictor " + words.predictor
+                         + ": this process loads no model: pass the key to `foreshard predictor`"};
     }
     FS_TRY(options.modelKeys, readModelKeys(words.modelKeys));
     if (!words.model.empty()) FS_TRY_STATUS(checkModel(words.model, options.modelKeys));
@@ -110,9 +109,9 @@ Status chooseModel(const RunWords& words, EngineHostOptions& options)
 
 Status checkEndpoints(const RunWords& words)
 {
-    if (!words.listen.empty()) FS_TRY_STATUS(checkEndpoint("--listen: listen at", words.listen));
+    if (!words.listen.empty()) FS_TRY_STATUS(checkEndpoint("--listen: listen on", words.listen));
     if (!words.membersAt.empty()) {
-        FS_TRY_STATUS(checkEndpoint("--members-at: listen at", words.membersAt));
+        FS_TRY_STATUS(checkEndpoint("--members-at: listen on", words.membersAt));
         if (words.members == 1) return invalid("--members", "1 with --members-at", "3 or 5");
     }
     if (words.predictor.empty() || words.predictor == "off") return {};
@@ -175,7 +174,7 @@ Status fitToJob(const RunWords& words, EdgeOptions& edge)
     FS_TRY(const Job job, jobOf(edge.schema));
     if (words.routing == "class" && !job.mergesKeys())
         return invalid("--routing", "class",
-                       "keyed, as this operator needs all records of a key in one shard");
+                       "keyed, because this operator needs all records of a key in one shard");
     std::uint64_t rows = 0;
     for (const OperatorPlan& plan : job.operators) {
         if (plan.kind == OperatorKind::kJoin) rows += kRowsOfAJoin;
@@ -203,8 +202,8 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
     if (uri.kind == SourceKind::kPushed && words.untilEnd) {
         return Error{Errc::kInvalid,
                      "--until-end with " + words.source
-                         + ": producers may push for ever, so there is no end: leave the flag out, "
-                           "and stop the engine with SIGTERM"};
+                         + ": a producer source has no end: remove the flag, and stop the "
+"engine with SIGTERM"};
     }
     const std::optional<FileOrder> order = named<FileOrder>(words.fileOrder);
     if (!order) return invalid("--file-order", words.fileOrder, "name, time or found");
@@ -229,7 +228,7 @@ Result<OperatorSpec> operatorOf(const RunWords& words)
     FS_TRY(OperatorSpec spec,
            parseOperator(isWork(words) ? words.operators[0] : "aggregate" + drills));
     if (!spec.workByValue || !words.value.empty()) return spec;
-    return invalid("--operator", words.operators[0], "with it --value, the field with the cost");
+    return invalid("--operator", words.operators[0], "it with --value, the field with the cost");
 }
 
 }  // namespace
@@ -242,17 +241,17 @@ Status useScenario(RunWords& words)
     FS_TRY(const SourceUri uri, parseSourceUri(words.source));
     const bool shop = uri.kind == SourceKind::kSynth && uri.name == "shop";
     if (!shop || uri.parameters.contains("scenario")) {
-        return Error{Errc::kInvalid, "--scenario " + scenario.name + " with --source "
-                                         + words.source
-                                         + ": it happens in a made-up shop: leave --source out, or "
-                                           "give synth:shop?rate=N"};
+        return Error{
+            Errc::kInvalid,
+            "--scenario " + scenario.name + " with --source " + words.source
+                + ": scenarios need the synthetic shop: remove --source, or use synth:shop?rate=N"};
     }
     if (const auto rate = uri.parameters.find("rate");
         rate != uri.parameters.end() && rate->second == "0") {
         return Error{Errc::kInvalid, "--scenario " + scenario.name + " with --source "
                                          + words.source
-                                         + ": its acts have their times, and this stream has none: "
-                                           "give it a rate, such as rate=50000"};
+                                         + ": a scenario is timed, but this stream is not "
+"paced: add a rate, such as rate=50000"};
     }
     words.source = "synth:shop?scenario=" + scenario.name;
     for (const auto& [name, value] : uri.parameters)
@@ -278,8 +277,8 @@ Result<StreamSchema> streamSchema(const RunWords& words)
 {
     if (!words.aggregates.empty() && !words.value.empty()) {
         return Error{Errc::kInvalid,
-                     "--agg and --value: each says what to keep of a key: give one "
-                     "of them, --value F means count,sum(F),min(F),max(F)"};
+                     "--agg and --value conflict: both define the aggregates: use only one; "
+                     "--value F means count,sum(F),min(F),max(F)"};
     }
     StreamSchema schema{words.source, words.pattern,   words.key,        words.time,  words.type,
                         words.value,  words.recordMax, words.aggregates, words.where, words.lets};

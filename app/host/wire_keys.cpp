@@ -40,7 +40,7 @@ Result<std::string> digitsOf(const std::string& key)
     FS_TRY(const Bytes text, readAt(file.get(), 0, 4 * kCurveKeyBytes, key));
     std::string digits = text.substr(0, text.find_first_of("\r\n"));
     if (fromHex(digits).size() == kCurveKeyBytes) return digits;
-    return Error{Errc::kInvalid, key + " is no public key for tcp: give the peer's curve.pub"};
+    return Error{Errc::kInvalid, key + " is not a public key for tcp: use the peer's curve.pub"};
 }
 
 }  // namespace
@@ -74,8 +74,8 @@ Result<PeerKey> allowKey(const KeyFolder& folder, const std::string& role, const
     FS_TRY(std::vector<PeerKey> peers, allowedKeys(folder));
     for (const PeerKey& other : peers)
         if ((other.name == peer.name) != (other.key == peer.key))
-            return Error{Errc::kBusy, "allow " + describe(peer) + ": there is " + describe(other)
-                                          + ": revoke that first"};
+            return Error{Errc::kBusy, "allow " + describe(peer) + ": it conflicts with "
+                                          + describe(other) + ": revoke that key first"};
     std::erase_if(peers, [&peer](const PeerKey& other) { return other.key == peer.key; });
     peers.push_back(peer);
     FS_TRY_STATUS(writeList(folder, lock, peers));

@@ -116,7 +116,7 @@ std::string ArchiveLink::description() const
     const std::lock_guard<std::mutex> lock(mutex_);
     std::string text = "data directory " + dataDirectory_.path();
     if (!sight_.holder.empty()) text += ", in use by " + sight_.holder;
-    if (!problem_.empty()) text += ", not read again: " + problem_;
+    if (!problem_.empty()) text += ", not reloaded: " + problem_;
     return text;
 }
 
@@ -160,12 +160,11 @@ CommandReply ArchiveLink::refusal() const
     CommandReply reply;
     reply.ok = false;
     reply.code = Errc::kReadOnly;
-    reply.message =
-        sight() == EngineSight::kElsewhere
-            ? "only the files of this data directory are read here: nothing can be changed: use "
-              "--connect with the endpoint of the engine that runs on it"
-            : "no engine runs on this data directory: nothing can be changed: start one with "
-              "`foreshard run`";
+    reply.message = sight() == EngineSight::kElsewhere
+                        ? "this data directory is open read-only: to make changes, use --connect "
+                          "with the endpoint of its engine"
+                        : "no engine is running on this data directory: nothing can be changed: "
+                          "start one with `foreshard run`";
     return reply;
 }
 

@@ -36,8 +36,8 @@ Status checkHistory(const std::string& path)
     const Result<std::string> verdict = verdictOn(path);
     if (verdict.ok() ? *verdict == "ok" : verdict.error().code != Errc::kCorrupt) return {};
     return Error{Errc::kCorrupt,
-                 "history.sqlite cannot be read: past events and charts are missing, no record is: "
-                 "put a copy back, or remove it"};
+                 "history.sqlite is unreadable: past events and charts are missing, but no "
+                 "records: restore the file from a backup, or delete it"};
 }
 
 Result<ui::KeptHistory> readKeptHistory(const std::string& path, ui::WallRange range)

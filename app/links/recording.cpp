@@ -74,7 +74,7 @@ Result<std::vector<SnapshotPointer>> readRecording(const std::string& path)
     if (!isRecording(bytes))
         return Error{
             Errc::kInvalid,
-            path + " is no recording of a console: name a .fsrec file, or a data directory"};
+            path + " is not a console recording: specify a .fsrec file or a data directory"};
     std::vector<SnapshotPointer> pictures;
     for (BytesView left = bytes; !left.empty();) {
         FS_TRY(const EnvelopeView envelope, openEnvelope(left));
@@ -89,17 +89,18 @@ Result<std::vector<SnapshotPointer>> readRecording(const std::string& path)
         if (change != nullptr && !pictures.empty())
             next = changed(*pictures.back(), std::move(*change));
         if (!next)
-            return Error{Errc::kCorrupt, path
-                                             + ": its pictures do not follow each other: the file "
-                                               "was changed: record again"};
+            return Error{
+                Errc::kCorrupt,
+                path
+                    + ": its snapshots are out of sequence: the file was modified: record it "
+                      "again"};
         pictures.push_back(std::make_shared<const ClusterSnapshot>(*std::move(next)));
     }
     const bool sound = std::all_of(pictures.begin(), pictures.end(),
                                    [](const auto& one) { return hasSoundTimes(*one); });
     if (!sound)
-        return Error{
-            Errc::kCorrupt,
-            path + ": it names moments that never were: the file was changed: record again"};
+        return Error{Errc::kCorrupt,
+                     path + ": it contains invalid times: the file was modified: record it again"};
     return pictures;
 }
 
@@ -128,7 +129,7 @@ std::uint64_t RecordingLink::send(Command command)
     CommandReply reply;
     reply.ok = false;
     reply.code = Errc::kReadOnly;
-    reply.message = "this is a recording: connect to the engine itself to ask or change something";
+    reply.message = "this is a recording: connect to the engine to send queries or commands";
     const std::lock_guard<std::mutex> lock(mutex_);
     command.id = reply.id = nextId_++;
     replies_.push_back(std::move(reply));

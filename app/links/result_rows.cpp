@@ -243,7 +243,7 @@ Result<std::string> checkStored(const std::string& data, const WorkWatch& watch)
                          + printable(first.file) + " at " + std::to_string(first.position) + ": "
                          + printable(first.text) + ": `foreshard verify --data` lists them all"};
     }
-    return "All sound: " + std::to_string(report.records) + " records in "
+    return "No problems found: " + std::to_string(report.records) + " records in "
            + std::to_string(report.frames) + " frames, " + std::to_string(report.checkpoints)
            + " checkpoints, " + std::to_string(report.files) + " files";
 }

@@ -34,13 +34,13 @@ Result<Bytes> firstText(const std::string& path, const std::string& encoding)
 {
     std::error_code none;
     if (std::filesystem::exists(path, none) && !std::filesystem::is_regular_file(path, none))
-        return Error{Errc::kInvalid, path + " is no file: choose CSV, JSON lines or a log"};
+        return Error{Errc::kInvalid, path + " is not a file: choose CSV, JSON lines or a log"};
     FS_TRY(std::unique_ptr<Input> file, openPosixInput(path));
     TextInput input(std::move(file), {encoding}, true);
     FS_TRY(Bytes text, readExactly(input, 0, kRead));
     FS_TRY_STATUS(checkText(text, RecordFormatKind::kLines));
     if (text.find('\0') != Bytes::npos)
-        return Error{Errc::kInvalid, path + " is no text: choose CSV, JSON lines or a log"};
+        return Error{Errc::kInvalid, path + " is not a text file: choose CSV, JSON lines or a log"};
     if (text.find_first_not_of("\r\n") == Bytes::npos)
         return Error{Errc::kInvalid, path + " is empty: choose another file"};
     return text;
@@ -145,7 +145,7 @@ Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form)
     });
     if (file.fields.empty())
         return Error{Errc::kInvalid,
-                     "no field is found in this way: choose another format, or name a group as in "
+                     "no fields were found: choose another format, or add a named group such as "
                      "(?<name>...)"};
     FS_TRY(std::vector<Row> rows, firstRowsOf(file, kRowsMax));
     ui::StreamPreview preview{file.source, file.pattern, file.fields, std::move(rows)};

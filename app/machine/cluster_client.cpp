@@ -77,10 +77,9 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
            ask<RosterAnswered>({keys.path}, dials, question, patience, read));
     if (!answered) {
         return Error{Errc::kTimeout,
-                     "no leader answers at " + where
-                         + ": `foreshard serve` does not run there or on most machines with the "
-                           "role control, or this token or machine is revoked: look at their "
-                           "messages, and repeat the command"};
+                     "no leader responds at " + where
+                         + ": `foreshard serve` is not running there or on most control "
+"machines, or this token or machine is revoked: check their logs, and try again"};
     }
     if (answered->failure) return *answered->failure;
     return answered->roster;
@@ -120,9 +119,9 @@ Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience)
            ask<ClusterSnapshot>({}, {{folder.localEndpoint()}}, encode(command), patience, read));
     if (snapshot) return std::move(*snapshot);
     return Error{Errc::kTimeout,
-                 "no leader answers by way of this machine: an election is under way, most "
-                 "machines with the role control are down or cut off, or the next edge waits for "
-                 "JetStream: see the messages of `foreshard serve` there"};
+                 "no leader responds through this machine: an election is in progress, most "
+                 "control machines are unreachable, or the next edge is waiting for JetStream: "
+                 "check the log of `foreshard serve`"};
 }
 
 }  // namespace foreshard

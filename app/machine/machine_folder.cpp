@@ -45,10 +45,10 @@ Result<std::string> MachineFolder::prepare() const
     if (!names.empty()) {
         const bool member = disk.readWhole(rosterFile()).ok() && !disk.readWhole(leftMark()).ok();
         if (member)
-            return Error{Errc::kBusy, path + " belongs to a cluster already: start it with "
-                                             "`foreshard serve`, or give another --data"};
-        return Error{Errc::kBusy, path + " has other files, like " + names.front()
-                                      + ": give this machine an empty directory"};
+            return Error{Errc::kBusy, path + " already belongs to a cluster: start it with "
+"`foreshard serve`, or use another --data"};
+        return Error{Errc::kBusy, path + " contains other files, such as " + names.front()
+                                      + ": use an empty directory for this machine"};
     }
     FS_TRY_STATUS(disk.createDirectories(keys().path).during("use data directory " + path));
     const Result<CurvePair> own = keys().ownKey();
@@ -61,16 +61,19 @@ Result<Membership> MachineFolder::read() const
     FS_TRY_STATUS(checkDataFormat(disk, path));
     const Result<Bytes> sealed = disk.readWhole(rosterFile());
     if (!sealed.ok() && sealed.error().code == Errc::kNotFound)
-        return Error{Errc::kInvalid, path + " belongs to no cluster: run `foreshard cluster init` "
-                                            "or `foreshard cluster join` with this --data first"};
+        return Error{Errc::kInvalid, path + " does not belong to a cluster: run `foreshard "
+"cluster init` or `foreshard cluster join` with this --data first"};
     FS_TRY_STATUS(sealed);
     FS_TRY(Roster roster, decodeRosterFile(*sealed).during("read " + rosterFile()));
     FS_TRY_STATUS(checkReadsFormat(roster, path, kDataFormat));
     FS_TRY(const CurvePair own, keys().ownKey());
     const Machine* self = machineWithKey(roster, toHex(own.open));
     if (self == nullptr || disk.readWhole(leftMark()).ok())
-        return Error{Errc::kInvalid, path + " is of a machine that has left its cluster: to come "
-                                            "back, join with an empty --data"};
+        return Error{
+            Errc::kInvalid,
+            path
+                + " belongs to a machine that has left its cluster: to rejoin, use an empty "
+                  "--data"};
     const Machine machine = *self;
     return Membership{std::move(roster), machine};
 }

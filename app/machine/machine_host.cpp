@@ -36,8 +36,8 @@ constexpr Nanos kLockedPause = 500ms;
 constexpr Nanos kRefusedPause = 3s;
 constexpr Nanos kEndMax = 25s;
 constexpr char kGivesWay[] =
-    "machine: nobody has led for a while: it waits up to 30 s for the edge that led last, "
-    "which may have records that JetStream has lost";
+    "machine: no leader yet: waiting up to 30 s for the previous leader, which may have records "
+    "that JetStream has lost";
 
 PeerBounds machineBounds()
 {
@@ -77,9 +77,8 @@ void keepOwn(std::vector<OperatorMark>& marks, NodeId node, const AssignmentStat
 Error votesGone(const DataDirectory& data)
 {
     return {Errc::kCorrupt, data.replication()
-                                + " is gone, and with it the votes that this machine has given: "
-                                  "let `foreshard cluster leave` remove it, and join with an "
-                                  "empty --data"};
+                                + " is missing, along with this machine's Raft votes: remove "
+"the machine with `foreshard cluster leave`, and join again with an empty --data"};
 }
 
 // Their disks may have the only checkpoints that are left, and a late node loses its shards.
@@ -119,8 +118,8 @@ Status finishCopy(EngineHost& engine, const Roster& roster, const std::atomic<bo
     };
     if (waitUntil(kEndMax, [&] { return !leads || copied(); }) && leads) return {};
     return Error{Errc::kUnavailable,
-                 "machine: the replica lacks records that were acknowledged: they are lost if "
-                 "another edge leads next: start this machine before JetStream is back"};
+                 "machine: the replica lacks acknowledged records: they are lost if another edge "
+                 "becomes the leader: start this machine before JetStream recovers"};
 }
 
 }  // namespace
@@ -135,8 +134,8 @@ Result<EngineHostOptions> clusterEngineOptions(RunWords words, const Roster& ros
     FS_TRY(const SourceUri source, parseSourceUri(options.edge.schema.source));
     if (source.kind == SourceKind::kStandardInput)
         return Error{Errc::kInvalid,
-                     "another machine could not go on in standard input: give a "
-                     "broker, zmq: or files as the source"};
+                     "standard input cannot fail over to another machine: use a broker, zmq: or "
+                     "files as the source"};
     ControlOptions& control = options.control;
     control.places = placesOf(roster);
     control.nodes = static_cast<std::uint32_t>(control.places.size());
@@ -167,8 +166,8 @@ Status MachineHost::open()
     const Machine& self = now_.self;
     if (!options_.listen.empty() && !self.is(MachineRole::kControl))
         return Error{Errc::kInvalid,
-                     "--listen: only machines with the role control pass the "
-                     "commands of others on: leave it out here"};
+                     "--listen: only machines with the role control forward remote commands: "
+                     "remove the flag on this machine"};
     disk_->keepPrivate(folder.path);
     FS_TRY(lock_, disk_->lock(data.lock()).during("use data directory " + folder.path));
     FS_TRY_STATUS(stampDataFormat(*disk_, data));
@@ -192,7 +191,7 @@ Status MachineHost::open()
     if (member_) FS_TRY_STATUS(openMember());
     FS_TRY_STATUS(follow(now_.roster));
     if (self.is(MachineRole::kPredictor)) openPredictor();
-    options_.log(LogLevel::kInfo, "machine: " + self.name + " serves as " + rolesText(self.roles));
+    options_.log(LogLevel::kInfo, "machine: " + self.name + " has roles " + rolesText(self.roles));
     return {};
 }
 
@@ -222,9 +221,9 @@ Status MachineHost::openDoor()
     heard.refused = [this](const std::string& text) { refused(text); };
     heard.alone = [this] {
         options_.log(LogLevel::kWarning,
-                     "machine: no leader is heard: most machines with the role control are down or "
-                     "cut off, the next edge waits for JetStream, or `cluster leave` has removed "
-                     "this machine: see `foreshard cluster status` on another");
+                     "machine: no leader: most control machines are unreachable, the next edge is "
+                     "waiting for JetStream, or this machine was removed: run `foreshard cluster "
+                     "status` on another machine");
     };
     if (edge_) heard.led = [this] { edge_->outage.leaderHeard(doorStrand_.now()); };
     MachineDoor::Options options{now_.self, now_.roster, programVersion(), options_.protocol};
@@ -394,7 +393,7 @@ Result<bool> MachineHost::step()
     const Status outcome = engine->outcome();
     FS_TRY_STATUS(outcome);
     if (now_.roster.version > edge_->roster.version && !isSameEngine(edge_->roster, now_.roster)) {
-        options_.log(LogLevel::kInfo, "machine: nodes or settings are others: starting again");
+        options_.log(LogLevel::kInfo, "machine: node list or settings changed: restarting");
         if (const Status copied = finishCopy(*engine, edge_->roster, member_->leads); !copied.ok())
             options_.log(LogLevel::kError, copied.error().message);
         std::this_thread::sleep_for(kLastWords);  // who has asked for it gets the answer
@@ -409,7 +408,7 @@ void MachineHost::onLead(bool leads)
     member_->leads = leads;
     if (member_->keeper) member_->keeper->lead(leads);
     if (leads || !edge_ || !edge_->began || stopping_) return;
-    options_.log(LogLevel::kWarning, "machine: it leads no more: starting again");
+    options_.log(LogLevel::kWarning, "machine: no longer the leader: restarting");
     awaitAudit();
     CrashHandler::startAnew();
 }
@@ -442,7 +441,7 @@ Status MachineHost::lead()
         return {};
     }));
     if (term == 0) return {};
-    options_.log(LogLevel::kInfo, "machine: it leads in term " + std::to_string(term));
+    options_.log(LogLevel::kInfo, "machine: leader in term " + std::to_string(term));
     const Status started = startEngine(term);
     if (started.ok() || options_.stopAsked()) return {};
     const Errc code = started.error().code;
@@ -450,7 +449,7 @@ Status MachineHost::lead()
     // It may be so for every edge: settings that can be taken back only while one leads, or a lock
     // that the leader before has not given up yet. If each ended, no majority would be left.
     options_.log(LogLevel::kError,
-                 "machine: the engine does not start: " + started.error().message);
+                 "machine: the engine failed to start: " + started.error().message);
     const Nanos pause = code == Errc::kBusy ? kLockedPause : kRefusedPause;
     if (waitUntil(pause, options_.stopAsked)) return started;
     CrashHandler::startAnew();

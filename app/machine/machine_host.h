@@ -88,7 +88,7 @@ private:
     struct Predictor {
         StrandThread strand{"fs-predictor"};
         SideThread model{"fs-model", "the model"};
-        SideThread learner{"fs-learner", "the model that learns"};
+        SideThread learner{"fs-learner", "the online model"};
         std::unique_ptr<PredictorService> service;
     };
 

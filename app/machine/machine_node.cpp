@@ -67,7 +67,8 @@ void MachineNode::watchRepository()
     const std::string trouble = disk_.repository()->trouble();
     troubledFor_ = trouble.empty() || !life_ ? 0 : troubledFor_ + 1;
     if (troubledFor_ != kTroubleLasts) return;
-    options_.log(LogLevel::kError, nameOf(options_.id) + " waits for the repository: " + trouble);
+    options_.log(LogLevel::kError,
+                 nameOf(options_.id) + " is waiting for the repository: " + trouble);
     life_->port.send(nodeAddress(options_.id), kTroubleDoor, Bytes(trouble));
 }
 

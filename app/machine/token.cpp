@@ -35,8 +35,8 @@ std::string tokenText(const Roster& roster, const Bytes& secret, MachineRoles ro
 Result<Token> parseToken(std::string_view text)
 {
     const Error damaged{Errc::kInvalid,
-                        "this is no token, or not all of it: give the whole line that `foreshard "
-                        "cluster init` or `foreshard cluster token` has printed"};
+                        "the token is invalid or incomplete: pass the whole line printed by "
+                        "`foreshard cluster init` or `foreshard cluster token`"};
     text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
     std::vector<std::string_view> words;
     for (std::size_t begin = 0; begin <= text.size(); begin += words.back().size() + 1)

@@ -253,7 +253,7 @@ Result<std::string> manualPage(const CommandPage& program, std::string_view text
             page += commandText(command, command.name, words);
     }
     if (words.notes.empty()) return page;
-    return Error{Errc::kInvalid, "the text of the manual speaks of `" + words.notes.begin()->first
+    return Error{Errc::kInvalid, "the manual text refers to `" + words.notes.begin()->first
                                      + "`: " + program.name
                                      + " has no such command or option: correct its heading"};
 }

@@ -34,7 +34,7 @@ Nanos watchdogOfService()
 
 std::string statusOf(const ClusterSnapshot& snapshot)
 {
-    if (snapshot.seq == 0) return "waiting for a majority of the members of the control log";
+    if (snapshot.seq == 0) return "waiting for a quorum of the control log";
     if (!snapshot.source.problem.empty()) return snapshot.source.problem;
     if (!snapshot.sink.problem.empty()) return snapshot.sink.problem;
     return summaryLine(snapshot);
@@ -61,7 +61,7 @@ EngineMonitor::EngineMonitor(EngineHost& engine, MetricsServer* metrics)
         kEdgeProbe, strand_, [this](const std::string&, const Bytes&) { onEdgeAnswer(); });
     if (!opened.ok())
         engine_.note(EventSeverity::kError, EventCode::kMonitorFailed,
-                     opened.error().during("watch the edge").message);
+                     opened.error().during("monitor the edge").message);
     strand_.post([this] { look(); });
 }
 

@@ -60,11 +60,11 @@ void addProcess(Families& out, const ProcessFacts& process)
     out.add("foreshard_build_info", "The version of the program.", 1,
             {{"version", process.version}});
     for (const char* state : kNames<EngineState>)
-        out.add("foreshard_state", "1 for the state that the engine is in.",
+        out.add("foreshard_state", "1 for the engine's current state.",
                 named<EngineState>(state) == process.state, {{"state", state}});
-    out.add("foreshard_heartbeat_timestamp_seconds", "When control and edge last answered.",
+    out.add("foreshard_heartbeat_timestamp_seconds", "When control and edge last responded.",
             seconds(process.heartbeatMs));
-    out.add("process_start_time_seconds", "When the engine was started, also in place.",
+    out.add("process_start_time_seconds", "When the engine last started or restarted.",
             seconds(process.startedMs));
     out.add("process_cpu_seconds_total", "Processor time of all threads.",
             toSeconds(Nanos{process.stats.cpuNanos}));
@@ -75,28 +75,27 @@ void addSource(Families& out, const SourceSnapshot& source)
 {
     out.add("foreshard_source_records_total", "Records that were accepted and are durable.",
             source.recordsIn);
-    out.add("foreshard_source_filtered_records_total", "Rows that --where left out.",
+    out.add("foreshard_source_filtered_records_total", "Rows filtered out by --where.",
             source.recordsFiltered);
-    out.add("foreshard_source_unreadable_times_total", "Records that count with an unknown time.",
+    out.add("foreshard_source_unreadable_times_total", "Records applied with an unknown time.",
             source.timesUnreadable);
     for (std::size_t i = 0; i < kRejectReasonCount; ++i) {
         const auto reason = static_cast<RejectReason>(i);
         if (!isFault(reason)) continue;
-        out.add("foreshard_source_rejected_records_total", "Rows that could not be used.",
+        out.add("foreshard_source_rejected_records_total", "Rejected rows.",
                 i < source.rejectsByReason.size() ? source.rejectsByReason[i] : 0,
                 {{"reason", rejectReasonName(reason)}});
     }
-    out.add("foreshard_source_next_offset", "The offset that the next record gets.",
-            source.nextOffset);
-    out.add("foreshard_source_ended", "1 when nothing more will come.", source.end);
-    out.add("foreshard_source_problem", "1 while the status names a problem of the source.",
+    out.add("foreshard_source_next_offset", "The offset of the next record.", source.nextOffset);
+    out.add("foreshard_source_ended", "1 when the source has ended.", source.end);
+    out.add("foreshard_source_problem", "1 while the source has a problem.",
             !source.problem.empty());
 }
 
 void addParts(Families& out, SourceSight sight)
 {
     if (sight.unit.empty()) return;
-    out.add("foreshard_source_lag", "What the source has and is not read yet.", sight.lag,
+    out.add("foreshard_source_lag", "Input that is available but not yet read.", sight.lag,
             {{"unit", sight.unit}});
     out.add("foreshard_source_parts", "Files, partitions or producers.", sight.partCount);
     const auto lagOf = [](const SourcePart& part) {
@@ -108,9 +107,9 @@ void addParts(Families& out, SourceSight sight)
         const std::string name = labelOf(part.name);
         if (shown.size() == kPartsShown || !shown.insert(name).second) continue;
         const Labels labels = {{"part", name}, {"unit", sight.unit}};
-        out.add("foreshard_source_part_lag", "The lag of the parts that lag most.", lagOf(part),
+        out.add("foreshard_source_part_lag", "Lag of the parts with the highest lag.", lagOf(part),
                 labels);
-        out.add("foreshard_source_part_position", "How far these parts are read.", part.position,
+        out.add("foreshard_source_part_position", "Read position of those parts.", part.position,
                 labels);
     }
 }
@@ -124,7 +123,8 @@ void addLatency(Families& out, const char* until, const LatencySnapshot& latency
                                                         {"99.9", latency.p999},
                                                         {"100", latency.max}};
     for (const auto& [percentile, micros] : all)
-        out.add("foreshard_latency_seconds", "Since a record was due, over the last 10 s.",
+        out.add("foreshard_latency_seconds",
+                "Latency from a record's scheduled time, over the last 10 s.",
                 static_cast<double>(micros) / 1e6, {{"until", until}, {"percentile", percentile}});
 }
 
@@ -147,23 +147,24 @@ void addShards(Families& out, const std::vector<ShardSnapshot>& shards)
     for (std::size_t i = 0; i < inState.size(); ++i)
         out.add("foreshard_shards", "Shards in each state.", inState[i],
                 {{"state", kNames<ShardState>[i]}});
-    out.add("foreshard_shards_over_promise", "Shards that would recover later than promised.",
+    out.add("foreshard_shards_over_promise", "Shards that would miss the recovery target.",
             overPromise);
-    out.add("foreshard_shard_load_max_ratio", "Share of a node that the busiest shard takes.",
+    out.add("foreshard_shard_load_max_ratio", "Load of the busiest shard, as a share of one node.",
             ofOneNode(load));
-    out.add("foreshard_backlog_seconds", "Work that waits in the boxes, as time of one node.",
-            ofOneNode(waiting));
-    out.add("foreshard_replay_bytes", "What lies behind the newest checkpoints.", buffered);
-    out.add("foreshard_recovery_estimate_seconds", "How long the slowest shard would be away.",
+    out.add("foreshard_backlog_seconds",
+            "Backlog in the buffer boxes, in processing time of one node.", ofOneNode(waiting));
+    out.add("foreshard_replay_bytes", "Data logged after the latest checkpoints.", buffered);
+    out.add("foreshard_recovery_estimate_seconds", "Estimated recovery time of the slowest shard.",
             seconds(recoveryMs));
 }
 
 void addNode(Families& out, const NodeSnapshot& node)
 {
     const Labels labels = {{"node", std::to_string(node.id.value)}};
-    out.add("foreshard_node_up", "1 while the node runs.", node.state == NodeState::kUp, labels);
+    out.add("foreshard_node_up", "1 while the node is running.", node.state == NodeState::kUp,
+            labels);
     out.add("foreshard_node_shards", "Shards that the node owns.", node.shards, labels);
-    out.add("foreshard_node_load_ratio", "Work that arrives; 1 is all that a node can do.",
+    out.add("foreshard_node_load_ratio", "Incoming load; 1 is a node's capacity.",
             ofOneNode(node.load), labels);
     out.add("foreshard_node_predicted_load_ratio", "The load forecast for the next second.",
             ofOneNode(node.predicted), labels);
@@ -173,81 +174,81 @@ void addOperator(Families& out, const OperatorSnapshot& one)
 {
     const Labels labels = {{"operator", labelOf(one.name)}};
     const OperatorFigures& figures = one.figures;
-    out.add("foreshard_operator_open_items", "Keys, windows or records that wait.", figures.open,
-            labels);
+    out.add("foreshard_operator_open_items", "Open keys, windows or buffered records.",
+            figures.open, labels);
     out.add("foreshard_operator_final_rows", "Final rows of the whole stream.", figures.closed,
             labels);
     out.add("foreshard_operator_late_records", "Late records of the whole stream.", figures.late,
             labels);
     out.add("foreshard_operator_dropped_records", "Duplicates of the whole stream.",
             figures.dropped, labels);
-    out.add("foreshard_operator_state_bytes", "The state as it is packed.", figures.bytes, labels);
+    out.add("foreshard_operator_state_bytes", "Serialized size of the state.", figures.bytes,
+            labels);
     if (!one.timed || one.watermarkMs == kNoTime) return;
     out.add("foreshard_operator_watermark_timestamp_seconds", "The watermark of all shards.",
             seconds(one.watermarkMs), labels);
-    out.add("foreshard_operator_lag_seconds", "Event time that the slowest shard is behind.",
+    out.add("foreshard_operator_lag_seconds", "Event-time lag of the slowest shard.",
             seconds(one.lagMs), labels);
 }
 
 void addSink(Families& out, const SinkSnapshot& sink)
 {
     if (sink.uri.empty()) return;
-    out.add("foreshard_sink_rows_total", "Rows that the sink has taken durably.", sink.rows);
-    out.add("foreshard_sink_bytes_total", "Bytes that the sink has taken durably.", sink.bytes);
+    out.add("foreshard_sink_rows_total", "Rows that the sink has stored durably.", sink.rows);
+    out.add("foreshard_sink_bytes_total", "Bytes that the sink has stored durably.", sink.bytes);
     out.add("foreshard_sink_pending_bytes", "Outputs that the sink has not confirmed.",
             sink.pendingBytes);
-    out.add("foreshard_sink_problem", "1 while the status names a problem of the sink.",
-            !sink.problem.empty());
+    out.add("foreshard_sink_problem", "1 while the sink has a problem.", !sink.problem.empty());
 }
 
 void addTotals(Families& out, const ClusterSnapshot& snapshot)
 {
     out.add("foreshard_applied_records", "Applied records of the whole stream.",
             snapshot.recordsApplied);
-    out.add("foreshard_dead_letters", "Records on which the operator has failed for good.",
+    out.add("foreshard_dead_letters", "Records skipped because the operator failed on them.",
             snapshot.deadLetters);
-    out.add("foreshard_checkpoints_total", "Checkpoints that were listed.",
-            snapshot.checkpointCount);
-    out.add("foreshard_checkpoint_bytes_total", "Bytes of the listed checkpoints.",
+    out.add("foreshard_checkpoints_total", "Committed checkpoints.", snapshot.checkpointCount);
+    out.add("foreshard_checkpoint_bytes_total", "Bytes of committed checkpoints.",
             snapshot.checkpointBytes);
     out.add("foreshard_checkpoint_overhead_ratio", "Share of node time spent on checkpoints.",
             snapshot.checkpointOverhead);
-    out.add("foreshard_recoveries_total", "Shards that came back after a failure.",
+    out.add("foreshard_recoveries_total", "Shard recoveries after a failure.",
             snapshot.recoveriesDone);
-    out.add("foreshard_moves_total", "Shards that went to another node.", snapshot.movesDone);
+    out.add("foreshard_moves_total", "Shard moves between nodes.", snapshot.movesDone);
     if (!snapshot.recoveries.empty())
-        out.add("foreshard_last_recovery_seconds", "What the newest recovery or move took.",
+        out.add("foreshard_last_recovery_seconds", "Duration of the latest recovery or move.",
                 seconds(snapshot.recoveries.back().totalMs));
-    out.add("foreshard_box_bytes", "The buffer boxes on the disk.", snapshot.boxBytes);
-    out.add("foreshard_disk_free_bytes", "Room on the disk of the data directory.",
+    out.add("foreshard_box_bytes", "Disk space used by the buffer boxes.", snapshot.boxBytes);
+    out.add("foreshard_disk_free_bytes", "Free space on the data directory's disk.",
             snapshot.diskFreeBytes);
-    out.add("foreshard_refused_messages_total", "Messages that their sender may not send.",
-            snapshot.refusedMessages);
+    out.add("foreshard_refused_messages_total",
+            "Messages refused because their sender is not authorized.", snapshot.refusedMessages);
 }
 
 void addRaft(Families& out, const RaftSnapshot& raft)
 {
-    out.add("foreshard_raft_term", "Grows with every election.", raft.term);
+    out.add("foreshard_raft_term", "The Raft term; it increases with every election.", raft.term);
     out.add("foreshard_raft_commit_index", "The version of the shard map.", raft.commit);
     for (const RaftMemberSnapshot& member : raft.members) {
         const Labels labels = {{"member", std::to_string(member.id)}};
         out.add("foreshard_raft_member_leads", "1 for the leader of the control log.",
                 member.role == RaftRole::kLeader, labels);
-        out.add("foreshard_raft_member_silence_seconds", "Since the leader heard the member.",
-                seconds(member.lastHeardMs), labels);
+        out.add("foreshard_raft_member_silence_seconds",
+                "Time since the leader last heard from the member.", seconds(member.lastHeardMs),
+                labels);
     }
 }
 
 void addPredictor(Families& out, const PredictorStatus& predictor)
 {
-    out.add("foreshard_predictor_in_use", "1 while the model's forecasts count.",
+    out.add("foreshard_predictor_in_use", "1 while the model's forecasts are used.",
             predictor.gateCode == GateCode::kModel);
-    out.add("foreshard_predictor_answers_total", "Forecasts that came in time.",
+    out.add("foreshard_predictor_answers_total", "Forecasts that arrived on time.",
             predictor.answered);
-    out.add("foreshard_predictor_misses_total", "Forecasts that did not come in time.",
+    out.add("foreshard_predictor_misses_total", "Forecasts that missed their deadline.",
             predictor.missed);
     out.add("foreshard_predictor_error_ratio",
-            "Error of forecasts over that of measured load; 0: none was scored.",
+            "Forecast error relative to using measured load; 0: not scored yet.",
             predictor.errorRatio);
 }
 

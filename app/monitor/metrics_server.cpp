@@ -44,7 +44,7 @@ Result<std::unique_ptr<MetricsServer>> MetricsServer::listen(const std::string& 
     const Error unusable{
         Errc::kInvalid,
         "--metrics " + address
-            + ": this is no address with a port: write both in digits, like 127.0.0.1:9464"};
+            + ": invalid address: use a numeric address and port, such as 127.0.0.1:9464"};
     if (!checkEndpoint("--metrics", endpoint).ok()) return unusable;
     try {
         UniqueFd wake(::eventfd(0, EFD_CLOEXEC));
@@ -132,7 +132,7 @@ bool MetricsServer::serve(Client& client)
 
 SharedBytes MetricsServer::answerTo(BytesView request)
 {
-    constexpr const char* kAdvice = "Ask for GET /metrics.\n";
+    constexpr const char* kAdvice = "Use GET /metrics.\n";
     if (!request.starts_with("GET ") && !request.starts_with("HEAD "))
         return response("501 Not Implemented", kAdvice);
     const BytesView target = request.substr(request.find(' ') + 1);

@@ -21,10 +21,10 @@ std::string stateOf(const MachineSnapshot& machine, double uptimeSeconds)
 {
     if (machine.leads) return "leads";
     const bool silent = isSilent(machine, uptimeSeconds);
-    if (machine.lastHeardMs < 0) return silent ? "NOT HEARD by this leader" : "not heard yet";
+    if (machine.lastHeardMs < 0) return silent ? "NO CONTACT with this leader" : "no contact yet";
     if (silent)
-        return line("NOT HEARD for %.1f s", static_cast<double>(machine.lastHeardMs) / 1000);
-    return "heard " + std::to_string(machine.lastHeardMs) + " ms ago";
+        return line("NO CONTACT for %.1f s", static_cast<double>(machine.lastHeardMs) / 1000);
+    return "seen " + std::to_string(machine.lastHeardMs) + " ms ago";
 }
 
 }  // namespace

@@ -39,12 +39,12 @@ std::string latenessAdvice(const std::string& data)
         archive.ok()
         && archive->rebuild(std::max(archive->begin(), end - std::min(end, kLookedAt)), end, look)
                .ok();
-    const std::string next = ", with another --data; a --sink gets each of them";
-    if (!read || behind(worst) == 0) return "they are out of order: give more &lateness=" + next;
-    return "one of " + isoMoment(worst.eventTimeMs)
-           + " came when other records, or an end of the source, had brought the time to "
+    const std::string next = ", with a new --data; a --sink receives every late record";
+    if (!read || behind(worst) == 0) return "they are out of order: increase &lateness=" + next;
+    return "a record of " + isoMoment(worst.eventTimeMs)
+           + " arrived after other records, or the end of the source, had advanced the time to "
            + isoMoment(worst.streamTimeMs)
-           + ": wait for such with &lateness=" + spanText(behind(worst)) + next;
+           + ": include such records with &lateness=" + spanText(behind(worst)) + next;
 }
 
 }  // namespace
@@ -80,10 +80,9 @@ std::string operatorLines(const ClusterSnapshot& snapshot)
         if (one.timed) {
             text += " open, " + to_string(figures.closed) + " closed, " + to_string(figures.late)
                     + " late, " + to_string(figures.dropped) + " dropped, ";
-            text += one.watermarkMs == kNoTime
-                        ? "no watermark yet"
-                        : "watermark " + isoMoment(one.watermarkMs) + " (" + to_string(one.lagMs)
-                              + " ms behind the source)";
+            text += one.watermarkMs == kNoTime ? "no watermark yet"
+                                               : "watermark " + isoMoment(one.watermarkMs) + " ("
+                                                     + to_string(one.lagMs) + " ms of lag)";
         }
         text += (one.timed ? ", " : " rows, ") + to_string(figures.bytes) + " bytes of state\n";
     }
@@ -99,26 +98,25 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
         const std::int64_t days = (plan.spanMs + plan.latenessMs) / kDayMs;
         if (plan.kind == OperatorKind::kSession && plan.spanMs >= kLongDays * kDayMs)
             notes.push_back("operator " + plan.name + ": a session closes " + std::to_string(days)
-                            + " days of event time behind its last record (gap and lateness), "
-                              "or when the source ends: until then its key stays in memory, and"
-                              " a sink hears nothing of it unless you add &early=1h; `results` "
-                              "shows open ones, too");
+                            + " days of event time after its last record (gap plus lateness), "
+"or when the source ends: until then its key stays in memory and the sink receives nothing, "
+"unless you add &early=1h; `results` also shows open sessions");
         if (plan.timed() && plan.keepMs == kNeverMs && !ends)
             notes.push_back("operator " + plan.name
-                            + ": its final rows stay in memory for `results`, for ever: "
-                              "&keep=7d bounds that, and &keep=0 leaves them to the sink");
+                            + ": its final rows stay in memory indefinitely for `results`: "
+"limit this with &keep=7d, or use &keep=0 to write them only to the sink");
     }
     const auto aggregates = [](const OperatorPlan& plan) { return !plan.aggregates.calls.empty(); };
     if (!schema.aggregates.empty()
         && std::none_of(job.operators.begin(), job.operators.end(), aggregates))
-        notes.emplace_back("--agg is not used: none of the operators keeps aggregates");
+        notes.emplace_back("--agg is unused: none of the operators computes aggregates");
     return notes;
 }
 
 std::string lateText(const OperatorSnapshot& one)
 {
     return "operator " + one.name + ": " + std::to_string(one.figures.late)
-           + " records came late, and are missing from results that were closed by then";
+           + " records were late, and are missing from the results that had already closed";
 }
 
 std::vector<std::string> operatorWarnings(const ClusterSnapshot& snapshot)
@@ -126,8 +124,8 @@ std::vector<std::string> operatorWarnings(const ClusterSnapshot& snapshot)
     std::vector<std::string> warnings;
     const SourceSnapshot& source = snapshot.source;
     if (source.recordsFiltered > 0 && source.recordsIn == 0)
-        warnings.push_back("--where left out all " + std::to_string(source.recordsFiltered)
-                           + " rows: check what it compares; texts stand in single quotes");
+        warnings.push_back("--where filtered out all " + std::to_string(source.recordsFiltered)
+                           + " rows: check the condition; text values need single quotes");
     std::string advice;
     for (const OperatorSnapshot& one : snapshot.operators) {
         if (one.figures.late == 0) continue;

@@ -74,7 +74,7 @@ std::string stepText(const PlanStep& step)
         case PlanStepKind::kMove:
             return line("move shard %u to node %u", step.shard.value, step.to.value);
         case PlanStepKind::kSplit:
-            return line("split shard %u, its half goes to node %u", step.shard.value,
+            return line("split shard %u, with the new shard on node %u", step.shard.value,
                         step.to.value);
         case PlanStepKind::kMerge:
             return line("merge shard %u into shard %u", step.ends.value, step.shard.value);
@@ -145,17 +145,18 @@ std::string planLines(const ClusterSnapshot& s)
     std::string text;
     for (const PlanSnapshot& plan : s.plans) {
         const bool done = plan.left == 0;
-        text += line("%6llu  %s, asked by %s%s%s%s\n", static_cast<unsigned long long>(plan.index),
-                     plan.reason.c_str(), plan.actor.c_str(), progressOf(plan).c_str(),
-                     plan.obstacle.empty() || !done ? "" : "; cannot be undone: ",
-                     done ? plan.obstacle.c_str() : "");
+        text +=
+            line("%6llu  %s, requested by %s%s%s%s\n", static_cast<unsigned long long>(plan.index),
+                 plan.reason.c_str(), plan.actor.c_str(), progressOf(plan).c_str(),
+                 plan.obstacle.empty() || !done ? "" : "; cannot be undone: ",
+                 done ? plan.obstacle.c_str() : "");
     }
     for (const MoveSnapshot& move : s.moves) {
         if (isOver(move.phase) || move.committedAt != 0) continue;
         text += line("     -  shard %u moves from node %u to node %u: %s\n", move.shard.value,
                      move.from.value, move.to.value, nameOf(move.phase));
     }
-    if (text.empty()) return "nobody has moved, split or merged a shard yet\n";
+    if (text.empty()) return "no shard has been moved, split or merged yet\n";
     return "  plan  what\n" + text;
 }
 
@@ -163,8 +164,8 @@ std::string forecastLines(const PlanForecast& forecast)
 {
     if (forecast.steps == 0) return {};
     std::string lines = line(
-        "expected: %u step%s in about %u ms, each shard pauses about %u ms; %.1f MB of "
-        "state to load, %llu records to apply again\n",
+        "expected: %u step%s in about %u ms, each shard pauses about %u ms; %.1f MB of state to "
+        "load, %llu records to replay\n",
         forecast.steps, forecast.steps == 1 ? "" : "s", forecast.durationMs, forecast.pauseMs,
         static_cast<double>(forecast.bytes) / 1e6,
         static_cast<unsigned long long>(forecast.records));
@@ -184,15 +185,15 @@ std::string proposalLines(const ClusterSnapshot& s)
     std::string text;
     if (running != s.plans.end()) {
         const auto index = static_cast<unsigned long long>(running->index);
-        text = line("the planner waits for the end of plan %llu; `cancel %llu` ends it now\n",
+        text = line("the planner is waiting for plan %llu to finish; `cancel %llu` cancels it\n",
                     index, index);
     } else if (s.proposals.empty()) {
-        text = std::string("the planner has found nothing to do")
+        text = std::string("the planner has no proposals")
                + (s.balance == BalanceMode::kOff ? ": it is off: see `balance`\n" : "\n");
     }
     for (const ProposalSnapshot& one : s.proposals) {
         text +=
-            line("%4llu  %s  %-8s %s: `%s` brings it to %.0f %%\n",
+            line("%4llu  %s  %-8s %s: `%s` would reduce it to %.0f %%\n",
                  static_cast<unsigned long long>(one.id), timeText(one.wallMs).c_str(),
                  nameOf(one.state), one.need.c_str(), one.command.c_str(), percentOf(one.after));
         if (one.state == ProposalState::kOpen) {
@@ -209,7 +210,7 @@ std::string proposalLines(const ClusterSnapshot& s)
 
 std::string drillLines(const ClusterSnapshot& s)
 {
-    if (s.drills.empty()) return "there was no drill yet: see `drill --help`\n";
+    if (s.drills.empty()) return "no drill has run yet: see `drill --help`\n";
     std::string text;
     for (const DrillSnapshot& drill : s.drills)
         text += timeText(drill.wallMs) + "  " + describe(drill) + "\n";

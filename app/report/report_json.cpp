@@ -342,9 +342,10 @@ std::string busiestKeyOf(const ShardSnapshot& shard)
 
 std::string shardLines(const ClusterSnapshot& s)
 {
-    std::string out = line("%5s %5s %6s %-10s %-7s %11s %9s %8s %10s %9s %9s %12s %8s %10s\n",
-                           "shard", "node", "epoch", "state", "class", "predicted", "actual",
-                           "rec/s", "kB/s", "us/rec", "interval", "buffered", "back in", "applied");
+    std::string out =
+        line("%5s %5s %6s %-10s %-7s %11s %9s %8s %10s %9s %9s %12s %8s %10s\n", "shard", "node",
+             "epoch", "state", "class", "predicted", "actual", "rec/s", "kB/s", "us/rec",
+             "interval", "buffered", "recovery", "applied");
     for (const ShardSnapshot& shard : s.shards) {
         const bool measured = shard.recordsApplied > 0;
         const double micros = shard.nanosPerRecord / 1000;
@@ -366,7 +367,7 @@ std::string shardLines(const ClusterSnapshot& s)
 std::string nodeLines(const ClusterSnapshot& s)
 {
     std::string out = line("%5s %-9s %6s %8s %8s %9s %10s %11s\n", "node", "state", "shards", "cpu",
-                           "load", "waiting", "back in", "incarnation");
+                           "load", "waiting", "recovery", "incarnation");
     for (const NodeSnapshot& node : s.nodes) {
         double waiting = 0;
         std::int64_t backMs = 0;  // the last of its shards, if it died now
@@ -391,10 +392,11 @@ std::string raftLines(const ClusterSnapshot& s)
     for (const RaftMemberSnapshot& member : s.raft.members) {
         const bool known = member.id == s.raft.leader || member.match > 0;
         out += line("  member %u: %s, ", member.id, nameOf(member.role));
-        out += known ? line("has %llu, heard %lld ms ago\n",
-                            static_cast<unsigned long long>(member.match),
-                            static_cast<long long>(member.lastHeardMs))
-                     : "not heard since member " + std::to_string(s.raft.leader) + " leads\n";
+        out +=
+            known ? line("at index %llu, seen %lld ms ago\n",
+                         static_cast<unsigned long long>(member.match),
+                         static_cast<long long>(member.lastHeardMs))
+                  : "no contact since member " + std::to_string(s.raft.leader) + " became leader\n";
     }
     for (const AssignmentEntry& entry : s.raft.recent) {
         out += line("%6llu %-14s %-10s %s\n", static_cast<unsigned long long>(entry.index),
@@ -429,15 +431,14 @@ std::string eventLines(const ClusterSnapshot& s)
                                              + nameOf(event.kind) + ": " + event.text);
     for (const RecoverySnapshot& one : s.recoveries)
         lines.emplace_back(
-            one.wallMs, line("info recovery: shard %u is back after %lld ms (%s)", one.shard.value,
+            one.wallMs, line("info recovery: shard %u recovered in %lld ms (%s)", one.shard.value,
                              static_cast<long long>(one.totalMs), nameOf(one.cause)));
     std::stable_sort(lines.begin(), lines.end(),
                      [](const auto& a, const auto& b) { return a.first < b.first; });
     std::string out;
     for (const auto& [wallMs, text] : lines)
         out += timeText(wallMs) + " " + text + "\n";
-    if (out.empty())
-        return "nothing has happened since control began: `history` has what was before\n";
+    if (out.empty()) return "no events since control started: `history` has earlier ones\n";
     return out;
 }
 
@@ -467,8 +468,9 @@ std::string promiseText(const ClusterSnapshot& s)
     for (const ShardSnapshot& shard : s.shards)
         longest = std::max(longest, shard.recoveryEstimateMs);
     const auto millis = static_cast<long long>(longest);
-    if (late == 0) return line(": it holds: any shard would be back after %lld ms or less", millis);
-    return line(": IT DOES NOT HOLD: %lld of %zu shards would be away for longer, up to %lld ms",
+    if (late == 0)
+        return line(": recovery target met: every shard would recover within %lld ms", millis);
+    return line(": RECOVERY TARGET MISSED: %lld of %zu shards would take longer, up to %lld ms",
                 static_cast<long long>(late), s.shards.size(), millis);
 }
 

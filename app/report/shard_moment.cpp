@@ -64,8 +64,8 @@ double percentOf(const Json& detail, const char* key)
 std::string ago(WallMillis then, WallMillis at)
 {
     const std::int64_t seconds = (at - then) / 1000;
-    return seconds < 120 ? std::to_string(seconds) + " s before"
-                         : std::to_string(seconds / 60) + " min before";
+    return seconds < 120 ? std::to_string(seconds) + " s earlier"
+                         : std::to_string(seconds / 60) + " min earlier";
 }
 
 long long numberOf(const Json& detail, const char* key)
@@ -93,10 +93,9 @@ std::vector<HistoryRow> tellingOf(const std::vector<HistoryRow>& decisions)
 std::string groundsOf(const HistoryRow& decision)
 {
     const Json from = detailOf(decision);
-    return line(
-        "    decided from: forecast %.3g %% (%.3g to %.3g), had %.3g %%, %.3f s of work waited\n",
-        percentOf(from, "p50"), percentOf(from, "p10"), percentOf(from, "p90"),
-        percentOf(from, "actual"), percentOf(from, "backlog") / 100);
+    return line("    based on: forecast %.3g %% (%.3g to %.3g), actual %.3g %%, backlog %.3f s\n",
+                percentOf(from, "p50"), percentOf(from, "p10"), percentOf(from, "p90"),
+                percentOf(from, "actual"), percentOf(from, "backlog") / 100);
 }
 
 std::string lastChangeOf(const ShardMoment& moment)
@@ -123,18 +122,17 @@ Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<Wa
         if (newest) at = newest->event.wallMs;
     }
     if (!at) {
-        return Error{Errc::kNotFound, "nothing is known of " + nameOf(shard)
-                                          + ": there was no such shard, or the run was too short "
-                                            "for a sample: see `history --kind sample`"};
+        return Error{Errc::kNotFound, "no data for " + nameOf(shard)
+                                          + ": the shard did not exist, or the run was too "
+"short for a sample: see `history --kind sample`"};
     }
     answer.at = *at;
     FS_TRY(answer.sample, lastOf(read, "sample", shard, answer.at, answer.at - 3 * kSampleEveryMs));
     if (!answer.sample) {
-        return Error{Errc::kNotFound, "nothing is known of " + nameOf(shard) + " at "
+        return Error{Errc::kNotFound, "no data for " + nameOf(shard) + " at "
                                           + timeText(answer.at)
-                                          + ": no engine ran then, there was no such shard, or the "
-                                            "history has lost it: name no moment to get the "
-                                            "newest there is"};
+                                          + ": no engine was running, the shard did not exist, "
+"or the history has expired: omit the time to get the latest sample"};
     }
     const WallMillis then = answer.sample->event.wallMs;
     FS_TRY(answer.next, lastOf(read, "sample", shard, then + 3 * kSampleEveryMs / 2, then + 1));
@@ -173,9 +171,9 @@ std::string textOf(const ShardMoment& answer,
                       + nameOf(answer.sample->event.node.value_or(NodeId{})) + "\n";
     out += line("  load: %.3g %% of a node, forecast for the next second %.3g %%",
                 percentOf(now, "actual"), percentOf(now, "predicted"));
-    if (answer.next) out += line("; it had %.3g %%", percentOf(detailOf(*answer.next), "actual"));
+    if (answer.next) out += line("; actual %.3g %%", percentOf(detailOf(*answer.next), "actual"));
     out += "\n";
-    out += line("  %lld records behind, %lld to apply again if its node had died\n",
+    out += line("  lag: %lld records; %lld to replay if its node had failed\n",
                 numberOf(now, "lag"), numberOf(now, "buffered_records"));
     out += lastChangeOf(answer);
     if (!answer.decisions.empty()) {
@@ -190,7 +188,7 @@ std::string textOf(const ShardMoment& answer,
         const std::string what =
             nameOf(answer.shard) + ": checkpoint every "
             + std::to_string(numberOf(detailOf(answer.decisions.front()), "interval_ms")) + " ms";
-        out += "    instead of: " + shown(what) + " (" + ago(before.wallMs, answer.at) + ")\n";
+        out += "    previously: " + shown(what) + " (" + ago(before.wallMs, answer.at) + ")\n";
         out += groundsOf(answer.decisions.front());
     }
     const std::pair<const char*, const std::optional<HistoryRow>*> last[] = {
@@ -200,7 +198,7 @@ std::string textOf(const ShardMoment& answer,
         out += std::string("  last ") + what + ": " + shown((*row)->event.text) + " ("
                + ago((*row)->event.wallMs, answer.at) + ")\n";
     }
-    if (!answer.around.empty()) out += "  in the minute before:\n";
+    if (!answer.around.empty()) out += "  in the preceding minute:\n";
     for (const HistoryRow& row : answer.around)
         out += "    " + timeText(row.event.wallMs) + " " + shown(row.kind) + ": "
                + shown(row.event.text) + "\n";

@@ -1,5 +1,6 @@
 #include "app/report/source_report.h"
 
+#include "app/report/reject_keys.h"
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
@@ -15,7 +16,9 @@ std::uint64_t lagOf(const SourcePart& part) { return part.end - std::min(part.en
 Json rejectJson(const RejectNote& note)
 {
     if (note.line == 0) return nullptr;
-    return {{"line", note.line}, {"reason", rejectReasonText(note.reason)}};
+    return {{"line", note.line},
+            {"reason", rejectReasonKey(note.reason)},
+            {"reason_code", rejectReasonName(note.reason)}};
 }
 
 Json rejectsJson(const SourceSnapshot& source)
@@ -23,7 +26,7 @@ Json rejectsJson(const SourceSnapshot& source)
     Json byReason = Json::object();
     for (std::size_t i = 0; i < source.rejectsByReason.size(); ++i) {
         if (source.rejectsByReason[i] == 0) continue;
-        byReason[rejectReasonText(static_cast<RejectReason>(i))] = source.rejectsByReason[i];
+        byReason[rejectReasonKey(static_cast<RejectReason>(i))] = source.rejectsByReason[i];
     }
     Json samples = Json::array();
     for (const RejectSample& one : source.rejectSamples)
@@ -79,7 +82,7 @@ std::string sourceLines(const SourceSnapshot& source)
     const SourceSight& sight = source.sight;
     std::string text = "\nsource: " + printable(source.uri);
     if (sight.partCount > 0)
-        text += ", " + std::to_string(sight.lag) + ' ' + printable(sight.unit) + " behind";
+        text += ", " + std::to_string(sight.lag) + ' ' + printable(sight.unit) + " of lag";
     if (!source.acknowledgement.empty()) text += "\n  " + printable(source.acknowledgement);
     if (!source.instructionSet.empty())
         text += "\n  vector scan: " + printable(source.instructionSet) + "; "

@@ -29,9 +29,9 @@ Result<SegmentIndex> indexOf(Disk& disk, const std::string& directory, BoxId box
     FS_TRY(IndexedSegment::Scanned scanned, indexed.scan());
     if (sealed && scanned.end.torn) {
         return Error{Errc::kCorrupt,
-                     indexed.segmentFile() + " is cut short at offset "
+                     indexed.segmentFile() + " is truncated at offset "
                          + std::to_string(scanned.end.validBytes)
-                         + ": the disk or another program changed it: restore it from a copy"};
+                         + ": the disk or another program changed it: restore it from a backup"};
     }
     if (scanned.end.torn)
         tornEnd = indexed.segmentFile() + " at offset " + std::to_string(scanned.end.validBytes);
@@ -99,8 +99,8 @@ Result<Archive> Archive::openOnce(Disk& disk, DataDirectory dataDirectory)
     if (names.empty()) {
         return Error{Errc::kNotFound,
                      archive.dataDirectory_.path()
-                         + " holds no stream: it is no data directory, or nothing was ever "
-                           "written to it: give the directory that `run --data` was given"};
+                         + " contains no stream: it is not a data directory, or is still empty: "
+"use the directory that was passed to `run --data`"};
     }
     FS_TRY_STATUS(archive.sortFrames());
     // After the boxes, so that records that are given up meanwhile are left out.
@@ -173,9 +173,9 @@ Status Archive::sortFrames()
     std::erase_if(frames_, [whole](const FrameEntry& f) { return f.batch > whole; });
     const std::string gone = lostSegment_.empty() ? firstSegmentGone_ : lostSegment_;
     if (frames_.empty() && lost && !gone.empty()) {
-        return Error{Errc::kGap, gone
-                                     + " is not there: it was removed or is lost: restore the "
-                                       "data directory from a copy"};
+        return Error{
+            Errc::kGap,
+            gone + " is missing: it was deleted or lost: restore the data directory from a backup"};
     }
     if (frames_.empty()) {
         if (whole < provenBatch_) noteLostEnd();
@@ -197,12 +197,13 @@ Status Archive::sortFrames()
     if (!lostEnd_ && lost) noteLostFrames(missing, whole);
     // What a checkpoint contains was durable, and so was everything in front of it.
     if (!lostEnd_ && !emptied_ && checkpointedEnd_ > end_) {
-        lostEnd_ = Error{Errc::kGap,
-                         "records from offset " + std::to_string(end_) + " on are not in "
-                             + dataDirectory_.boxes() + ", though a checkpoint contains some of "
-                             + "them: the end of a box is missing: restore the files from a copy, "
-                             + "or end before it with --to " + std::to_string(end_)
-                             + " (results: --as-of)"};
+        lostEnd_ = Error{
+            Errc::kGap,
+            "records from offset " + std::to_string(end_) + " on are not in "
+                + dataDirectory_.boxes() + ", though a checkpoint contains some of "
+                + "them: the end of a buffer box is missing: restore the files from a backup, "
+                + "or stop before the gap with --to " + std::to_string(end_)
+                + " (results: --as-of)"};
     }
     return {};
 }
@@ -238,8 +239,8 @@ void Archive::noteLostEnd()
     }
     lostEnd_ =
         Error{Errc::kGap, "write batch " + std::to_string(provenBatch_)
-                              + " was durable and is not there: the end of " + files
-                              + " is missing: restore the file from a copy, or end before it "
+                              + " was durable but is missing: the end of " + files
+                              + " is lost: restore the file from a backup, or stop before the gap "
                               + "with --to " + std::to_string(end_) + " (results: --as-of)"};
 }
 
@@ -264,8 +265,8 @@ void Archive::noteLostFrames(const std::map<std::uint64_t, std::uint32_t>& missi
     lostEnd_ = Error{Errc::kGap,
                      std::to_string(lost - contained)
                          + " frames are neither in " + dataDirectory_.boxes()
-                         + " nor in a checkpoint: the end of a box is missing: `verify` says "
-                           "where: restore the files from a copy, or use --as-of"};
+                         + " nor in a checkpoint: the end of a buffer box is missing (`verify` "
+"shows where): restore the files from a backup, or use --as-of"};
 }
 
 std::string Archive::pathOf(const FramePlace& place) const
@@ -283,7 +284,7 @@ Result<Frame> Archive::read(const FrameEntry& frame) const
     const FrameHeader& header = decoded->header;
     if (header.shard == frame.shard && header.n == frame.n && header.batch == frame.batch)
         return decoded;
-    return damagedSegment(path, frame.place.position, "another frame than its index says");
+    return damagedSegment(path, frame.place.position, "a frame that does not match its index");
 }
 
 std::uint64_t Archive::bytesOf(Offset from, Offset to) const
@@ -307,13 +308,13 @@ Status Archive::rebuild(Offset from, Offset to,
                                  + " are not in " + dataDirectory_.path();
         if (first >= end_ && !tornEnd_.empty()) {
             return Error{Errc::kCorrupt, what + ", though checkpoints contain them: " + tornEnd_
-                                             + " begins a damaged record: restore the file from "
-                                               "a copy, or use --to to end before it"};
+                                             + " is the start of a damaged record: restore the "
+"file from a backup, or stop before it with --to"};
         }
         return Error{Errc::kGap, what
-                                     + ": their segments were removed by retention or are lost: "
-                                       "use --from "
-                                     + std::to_string(last + 1) + " to begin behind the gap"};
+                                     + ": their segments were deleted by retention or lost: "
+"restore the files from a backup, or use --from "
+                                     + std::to_string(last + 1) + " to start after the gap"};
     };
     if (from < begin_ && from < to) return gapAt(from, begin_ - 1);
     Reassembler stream(from);

@@ -22,8 +22,8 @@ RaftRole roleOfMember(EngineSight sight)
 
 std::string gateText(EngineSight sight)
 {
-    return sight == EngineSight::kElsewhere ? "not asked: this is what the files hold"
-                                            : "no engine runs on this data directory";
+    return sight == EngineSight::kElsewhere ? "not queried: this view shows the stored files"
+                                            : "no engine is running on this data directory";
 }
 
 // What the history tells beside the files; a data directory may have none.
@@ -99,7 +99,7 @@ ShardSnapshot shardOf(const ShardId id, const ShardAssignment& owner, const Chec
     shard.epoch = owner.epoch;
     shard.state = ShardState::kLive;
     shard.intervalMs = 0;
-    shard.intervalReason = "not known: no checkpoint yet";
+    shard.intervalReason = "unknown: no checkpoint yet";
     if (newest == nullptr) return shard;
     shard.hasCheckpoint = true;
     shard.lastCheckpoint = *newest;
@@ -107,7 +107,7 @@ ShardSnapshot shardOf(const ShardId id, const ShardAssignment& owner, const Chec
     shard.applied = newest->n;
     shard.appliedOffset = newest->offset;
     shard.intervalMs = newest->intervalMs;
-    shard.intervalReason = "as of its newest checkpoint";
+    shard.intervalReason = "as of its latest checkpoint";
     return shard;
 }
 

@@ -81,9 +81,9 @@ std::string summary(const CommandReply& reply, const LocateCommand& what, const 
                                         + std::to_string(reply.hits.size()) + " frames";
     const bool cut = what.byKey && archive.begin() > 0;
     return asked + ": " + result + found + "; " + std::to_string(reply.segmentsMaybe) + " of "
-           + std::to_string(reply.segmentsAsked) + " segments said maybe"
-           + (all ? "" : "; these are the first frames only, there may be more")
-           + (cut ? "; not all offsets below " + std::to_string(archive.begin()) + " are kept"
+           + std::to_string(reply.segmentsAsked) + " segments were candidates"
+           + (all ? "" : "; only the first frames are shown")
+           + (cut ? "; not all offsets below " + std::to_string(archive.begin()) + " are retained"
                   : "");
 }
 
@@ -95,18 +95,18 @@ Error notThere(Offset offset, const Archive& archive, const DataDirectory& dataD
         if (const Status end = archive.endHolds(); !end.ok())
             return end.error().during("locate offset " + std::to_string(offset));
         const std::string count = std::to_string(archive.end());
-        return {Errc::kNotFound, asked + "the stream in " + dataDirectory.path() + " has " + count
-                                     + " records, header and rejected rows included: give an "
-                                       "offset below "
-                                     + count};
+        return {Errc::kNotFound,
+                asked + "the stream in " + dataDirectory.path() + " has " + count
+                    + " records, including header and rejected rows: use an offset below " + count};
     }
     if (offset < archive.begin()) {
-        return {Errc::kGap, asked + "retention removed it, or its segment is lost: the first "
-                                    "offset that is kept is "
-                                + std::to_string(archive.begin()) + ": give that or more"};
+        return {Errc::kGap,
+                asked
+                    + "retention deleted it, or its segment is lost: the first retained offset is "
+                    + std::to_string(archive.begin()) + ": use that offset or a later one"};
     }
     return {Errc::kGap, asked + "it is not in " + dataDirectory.path()
-                            + ": its segment is lost: restore the data directory from a copy"};
+                            + ": its segment is lost: restore the data directory from a backup"};
 }
 
 // "its result: count 3, sum 4.5; ". Nothing where the stream's schema or a frame is lost: then the
@@ -124,7 +124,7 @@ std::string resultOf(Disk& disk, const DataDirectory& dataDirectory, const std::
     if (!table.ok() || table->size() == 0) return {};
     std::vector<Cell> cells;
     table->cells(table->size() - 1, cells);
-    std::string text = table->size() == 1 ? "its result: " : "the last of its results: ";
+    std::string text = table->size() == 1 ? "its result: " : "its latest result: ";
     for (std::size_t i = 0; i < cells.size(); ++i)
         text += (i == 0 ? "" : ", ") + table->columns()[i] + ' ' + jsonCell(cells[i]);
     return text + "; ";
@@ -141,7 +141,7 @@ std::string takerOf(const AssignmentState& map, const std::string& key)
         text += (text.empty() ? "" : " and ") + nameOf(id) + " on " + nameOf(shard.node);
         ++many;
     }
-    return text.empty() ? text : text + (many == 1 ? " takes" : " take") + " its records; ";
+    return text.empty() ? text : text + (many == 1 ? " receives" : " receive") + " its records; ";
 }
 
 }  // namespace

@@ -127,10 +127,10 @@ Result<OutputBatch> applyFrame(KeyedState& state, const Frame& frame, const Arch
     } catch (const std::bad_alloc&) {
         throw;
     } catch (const std::exception& exception) {
-        return Error{Errc::kBusy,
-                     "the operator fails on the record at offset " + std::to_string(record.offset)
-                         + " (" + printable(exception.what())
-                         + "): it is no function of its records alone: use --from-checkpoints"};
+        return Error{Errc::kBusy, "the operator fails on the record at offset "
+                                      + std::to_string(record.offset) + " ("
+                                      + printable(exception.what())
+                                      + "): it is not deterministic: use --from-checkpoints"};
     }
     FS_TRY_STATUS(records.status());
     const FrameHeader& header = frame.header;
@@ -212,8 +212,8 @@ Status OutputReplay::checkFrames(const Archive& archive) const
         whole = whole && last[id] >= lastOf(id);
     if (whole) return {};
     return Error{Errc::kGap,
-                 "not every output can be made again: records were removed by retention, or are "
-                 "lost: --from-checkpoints writes the results into tables of sqlite: or postgres:"};
+                 "not all outputs can be regenerated: records were deleted by retention or lost: "
+                 "--from-checkpoints writes the results to sqlite: or postgres: tables"};
 }
 
 Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& work) const
@@ -246,10 +246,10 @@ Status OutputReplay::checkSettled() const
     for (const auto& [id, shard] : known_.assignment.shards)
         if (!isThroughSeam(known_, shard) || !isBorn(known_, shard))
             return Error{Errc::kBusy,
-                         "the checkpoints do not hold each key once: the engine ended in a split "
-                         "or merge of "
+                         "the checkpoints do not contain each key exactly once: the engine stopped "
+                         "during a split or merge of "
                              + nameOf(id)
-                             + ": leave --from-checkpoints out, or restore the sink from a copy"};
+                             + ": omit --from-checkpoints, or restore the sink from a backup"};
     return {};
 }
 

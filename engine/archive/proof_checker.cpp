@@ -12,7 +12,7 @@ using Json = nlohmann::json;
 
 Error damaged(const std::string& why)
 {
-    return {Errc::kCorrupt, "the proof is damaged: " + why + ": take a copy of it"};
+    return {Errc::kCorrupt, "the proof is damaged: " + why + ": restore it from a backup"};
 }
 
 std::string at(Offset offset) { return "the record at offset " + std::to_string(offset); }
@@ -47,10 +47,10 @@ Result<Proof> Proof::parse(Bytes text)
     constexpr BytesView kMark = "\"proof_sha256\":\"";
     Proof proof;
     const std::size_t mark = text.rfind(kMark);
-    if (mark == Bytes::npos) return damaged("it has no end");
+    if (mark == Bytes::npos) return damaged("it is truncated");
     const std::string own = hexOf(Sha256().add(BytesView(text).substr(0, mark)).digest());
     if (BytesView(text).substr(mark) != "\"proof_sha256\":\"" + own + "\"\n}\n")
-        return damaged("its own checksum does not hold");
+        return damaged("its checksum is invalid");
     // One line a block (PROOF.md), so that only what is small goes through the JSON parser.
     Bytes rest;
     std::size_t position = 0;
@@ -67,8 +67,9 @@ Result<Proof> Proof::parse(Bytes text)
     try {
         const Json json = Json::parse(rest);
         if (json.at("format") != "foreshard-proof" || json.at("version") != 1) {
-            return Error{Errc::kUnsupported,
-                         "the proof is of another version: check it with the program that made it"};
+            return Error{
+                Errc::kUnsupported,
+                "the proof has another format version: check it with the program that created it"};
         }
         readTotals(json, proof.totals_);
         const Json& schema = json.at("schema");
@@ -154,7 +155,7 @@ bool ProofChecker::holds(Offset wanted, BytesView bytes)
 // one.
 std::string ProofChecker::explain(Offset offset, BytesView rest)
 {
-    if (rest.empty()) return at(offset) + " is missing, and everything behind it";
+    if (rest.empty()) return at(offset) + " and all later records are missing";
     if (holds(offset + 1, rest)) {
         const std::size_t length = tagAt(offset + 1)->length;
         if (holds(offset, rest.substr(length))) {
@@ -163,8 +164,8 @@ std::string ProofChecker::explain(Offset offset, BytesView rest)
         return at(offset) + " is missing";
     }
     if (offset > proof_.totals_.from && holds(offset - 1, rest))
-        return at(offset - 1) + " is doubled";
-    return at(offset) + " is changed";
+        return at(offset - 1) + " is duplicated";
+    return at(offset) + " was modified";
 }
 
 bool ProofChecker::addRaw(BytesView raw)
@@ -183,7 +184,7 @@ bool ProofChecker::add(const RecordView& record)
     if (tag == nullptr || record.offset != next_)
         return fail(at(record.offset) + " is not in the proof");
     const ProofTag own{record.raw.size(), tagOf(recordHash(record.offset, record.raw))};
-    if (own != *tag) return fail(at(record.offset) + " is changed");
+    if (own != *tag) return fail(at(record.offset) + " was modified");
     kindsKnown_ = true;
     data_ += record.kind == RecordKind::kData ? 1U : 0U;
     headers_ += record.kind == RecordKind::kHeader ? 1U : 0U;
@@ -195,7 +196,7 @@ bool ProofChecker::addStream(BytesView bytes)
 {
     while (next_ < proof_.totals_.to) {
         const ProofTag* tag = tagAt(next_);
-        if (tag == nullptr) return fail("the proof does not say what " + at(next_) + " is");
+        if (tag == nullptr) return fail("the proof has no entry for " + at(next_));
         const auto length = static_cast<std::size_t>(tag->length);
         const bool same = length <= bytes.size()
                           && tagOf(recordHash(next_, bytes.substr(0, length))) == tag->hash;
@@ -213,21 +214,22 @@ bool ProofChecker::finish(const std::optional<std::map<ShardId, ProofShard>>& sh
 {
     if (!problem_.empty()) return false;
     const ProofTotals& totals = proof_.totals_;
-    if (next_ != totals.to) return fail(at(next_) + " is missing, and everything behind it");
+    if (next_ != totals.to) return fail(at(next_) + " and all later records are missing");
     // Tags are short; the chain and the stream's hash leave no room for chance.
-    if (hexOf(hashes_->chain) != totals.chain) return fail("the chain ends with another value");
+    if (hexOf(hashes_->chain) != totals.chain)
+        return fail("the hash chain ends with a different value");
     if (hexOf(hashes_->stream.digest()) != totals.streamHash)
-        return fail("the bytes have another hash");
+        return fail("the bytes have a different hash");
     const bool kinds =
         data_ == totals.data && headers_ == totals.headers && rejected_ == totals.rejected;
-    if (kindsKnown_ && !kinds) return fail("other records are rejected than the proof says");
+    if (kindsKnown_ && !kinds) return fail("the rejected records differ from the proof");
     if (!shards || *shards == totals.shards) return true;
     for (const auto& [id, shard] : totals.shards) {
         const auto own = shards->find(id);
         if (own != shards->end() && own->second == shard) continue;
-        return fail(nameOf(id) + " has other frames than the proof says");
+        return fail(nameOf(id) + " has frames that differ from the proof");
     }
-    return fail("a shard has records that the proof does not know");
+    return fail("a shard has records that are not in the proof");
 }
 
 }  // namespace foreshard

@@ -41,19 +41,20 @@ Status checkProof(Disk& disk, const DataDirectory& dataDirectory, const Proof& p
 {
     const ProofTotals& totals = proof.totals();
     const auto differs = [&](const std::string& what) {
-        return Error{Errc::kCorrupt, dataDirectory.path() + " is not what the proof says: " + what
-                                         + ": restore it from a copy, or take the proof of this "
-                                           "stream"};
+        return Error{Errc::kCorrupt,
+                     dataDirectory.path() + " does not match the proof: " + what
+                         + ": restore it from a backup, or use the proof of this stream"};
     };
     FS_TRY(const StreamSchema schema, schemaOf(disk, dataDirectory));
     if (Proof::schemaLine(schema) != proof.schema())
-        return differs("it was made from another source, or with other fields");
+        return differs("it was created from a different source, or with different fields");
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     if (archive.promisedEnd() < totals.to) {
-        return Error{Errc::kGap, "the proof goes up to offset " + std::to_string(totals.to)
-                                     + ", but the stream in " + dataDirectory.path() + " ends at "
-                                     + std::to_string(archive.promisedEnd())
-                                     + ": its end is lost, or it is another copy: use that one"};
+        return Error{
+            Errc::kGap,
+            "the proof goes up to offset " + std::to_string(totals.to) + ", but the stream in "
+                + dataDirectory.path() + " ends at " + std::to_string(archive.promisedEnd())
+                + ": its end is lost, or the proof belongs to a longer copy: use that copy"};
     }
     ProofChecker checker(proof);
     const auto compare = [&](const RecordView& record) -> Status {

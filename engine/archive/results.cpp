@@ -73,11 +73,12 @@ std::string firstThatCanBeHad(Disk& disk, const DataDirectory& dataDirectory,
     Offset first = 0;
     for (const auto& [id, shard] : shards) {
         const std::optional<Offset> own = shard.first(disk, dataDirectory);
-        if (!own || *own > end) return "none can be had: restore the data directory from a copy";
+        if (!own || *own > end)
+            return "no offset is available: restore the data directory from a backup";
         first = std::max(first, *own);
     }
-    return "the first offset that can be had is " + std::to_string(first)
-           + ": use --as-of with that or more";
+    return "the first available offset is " + std::to_string(first)
+           + ": use --as-of with that offset or a later one";
 }
 
 // Of every split but a shard's newest: StatesAt works on that one.
@@ -249,8 +250,8 @@ Result<std::size_t> memberOf(const KeyedOperator& keyed, const std::string& name
         if (name.empty() || all[i].name == name) return i;
         names += (i == 0 ? "" : ", ") + all[i].name;
     }
-    return Error{Errc::kInvalid, "--operator " + printable(name)
-                                     + ": the stream has none of this name: give " + names};
+    return Error{Errc::kInvalid,
+                 "--operator " + printable(name) + ": unknown operator: use " + names};
 }
 
 Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
@@ -322,7 +323,7 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
         return Error{Errc::kGap, "state as of offset " + std::to_string(*asOf) + ": the stream in "
                                      + dataDirectory.path() + " ends at "
                                      + std::to_string(archive.end())
-                                     + ": use --as-of with that or less"};
+                                     + ": use --as-of with that offset or an earlier one"};
     }
     FS_TRY(ResultTable table, tableOf(disk, dataDirectory, keyed, archive, known, query, watch));
     if (!query.key) return table;

@@ -123,7 +123,7 @@ Status keepWhere(ResultTable& table, const std::string& text)
         if (reason != RejectReason::kNone)
             return Error{Errc::kInvalid, task + ": at the key " + printable(table.key(row)) + ", "
                                              + rejectReasonText(reason)
-                                             + ": leave such rows out with nullif() or CAST"};
+                                             + ": exclude such rows with nullif() or CAST"};
         if (expression.holds()) kept.push_back(row);
     }
     table.choose(kept);
@@ -146,8 +146,8 @@ Result<ResultOrder> parseOrder(const std::string& text, const std::vector<std::s
     std::string known;
     for (const std::string& column : header)
         known += (known.empty() ? "" : ", ") + column;
-    return Error{Errc::kInvalid, "order by " + printable(text) + ": there is no such column: give "
-                                     + known + ", with desc behind it for the highest first"};
+    return Error{Errc::kInvalid, "order by " + printable(text) + ": unknown column: use " + known
+                                     + ", followed by desc for descending order"};
 }
 
 void arrange(ResultTable& table, const ResultOrder& order, std::size_t most)

@@ -123,7 +123,7 @@ Status replayRecord(KeyedState& state, const RecordView& record)
         return Error{Errc::kBusy,
                      "the operator fails on the record at offset " + offset + " ("
                          + printable(exception.what())
-                         + "): no engine has given it up yet: let `run` go on, or use --as-of "
+                         + "): the record is not a dead letter yet: resume `run`, or use --as-of "
                          + offset};
     }
 }
@@ -181,7 +181,7 @@ Result<ShardReplay::Replayed> ShardReplay::at(Disk& disk, const DataDirectory& d
     }
     if (unreadable) return *unreadable;
     return Error{Errc::kGap, nameOf(shard_) + " lacks frame " + std::to_string(gap)
-                                 + ": its segment was removed by retention or is lost"};
+                                 + ": its segment was deleted by retention or lost"};
 }
 
 std::uint64_t ShardReplay::bytesFor(Offset to) const

@@ -42,8 +42,8 @@ public:
         if (report_.files == 0) {
             return Error{Errc::kNotFound,
                          data_.path()
-                             + " holds nothing to verify: it is no data directory: give the "
-                               "directory that `run --data` was given"};
+                             + " has nothing to verify: it is not a data directory: use the "
+"directory that was passed to `run --data`"};
         }
         checkSchema();
         checkFingerprint();
@@ -150,7 +150,7 @@ private:
         for (const Damage& damage : found->places)
             problem(path, damage.position, damage.text);
         if (found->end.torn && !mayBeTorn)
-            problem(path, found->end.validBytes, "the file is cut short here");
+            problem(path, found->end.validBytes, "the file is truncated here");
     }
 
     void checkIndex(const IndexedSegment& indexed)
@@ -168,8 +168,9 @@ private:
         const std::string path = data_.schema();
         const Result<Bytes> bytes = disk_.readWhole(path);
         if (!bytes.ok() && bytes.error().code == Errc::kNotFound)
-            return problem(path, 0,
-                           "it is gone, and says what the records are: restore it from a copy");
+            return problem(
+                path, 0,
+                "this file describes the records and is missing: restore it from a backup");
         ++report_.files;
         if (!bytes.ok()) return problem(path, 0, bytes.error().message);
         report_.bytes += bytes->size();
@@ -254,7 +255,7 @@ private:
             if (n != 0 && frame.n != n + 1) {
                 report_.gap = true;
                 problem(archive->pathOf(frame.place), frame.place.position,
-                        nameOf(frame.shard) + " goes from frame " + std::to_string(n) + " to "
+                        nameOf(frame.shard) + " skips from frame " + std::to_string(n) + " to "
                             + std::to_string(frame.n));
             }
             n = frame.n;
@@ -311,7 +312,8 @@ private:
             ++report_.deadLetters;
             const auto entry = frames.find({letter.place.shard, letter.place.n});
             if (entry == frames.end()) {  // removed by retention; or it was never there
-                if (offset >= archive.begin()) wrongLetter(letter, "no box holds its frame");
+                if (offset >= archive.begin())
+                    wrongLetter(letter, "no buffer box contains its frame");
                 continue;
             }
             const Result<Frame> frame = archive.read(*entry->second);
@@ -323,7 +325,7 @@ private:
                 found = records.next(record);
             const bool same = found && record.offset == offset && record.key == letter.key
                               && record.raw == letter.raw && crc32c(letter.raw) == letter.crc;
-            if (!same) wrongLetter(letter, "the box holds another record there");
+            if (!same) wrongLetter(letter, "the buffer box contains a different record there");
         }
     }
 

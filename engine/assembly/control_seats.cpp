@@ -207,8 +207,8 @@ void ControlSeats::leaveSeat(std::uint32_t number)
     seat.env->strand.postAfter(kElectionsTake, [this] {
         if (taken_ >= 0 || over_ || !options_.log) return;
         options_.log(LogLevel::kError,
-                     "control: fewer than half of the members of the control log answer: no "
-                     "checkpoint counts and no output leaves until more of them run");
+                     "control: the control log has no quorum: no checkpoints or outputs are "
+                     "committed until more members are running");
     });
 }
 

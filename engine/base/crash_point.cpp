@@ -25,10 +25,10 @@ Error notUnderstood(std::string_view words)
     std::string names;
     for (const CrashPointName& point : kCrashPoints)
         names += (names.empty() ? "" : ", ") + std::string(point.name);
-    return Error{Errc::kInvalid, "FORESHARD_CRASH_AT=" + std::string(words)
-                                     + ": it is not POINT:N or POINT:N:stop with a known point: "
-                                       "give one of "
-                                     + names};
+    return Error{Errc::kInvalid,
+                 "FORESHARD_CRASH_AT=" + std::string(words)
+                     + ": expected POINT:N or POINT:N:stop with a known point: use one of "
+                     + names};
 }
 
 }  // namespace

@@ -25,8 +25,8 @@ Error batchLost(const std::string& directory, const Boxes& boxes,
     }
     if (files.empty()) files = directory;
     return Error{Errc::kGap, "write batch " + std::to_string(batch)
-                                 + " was durable and is not whole any more: the end of " + files
-                                 + " is missing: restore the file from a copy"};
+                                 + " was durable but is now incomplete: the end of " + files
+                                 + " is missing: restore the file from a backup"};
 }
 
 // kGap when a batch up to `upTo` has lost a part.
@@ -259,11 +259,11 @@ Status Opening::adopt(std::vector<FrameEntry> found)
             const FramePlace& place = frame->place;
             return Error{Errc::kCorrupt,
                          boxes_[place.box].journal->pathOf(place.segment) + " at offset "
-                             + std::to_string(place.position) + " holds frame "
+                             + std::to_string(place.position) + " contains frame "
                              + std::to_string(frame->n) + " of shard "
                              + std::to_string(frame->shard.value)
-                             + " twice or out of order: files of different runs are mixed: restore "
-                               "the data directory from a copy"};
+                             + " twice or out of order: files from different runs are mixed: "
+"restore the data directory from a backup"};
         }
         core_.add(*frame);
     }

@@ -34,7 +34,7 @@ Result<SegmentIndex> IndexedSegment::decode(BytesView sealed) const
 {
     FS_TRY(SegmentIndex index, SegmentIndex::decode(sealed, box_, file_.number));
     if (index.segmentBytes() == file_.bytes) return index;
-    return Error{Errc::kCorrupt, "it was made of a segment of "
+    return Error{Errc::kCorrupt, "it was built from a segment of "
                                      + std::to_string(index.segmentBytes())
                                      + " bytes, the segment has " + std::to_string(file_.bytes)};
 }

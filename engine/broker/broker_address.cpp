@@ -16,7 +16,7 @@ std::string schemeOf(BrokerKind kind) { return kind == BrokerKind::kKafka ? "kaf
 
 Error invalid(BrokerKind kind, const std::string& why)
 {
-    return {Errc::kInvalid, "the " + schemeOf(kind) + " address is not understood: " + why
+    return {Errc::kInvalid, "the " + schemeOf(kind) + " address is invalid: " + why
                                 + ": write " + schemeOf(kind)
                                 + "HOST:PORT[,HOST:PORT]/NAME?a=1&b=2, with %XX for each of "
                                   "/ ? & , @ % inside a name or a password"};
@@ -102,7 +102,8 @@ Status takeServers(std::string_view& rest, BrokerAddress& out)
         std::string_view server = rest.substr(0, rest.find_first_of(",/"));
         rest.remove_prefix(server.size());
         if (nats) takeLogin(server, out.settings);
-        if (!isHostAndPort(server)) return invalid(out.kind, "a server is no HOST:PORT");
+        if (!isHostAndPort(server))
+            return invalid(out.kind, "a server is not of the form HOST:PORT");
         out.servers.emplace_back(server);
     } while (cutPrefix(rest, ","));
     return {};
@@ -119,7 +120,7 @@ Status takeParameters(std::string_view query, BrokerAddress& out)
             return invalid(out.kind, "there is a second ?");
         if (equals == kNowhere || name.empty()
             || !into.emplace(name, decoded(part.substr(equals + 1))).second)
-            return invalid(out.kind, "parameters are name=value, joined by &, each once");
+            return invalid(out.kind, "parameters must be unique name=value pairs, joined by &");
     }
     if (auto file = out.options.extract("settings")) out.settingsFile = std::move(file.mapped());
     return {};
@@ -147,15 +148,15 @@ Result<BrokerAddress> parseBrokerAddress(std::string_view uri)
 {
     BrokerAddress out;
     if (uri.starts_with("nats:")) out.kind = BrokerKind::kNats;
-    if (!cutPrefix(uri, schemeOf(out.kind))) return invalid(out.kind, "it has another scheme");
+    if (!cutPrefix(uri, schemeOf(out.kind))) return invalid(out.kind, "the scheme is wrong");
     const std::size_t question = uri.find('?');
     std::string_view rest = uri.substr(0, question);
     FS_TRY_STATUS(takeServers(rest, out));
     if (!cutPrefix(rest, "/") || rest.empty())
-        return invalid(out.kind, "nothing is named behind the servers");
+        return invalid(out.kind, "the name after the servers is missing");
     // Most likely the rest of a password with a slash in it.
-    if (rest.find('@') != kNowhere) return invalid(out.kind, "there is an @ behind the servers");
-    if (rest.find('&') != kNowhere) return invalid(out.kind, "there is an & in front of the ?");
+    if (rest.find('@') != kNowhere) return invalid(out.kind, "there is an @ after the servers");
+    if (rest.find('&') != kNowhere) return invalid(out.kind, "there is an & before the ?");
     out.target = decoded(rest);
     if (question != kNowhere) FS_TRY_STATUS(takeParameters(uri.substr(question + 1), out));
     return out;
@@ -169,8 +170,8 @@ Result<BrokerAddress> withSettingsFile(BrokerAddress address)
     std::string text(kSettingsBytesMax, '\0');
     file.read(text.data(), static_cast<std::streamsize>(text.size()));
     if (!file.eof())
-        return Error{Errc::kNotFound, what + " cannot be read: it is missing, not this user's, or "
-                                             "larger than 1 MiB: check its path and its rights"};
+        return Error{Errc::kNotFound, what + " cannot be read: it is missing, owned by another "
+"user, or larger than 1 MiB: check its path and permissions"};
     text.resize(static_cast<std::size_t>(file.gcount()));
     std::size_t number = 0;
     for (const std::string_view whole : splitAt(text, '\n')) {
@@ -179,8 +180,8 @@ Result<BrokerAddress> withSettingsFile(BrokerAddress address)
         if (line.empty() || line.starts_with('#')) continue;
         const std::size_t equals = line.find('=');
         if (equals == kNowhere || equals == 0)
-            return Error{Errc::kInvalid, what + " is not understood: line " + std::to_string(number)
-                                             + " is no setting: write NAME=VALUE"};
+            return Error{Errc::kInvalid, what + " is invalid: line " + std::to_string(number)
+                                             + " is not a setting: write NAME=VALUE"};
         address.settings.emplace(trimmed(line.substr(0, equals)), trimmed(line.substr(equals + 1)));
     }
     address.settingsFile.clear();

@@ -26,10 +26,10 @@ Status checkDialectOfMessages(const StreamSchema& schema)
     const bool ofFiles = !dialect.header || !dialect.columns.empty() || !dialect.comment.empty()
                          || !dialect.recordStart.empty() || !dialect.encoding.empty();
     if (!ofFiles) return checkDialect(dialect, uri.format);
-    return Error{
-        Errc::kInvalid,
-        "--no-header, --columns, --comment, --record-start and --encoding are for files: a message "
-        "is one record in UTF-8: leave them out, and name its columns as format=csv&columns=a,b"};
+    return Error{Errc::kInvalid,
+                 "--no-header, --columns, --comment, --record-start and --encoding apply only to "
+                 "files: a message is one UTF-8 record: remove them, and name its columns with "
+                 "format=csv&columns=a,b"};
 }
 
 Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, ValueFormat format)
@@ -125,9 +125,9 @@ Status BrokerSource::start(FeedOptions options, MessageRows rows)
             out->queue().leave();
         });
     } catch (const std::system_error&) {
-        return Error{Errc::kIo,
-                     "the thread that reads the broker cannot start: there are too many: raise the "
-                     "limit (ulimit -u)"};
+        return Error{
+            Errc::kIo,
+            "cannot start the broker reader thread: too many threads: raise the limit (ulimit -u)"};
     }
     return {};
 }

@@ -71,8 +71,8 @@ Result<std::vector<LogPartition>> decodeCursor(BytesView cursor)
     }
     if (good) return partitions;
     return Error{Errc::kCorrupt,
-                 "the buffer boxes do not say where each partition stands: they are of another "
-                 "kind of source: use another --data"};
+                 "the buffer boxes contain no partition offsets: they belong to a different kind "
+                 "of source: use another --data"};
 }
 
 std::optional<LogLoss> findLoss(const LogPlace& place, const LogBounds& bounds)
@@ -89,15 +89,15 @@ std::string describeLoss(const LogPartition& partition, const LogLoss& loss)
     switch (loss.kind) {
         case LogLoss::Kind::kRemoved:
             return "offsets " + next + " to " + std::to_string(loss.goOnAt - 1) + " of " + name
-                   + " were gone before they were read: retention or somebody has removed them";
+                   + " were deleted before they were read, by retention or manually";
         case LogLoss::Kind::kDeleted:
-            return name + " is gone with whatever it had from offset " + next
-                   + " on: it was deleted, or this is another cluster";
+            return name + " is missing, along with its messages from offset " + next
+                   + " on: it was deleted, or this is a different cluster";
         case LogLoss::Kind::kReplaced:
             break;
     }
     return name + " is not the log that was read up to offset " + next
-           + ": it was made anew or cut back, or this is another cluster";
+           + ": it was recreated or truncated, or this is a different cluster";
 }
 
 }  // namespace foreshard

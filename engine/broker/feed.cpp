@@ -42,9 +42,9 @@ Result<std::size_t> FeedWriter::indexOf(const PartitionId& id)
     const std::size_t index = state_.partitions.size();
     if (index >= kPartitionsMax)
         return Error{Errc::kUnsupported,
-                     id.name() + " cannot be read: one source has at most "
+                     id.name() + " cannot be read: a source supports up to "
                          + std::to_string(kPartitionsMax)
-                         + " partitions: share the topics out among several engines"};
+                         + " partitions: divide the topics among several engines"};
     state_.partitions.push_back({id});
     nextState_ = {};  // the source must know it before its first entry
     return indexes_[id] = index;
@@ -88,10 +88,11 @@ Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
     const std::string what = describeLoss(partition, loss);
     if (loss.kind == LogLoss::Kind::kReplaced && options_.onLoss != OnLoss::kReread)
         return Error{Errc::kStale, what
- + ": use another --data, or add on-loss=reread to the "
- "source to count all that it has now as new"};
+ + ": use another --data, or add on-loss=reread to the source to process all of its current "
+"messages as new"};
     if (options_.onLoss == OnLoss::kStop)
-        return Error{Errc::kGap, what + ": add on-loss=skip to the source to go on without"};
+        return Error{Errc::kGap,
+                     what + ": add on-loss=skip to the source to continue without them"};
     if (loss.kind != LogLoss::Kind::kRemoved) partition.place = {};
     partition.place.next = loss.goOnAt;
     chunk_.rows.append(what).push_back('\n');

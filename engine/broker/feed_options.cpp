@@ -20,7 +20,7 @@ Error invalid(const Option& option, const std::string& wanted)
     const std::string shown =
         equals == std::string::npos ? option.second : option.second.substr(0, equals) + "=...";
     return {Errc::kInvalid, "the source's " + option.first + "=" + readable(shown)
-                                + ": this value is not understood: give " + wanted};
+                                + ": invalid value: use " + wanted};
 }
 
 Names listOf(std::string_view text)

@@ -26,14 +26,14 @@ void noteTopicError(const rd_kafka_metadata_topic& topic, KafkaSurvey& out)
 {
     const std::string what = "topic " + PartitionId{topic.topic}.name() + " cannot be read: ";
     if (topic.err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
-        return note(out, {Errc::kNotFound, what + "there is none: check its name, or create it"});
+        return note(out,
+                    {Errc::kNotFound, what + "it does not exist: check its name, or create it"});
     out.listIsWhole = false;
     const bool refused = topic.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED
                          || topic.err == RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
-    note(out,
-         {refused ? Errc::kInvalid : Errc::kUnavailable,
-          what + rd_kafka_err2str(topic.err)
-              + (refused ? ": check its name and this user's rights" : ": it is tried again")});
+    note(out, {refused ? Errc::kInvalid : Errc::kUnavailable,
+               what + rd_kafka_err2str(topic.err)
+                   + (refused ? ": check its name and this user's permissions" : ": retrying")});
 }
 
 // Asks for the offset that `which` stands for.
@@ -56,7 +56,7 @@ Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::open(const FeedOptions& options)
     admin->pattern_ = std::make_unique<re2::RE2>(options.topicPattern, re2::RE2::Quiet);
     if (!admin->pattern_->ok())
         return Error{Errc::kInvalid,
-                     "the pattern of topics cannot be used: " + readable(admin->pattern_->error())
+                     "the topic pattern is invalid: " + readable(admin->pattern_->error())
                          + ": see RE2's syntax"};
     BrokerAddress address = options.address;
     if (!options.group.empty()) address.settings["group.id"] = options.group;
@@ -91,9 +91,11 @@ KafkaSurvey KafkaAdmin::survey()
         if (leader >= 0)
             askBounds(ids, out);
         else
-            note(out, {Errc::kUnavailable, ids.front().name()
-                                               + " has no leader: the cluster is rebalancing or "
-                                                 "has lost a broker: it is waited for"});
+            note(
+                out,
+                {Errc::kUnavailable,
+                 ids.front().name()
+                     + " has no leader: the cluster is rebalancing or has lost a broker: waiting"});
     }
     if (!out.isWhole()) return out;
     rd_kafka_poll(client_->get(), 0);
@@ -168,8 +170,8 @@ Error KafkaAdmin::silence(const std::string& who, rd_kafka_resp_err_t error)
         return {Errc::kInvalid, who + " cannot be used: " + cause_->message
                                     + ": check the settings security.protocol, sasl.* and ssl.*"};
     return {Errc::kUnavailable,
-            who + " does not answer: " + (cause_ ? cause_->message : rd_kafka_err2str(error))
-                + ": it is waited for"};
+            who + " is not responding: " + (cause_ ? cause_->message : rd_kafka_err2str(error))
+                + ": waiting"};
 }
 
 void KafkaAdmin::commit(const Bytes& cursor, bool last)
@@ -205,9 +207,9 @@ void KafkaAdmin::hearCommits(int patienceMs)
         if (error == kFine) continue;
         committed_.clear();
         commitTrouble_ =
-            std::string("reading goes on, but the group's offsets are not committed: ")
+            std::string("reading continues, but the group's offsets are not committed: ")
             + rd_kafka_err2str(error)
-            + ": if this lasts, give the source a group=NAME that no other program is a member of";
+            + ": if this persists, set a group=NAME that no other program uses";
     }
 }
 

@@ -15,9 +15,9 @@ Result<BrokerSettings> settingsFor(const BrokerAddress& address, const KafkaRole
     BrokerSettings all = address.settings;
     for (const auto& fixed : role.fixed) {
         if (all.insert(fixed).first->second == fixed.second) continue;
-        return Error{Errc::kInvalid, "the Kafka setting " + fixed.first
-                                         + " cannot be changed: counting each message once rests "
-                                           "on it: leave it out"};
+        return Error{Errc::kInvalid,
+                     "the Kafka setting " + fixed.first
+                         + " cannot be changed: exactly-once processing depends on it: remove it"};
     }
     all.insert(role.usual.begin(), role.usual.end());
     all.emplace("client.id", "foreshard");
@@ -36,11 +36,11 @@ Status set(rd_kafka_conf_t* conf, const BrokerSettings::value_type& setting)
     const rd_kafka_conf_res_t result = rd_kafka_conf_set(
         conf, setting.first.c_str(), setting.second.c_str(), unused.data(), unused.size());
     if (result == RD_KAFKA_CONF_OK) return {};
-    return Error{Errc::kInvalid,
-                 "the Kafka setting " + readable(setting.first) + " is refused: "
-                     + (result == RD_KAFKA_CONF_UNKNOWN ? "there is none of that name"
-                                                        : "it cannot have that value")
-                     + ": see CONFIGURATION.md of librdkafka " + rd_kafka_version_str()};
+    return Error{
+        Errc::kInvalid,
+        "the Kafka setting " + readable(setting.first) + " is refused: "
+            + (result == RD_KAFKA_CONF_UNKNOWN ? "no such setting exists" : "the value is invalid")
+            + ": see CONFIGURATION.md of librdkafka " + rd_kafka_version_str()};
 }
 
 }  // namespace

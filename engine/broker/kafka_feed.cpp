@@ -114,7 +114,7 @@ Status KafkaFeed::step(bool room)
     if (FeedClock::now() >= nextSurvey_) FS_TRY_STATUS(survey());
     rd_kafka_poll(client_->get(), 0);
     if (const std::optional<Error> lost = client_->takeTrouble()) {
-        trouble_ = "a Kafka broker does not answer: " + lost->message + ": it is waited for";
+        trouble_ = "a Kafka broker is not responding: " + lost->message + ": waiting";
         for (Reading& reading : readings_)
             interrupt(reading);
     }
@@ -376,7 +376,7 @@ void KafkaFeed::show()
             std::max(reading.bounds.end, end < 0 ? 0 : static_cast<std::uint64_t>(end));
         out_.show(i, reading.stopAt.value_or(newest), reading.phase == Phase::kIdle);
         if (trouble.empty() && !reading.trouble.empty())
-            trouble = id.name() + " cannot be read: " + reading.trouble + ": it is tried again";
+            trouble = id.name() + " cannot be read: " + reading.trouble + ": retrying";
     }
     out_.waitFor(trouble.empty() ? admin_->commitTrouble() : trouble);
 }

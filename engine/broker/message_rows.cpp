@@ -78,8 +78,8 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     for (const std::string& name : options.keep) {
         if (rows.addField(name)) continue;
         return Error{Errc::kInvalid,
-                     "a message has no such field, and with format=lines none: name _topic, "
-                     "_partition, _offset, _timestamp, _key, _key_hex, _subject or _header.NAME"}
+                     "unknown message field (format=lines has none): use _topic, _partition, "
+                     "_offset, _timestamp, _key, _key_hex, _subject or _header.NAME"}
             .during("keep=" + readable(name));
     }
     FS_TRY(const RowShaper shaper, RowShaper::make(schema, 0, EmptyFields::kMissing));
@@ -89,8 +89,8 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     FS_TRY(const Dialect dialect, dialectOf(schema));
     if (!dialect.quote)
         return Error{Errc::kInvalid,
-                     "--quote cannot be switched off: keys and headers are stored in quotes: give "
-                     "a character that no value has"};
+                     "--quote cannot be disabled: keys and headers are stored in quotes: use a "
+                     "character that appears in no value"};
     rows.delimiter_ = dialect.delimiter;
     rows.quote_ = *dialect.quote;
     rows.escape_ = dialect.escape.value_or(rows.quote_);

@@ -25,8 +25,8 @@ Status checkNames(const BrokerSettings& settings)
                                              + ": the client " + nameAdvice(name, kNames)};
         if (name == "tls.required" && value != "true")
             return Error{Errc::kInvalid,
-                         "the NATS setting tls.required is refused: it can only "
-                         "be true: write that, or leave it out"};
+                         "the NATS setting tls.required is refused: it can only be true: set it to "
+                         "true, or remove it"};
     }
     return {};
 }
@@ -123,8 +123,9 @@ Result<NatsClient> connectNats(const BrokerAddress& address)
         return Error{Errc::kInvalid, who + " cannot be used: " + natsReason(status)
                                          + ": check the settings auth.* and tls.*"};
     if (status != NATS_OK)
-        return Error{Errc::kUnavailable, who + " does not answer: " + natsReason(status)
-                                             + ": check the address, and that the server runs"};
+        return Error{Errc::kUnavailable,
+                     who + " is not responding: " + natsReason(status)
+                         + ": check the address, and that the server is running"};
     jsOptions usual;
     jsOptions_Init(&usual);
     usual.Wait = kNatsPatience.count();

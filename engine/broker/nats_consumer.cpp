@@ -98,7 +98,7 @@ Result<JetStreamConsumerInfo> NatsConsumer::findOrCreate() const
     if (status == NATS_OK) return info;
     if (code != JSConsumerFilterNotSubsetErr) return trouble(natsReason(status));
     return Error{Errc::kInvalid, "subject " + wanted_.subject + " cannot be read: stream "
-                                     + wanted_.stream + " does not hold it: check both names"};
+                                     + wanted_.stream + " does not include it: check both names"};
 }
 
 Status NatsConsumer::adopt(const jsConsumerInfo& info)
@@ -110,8 +110,8 @@ Status NatsConsumer::adopt(const jsConsumerInfo& info)
                       && config->DeliverPolicy != js_DeliverLastPerSubject;
     if (!wanted_.durable.empty() && !fits)
         return Error{Errc::kInvalid,
-                     "it is no pull consumer of all messages of this subject with the ack "
-                     "policy `all`: name one that does not exist yet"}
+                     "it is not a pull consumer of all messages of this subject with the ack "
+                     "policy `all`: use a name that does not exist yet"}
             .during("consumer " + wanted_.durable + " cannot be used");
     name_ = textOf(info.Name);
     firstNew_ = info.Delivered.Stream + 1;
@@ -168,11 +168,11 @@ Status NatsConsumer::take(NatsMessage message, std::vector<NatsDelivery>& out)
     NatsDelivery delivery;
     if (!readReply(textOf(natsMsg_GetReply(message.get())), delivery)) {
         awaited_ = 0;
-        if (natsMsg_IsNoResponders(message.get())) return trouble("its consumer is gone");
+        if (natsMsg_IsNoResponders(message.get())) return trouble("its consumer was deleted");
         const std::string_view why = headerOf(message.get(), "Description");
         const bool usual = headerOf(message.get(), "Status") == "408"
                            || why == "Message Size Exceeds MaxBytes" || why == "Batch Completed";
-        return usual ? Status{} : trouble("the server says '" + readable(why) + "'");
+        return usual ? Status{} : trouble("the server reports '" + readable(why) + "'");
     }
     if (delivery.number != ++received_)
         return trouble("a delivery was lost, or went to another reader");
@@ -208,7 +208,7 @@ void NatsConsumer::acknowledge(std::uint64_t sequence)
 Error NatsConsumer::trouble(const std::string& why) const
 {
     return {Errc::kUnavailable,
-            "stream " + wanted_.stream + " cannot be read: " + why + ": it is tried again"};
+            "stream " + wanted_.stream + " cannot be read: " + why + ": retrying"};
 }
 
 }  // namespace foreshard

@@ -113,9 +113,9 @@ Status NatsFeed::askBounds()
     const natsStatus status =
         js_GetStreamInfo(Into(info), client_->jetStream.get(), stream_.c_str(), nullptr, nullptr);
     if (status == NATS_NOT_FOUND)
-        return Error{
-            Errc::kNotFound,
-            "stream " + stream_ + " cannot be read: there is none: check its name, or create it"};
+        return Error{Errc::kNotFound,
+                     "stream " + stream_
+                         + " cannot be read: it does not exist: check its name, or create it"};
     if (status != NATS_OK || info->Config == nullptr) return trouble(status);
     bounds_.end = info->State.LastSeq + 1;
     bounds_.first = info->State.Msgs == 0 ? bounds_.end : info->State.FirstSeq;
@@ -135,8 +135,8 @@ Status NatsFeed::checkKind(const jsStreamConfig& config)
     if (config.Retention == js_InterestPolicy
         && (options_.group.empty() || !options_.subject.empty()))
         return refuse(
-            "it keeps only what a consumer waits for: give consumer=NAME, and --where in the place "
-            "of subject=");
+            "it retains only messages that a consumer is waiting for: specify consumer=NAME, and "
+            "use --where instead of subject=");
     return {};
 }
 
@@ -228,9 +228,8 @@ void NatsFeed::confirm(bool last)
 Error NatsFeed::trouble(natsStatus status) const
 {
     const std::string why =
-        status == NATS_NO_RESPONDERS ? "JetStream is not on, or not ready" : natsReason(status);
-    return {Errc::kUnavailable,
-            "stream " + stream_ + " cannot be read: " + why + ": it is tried again"};
+        status == NATS_NO_RESPONDERS ? "JetStream is disabled or not ready" : natsReason(status);
+    return {Errc::kUnavailable, "stream " + stream_ + " cannot be read: " + why + ": retrying"};
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ Error damaged(const CheckpointInfo& info, const std::string& where)
     return {Errc::kCorrupt,
             "checkpoint " + std::to_string(info.id.value) + " of shard "
                 + std::to_string(info.shard.value) + " is damaged in " + where
-                + ": the disk or another program changed it: restore the file from a copy"};
+                + ": the disk or another program changed it: restore the file from a backup"};
 }
 
 // Its records, one after the other, each with a part of the state.
@@ -51,9 +51,8 @@ Status give(BytesView record, const std::string& where, const CheckpointInfo& in
     FS_TRY(const CheckpointData data, decodeCheckpointData(record));
     if (data.shard == info.shard && data.n == info.n) return take(data);
     return Error{Errc::kCorrupt, where
-                                     + " holds another checkpoint than the control log says: the "
-                                       "log and the file do not belong together: restore both from "
-                                       "one copy"};
+                                     + " contains a different checkpoint than the control log "
+"records: the files do not belong together: restore both from the same backup"};
 }
 
 bool holds(BytesView sealed, const CheckpointInfo& info)

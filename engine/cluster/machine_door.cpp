@@ -60,7 +60,8 @@ std::string titleOf(const std::string& from)
 std::string skewOf(std::uint32_t other, std::uint32_t own)
 {
     return "version " + std::to_string(other) + " of the protocol, and this machine has "
-           + std::to_string(own) + ": only neighbouring ones run together: upgrade step by step";
+           + std::to_string(own)
+           + ": only adjacent versions are compatible: upgrade one version at a time";
 }
 
 }  // namespace
@@ -174,7 +175,8 @@ void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
 {
     Result<MachineMessage> message = decodeMachineMessage(bytes);
     if (!message.ok() || message->cluster != table_.roster().cluster)
-        return heard_.refused(titleOf(from) + " sent no message of this cluster");
+        return heard_.refused(titleOf(from)
+                              + " sent a message that is not part of this cluster's protocol");
     const Machine* const known = table_.behind(from);
     if (known != nullptr) table_.speaks(*known, message->protocol);
     auto* const asked = std::get_if<RosterAsked>(&message->body);
@@ -196,7 +198,7 @@ void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
         return;
     }
     if (known == nullptr || known->key == options_.self.key)
-        return heard_.refused(titleOf(from) + " spoke as a machine of the cluster");
+        return heard_.refused(titleOf(from) + " claimed to be a machine of the cluster");
     // A copy: the message may bring another roster.
     take(Machine(*known), from, std::move(message->body));
 }
@@ -223,8 +225,8 @@ void MachineDoor::take(const Machine& sender, const std::string& from, MachineBo
         body);
     if (allowed) return;
     heard_.refused(describe(PeerKey{{}, sender.name, sender.key})
-                   + " sent what is not for its roles (" + rolesText(sender.roles)
-                   + ") or not of its shards");
+                   + " sent a message that is not permitted for its roles ("
+                   + rolesText(sender.roles) + ") or its shards");
 }
 
 void MachineDoor::onHello(const Machine& sender, const std::string& from, const Hello& hello)
@@ -348,7 +350,7 @@ void MachineDoor::tellTrouble(const Machine& sender, BytesView text)
     lead_->trouble(nameOf(sender.node) + " (machine " + sender.name
                    + ") can neither restore nor checkpoint: "
                    + printable(text.substr(0, kTroubleBytesMax))
-                   + ": where that lasts, stop this machine, and its shards go to the others");
+                   + ": if this persists, stop that machine so that its shards move to the others");
 }
 
 bool MachineDoor::fromClient(const Machine& sender, Carried carried)

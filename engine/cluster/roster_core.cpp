@@ -36,12 +36,12 @@ Status checkAddress(const std::string& address)
     const bool any = address.starts_with("0.0.0.0:") || address.starts_with("[::]:");
     if (plain && !any && checkEndpoint("--address", "tcp://" + address).ok()) return {};
     if (!address.empty())
-        return Error{
-            Errc::kInvalid,
-            "--address: the others could not dial this: give one HOST:PORT, like 10.0.0.1:7400"};
+        return Error{Errc::kInvalid,
+                     "--address: other machines cannot connect to this address: specify one "
+                     "HOST:PORT, such as 10.0.0.1:7400"};
     return Error{Errc::kInvalid,
-                 "a machine with the role control is dialed by the others: give --address "
-                 "HOST:PORT, where they reach it"};
+                 "a machine with the role control needs an address that the others can reach: "
+                 "specify --address HOST:PORT"};
 }
 
 Status checkAlone(const Machine& machine)
@@ -49,40 +49,39 @@ Status checkAlone(const Machine& machine)
     const bool oneWord = isWord(machine.name) && !machine.name.empty();
     if (!oneWord || machine.name.starts_with(kTokenName))
         return Error{Errc::kInvalid,
-                     "this is no name for a machine: give --name with up to 40 "
-                     "letters, digits and ._-"};
+                     "invalid machine name: use a --name of up to 40 letters, digits and ._-"};
     if (fromHex(machine.key).size() != kCurveKeyBytes)
-        return Error{Errc::kInvalid, "the machine has no key: give it a new --data"};
+        return Error{Errc::kInvalid, "the machine has no key: use a new --data"};
     FS_TRY_STATUS(parsePeerKey("node " + machine.name + ' ' + machine.key).during("--name"));
     if (!isWord(machine.place.host) || !isWord(machine.place.zone))
         return Error{Errc::kInvalid,
-                     "--host and --zone are single words: give up to 64 characters"};
+                     "--host and --zone must be single words of up to 64 characters"};
     const bool control = machine.is(MachineRole::kControl);
     const bool known = machine.roles != 0 && (machine.roles & ~kAllRoles) == 0;
     if (!known || (machine.is(MachineRole::kEdge) && !control))
-        return Error{Errc::kInvalid, "these are no roles: give control, edge, node or predictor"};
+        return Error{Errc::kInvalid, "invalid roles: use control, edge, node or predictor"};
     return control || !machine.address.empty() ? checkAddress(machine.address) : Status{};
 }
 
 Status checkRoom(const Roster& roster, const Machine& machine)
 {
     if (machineNamed(roster, machine.name) != nullptr)
-        return Error{Errc::kBusy, "there is a machine " + machine.name
-                                      + " already: give another --name, or let `foreshard cluster "
-                                        "leave " + machine.name + "` remove it first"};
+        return Error{Errc::kBusy, "a machine named " + machine.name
+                                      + " already exists: use another --name, or remove it "
+"first with `foreshard cluster leave " + machine.name + "`"};
     const Machine* there = machineWhere(roster, [&machine](const Machine& one) {
         return !one.address.empty() && one.address == machine.address;
     });
     if (there != nullptr)
-        return Error{Errc::kBusy, there->name + " is at " + machine.address
-                                      + " already: give another --address"};
+        return Error{Errc::kBusy,
+                     there->name + " already uses " + machine.address + ": use another --address"};
     if (roster.machines.size() >= kMachinesMax)
         return Error{Errc::kBusy, "the cluster has " + std::to_string(kMachinesMax)
-                                      + " machines, as many as it may: let one leave"};
+                                      + " machines, which is the maximum: remove one first"};
     if (machine.is(MachineRole::kControl)
         && countOf(roster, MachineRole::kControl) >= kControlMachinesMax)
         return Error{Errc::kBusy, "the control log has " + std::to_string(kControlMachinesMax)
-                                      + " members, as many as it may: give --roles node"};
+                                      + " members, which is the maximum: use --roles node"};
     return {};
 }
 
@@ -102,22 +101,23 @@ Status join(Roster& roster, const std::string& asker, const Machine& machine, Wa
 {
     const auto token = std::ranges::find(roster.invitations, asker, &Invitation::key);
     if (token == roster.invitations.end() || token->untilMs < now)
-        return Error{Errc::kReadOnly,
-                     "the token is not valid any more: let `foreshard cluster "
-                     "token` make another"};
+        return Error{
+            Errc::kReadOnly,
+            "the token has expired or was revoked: create another with `foreshard cluster token`"};
     if (machine.is(MachineRole::kEdge) && roster.replica.empty())
         return Error{Errc::kReadOnly,
-                     "a second edge could not go on: the cluster was made without --replica, so "
-                     "only the first has the buffer boxes: give --roles control,node"};
+                     "a second edge could not take over: the cluster was created without "
+                     "--replica: use --roles control,node"};
     if ((machine.roles & ~token->roles) != 0)
         return Error{Errc::kReadOnly, "the token is for the roles " + rolesText(token->roles)
-                                          + ": give these as --roles, or make another token"};
+                                          + ": use these as --roles, or create another token"};
     if (std::ranges::count(roster.invitations, machine.key, &Invitation::key) > 0)
-        return Error{Errc::kInvalid, "this is the key of a token: give the machine a new --data"};
+        return Error{Errc::kInvalid,
+                     "this key belongs to a token: use a new --data for the machine"};
     const Machine* known = machineWithKey(roster, machine.key);
     if (known == nullptr) return add(roster, machine);
     if (known->name == machine.name && known->roles == machine.roles) return {};  // said again
-    return Error{Errc::kBusy, "this is the key of " + known->name + ": give a new --data"};
+    return Error{Errc::kBusy, "this key belongs to " + known->name + ": use a new --data"};
 }
 
 Status leave(Roster& roster, const std::string& name)
@@ -127,7 +127,7 @@ Status leave(Roster& roster, const std::string& name)
     for (const MachineRole role : {MachineRole::kEdge, MachineRole::kNode}) {
         if (!machine->is(role) || countOf(roster, role) > 1) continue;
         return Error{Errc::kBusy, name + " is the only " + nameOf(role)
-                                      + " of the cluster: let another one join first"};
+                                      + " of the cluster: add another one first"};
     }
     std::erase_if(roster.machines, [&name](const Machine& one) { return one.name == name; });
     return {};
@@ -142,13 +142,14 @@ Status invite(Roster& roster, const InviteAsked& asked, WallMillis now)
     const bool sound = fromHex(asked.key).size() == kCurveKeyBytes && asked.validMs > 0
                        && asked.validMs <= kValidMsMax
                        && machineWithKey(roster, asked.key) == nullptr;
-    if (!sound) return Error{Errc::kInvalid, "a token is valid for a year at most: give less"};
+    if (!sound)
+        return Error{Errc::kInvalid, "a token can be valid for at most a year: use fewer hours"};
     if (std::ranges::count(roster.invitations, asked.key, &Invitation::key) > 0) return {};
     std::erase_if(roster.invitations, [now](const Invitation& one) { return one.untilMs < now; });
     if (roster.invitations.size() >= kInvitationsMax)
         return Error{Errc::kBusy, std::to_string(kInvitationsMax)
-                                      + " tokens are valid, as many as may be: let `foreshard "
-                                        "cluster token --revoke` end them"};
+                                      + " tokens are valid, which is the maximum: revoke them "
+"with `foreshard cluster token --revoke`"};
     roster.invitations.push_back({asked.key, asked.roles & kAllRoles, now + asked.validMs});
     return {};
 }
@@ -156,7 +157,7 @@ Status invite(Roster& roster, const InviteAsked& asked, WallMillis now)
 Status setSettings(Roster& roster, const Bytes& settings)
 {
     if (settings.size() > kSettingsBytesMax)
-        return Error{Errc::kInvalid, "the file has more than 64 KiB: leave out what is not needed"};
+        return Error{Errc::kInvalid, "the file is larger than 64 KiB: remove what is not needed"};
     roster.settings = settings;
     return {};
 }
@@ -169,7 +170,8 @@ Status checkAllowed(const Roster& roster, const std::string& asker, const Roster
     const bool itself = machine != nullptr && leaves != nullptr && leaves->name == machine->name;
     if (itself || (machine != nullptr && machine->is(MachineRole::kControl))) return {};
     return Error{Errc::kReadOnly,
-                 "only machines with the role control may change the cluster: run it on one"};
+                 "only machines with the role control may change the cluster: run the command on "
+                 "one of them"};
 }
 
 }  // namespace
@@ -183,8 +185,8 @@ Result<MachineRoles> parseRoles(std::string_view text)
         const std::optional<MachineRole> role = named<MachineRole>(word);
         if (!role)
             return Error{Errc::kInvalid, "--roles: '" + std::string(word)
-                                             + "' is no role: give control, edge, node or "
-                                               "predictor, parted by commas"};
+                                             + "' is not a role: use a comma-separated list of "
+"control, edge, node and predictor"};
         roles |= bitOf(*role) | (*role == MachineRole::kEdge ? bitOf(MachineRole::kControl) : 0);
         begin = end + 1;
     }

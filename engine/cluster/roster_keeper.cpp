@@ -35,12 +35,12 @@ std::string wordsOf(const RosterWish& wish)
                                  },
                                  [](const LeaveAsked& m) { return m.name + " leaves"; },
                                  [](const InviteAsked& m) {
-                                     return m.key.empty() ? "all tokens end"
+                                     return m.key.empty() ? "all tokens are revoked"
                                                           : "a token (" + keyTitle(m.key) + ") for "
                                                                 + rolesText(m.roles);
                                  },
                                  [](const SettingsAsked&) {
-                                     return std::string("the engine gets other settings");
+                                     return std::string("the engine's settings change");
                                  }},
                       wish);
 }
@@ -132,7 +132,7 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
             return options_.answer(from, {asked.id, safe.error(), {}});
         if (!letGo(machine)) return;
     }
-    propose(*next, [this, from, answered, text = wordsOf(asked.wish) + ", asked by " + who] {
+    propose(*next, [this, from, answered, text = wordsOf(asked.wish) + ", requested by " + who] {
         options_.audit(text);
         options_.answer(from, answered);
     });
@@ -153,10 +153,10 @@ Status RosterKeeper::checkMajority(const Machine& without) const
         if (votes && !isHeard(seen)) silent += ' ' + seen.name;
     }
     if (isMajority(members, heard)) return {};
-    return Error{Errc::kBusy, "without " + without.name
-                                  + " the cluster would stand still: too few that vote are left"
-                                  + (silent.empty() ? "" : ", as these are not heard:" + silent)
-                                  + ": start the others, or let those leave first that are lost"};
+    return Error{Errc::kBusy,
+                 "without " + without.name + " the cluster would lose its quorum"
+                     + (silent.empty() ? "" : ", because these machines are unreachable:" + silent)
+                     + ": start the other machines, or first remove those that are lost"};
 }
 
 bool RosterKeeper::letGo(const Machine& machine)

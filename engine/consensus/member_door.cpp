@@ -70,13 +70,13 @@ void MemberDoor::joins(const std::string& peer, BytesView words)
         env_.network.send(kName, peer, Bytes(kNo) + why);
     };
     if (engine != 0 && engine != options_.names.engine)
-        return refuse("its copy is of another engine's control log: give it another --data");
+        return refuse("its copy belongs to another engine's control log: use another --data");
     std::uint64_t& name = options_.names.members[id];
     if (name != 0 && name != copy) {
         return refuse(
-            "the engine knows another copy of it, and that one's votes count: start it "
-            "with its old --data, or let `ctl member remove "
-            + std::to_string(member) + "` forget it, and `add` it again");
+            "the engine has registered a different copy of this member: start it with its original "
+            "--data, or run `ctl member remove "
+            + std::to_string(member) + "` and `add` it again");
     }
     if (name == 0) {
         name = copy;

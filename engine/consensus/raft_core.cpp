@@ -57,10 +57,10 @@ Status checkLeads(MemberId self, const std::optional<RaftLeader>& leading,
     if (leading && !leading->handover()) return {};
     if (leading)
         return Error{Errc::kBusy, "propose a change: " + nameOf(leading->handover()->to)
-                                      + " is taking over the lead: try again in a moment"};
+                                      + " is taking over as leader: try again in a moment"};
     if (leader)
         return Error{Errc::kUnavailable,
-                     "ask " + nameOf(self) + ": it does not lead: ask " + nameOf(*leader)};
+                     "ask " + nameOf(self) + ": it is not the leader: ask " + nameOf(*leader)};
     return Error{Errc::kUnavailable,
                  "ask " + nameOf(self) + ": no leader is elected: try again in a moment"};
 }
@@ -424,9 +424,9 @@ Result<LogPlace> RaftCore::propose(Instant now, std::vector<SharedBytes> command
 {
     FS_TRY_STATUS(checkLeads(self_.id, leader_, leaderId_));
     if (self_.log.last().index - self_.commit >= kUncommittedMax)
-        return Error{Errc::kBusy,
-                     "propose a change: the other members do not keep up: "
-                     "look at their disks and connections"};
+        return Error{
+            Errc::kBusy,
+            "propose a change: the other members are lagging: check their disks and connections"};
     std::vector<RaftEntry> entries;
     for (SharedBytes& command : commands)
         entries.push_back({{}, std::move(command)});
@@ -445,15 +445,16 @@ Status RaftCore::changeMembers(Instant now, RaftMembers members, RaftEffects& ef
                      "try again in a moment"};
     if (members.voters.empty() || votersChanged(log.members(), members) > 1)
         return Error{Errc::kInvalid,
-                     "change the members: more than one voter would come or go: do one at a time"};
+                     "change the members: more than one voter would be added or removed: change "
+                     "one at a time"};
     for (const MemberId id : members.voters) {
         if (log.members().isVoter(id) || mutant(Mutant::kRaftVoterAtOnce)) continue;
         const auto found = leader_->followers().find(id);
         const LogIndex match = found == leader_->followers().end() ? 0 : found->second.match();
         if (match == 0 || match + kNearEnd < log.last().index)
             return Error{Errc::kBusy, "make " + nameOf(id)
-                                          + " a voter: it does not have the log yet: add it as a "
-                                            "learner and wait until it has"};
+                                          + " a voter: it does not have the log yet: add it as "
+"a learner and wait until it has caught up"};
     }
     append(now, {RaftEntry{{}, std::move(members)}}, effects);
     leader_->adoptMembers(now);
@@ -473,8 +474,9 @@ Status RaftCore::handOver(Instant now, MemberId to, RaftEffects& effects)
 {
     FS_TRY_STATUS(checkLeads(self_.id, leader_, leaderId_));
     if (to == self_.id || !self_.log.members().isVoter(to))
-        return Error{Errc::kInvalid, "hand over to " + nameOf(to)
-                                         + ": it is no other voter: choose one of the followers"};
+        return Error{Errc::kInvalid,
+                     "hand over to " + nameOf(to)
+                         + ": it is not another voter: choose one of the followers"};
     leader_->handOver({to, now + options_.electionTimeout}, effects);
     return {};
 }

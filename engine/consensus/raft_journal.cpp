@@ -64,7 +64,7 @@ private:
         log_->cutFrom(index);
         if (entry.place.term < log_->last().term)
             return Error{Errc::kCorrupt, "entry " + std::to_string(index)
-                                             + " is of an older term than the one before it"};
+                                             + " has an older term than the previous entry"};
         log_->append(std::move(entry));
         return {};
     }

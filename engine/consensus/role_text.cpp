@@ -9,20 +9,20 @@ std::string reasonOf(const RoleChange& change)
     const std::string silence = std::to_string(change.silence / 1ms) + " ms";
     switch (change.why) {
         case RoleChange::Why::kSilence:
-            return change.about ? "it has not heard " + about + " for " + silence
-                                : "it knows no leader";
+            return change.about ? "no contact with " + about + " for " + silence
+                                : "no leader is known";
         case RoleChange::Why::kHandover:
-            return about + " hands over to it";
+            return about + " handed over leadership";
         case RoleChange::Why::kElected:
-            return "more than half of the members have voted for it";
+            return "elected by a majority";
         case RoleChange::Why::kNewerTerm:
-            return about + " is in a newer term";
+            return about + " has a newer term";
         case RoleChange::Why::kNoMajority:
-            return "more than half of the members have been silent for " + silence;
+            return "no contact with a majority for " + silence;
         case RoleChange::Why::kOtherLeader:
-            return about + " leads";
+            return about + " is the leader";
         case RoleChange::Why::kRemoved:
-            return "it is no member any more";
+            return "removed from the membership";
     }
     return {};
 }

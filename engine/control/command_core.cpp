@@ -18,7 +18,7 @@ std::string dryRun(const Command& command, const std::string& text)
     return command.dryRun ? "dry run: " + text : text;
 }
 
-Error stoppingError() { return {Errc::kBusy, "the engine is stopping: start it again first"}; }
+Error stoppingError() { return {Errc::kBusy, "the engine is stopping: restart it first"}; }
 
 }  // namespace
 
@@ -61,18 +61,18 @@ Status CommandCore::admissible(const Command& command) const
 {
     if (onlyAsks(command)) return {};
     if (!life_.ready)
-        return Error{Errc::kBusy, "the engine is still starting: wait a moment and repeat"};
+        return Error{Errc::kBusy, "the engine is still starting: try again in a moment"};
     const LogIndex version = view_.assignment.version;
     if (command.expectVersion == 0 || command.expectVersion == version) return {};
     return Error{Errc::kStale, "the shard map is at version " + std::to_string(version) + ", not "
                                    + std::to_string(command.expectVersion)
-                                   + ": it was changed meanwhile: look again and repeat"};
+                                   + ": it has changed: review the change and try again"};
 }
 
 Status CommandCore::knownShard(ShardId shard) const
 {
     if (view_.owner(shard) != nullptr) return {};
-    return Error{Errc::kNotFound, nameOf(shard) + ": there is no such shard: look at `shards`"};
+    return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
 }
 
 void CommandCore::answer(const std::string& to, const Command& command,
@@ -112,7 +112,7 @@ Result<std::string> CommandCore::checkpoint(const Command& command,
     }
     return dryRun(command,
                   nameOf(checkpoint.shard)
-                      + ": a checkpoint is asked for; one with nothing new is not written");
+                      + ": checkpoint requested; it is skipped if the state has not changed");
 }
 
 void CommandCore::decide(Instant now, const std::string& from, const Command& command,
@@ -144,18 +144,18 @@ void CommandCore::balance(const std::string& from, const Command& command, Balan
 Result<std::string> CommandCore::stop(const Command& command, Effects& effects) const
 {
     if (!command.dryRun) effects.add(BeginStop{});
-    return dryRun(command, "stopping: a last checkpoint of every shard, then the end");
+    return dryRun(command, "stopping after a final checkpoint of every shard");
 }
 
 void CommandCore::interval(const std::string& from, const Command& command,
                            const IntervalCommand& interval, Effects& effects)
 {
     if (interval.intervalMs != 0 && !isInterval(interval.intervalMs)) {
-        return answer(from, command,
-                      Error{Errc::kInvalid, "interval of " + std::to_string(interval.intervalMs)
-                                                + " ms: it is out of range: give 10 to 600000 ms, "
-                                                  "or auto"},
-                      effects);
+        return answer(
+            from, command,
+            Error{Errc::kInvalid, "interval of " + std::to_string(interval.intervalMs)
+                                      + " ms: out of range: use 10 to 600000 ms, or auto"},
+            effects);
     }
     if (const Status known = knownShard(interval.shard); !known.ok())
         return answer(from, command, known.error(), effects);
@@ -180,26 +180,26 @@ Result<std::string> CommandCore::member(const Command& command, const MemberComm
         std::string(nameOf(member.change)) + " member " + std::to_string(member.member);
     if (life_.members == 1)
         return Error{Errc::kInvalid,
-                     what + ": the engine has one member of the control log: start it with "
-                            "--members 3; of a cluster, see `foreshard cluster`"};
+                     what + ": the control log has only one member: start the engine with "
+"--members 3; for a cluster, see `foreshard cluster`"};
     if (member.member >= life_.members)
         return Error{Errc::kNotFound,
-                     what + ": there is none: they are 0 to " + std::to_string(life_.members - 1)
-                         + ": for more of them start the engine with a greater --members"};
+                     what + ": no such member: the members are 0 to "
+                         + std::to_string(life_.members - 1)
+                         + ": to add more, start the engine with a higher --members"};
     const std::uint32_t stay = ((1U << life_.members) - 1) & ~life_.leaving;
     if (member.change == MemberChange::kRemove && (stay & ~(1U << member.member)) == 0)
-        return Error{Errc::kInvalid, what + ": it is the last one, and without it nothing can be "
-                                            "decided: add another one first"};
+        return Error{Errc::kInvalid, what + ": this is the last member: add another one first"};
     if (life_.membersElsewhere && member.member == 0)
-        return Error{Errc::kInvalid, what + ": it is the one beside the engine: the others are "
-                                            "processes of their own, and cannot be control"};
+        return Error{Errc::kInvalid, what + ": this member runs in the engine's process, and "
+"the external members cannot take over control"};
     if (life_.membersElsewhere && member.change == MemberChange::kReplace)
         return Error{Errc::kInvalid,
-                     what + ": it is a process of its own: remove it, start `foreshard member` "
-                            "with another --data, then add it"};
+                     what + ": this member is a separate process: remove it, start `foreshard "
+"member` with another --data, then add it"};
     if (life_.stopping) return stoppingError();
     if (!command.dryRun) effects.add(ChangeMember{member});
-    return command.dryRun ? dryRun(command, what) : what + ": begun; `raft` shows how far it is";
+    return command.dryRun ? dryRun(command, what) : what + ": started; `raft` shows the progress";
 }
 
 void CommandCore::policy(const std::string& from, const Command& command,
@@ -208,8 +208,7 @@ void CommandCore::policy(const std::string& from, const Command& command,
     const std::string text = "interval policy " + textOf(policy.policy);
     if (policy.policy.kind == PolicyKind::kFixed && !isInterval(policy.policy.fixedMs)) {
         return answer(from, command,
-                      Error{Errc::kInvalid, text + ": it is out of range: give 10 to 600000 ms"},
-                      effects);
+                      Error{Errc::kInvalid, text + ": out of range: use 10 to 600000 ms"}, effects);
     }
     if (command.dryRun) return answer(from, command, dryRun(command, text), effects);
     AssignmentEntry entry;
@@ -222,11 +221,13 @@ void CommandCore::policy(const std::string& from, const Command& command,
 void CommandCore::propose(Asked asked, AssignmentEntry entry, Effects& effects)
 {
     if (proposed_.size() >= kCommandsWaitingMax) {
-        return answer(asked.from, asked.command,
-                      Error{Errc::kBusy, std::to_string(kCommandsWaitingMax)
-                                             + " changes of the shard map wait for the disk "
-                                               "already: repeat in a moment"},
-                      effects);
+        return answer(
+            asked.from, asked.command,
+            Error{
+                Errc::kBusy,
+                std::to_string(kCommandsWaitingMax)
+                    + " shard map changes are already waiting for the disk: try again in a moment"},
+            effects);
     }
     entry.actor = asked.command.actor;
     const LogIndex expect = asked.command.expectVersion;
@@ -246,7 +247,7 @@ void CommandCore::committed(Instant now, std::uint64_t number, const Result<LogI
                           || std::holds_alternative<PolicyCommand>(body);
     effects.say(EventSeverity::kInfo,
                 interval ? EventCode::kIntervalSet : EventCode::kAssignmentChanged,
-                asked.done + ", committed at " + std::to_string(*index));
+                asked.done + ", committed at index " + std::to_string(*index));
     parts_.ownership.routes().send(now, effects);
     for (const ShardId shard : asked.changed)
         parts_.ownership.assignNow(now, shard, effects);
@@ -259,9 +260,9 @@ void CommandCore::subscribe(Instant now, const std::string& from, const Command&
     const bool fresh = !watchers_.contains(from);
     if (fresh && watchers_.size() >= kWatchersMax) {
         return answer(from, command,
-                      Error{Errc::kBusy, std::to_string(kWatchersMax)
-                                             + " consoles watch already: close one and connect "
-                                               "again"},
+                      Error{Errc::kBusy,
+                            std::to_string(kWatchersMax)
+                                + " consoles are already connected: close one and connect again"},
                       effects);
     }
     watchers_[from].heard = now;
@@ -296,10 +297,11 @@ void CommandCore::locate(Instant now, const std::string& from, const Command& co
     // Forgets look-ups whose answer was lost: whoever asked has given up by then.
     std::erase_if(lookUps_, [now](const auto& one) { return now - one.second.since > kLookUpMax; });
     if (lookUps_.size() >= kLookUpsMax) {
-        return answer(from, command,
-                      Error{Errc::kBusy, std::to_string(kLookUpsMax)
-                                             + " look-ups are waiting already: repeat in a moment"},
-                      effects);
+        return answer(
+            from, command,
+            Error{Errc::kBusy, std::to_string(kLookUpsMax)
+                                   + " lookups are already waiting: try again in a moment"},
+            effects);
     }
     const std::uint64_t id = nextId_++;
     lookUps_[id] = {from, command.id, now};

@@ -105,18 +105,18 @@ void ControlCore::begin(Instant now, Effects& effects)
         if (!options_.firstShards.empty()) entry.shards = options_.firstShards;
     } else if (options_.goesOn) {
         entry.actor = "control";
-        entry.reason = "control goes on, and shards stay with the nodes that have them";
+        entry.reason = "control resumed, and shards stay on their nodes";
     } else {
         // A new epoch for every shard fences the owners from before this start.
         entry.kind = AssignmentEntryKind::kAssign;
         entry.actor = "start";
-        entry.reason = "the engine was started again";
+        entry.reason = "the engine has restarted";
         for (const auto& [id, shard] : view_.assignment.shards) {
             entry.shards.push_back(shard);
             entry.shards.back().epoch = Epoch{shard.epoch.value + 1};
         }
         if (options_.nodes != view_.assignment.nodes) {
-            entry.reason += " with " + std::to_string(options_.nodes) + " nodes, not "
+            entry.reason += " with " + std::to_string(options_.nodes) + " nodes instead of "
                             + std::to_string(view_.assignment.nodes);
             entry.nodes = options_.nodes;
             spreadOver(options_.nodes,
@@ -195,8 +195,8 @@ void ControlCore::nodeFailed(Instant now, const NodeReport& report, Effects& eff
     const bool wasDead = nodes_.of(node).restarting;
     if (first || !wasDead) {
         effects.say(EventSeverity::kError, EventCode::kNodeFailed,
-                    nameOf(node)
-                        + " has failed, and counts as gone: " + printable(report.failure->message));
+                    nameOf(node) + " has failed and is considered down: "
+                        + printable(report.failure->message));
     }
     // What fails again and again is not started as fast as it can.
     if (first || (wasDead && placement.takeTry(now, node))) effects.add(RestartNode{node});
@@ -281,7 +281,7 @@ void ControlCore::watchNodes(Instant now, Nanos ran, const std::vector<NodePulse
             continue;
         }
         effects.say(EventSeverity::kError, EventCode::kNodeUnresponsive,
-                    nameOf(silent) + " says nothing: starting it again");
+                    nameOf(silent) + " is not responding: restarting it");
         effects.add(RestartNode{silent});
         ownership_.nodeGone(now, silent, RestoreCause::kNodeSilent, effects);
     }
@@ -292,7 +292,7 @@ void ControlCore::nodeGone(Instant now, NodeId node, Effects& effects)
     if (!life_.ready || life_.over || nodes_.of(node).restarting) return;
     nodes_.noteKilled(node, now);
     effects.say(EventSeverity::kError, EventCode::kNodeExited,
-                nameOf(node) + " has ended: starting it again");
+                nameOf(node) + " has exited: restarting it");
     effects.add(RestartNode{node});
     ownership_.nodeGone(now, node, RestoreCause::kNodeKilled, effects);
 }
@@ -303,7 +303,8 @@ void ControlCore::watchSink(Instant now, Effects& effects)
     if (sink.ask) effects.send("sink", SinkAsk{});
     if (!sink.news) return;
     if (sink.news->empty())
-        return effects.say(EventSeverity::kInfo, EventCode::kSinkRecovered, "it takes rows again");
+        return effects.say(EventSeverity::kInfo, EventCode::kSinkRecovered,
+                           "the sink accepts rows again");
     effects.say(EventSeverity::kWarning, EventCode::kSinkProblem, *sink.news);
 }
 

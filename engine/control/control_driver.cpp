@@ -54,8 +54,8 @@ Status filesThere(const LogWriter& log, Disk& disk, const ControlOptions& option
     for (const std::string& file : options.keptFiles) {
         if (std::binary_search(names.begin(), names.end(), file)) continue;
         return Error{Errc::kCorrupt, options.dataDirectory + "/" + file
-                                         + " is gone: it was removed or moved while the engine "
-                                           "runs: put it back from a copy, then start again"};
+                                         + " is missing: it was deleted or moved while the "
+"engine was running: restore it from a backup, then restart"};
     }
     return {};
 }
@@ -143,7 +143,7 @@ Status ControlDriver::countTries(const std::vector<OperatorMark>& marks)
         FS_TRY_STATUS(suspects.saved(info.shard, info.n));
     for (const Suspect& suspect : tried) {
         note(EventSeverity::kWarning, EventCode::kOperatorCrashed,
-             describe(suspect.place) + ": " + suspect.reason + ", try "
+             describe(suspect.place) + ": " + suspect.reason + ", attempt "
                  + std::to_string(suspect.tries) + " of " + std::to_string(kOperatorTriesMax));
     }
     return {};
@@ -174,7 +174,7 @@ Status ControlDriver::reinstateRepaired()
             const bool away = !state.ok() && state.error().code == Errc::kUnavailable;
             // Without it the shard cannot go on, and a read that failed says nothing of the file.
             if (!state.ok() && (state.error().code == Errc::kIo || away) && needed)
-                return state.error().during("look whether " + nameOf(chain.back())
+                return state.error().during("check whether " + nameOf(chain.back())
                                             + " is repaired");
             if (away) break;
             if (!state.ok()) continue;
@@ -234,7 +234,7 @@ void ControlDriver::updateReserve(const EdgeReport& report)
     const bool news = report.tick == core_->view().edge.report().tick && !report.failure;
     if (!news || !reserve_.update(report.diskFreeBytes)) return;
     note(EventSeverity::kWarning, EventCode::kReserveReleased,
-         "the disk is full: the reserve was given up, so that checkpoints can be finished");
+         "the disk is full: the reserve was released so that checkpoints can finish");
 }
 
 void ControlDriver::tick()
@@ -374,7 +374,7 @@ bool ControlDriver::checkpointsThere()
             if (!folders.contains(folder)) {
                 const auto names = env_.disk.list(folder);
                 if (!names.ok()) {
-                    fail(names.error().during("look after the checkpoints"));
+                    fail(names.error().during("maintain the checkpoints"));
                     return false;
                 }
                 folders[folder] = *names;
@@ -382,7 +382,7 @@ bool ControlDriver::checkpointsThere()
             const std::vector<std::string>& names = folders[folder];
             if (std::binary_search(names.begin(), names.end(), path.substr(slash + 1))) continue;
             Effects effects;
-            core_->lost(id, info.id, path + " is gone: it was removed or moved: put it back",
+            core_->lost(id, info.id, path + " is missing: it was deleted or moved: restore it",
                         effects);
             perform(std::move(effects));
             return false;

@@ -15,8 +15,7 @@ std::string millisText(Nanos span) { return std::to_string(millis(span)) + " ms"
 
 Error noSuch(const std::string& what, std::uint32_t count)
 {
-    return {Errc::kNotFound,
-            what + ": there is none of this number: they are 0 to " + std::to_string(count - 1)};
+    return {Errc::kNotFound, what + ": no such target: use 0 to " + std::to_string(count - 1)};
 }
 
 }  // namespace
@@ -26,18 +25,19 @@ Result<std::string> DrillCore::describeMember(const DrillCommand& drill) const
     const std::string what = std::string("drill ") + nameOf(drill.kind);
     if (life_.members == 1)
         return Error{Errc::kInvalid,
-                     what + ": the engine has one member of the control log: start it with "
-                            "--members 3; of a cluster, stop a machine"};
+                     what + ": the control log has only one member: start the engine with "
+"--members 3; in a cluster, stop a machine"};
     const std::uint32_t member = drill.node.value;
     if (drill.kind == DrillKind::kKillLeader)
-        return std::string("the control log's leader is killed without a farewell");
+        return std::string("the control log's leader is killed abruptly");
     if (drill.kind == DrillKind::kPartitionLeader)
-        return std::string("nobody hears the control log's leader for two seconds");
+        return std::string("the control log's leader is partitioned for two seconds");
     if (member >= life_.members) return noSuch(what + " " + std::to_string(member), life_.members);
     if (member > 0 && life_.membersElsewhere)
         return Error{Errc::kInvalid, what + ": member " + std::to_string(member)
-                                         + " is a process of its own: pause that process instead"};
-    return "the disk of member " + std::to_string(member) + " takes 900 ms for ten seconds";
+                                         + " is a separate process: pause that process instead"};
+    return "the disk of member " + std::to_string(member)
+           + " has a latency of 900 ms for ten seconds";
 }
 
 Result<std::string> DrillCore::describe(const DrillCommand& drill, Instant now) const
@@ -56,11 +56,12 @@ Result<std::string> DrillCore::describe(const DrillCommand& drill, Instant now) 
         case DrillKind::kLoseCheckpoint: {
             const ShardId shard{node.value};
             if (view_.owner(shard) == nullptr)
-                return Error{Errc::kNotFound, what + ": there is no such shard: look at `shards`"};
+                return Error{Errc::kNotFound, what + ": no such shard: see `shards`"};
             const CheckpointInfo* newest = view_.checkpoints.newest(shard);
             if (newest == nullptr)
-                return Error{Errc::kNotFound, what + ": it has no checkpoint yet: wait for one"};
-            return "the newest checkpoint of " + nameOf(shard) + ", "
+                return Error{Errc::kNotFound,
+                             what + ": the shard has no checkpoint yet: wait for one"};
+            return "the latest checkpoint of " + nameOf(shard) + ", "
                    + std::to_string(newest->id.value) + ", is lost";
         }
         case DrillKind::kKillNode:
@@ -71,28 +72,26 @@ Result<std::string> DrillCore::describe(const DrillCommand& drill, Instant now) 
     if (node.value >= view_.assignment.nodes) return noSuch(what, view_.assignment.nodes);
     // Starts that queue up would keep the engine from its end.
     if (view_.nodes.of(node).restarting) {
-        return Error{Errc::kBusy,
-                     nameOf(node) + " is being started again already: wait until it is up"};
+        return Error{Errc::kBusy, nameOf(node) + " is already restarting: wait until it is up"};
     }
     if (drill.kind == DrillKind::kKillNode) {
         const std::map<ShardId, RecoveryForecast::Away> away = forecast_.of(node, now);
         Nanos longest{0};
         for (const auto& [shard, is] : away)
             longest = std::max(longest, is.time);
-        return nameOf(node) + " is killed without a farewell: " + std::to_string(away.size())
-               + " shards are forecast to be back within " + millisText(longest);
+        return nameOf(node) + " is killed abruptly: " + std::to_string(away.size())
+               + " shards are forecast to recover within " + millisText(longest);
     }
     if (drill.kind == DrillKind::kFreezeNode)
-        return nameOf(node) + " does nothing for " + millisText(kStill);
-    return "the buffer box of " + nameOf(node) + " hands out nothing for " + millisText(kStill);
+        return nameOf(node) + " is frozen for " + millisText(kStill);
+    return "the buffer box of " + nameOf(node) + " delivers nothing for " + millisText(kStill);
 }
 
 Result<std::string> DrillCore::take(Instant now, const Command& command, const DrillCommand& drill,
                                     Effects& effects)
 {
     FS_TRY(std::string text, describe(drill, now));
-    if (life_.stopping)
-        return Error{Errc::kBusy, "the engine is stopping: start it again for that"};
+    if (life_.stopping) return Error{Errc::kBusy, "the engine is stopping: restart it first"};
     // Who does it by himself has reasons that nobody sees: without his name it may pass for real.
     const bool asked = command.actor == Command{}.actor;
     if (!command.dryRun) begin(now, drill, asked ? text : command.actor + ": " + text, effects);
@@ -187,7 +186,7 @@ bool DrillCore::isBack(Running& running) const
         if (last == nullptr || back->second.totalMs > last->totalMs) last = &back->second;
     }
     if (last == nullptr) {
-        card.outcome = "it had no shard";
+        card.outcome = "the node had no shards";
         return true;
     }
     card.forecastMs = millis(forecast);
@@ -207,10 +206,10 @@ bool DrillCore::hasCaughtUp(Instant now, Running& running) const
         waiting += parts_.loads.of(shard).tick.backlog;
     if (waiting > kWorkedOff) return false;
     running.card.totalMs = millis(now - running.began);
-    running.card.outcome = "what waited was worked off " + millisText(now - running.began - kStill)
-                           + " behind its end";
+    running.card.outcome =
+        "backlog cleared " + millisText(now - running.began - kStill) + " after the fault ended";
     if (running.card.kind == DrillKind::kFreezeNode)
-        running.card.outcome += "; its shards stayed, as it was slow and not dead";
+        running.card.outcome += "; no shards moved, because the node was slow but alive";
     return true;
 }
 
@@ -220,8 +219,9 @@ bool DrillCore::hasAnother(Instant now, Running& running) const
     const CheckpointInfo* newest = view_.checkpoints.newest(shard);
     if (newest == nullptr || newest->id <= running.lost) return false;
     running.card.totalMs = millis(now - running.began);
-    running.card.outcome = "the next one was listed after " + millisText(now - running.began)
-                           + "; until then the buffer box had what is behind an older one";
+    running.card.outcome = "the next checkpoint was committed after "
+                           + millisText(now - running.began)
+                           + "; until then the buffer box retained the records after an older one";
     return true;
 }
 
@@ -250,11 +250,10 @@ bool DrillCore::isOver(Instant now, Running& running) const
             const double ratio = parts_.loads.status(now).errorRatio;
             char error[64];
             std::snprintf(error, sizeof error, "%.2f", ratio);
-            running.card.outcome =
-                ratio < 1 ? std::string("the forecasts erred ") + error
-                                + " times as much as the mean of the last half second"
-                          : "the forecasts erred more than the mean of the last half second, which "
-                            "is in force instead";
+            running.card.outcome = ratio < 1 ? std::string("the forecast error was ") + error
+                                                   + " times that of a half-second moving average"
+                                             : "the forecast error exceeded that of a half-second "
+                                               "moving average, which is used instead";
             return true;
         }
         case DrillKind::kKillLeader:
@@ -263,7 +262,7 @@ bool DrillCore::isOver(Instant now, Running& running) const
             break;
     }
     if (now - running.began < kMemberDrill) return false;
-    running.card.outcome = "the same member leads the control log";
+    running.card.outcome = "the control log's leader did not change";
     return true;
 }
 
@@ -276,7 +275,7 @@ void DrillCore::step(Instant now, Effects& effects)
         card.over = true;
         if (late && card.outcome.empty()) {
             card.shards = 0;
-            card.outcome = "not over after " + millisText(kPatience) + ": look at `shards`";
+            card.outcome = "not finished after " + millisText(kPatience) + ": see `shards`";
         }
         effects.say(EventSeverity::kInfo, EventCode::kDrillFinished, foreshard::describe(card));
         effects.add(NoteDrill{std::move(card)});

@@ -92,11 +92,11 @@ void EndCore::watch(Nanos ran, const std::vector<NodePulse>& pulses, Effects& ef
         sight.outputsPending += entry->outputsPending;
     }
     if (!drain_.isStuck(sight, ran)) return;
-    effects.fail(
-        {Errc::kTimeout, "stop: nothing got any further for "
-                             + std::to_string(drain_.still() / Nanos{1s}) + " s: " + notSaved()
-                             + ": nothing is lost: remove the cause and start again with the same "
-                               "arguments, then the rest is replayed"});
+    effects.fail({Errc::kTimeout, "stop: no progress for "
+                                      + std::to_string(drain_.still() / Nanos{1s})
+                                      + " s: " + notSaved()
+                                      + ": nothing is lost: fix the cause and run the same command "
+                                        "again to replay the rest"});
 }
 
 std::string EndCore::notSaved() const
@@ -112,8 +112,8 @@ std::string EndCore::notSaved() const
         if (wanted > 0 && (newest == nullptr || newest->n < wanted)) ++unsaved;
         outputs += entry == nullptr ? 0 : entry->outputsPending;
     }
-    std::string text = std::to_string(behind) + " shards are not applied to their end, "
-                       + std::to_string(unsaved) + " have no checkpoint of it";
+    std::string text = std::to_string(behind) + " shards have unapplied records, "
+                       + std::to_string(unsaved) + " have no final checkpoint";
     if (outputs > 0) text += ", " + std::to_string(outputs) + " outputs are not confirmed";
     for (const std::string& problem : {view_.edge.report().source.problem,
                                        parts_.checkpoints.problem(), parts_.sink.problem()}) {

@@ -9,11 +9,14 @@
 namespace foreshard {
 namespace {
 
-std::string placeOf(NodeId node) { return node == kAnyNode ? "the idlest node" : nameOf(node); }
+std::string placeOf(NodeId node)
+{
+    return node == kAnyNode ? "the least loaded node" : nameOf(node);
+}
 
 std::string planOf(LogIndex plan)
 {
-    return plan == 0 ? "the newest plan" : "plan " + std::to_string(plan);
+    return plan == 0 ? "the latest plan" : "plan " + std::to_string(plan);
 }
 
 constexpr std::size_t kMovesMax = 8192;  // more than can be under way: one per shard
@@ -54,7 +57,8 @@ std::string textOf(const CommandBody& body)
                    },
                    [](const StopCommand&) { return std::string("stop"); },
                    [](const SplitCommand& m) {
-                       return "split " + nameOf(m.shard) + ", the new one on " + placeOf(m.to);
+                       return "split " + nameOf(m.shard) + ", with the new shard on "
+                              + placeOf(m.to);
                    },
                    [](const MergeCommand& m) {
                        return "merge " + nameOf(m.ends) + " into " + nameOf(m.shard);
@@ -64,7 +68,7 @@ std::string textOf(const CommandBody& body)
                    },
                    [](const DrainCommand& m) { return "drain " + nameOf(m.node); },
                    [](const CordonCommand& m) {
-                       return (m.lift ? "lift the cordon of " : "cordon ") + nameOf(m.node);
+                       return (m.lift ? "uncordon " : "cordon ") + nameOf(m.node);
                    },
                    [](const RebalanceCommand&) { return std::string("rebalance"); },
                    [](const RescaleCommand& m) {
@@ -112,8 +116,8 @@ void HistoryWatch::predictor(const PredictorStatus& status, WallMillis now)
     };
     // The text contains an error ratio that changes with every tick.
     if (std::exchange(gateCode_, status.gateCode) != status.gateCode)
-        say(EventCode::kForecasterChanged,
-            "loads are decided by " + status.gate + (gate_.empty() ? "" : ", was " + gate_));
+        say(EventCode::kForecasterChanged, "load estimates come from: " + status.gate
+                                               + (gate_.empty() ? "" : ", previously " + gate_));
     gate_ = status.gate;
     // A model that has learnt, or learns anew, has another title.
     if (status.model != model_ && !model_.empty())

@@ -47,13 +47,13 @@ std::optional<Message> MessageGate::admit(Instant now, const std::string& from,
         return std::nullopt;
     };
     const Result<EnvelopeHead> head = peekEnvelope(bytes);
-    if (!head.ok()) return refused("no message of this engine");
+    if (!head.ok()) return refused("a message that is not part of this engine's protocol");
     if (!maySay(from, to, static_cast<WireType>(head->type)))
         return refused("a message of type " + std::to_string(head->type));
     Result<Message> decoded = decode(bytes);
     if (!decoded.ok()) return refused("a damaged message");
-    if (!speaksForItself(from, *decoded)) return refused("a message in another's name");
-    if (!isPossible(now, *decoded)) return refused("a message that cannot be so");
+    if (!speaksForItself(from, *decoded)) return refused("a message with a false sender");
+    if (!isPossible(now, *decoded)) return refused("an invalid message");
     auto* const command = std::get_if<Command>(&*decoded);
     if (command == nullptr) return std::move(decoded).value();
     if (!authorize(now, from, *command, effects)) return std::nullopt;
@@ -72,10 +72,11 @@ bool MessageGate::authorize(Instant now, const std::string& from, Command& comma
     if (!peer) return true;  // the socket's owner, or with --insecure
     command.actor = describe(*peer);
     if (peer->role == PeerRole::kOperator || onlyAsks(command)) return true;
-    refuse(now, from, "a command that is for operators", effects);
+    refuse(now, from, "a command that requires the operator role", effects);
     const Error error{
         Errc::kReadOnly,
-        command.actor + " may only look: the engine has this key as a viewer's: use an operator's"};
+        command.actor + " has read-only access: this key has the role viewer: use a key with "
+"the role operator"};
     effects.send(from, foreshard::refused(view_.assignment, command, error));
     return false;
 }
@@ -90,8 +91,8 @@ void MessageGate::refuse(Instant now, const std::string& from, const std::string
     said->second = now;
     effects.say(EventSeverity::kWarning, EventCode::kMessageRefused,
                 (peer ? describe(*peer) : from) + " sent " + what
-                    + ": it may not say that, and nothing of it was done ("
-                    + std::to_string(refused_) + " refused so far)");
+                    + ": it was refused and had no effect (" + std::to_string(refused_)
+                    + " refused so far)");
 }
 
 bool MessageGate::isPossible(Instant now, const Message& message)

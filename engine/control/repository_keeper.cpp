@@ -68,10 +68,11 @@ void RepositoryKeeper::watchTrouble(Instant now)
     troubled_ = !troubled_;
     saidTrue_ = now;
     if (!troubled_)
-        return say_(
-            {EventSeverity::kInfo, EventCode::kRepositoryRecovered, "the repository is back"});
+        return say_({EventSeverity::kInfo, EventCode::kRepositoryRecovered,
+                     "the repository is available again"});
     say_({EventSeverity::kError, EventCode::kRepositoryUnavailable,
-          "checkpoints wait for the repository, and the buffer boxes keep all meanwhile: "
+          "checkpoints are waiting for the repository; the buffer boxes retain all records "
+          "meanwhile: "
               + trouble});
 }
 
@@ -114,7 +115,8 @@ void RepositoryKeeper::removed(const Status& status)
     --underWay_;
     if (std::exchange(leftGarbage_, !status.ok()) || status.ok()) return;
     say_({EventSeverity::kWarning, EventCode::kCleanupFailed,
-          "old checkpoints stay in the repository for now: " + status.error().message});
+          "old checkpoints could not be deleted from the repository yet: "
+              + status.error().message});
 }
 
 }  // namespace foreshard

@@ -192,7 +192,7 @@ std::vector<DrillSnapshot> SnapshotBuilder::goOn(Instant now, WallMillis wallMs,
     for (ProposalSnapshot& proposal : rings_.proposals.items()) {
         if (!proposal.verdict.empty()) continue;
         proposal.state = ProposalState::kPassed;
-        proposal.verdict = "nobody knows: another member leads the control log since";
+        proposal.verdict = "outcome unknown: the control log's leader has changed";
     }
     for (DrillSnapshot& drill : rings_.drills.items()) {
         if (std::exchange(drill.over, true)) continue;
@@ -200,8 +200,8 @@ std::vector<DrillSnapshot> SnapshotBuilder::goOn(Instant now, WallMillis wallMs,
         drill.totalMs = wallMs - drill.wallMs;
         const bool meant =
             drill.kind == DrillKind::kKillLeader || drill.kind == DrillKind::kPartitionLeader;
-        drill.outcome = (meant ? "another member led the control log after "
-                               : "nobody saw its end: another member led the control log after ")
+        drill.outcome = (meant ? "a new control log leader was elected after "
+                               : "outcome unknown: a new control log leader was elected after ")
                         + std::to_string(drill.totalMs) + " ms";
         over.push_back(drill);
     }

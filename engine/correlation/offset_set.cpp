@@ -94,17 +94,17 @@ Result<OffsetSet> OffsetSet::decodeFrom(NumberReader& reader)
         const auto high = reader.take<std::uint32_t>();
         const auto length = reader.take<std::uint32_t>();
         const BytesView body = reader.takeBytes(length);
-        if (!reader.ok()) return damaged("the bytes end inside it");
+        if (!reader.ok()) return damaged("it is truncated");
         // The length is checked before reading: CRoaring 0.2.66 must not be given a bitmap whose
         // own size does not fit the bytes.
         if (roaring_bitmap_portable_deserialize_size(body.data(), body.size()) != body.size())
-            return damaged("its length does not hold");
+            return damaged("its length is invalid");
         Bitmap bitmap(roaring_bitmap_portable_deserialize_safe(body.data(), body.size()));
         if (bitmap == nullptr) return damaged("it cannot be read");
         if (!set.bitmaps_.emplace(high, std::move(bitmap)).second)
-            return damaged("a part of it is there twice");
+            return damaged("it contains a duplicate part");
     }
-    if (!reader.ok()) return damaged("the bytes end before it");
+    if (!reader.ok()) return damaged("it is missing");
     return set;
 }
 

@@ -40,9 +40,10 @@ Status checkRecords(const Frame& frame)
 {
     const FrameHeader& header = frame.header;
     const auto wrong = [&](const std::string& what) {
-        return Error{Errc::kCorrupt, "reassemble shard " + std::to_string(header.shard.value)
-                                         + " frame " + std::to_string(header.n) + ": " + what
-                                         + ": the frame is damaged: check it with verify"};
+        return Error{Errc::kCorrupt,
+                     "reassemble shard " + std::to_string(header.shard.value) + " frame "
+                         + std::to_string(header.n) + ": " + what
+                         + ": the frame is damaged: `foreshard verify` lists all damaged files"};
     };
     RecordUnpacker unpacker(frame.records);
     RecordView record;
@@ -51,13 +52,14 @@ Status checkRecords(const Frame& frame)
     while (unpacker.next(record)) {
         if (count > 0 && record.offset <= last) return wrong("its records are not in order");
         if (count == 0 && record.offset != header.firstOffset)
-            return wrong("its first offset is not the header's");
+            return wrong("its first offset differs from the header");
         last = record.offset;
         ++count;
     }
     if (!unpacker.status().ok()) return wrong(unpacker.status().error().message);
-    if (count != header.records) return wrong("the header counts other records");
-    if (count > 0 && last != header.lastOffset) return wrong("its last offset is not the header's");
+    if (count != header.records) return wrong("its record count differs from the header");
+    if (count > 0 && last != header.lastOffset)
+        return wrong("its last offset differs from the header");
     return {};
 }
 

@@ -97,11 +97,11 @@ Result<SegmentIndex> SegmentIndex::decode(BytesView envelope, BoxId box, std::ui
     FS_TRY(const EnvelopeView opened, openEnvelope(envelope));
     if (opened.type != static_cast<std::uint16_t>(WireType::kSegmentIndex))
         return Error{Errc::kUnsupported, "read segment index: type " + std::to_string(opened.type)
-                                             + " is something else: rebuild the index"};
+                                             + " is not an index: rebuild the index"};
     NumberReader reader(opened.payload);
     if (const auto version = reader.take<std::uint32_t>(); reader.ok() && version != kVersion)
         return Error{Errc::kUnsupported, "read segment index: version " + std::to_string(version)
-                                             + " is not known: rebuild the index"};
+                                             + " is unknown: rebuild the index"};
     SegmentIndex index;
     index.blind_ = reader.take<std::uint32_t>() != 0;
     index.firstOffset_ = reader.take<std::uint64_t>();
@@ -119,11 +119,12 @@ Result<SegmentIndex> SegmentIndex::decode(BytesView envelope, BoxId box, std::ui
         const ShardId shard{reader.take<std::uint32_t>()};
         FS_TRY(OffsetSet set, OffsetSet::decodeFrom(reader));
         if (!index.offsets_.emplace(shard, std::move(set)).second)
-            return damaged("a shard is there twice");
+            return damaged("a shard appears twice");
     }
     const auto length = reader.take<std::uint32_t>();
     const BytesView bits = reader.takeBytes(length);
-    if (!reader.ok() || reader.rest().size() >= 8) return damaged("its parts do not fit its size");
+    if (!reader.ok() || reader.rest().size() >= 8)
+        return damaged("its parts do not match its size");
     FS_TRY(index.keys_, BloomFilter::decode(bits));
     return index;
 }

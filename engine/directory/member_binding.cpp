@@ -26,8 +26,8 @@ Result<Kept> readKept(Disk& disk, const DataDirectory& data)
     for (char colon = 0; words >> member >> colon >> copy;)
         kept.names.members[MemberId{member}] = copy;
     if ((kept.members == 3 || kept.members == 5) && kept.names.engine != 0) return kept;
-    return Error{Errc::kCorrupt, path + " does not say who the members of the control log are: "
-                                        "restore it from a copy"};
+    return Error{Errc::kCorrupt,
+                 path + " does not list the members of the control log: restore it from a backup"};
 }
 
 Result<std::uint32_t> bindElsewhere(Disk& disk, const DataDirectory& data, std::uint32_t wanted)
@@ -39,7 +39,7 @@ Result<std::uint32_t> bindElsewhere(Disk& disk, const DataDirectory& data, std::
     if (wanted == 0 || wanted == kept->members) return kept->members;
     return Error{Errc::kInvalid, data.path() + " has " + std::to_string(kept->members)
                                      + " members of the control log, not " + std::to_string(wanted)
-                                     + ": leave --members out"};
+                                     + ": omit --members"};
 }
 
 }  // namespace
@@ -52,18 +52,18 @@ Result<std::uint32_t> bindMembers(Disk& disk, const DataDirectory& dataDirectory
     const auto made = static_cast<std::uint32_t>(others.size()) + 1;
     if (elsewhere && made > 1)
         return Error{Errc::kInvalid, data.path() + " has the members of its control log in "
-                                         + data.members() + ": leave --members-at out"};
+                                         + data.members() + ": omit --members-at"};
     if (elsewhere) return bindElsewhere(disk, data, wanted);
     if (disk.readWhole(data.membersElsewhere()).ok())
         return Error{Errc::kInvalid, data.path()
-                                         + " has members of the control log that are processes of "
-                                           "their own: give --members-at, where they join"};
+                                         + " has control log members that are separate "
+"processes: specify their endpoint with --members-at"};
     if (wanted == 0) return made;
     if (wanted >= made) return wanted;
     return Error{Errc::kInvalid, data.path() + " has " + std::to_string(made)
                                      + " members of the control log, not " + std::to_string(wanted)
-                                     + ": give --members " + std::to_string(made)
-                                     + ", or leave it out"};
+                                     + ": use --members " + std::to_string(made)
+                                     + ", or omit the flag"};
 }
 
 Result<MemberDoor::Options> doorFor(Disk& disk, const DataDirectory& dataDirectory,

@@ -23,10 +23,10 @@ Status checkFileLimit(std::uint64_t reserveBytes)
 {
     rlimit limit{};
     if (::getrlimit(RLIMIT_FSIZE, &limit) != 0 || limit.rlim_cur >= reserveBytes) return {};
-    return Error{Errc::kIo, "the size limit of files is " + std::to_string(limit.rlim_cur)
+    return Error{Errc::kIo, "the file size limit is " + std::to_string(limit.rlim_cur)
                                 + " bytes, less than the reserve for a full disk ("
                                 + std::to_string(reserveBytes)
-                                + " bytes): raise the limit (ulimit -f) and start again"};
+                                + " bytes): raise the limit (ulimit -f) and restart"};
 }
 
 // The newest segments get their form back when the next start writes to them.
@@ -36,9 +36,12 @@ void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::functi
         const auto names = disk.list(folder);
         return names.ok() ? *names : std::vector<std::string>{};
     };
-    for (const std::string& box : in(data.boxes()))
-        for (const std::string& file : in(data.boxes() + "/" + box))
-            if (file.ends_with(".seg")) disk.shrink(data.boxes() + "/" + box + "/" + file);
+    for (const std::string& box : in(data.boxes())) {
+        const std::string folder = data.boxes() + "/" + box;
+        const std::string prefix = folder + "/";
+        for (const std::string& file : in(folder))
+            if (file.ends_with(".seg")) disk.shrink(prefix + file);
+    }
     while (disk.shrinking() > 0 && goOn()) {
     }
 }
@@ -53,9 +56,9 @@ Status checkShardCount(const DirectorySettings& wanted, const AssignmentState& s
     const auto isResharded = [](const auto& one) { return one.second.slotsSince != Epoch{}; };
     if (std::ranges::none_of(state.shards, isResharded)) {
         return Error{Errc::kInvalid, data + " has " + has + " shards, not " + asked
-                                         + ": their number is kept with the data: leave --shards "
-                                           "out, and let `foreshard ctl rescale "
-                                         + asked + "` change their number"};
+                                         + ": the shard count is stored with the data: omit "
+"--shards, and change the count with `foreshard ctl rescale "
+                                         + asked + "`"};
     }
     if (wanted.log)
         wanted.log(LogLevel::kError,

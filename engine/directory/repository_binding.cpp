@@ -53,8 +53,8 @@ Result<std::optional<Note>> readNote(Disk& disk, const std::string& data)
         if (checkRepositoryUri(note.uri).ok()) return {std::move(note)};
     }
     return Error{Errc::kCorrupt, pathOf(data)
-                                     + " is damaged: the disk or another program changed it: it "
-                                       "says where the checkpoints are: restore it from a copy"};
+                                     + " is damaged: the disk or another program changed it: "
+"this file locates the checkpoints: restore it from a backup"};
 }
 
 // The next program may run in another folder.
@@ -97,8 +97,8 @@ Status bindRepository(PosixDisk& disk, const std::string& dataDirectory, const s
     FS_TRY(const std::optional<Note> noted, readNote(disk, dataDirectory));
     if (noted && noted->cluster != cluster) {
         return Error{Errc::kInvalid, pathOf(dataDirectory)
-                                         + " names another cluster: the data directory was used "
-                                           "before: choose an empty one"};
+                                         + " belongs to another cluster: the data directory was "
+"used before: choose an empty one"};
     }
     return bind(disk, dataDirectory, {cluster, fromTheRoot(uri)}, noted);
 }
@@ -123,9 +123,9 @@ Status bindOwnRepository(PosixDisk& disk, const std::string& dataDirectory, cons
     if (known.checkpoints.all().empty()) return bind(disk, dataDirectory, wanted, noted);
     const std::string why =
         noted ? " has its checkpoints in " + publicRepositoryUri(noted->uri)
-                    + ": leave --checkpoints out; if they were moved, write where to into "
+                    + ": omit --checkpoints; if they were moved, write the new location into "
                     + pathOf(dataDirectory)
-              : " has checkpoints of its own: leave --checkpoints out, or choose another --data";
+              : " already has local checkpoints: omit --checkpoints, or choose another --data";
     return Error{Errc::kInvalid, "--checkpoints: " + dataDirectory + why};
 }
 

@@ -83,7 +83,7 @@ private:
         if (status_.ok()) status_ = status;
         if (!waiter_) return;
         if (status_.ok() && !target_->status().problem.empty())
-            status_ = Error{Errc::kNoSpace, "its disk is full: free some space, and start again"};
+            status_ = Error{Errc::kNoSpace, "its disk is full: free some space, and try again"};
         if (!status_.ok() || (target_->bytesUnderWay() == 0 && target_->whole()))
             std::exchange(waiter_, nullptr)->set_value(status_);
     }
@@ -153,8 +153,8 @@ Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool
     if (!force && !own && (filled || (file.ok() && owner.ok() && *owner != 0)))
         return Error{Errc::kInvalid,
             path
-            + " is not known to hold this data directory's outputs: it is somebody else's, or "
-              "the .progress is lost: give another --sink, or overwrite it with --force"};
+            + " may not belong to this data directory: it has other contents, or its .progress "
+"file is lost: use another --sink, or overwrite it with --force"};
     FS_TRY(const std::vector<std::string> closed, ownClosedFiles(disk, uri, own));
     if (filled) FS_TRY_STATUS(removeRows(disk, path));
     for (const std::string& one : closed)
@@ -184,9 +184,10 @@ Result<SinkBinding> bindingOf(Disk& disk, const DataDirectory& data)
     const Result<Bytes> bytes = disk.readWhole(data.sinkBinding());
     if (bytes.ok()) return decodeSinkBinding(*bytes).during("read " + data.sinkBinding());
     if (bytes.error().code != Errc::kNotFound) return bytes.error();
-    return Error{Errc::kInvalid,
+    return Error{
+        Errc::kInvalid,
         data.path()
-        + " has no outputs: it was made without --sink: `foreshard results` gives what it holds"};
+            + " has no outputs: it was created without --sink: use `foreshard results` instead"};
 }
 
 Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& binding)
@@ -196,13 +197,13 @@ Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& bindin
     if (uri.kind == SinkUri::Kind::kNull || uri.kind == SinkUri::Kind::kZmq)
         return Error{Errc::kInvalid,
             uri.uri
-            + " cannot be written anew: it keeps no rows itself: give --sink what `foreshard "
-              "sink` has as --out"};
+            + " cannot be rewritten: it does not store rows itself: pass the --out of "
+"`foreshard sink` as --sink"};
     if (options.fromCheckpoints && !holdsResults(uri))
         return Error{Errc::kInvalid,
             "--from-checkpoints cannot fill " + uri.uri
-            + ": checkpoints hold results, not every output: give --sink sqlite: or postgres:, "
-              "without form=log"};
+            + ": checkpoints contain results, not every output: use --sink sqlite: or "
+"postgres:, without form=log"};
     return uri;
 }
 

@@ -20,19 +20,18 @@ namespace {
 Status checkSink(Disk& disk, const SinkSettings& options, std::uint64_t stream)
 {
     if (disk.readWhole(DataDirectory(options.dataDirectory).at(kResinkMarker)).ok())
-        return Error{
-            Errc::kGap,
-            "sink " + options.sink.uri
-                + " lacks outputs: `foreshard resink` did not come to its end: run it again"};
+        return Error{Errc::kGap,
+                     "sink " + options.sink.uri
+                         + " is incomplete: `foreshard resink` did not finish: run it again"};
     FS_TRY_STATUS(refuseTheSource(options.schema, options.sink));
     if (options.sink.kind != SinkUri::Kind::kFile) return {};
     FS_TRY(const std::uint64_t owner, sinkStreamOf(disk, options.sink.target));
     if (owner == 0 || owner == stream) return {};
     return Error{Errc::kInvalid,
         "sink " + options.sink.target
-        + " holds the outputs of another data directory, as its .progress says: they would mix: "
-          "give this one a file of its own, or remove both files to begin anew; `foreshard "
-          "resink` brings earlier outputs back"};
+        + " contains the outputs of another data directory, according to its .progress file: "
+"the outputs would be mixed: use a separate file, or delete both files to start from scratch; "
+"`foreshard resink` restores earlier outputs"};
 }
 
 // The file was moved, perhaps with the data directory: its progress names the stream.
@@ -79,9 +78,9 @@ Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uin
     if (made.mode != wanted.mode || !(isSameSink(made.uri, name) || hasMoved(disk, options, made)))
         return Error{
             Errc::kInvalid,
-            options.dataDirectory + " was made with " + wordsOf(made.uri, made.mode) + ", not with "
-                + wordsOf(name, wanted.mode)
-                + ": outputs would be missing or doubled: use the same --sink, or another --data"
+            options.dataDirectory + " was created with " + wordsOf(made.uri, made.mode)
+                + ", not with " + wordsOf(name, wanted.mode)
+                + ": outputs would be missing or duplicated: use the same --sink, or another --data"
                 + (made.stream == 0 ? "" : "; `foreshard resink --sink` changes the sink")};
     FS_TRY_STATUS(checkSink(disk, options, made.stream));
     if (made.stream != 0 && (!bytes.ok() || (isOnDisk(wanted) && made.uri != name)))

@@ -67,10 +67,10 @@ Result<std::string> boundSinkWords(const SinkBinding& binding)
 {
     Parts parts = partsOf(binding.uri);
     if (parts.isServer())
-        return Error{
-            Errc::kInvalid,
-            "--sink is missing: the data directory keeps neither the login nor the TLS settings of "
-                + binding.uri + ": give --sink as for `run`"};
+        return Error{Errc::kInvalid,
+                     "--sink is missing: the data directory does not store the credentials or TLS "
+                     "settings of "
+                         + binding.uri + ": specify --sink as for `run`"};
     std::error_code error;
     const std::string here = fs::current_path(error).string() + '/';
     if (parts.isPath() && !error && parts.place.starts_with(here))

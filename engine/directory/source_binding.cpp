@@ -58,11 +58,11 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
     }
     const std::string mixed = ": results would mix two streams: ";
     if (moved)
-        return Error{Errc::kInvalid, data + " was made with --source "
+        return Error{Errc::kInvalid, data + " was created with --source "
             + sourcesOf(stored, " --source ") + mixed
-            + "if it was moved or renamed, say so once with --adopt-source; else use another "
-              "--data"};
-    return Error{Errc::kInvalid, data + " was made with " + describe(stored) + ", not with "
+            + "if the source was moved or renamed, pass --adopt-source once; otherwise use "
+"another --data"};
+    return Error{Errc::kInvalid, data + " was created with " + describe(stored) + ", not with "
                                      + describe(wanted) + mixed
                                      + "use the same arguments, or another --data"};
 }
@@ -79,8 +79,8 @@ Status bindSource(Disk& disk, const std::string& data, const StreamSchema& wante
     }
     if (bytes.error().code != Errc::kNotFound) return bytes.error();
     if (!holdsNothing(disk, data))
-        return Error{Errc::kCorrupt, path + " is gone, and says what the records in " + data
-                                         + " are: restore it from a copy, or use another --data"};
+        return Error{Errc::kCorrupt, path + " is missing: it describes the records in " + data
+                                         + ": restore it from a backup, or use another --data"};
     if (!placeOf(wanted.source).empty())
         FS_TRY_STATUS(disk.writeWhole(DataDirectory(data).at(kSourcePlaces), placesOf(wanted)));
     return disk.writeWhole(path, encodeSchema(wanted));

@@ -33,13 +33,13 @@ Status refuseTheSource(const std::string& source, const std::string& path, const
         return Error{
             Errc::kInvalid,
             what + " " + path
-                + " is among the files of the source: it would be read: put it into another "
-                  "folder"};
+                + " is among the source's files: it would be read as input: put it in another "
+"folder"};
     std::error_code unknown;
     if (uri.path != path && !std::filesystem::equivalent(uri.path, path, unknown)) return {};
-    return Error{Errc::kInvalid, what + " " + path
-                                     + " is the source, too: it would be overwritten: give it a "
-                                       "file of its own"};
+    return Error{
+        Errc::kInvalid,
+        what + " " + path + " is also the source: it would be overwritten: use a separate file"};
 }
 
 Status refuseTheSource(const StreamSchema& schema, const std::string& path, const std::string& what)

@@ -52,7 +52,7 @@ void BlockPipeline::readBlock(const Routing& routing)
     if (records > 0) workers_->continueWith([this, block, routing] { cut(block, routing); });
 }
 
-void BlockPipeline::cut(std::shared_ptr<Block> block, const Routing& routing)
+void BlockPipeline::cut(const std::shared_ptr<Block>& block, const Routing& routing)
 {
     block->batch.parsed.readFields();
     block->cut = cutBlock(block->batch.parsed.records, routing);

@@ -73,7 +73,7 @@ private:
 
     // On a worker.
     void readBlock(const Routing& routing);
-    void cut(std::shared_ptr<Block> block, const Routing& routing);
+    void cut(const std::shared_ptr<Block>& block, const Routing& routing);
 
     void onRead(ReadNews news, std::shared_ptr<Block> block);
     void onCut(const Block* block);

@@ -16,8 +16,8 @@ Status checkNothingIsMissing(const ManifestCore& manifest, const BoxStore& boxes
                      "the buffer boxes in " + directory + " end at offset " + std::to_string(end)
                          + ", but a checkpoint of shard " + std::to_string(info.shard.value)
                          + " contains records up to " + std::to_string(info.offset)
-                         + ": the end of a box is damaged or lost: run `foreshard verify`, and "
-                           "restore the file from a copy"};
+                         + ": the end of a buffer box is damaged or lost: run `foreshard "
+"verify`, and restore the file from a backup"};
     }
     return {};
 }

@@ -86,8 +86,8 @@ Status Delivery::retainAgain(const Subscribe& subscribe)
     return Error{Errc::kGap, nameOf(shard) + " needs its frames from "
                                  + std::to_string(subscribe.fromN)
                                  + " on, but the buffer box begins at " + std::to_string(begin)
-                                 + ": the checkpoint behind which it was cut is gone: restore the "
-                                   "data directory from a copy"};
+                                 + ": the checkpoint that covered the earlier frames is "
+"missing: restore the data directory from a backup"};
 }
 
 void Delivery::onApplied(const Applied& applied)

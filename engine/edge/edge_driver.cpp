@@ -148,7 +148,7 @@ void EdgeDriver::watchFiles()
     // Control may end the engine on a report that says drained: check the files before each.
     if (tick_ % std::max<std::uint64_t>(1, kWatchTicks / pace_) != 0 && !drained()) return;
     if (const Status status = boxes_->filesThere(); !status.ok())
-        fail(status.error().during("look after the buffer boxes"));
+        fail(status.error().during("maintain the buffer boxes"));
 }
 
 void EdgeDriver::sendReport(Instant now)

@@ -298,7 +298,7 @@ void Ingest::rememberSource()
     const Status status = pipeline_.reader().save();
     // Not vital: without the saved fingerprint the next start compares less.
     if (status.ok() || status.error().code == Errc::kNoSpace) return;
-    heard_.fail(status.error().during("remember the source"));
+    heard_.fail(status.error().during("store the source's fingerprint"));
 }
 
 }  // namespace foreshard

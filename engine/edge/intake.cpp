@@ -27,8 +27,8 @@ void Intake::onMessage(const std::string& from, const Bytes& message)
             [this, from, one = std::move(*chunk)]() mutable { onChunk(from, std::move(one)); });
     say(from, {0, 0,
                Error{Errc::kInvalid,
-                     "the message is no chunk: its head, length or checksum does not hold: see the "
-                     "handbook's page on producers"}});
+                     "the message is not a valid chunk: its header, length or checksum is wrong: "
+                     "see the handbook's page on producers"}});
 }
 
 void Intake::onChunk(const std::string& from, Produce chunk)
@@ -40,7 +40,7 @@ void Intake::onChunk(const std::string& from, Produce chunk)
     };
     if (n == 0) {
         if (!chunk.lines.empty())
-            return refuse("a chunk has the number 0: that is a farewell: count from 1");
+            return refuse("a chunk has the number 0: that number closes a session: count from 1");
         queue_.leave(producer);
         return say(from, {producer, queue_.durableOf(producer), {}});
     }
@@ -54,11 +54,11 @@ void Intake::onChunk(const std::string& from, Produce chunk)
         case PushQueue::Verdict::kKnown:
             return say(from, queue_.answerToRepeat(producer));
         case PushQueue::Verdict::kRefused:
-            return refuse("the chunk does not end with a line end: end every record with one");
+            return refuse("the chunk does not end with a line break: end every record with one");
         case PushQueue::Verdict::kChanged:
             return refuse(
-                "the chunk is not what came under its number before: two producers have one id, or "
-                "it was cut anew: repeat chunks unchanged");
+                "the chunk differs from an earlier one with the same number: two producers share "
+                "an id, or the chunk was rebuilt: resend chunks unchanged");
     }
 }
 

@@ -55,7 +55,7 @@ void ReplicaLink::begin(bool pushed)
         options_.replica->publish({batch, std::move(frames), std::exchange(saved_, {})});
     });
     const auto onStrand = lifetime_.guard([this](const Result<std::uint64_t>& copied) {
-        if (!copied.ok()) return fail_(copied.error().during("copy the buffer boxes"));
+        if (!copied.ok()) return fail_(copied.error().during("replicate the buffer boxes"));
         boxes_.copied(*copied);
     });
     options_.replica->begin(
@@ -77,20 +77,20 @@ void ReplicaLink::describe(SourceSnapshot& source) const
     BoxReplica::Sight sight = options_.replica->sight();
     const bool local = options_.ack == AckMode::kLocal;
     const std::string here = options_.boxes.syncEvery.count() > 0
-                                 ? "written here, perhaps not synced,"
-                                 : "on the disk of the leading machine";
+                                 ? "written locally, possibly not synced,"
+                                 : "on the leader's disk";
     source.acknowledgement =
         "An acknowledged record is " + here
-        + (local ? " and may be nowhere else: it is lost with that machine until " + sight.keeper
-                       + " has it, too, and no result shows it before. "
-                 : " and in " + sight.keeper + ": it outlives the loss of either. ")
+        + (local ? " and possibly nowhere else: it is lost with that machine until " + sight.keeper
+                       + " also has it, and it appears in no result before then. "
+                 : " and in " + sight.keeper + ": it survives the loss of either. ")
         + sight.caveat;
     source.replicaNews = std::move(sight.news);
     if (sight.trouble.empty() || !source.problem.empty()) return;
     source.problemCode = ProblemCode::kReplicaUnavailable;
     source.problem =
-        "the second copy of the buffer boxes cannot be written, so "
-        + std::string(local ? "records are taken as far as the backlog allows, but not applied: "
+        "the buffer box replica cannot be written, so "
+        + std::string(local ? "records are accepted up to the backlog limit, but not applied: "
                             : "no record is acknowledged or applied: ")
         + sight.trouble;
 }

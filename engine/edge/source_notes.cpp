@@ -53,8 +53,8 @@ void SourceNotes::sayAbsent()
     const bool enough = report_.end ? records_ > 0 : records_ >= kRecordsWithoutField;
     if (absentField_.empty() || !enough) return;
     continues(
-        "no record so far has a field '" + absentField_
-        + "': what is kept of it stays empty: check how --agg, --where and the others spell it");
+        "no record so far has the field '" + absentField_
+        + "': its aggregates stay empty: check its spelling in --agg, --where and other flags");
 }
 
 void SourceNotes::saw(SourceSight sight)
@@ -117,7 +117,7 @@ void SourceNotes::fullDisk(const std::string& directory)
 {
     report_.problemCode = ProblemCode::kDiskFull;
     report_.problem = "reading has stopped: the disk of " + directory
-                      + " is full: free some space, and it goes on by itself";
+                      + " is full: free some space, and reading resumes automatically";
 }
 
 void SourceNotes::lowSpace(const std::string& directory, std::uint64_t freeBytes,
@@ -127,8 +127,8 @@ void SourceNotes::lowSpace(const std::string& directory, std::uint64_t freeBytes
     report_.problem = "reading has stopped: the disk of " + directory + " has "
                       + std::to_string(freeBytes / kMebi) + " MiB left, and "
                       + std::to_string(lowBytes / kMebi)
-                      + " MiB are kept for checkpoints: free some space, and it goes on by itself; "
-                        "--retain-bytes bounds what is kept for rebuild";
+                      + " MiB are reserved for checkpoints: free some space, and reading "
+"resumes automatically; --retain-bytes limits the retained records";
 }
 
 void SourceNotes::openRow(std::uint64_t line, Instant now)
@@ -143,9 +143,8 @@ void SourceNotes::openRow(std::uint64_t line, Instant now)
     report_.problem = "the row at line " + std::to_string(line) + " of " + report_.uri
                       + " has been open for "
                       + std::to_string((now - openRowSince_).count() / 1'000'000'000)
-                      + " s: a quote without an end holds back the lines behind it: end the row "
-                        "in the source; else it is rejected at the source's end, or when it is "
-                        "longer than --record-max";
+                      + " s: an unclosed quote blocks the following lines: close the quote in "
+"the source; otherwise the row is rejected at the end of the source or at --record-max";
 }
 
 }  // namespace foreshard

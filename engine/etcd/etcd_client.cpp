@@ -19,7 +19,7 @@ constexpr Nanos kPerByte = 2us;  // more patience for what is under way: 500 KB/
 constexpr std::uint64_t kLeaseSecondsMax = 600;
 constexpr std::uint64_t kCodeNotFound = 5;  // of gRPC
 
-Error senseless() { return {Errc::kUnavailable, "its answer is not one of etcd 3.4 or later"}; }
+Error senseless() { return {Errc::kUnavailable, "its reply is not from etcd 3.4 or later"}; }
 
 std::string quotedBase64(BytesView bytes)
 {

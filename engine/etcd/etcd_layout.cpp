@@ -14,7 +14,7 @@ constexpr std::uint64_t kCountMax = 1ULL << 56U;  // no index or term gets so hi
 
 using Numbers = std::vector<std::uint64_t>;
 
-Error damaged() { return {Errc::kCorrupt, "it is damaged, or something else has written it"}; }
+Error damaged() { return {Errc::kCorrupt, "it is damaged, or another program wrote it"}; }
 
 Bytes pack(const Numbers& numbers, BytesView bytes = {})
 {
@@ -43,8 +43,7 @@ Result<Numbers> unpack(BytesView& value, std::size_t count)
         if (!takeNumber(value, numbers.emplace_back())) return damaged();
     }
     if (numbers.empty()) return damaged();
-    if (numbers.front() != kFormat)
-        return Error{Errc::kUnsupported, "a later version has written it"};
+    if (numbers.front() != kFormat) return Error{Errc::kUnsupported, "a newer version wrote it"};
     numbers.erase(numbers.begin());
     if (!value.starts_with('\n') || (count != 0 && numbers.size() != count)) return damaged();
     value.remove_prefix(1);
@@ -143,15 +142,16 @@ Status checkCopy(LogIndex index, const EtcdSpan& mark, const EtcdHead& head, con
 {
     if (index == 0) return {};
     const auto gap = [index](const std::string& there, const char* cause) {
-        return Error{Errc::kGap, "this member's copy reaches to entry " + std::to_string(index)
+        return Error{Errc::kGap, "this member's copy ends at entry " + std::to_string(index)
                                      + ", and " + there + ": " + cause};
     };
     if (mark.term == 0)
-        return gap("nothing says that it came from etcd", "it is of another kind of control log");
+        return gap("there is no record that it came from etcd",
+                   "it belongs to another kind of control log");
     if (head.term == 0 || spans.empty())
-        return gap("etcd has no log", "etcd was emptied, or it is another one");
+        return gap("etcd has no log", "etcd was emptied, or this is a different etcd cluster");
     if (head.index < index) {
-        return gap("the log in etcd to entry " + std::to_string(head.index),
+        return gap("the log in etcd at entry " + std::to_string(head.index),
                    "etcd was restored to an older state");
     }
     const auto own = std::ranges::find(spans, mark);
@@ -159,7 +159,7 @@ Status checkCopy(LogIndex index, const EtcdSpan& mark, const EtcdHead& head, con
     // So many leaders have written since that the log no longer knows this one.
     if (spans.front().first > std::max(index, mark.first) && spans.front().term > mark.term)
         return {};
-    return gap("the log in etcd has other entries up to there",
+    return gap("the log in etcd has different entries up to that point",
                "etcd was emptied or restored to an older state, and written to since");
 }
 

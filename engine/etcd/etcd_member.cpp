@@ -24,7 +24,7 @@ Result<EtcdSpan> readMark(Disk& disk, const std::string& path)
     const Result<EtcdSpans> spans = decodeEtcdSpans(*bytes);
     if (spans.ok()) return spans->front();
     return Error{spans.error().code,
-                 path + ": " + spans.error().message + ": replace this member by a new one"};
+                 path + ": " + spans.error().message + ": replace this member with a new one"};
 }
 
 }  // namespace
@@ -86,7 +86,7 @@ std::uint64_t EtcdMember::term() const { return lease_ != 0 ? term_ : worker_->n
 
 Status EtcdMember::replicate(const SharedBytes& entries)
 {
-    if (lease_ == 0) return Error{Errc::kBusy, "this member does not lead"};
+    if (lease_ == 0) return Error{Errc::kBusy, "this member is not the leader"};
     const LogIndex first = decodeControlEntry(entries).value().index;
     EtcdUpload upload{false, first, first - 1, entries};
     for (BytesView rest = entries; !rest.empty(); ++upload.last)
@@ -94,7 +94,7 @@ Status EtcdMember::replicate(const SharedBytes& entries)
     if (upload.parts() > kEtcdPartsMax) {
         const Error error{Errc::kNoSpace,
                           "append to the control log in etcd: more than 1 GiB was proposed at "
-                          "once: start this member again"};
+                          "once: restart this member"};
         env_.strand.post(lifetime_.guard([this, error] { fail(error); }));
         return error;
     }
@@ -120,7 +120,7 @@ void EtcdMember::taken(const EtcdDelivery& delivery, const Status& status)
 {
     if (!status.ok()) return fail(status.error().during("copy the control log from etcd"));
     if (state().index != delivery.last) {
-        return fail({Errc::kCorrupt, "the control log in etcd: what should end with entry "
+        return fail({Errc::kCorrupt, "the control log in etcd: a range that should end with entry "
                                          + std::to_string(delivery.last) + " ends with entry "
                                          + std::to_string(state().index)
                                          + ": it is damaged: restore etcd"});
@@ -133,7 +133,7 @@ void EtcdMember::taken(const EtcdDelivery& delivery, const Status& status)
             worker_->upload(lease_, {true, 1, delivery.last, std::move(*bytes)});
         } else {
             say(LogLevel::kWarning,
-                "makes no snapshot, so the log in etcd grows: " + bytes.error().message);
+                "cannot create a snapshot, so the log in etcd grows: " + bytes.error().message);
         }
     }
     worker_->taken(state().assignment.version);
@@ -145,7 +145,7 @@ void EtcdMember::elected(std::uint64_t lease, std::uint64_t term)
     lease_ = lease;
     term_ = term;
     say(LogLevel::kInfo,
-        "term=" + std::to_string(term) + " leads behind entry=" + std::to_string(state().index));
+        "term=" + std::to_string(term) + " leads after entry=" + std::to_string(state().index));
     watchLease(lease);
     if (options_.onLead) options_.onLead(true);
 }
@@ -165,7 +165,7 @@ void EtcdMember::stepDown()
 {
     const EtcdLeaseId lease = std::exchange(lease_, 0);
     if (lease == 0) return;
-    say(LogLevel::kInfo, "term=" + std::to_string(term_) + " leads no more");
+    say(LogLevel::kInfo, "term=" + std::to_string(term_) + " is no longer the leader");
     journal_->giveUpProposals();
     if (options_.onLead) options_.onLead(false);
     worker_->lease().end(lease);

@@ -65,7 +65,7 @@ Error EtcdStore::damage(const std::string& key, const Error& why) const
                           + why.message
                           + (why.code == Errc::kUnsupported
                                  ? ": upgrade this member"
-                                 : ": restore etcd, and let nothing else write below " + prefix_)};
+                                 : ": restore etcd, and allow no other writer under " + prefix_)};
 }
 
 Status EtcdStore::look()
@@ -107,7 +107,7 @@ Status EtcdStore::readSpans(const EtcdHead& head, EtcdRevision at)
     Result<EtcdSpans> spans = decodeEtcdSpans(outcome.read[0].front().value);
     if (!spans.ok()) return damage(prefix_ + kSpans, spans.error());
     if (spans->back().lease != head.lease || spans->back().first > head.index + 1)
-        return damage(prefix_ + kSpans, {Errc::kCorrupt, "it is not of this log"});
+        return damage(prefix_ + kSpans, {Errc::kCorrupt, "it belongs to another log"});
     spans_ = std::move(*spans);
     return {};
 }
@@ -127,7 +127,7 @@ Status EtcdStore::readParts(const char* folder, LogIndex behind, LogIndex last, 
     EtcdTransaction transaction;
     transaction.reads = {
         {keyOf(folder, behind + 1), keyOf(folder, last + 1), kLargePartsAtOnce, revision_}};
-    const Error missing{Errc::kCorrupt, "what belongs here or in front of it is missing"};
+    const Error missing{Errc::kCorrupt, "this part or an earlier one is missing"};
     Bytes bytes;
     std::uint64_t next = 0;  // part
     LogIndex of = 0;         // the last entry of what is being put together

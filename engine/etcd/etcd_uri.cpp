@@ -68,7 +68,7 @@ Status parseFile(std::string_view text, EtcdUri& uri)
                                                : nullptr;
     const std::string shown = "\"" + printable(name.substr(0, 20)) + "\"";
     if (file == nullptr) return invalid(shown + " is not one of its settings");
-    if (!file->empty()) return invalid(shown + " is given twice");
+    if (!file->empty()) return invalid(shown + " is specified twice");
     if (text.size() <= name.size() + 1 || text.find('\0') != text.npos)
         return invalid(shown + " names no file");
     *file = text.substr(name.size() + 1);
@@ -92,7 +92,8 @@ Result<EtcdUri> parseEtcdUri(std::string_view text)
     if (query == text.npos) return uri;
     for (const std::string_view one : split(text.substr(query + 1), '&'))
         FS_TRY_STATUS(parseFile(one, uri));
-    if (uri.cert.empty() != uri.key.empty()) return invalid("cert and key go together");
+    if (uri.cert.empty() != uri.key.empty())
+        return invalid("cert and key must be specified together");
     for (const std::string& endpoint : uri.endpoints)
         if (!endpoint.starts_with("https")) return invalid(endpoint + " would use no certificate");
     return uri;

@@ -129,7 +129,7 @@ bool EtcdWorker::awaitWork()
 
 Status EtcdWorker::step()
 {
-    if (lead_.lease != 0 && !lease_.holds(lead_.lease)) stepDown("its lease is over");
+    if (lead_.lease != 0 && !lease_.holds(lead_.lease)) stepDown("its lease has expired");
     if (lead_.lease != 0 && strand_.now() - lead_.looked > kStallMax)
         stepDown("it cannot read the log");
     const bool reportDue = strand_.now() >= reportDue_;
@@ -158,7 +158,7 @@ Status EtcdWorker::follow()
         return Error{fits.error().code,
                      "the control log in etcd below " + EtcdStore::prefixOf(options_.cluster)
                          + " is refused: " + fits.error().message
-                         + ": name the etcd that has the log, or restore its latest state"};
+                         + ": use the etcd cluster that has the log, or restore its latest state"};
     }
     {
         const std::lock_guard lock(mutex_);
@@ -187,7 +187,7 @@ Status EtcdWorker::report()
         if (lead_.lease != 0 && now - member.heard > kGoneAfter) gone.push_back(id);
     lock.unlock();
     FS_TRY(const std::vector<EtcdStore::Heard> all, store_.report(self, gone));
-    if (std::exchange(complained_, {})) say(LogLevel::kInfo, "etcd answers again");
+    if (std::exchange(complained_, {})) say(LogLevel::kInfo, "etcd is responding again");
     lock.lock();
     const auto before = std::exchange(shared_.news.members, {});
     for (const EtcdStore::Heard& heard : all) {
@@ -230,7 +230,7 @@ Status EtcdWorker::writePart(std::optional<EtcdUpload>& upload)
     const bool follows = upload->isSnapshot || upload->first == store_.head().index + 1;
     if (!follows || !insist(store_.nextPart(*upload), lead_.lease)) {
         // Whether it was made shows when this member follows again.
-        stepDown("etcd has not taken what it wrote");
+        stepDown("etcd did not accept its write");
         return {};
     }
     if (++upload->written < upload->parts()) return {};
@@ -272,10 +272,10 @@ Status EtcdWorker::deliver(EtcdDelivery delivery)
     while (!wake_.wait_for(lock, kStallMax,
                            [this] { return servers_.stopping || !shared_.delivering; })) {
         lock.unlock();
-        if (lead_.lease != 0) stepDown("its disk does not answer");
+        if (lead_.lease != 0) stepDown("its disk is not responding");
         lock.lock();
     }
-    if (servers_.stopping) return Error{Errc::kUnavailable, "the member stops"};
+    if (servers_.stopping) return Error{Errc::kUnavailable, "the member is stopping"};
     return {};
 }
 
@@ -289,7 +289,7 @@ void EtcdWorker::stepDown(const std::string& why)
     shared_.snapshot.reset();
     const bool retired = !shared_.self.stands;
     lock.unlock();
-    if (!retired) say(LogLevel::kWarning, "gives the lead up: " + why);
+    if (!retired) say(LogLevel::kWarning, "steps down as leader: " + why);
     strand_.post([deposed = options_.calls.deposed, lease] { deposed(lease); });
 }
 
@@ -298,7 +298,7 @@ void EtcdWorker::complain(const Error& error)
     const Instant now = strand_.now();
     if (complained_ && now - *complained_ < kComplainEvery) return;
     complained_ = now;
-    say(LogLevel::kWarning, error.message + ": its servers are tried in turn");
+    say(LogLevel::kWarning, error.message + ": trying its servers in turn");
 }
 
 void EtcdWorker::say(LogLevel level, const std::string& text)

@@ -66,7 +66,7 @@ Status HttpLine::post(const std::string& url, BytesView body, const Take& take,
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, &take);
     handles_->why.front() = '\0';
     if (curl_multi_add_handle(handles_->multi, easy) != CURLM_OK)
-        return Error{Errc::kUnavailable, "libcurl begins no request"};
+        return Error{Errc::kUnavailable, "libcurl cannot start a request"};
     Status status = await(goesOn);
     curl_multi_remove_handle(handles_->multi, easy);
     return status;
@@ -89,7 +89,7 @@ Status HttpLine::await(const GoesOn& goesOn)
         curl_easy_getinfo(handles_->easy, CURLINFO_SIZE_UPLOAD_T, &sent);
         curl_easy_getinfo(handles_->easy, CURLINFO_SIZE_DOWNLOAD_T, &received);
         if (!goesOn(static_cast<std::uint64_t>(sent + received)))
-            return Error{Errc::kTimeout, "no answer in time"};
+            return Error{Errc::kTimeout, "no reply in time"};
         curl_multi_poll(handles_->multi, nullptr, 0, kPollMs, nullptr);
     }
 }

@@ -31,7 +31,7 @@ enum class Level : std::uint8_t {
 
 Level above(Level level) { return static_cast<Level>(static_cast<int>(level) + 1); }
 
-struct Infix {
+struct Infix {  // NOLINT(clang-analyzer-optin.performance.Padding): ordered for the table below
     BytesView token;
     Level level = Level::kNoOperator;
     Kernel kernel = nullptr;  // null: the operator has a syntax of its own

@@ -92,8 +92,8 @@ Status Expression::prepare()
     prepared_->statement.reset(statement);
     if (code == SQLITE_OK) return {};
     std::string why = printable(sqlite3_errmsg(database));
-    if (why.starts_with("near \"?\"")) why = "the name of a field stands where an operator belongs";
-    if (why.starts_with("near \")\"")) why = "something is missing at its end, or in front of a )";
+    if (why.starts_with("near \"?\"")) why = "a field name appears where an operator is expected";
+    if (why.starts_with("near \")\"")) why = "something is missing at the end, or before a )";
     return Error{Errc::kInvalid,
                  why + ": write it as in SQL, such as total > 100 AND country = 'DE'"};
 }

@@ -113,6 +113,7 @@ SqlValue roundTo(SqlValue value, SqlValue decimals)
     const double number = value.real();
     const double scaled = std::fabs(number) * kScales[index];
     if (scaled >= (index == 0 ? 0x1p52 : 1e11)) return SqlValue::unknown();
+    // NOLINTNEXTLINE(bugprone-incorrect-roundings): must equal the result of SQLite's round()
     const auto nearest = static_cast<std::int64_t>(scaled + 0.5);
     if (index > 0
         && (std::fabs(scaled - static_cast<double>(nearest)) > 0.499

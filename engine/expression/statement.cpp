@@ -77,7 +77,7 @@ Result<Token> firstToken(BytesView text)
                 return Token{first == '\'' ? Token::kText : Token::kField, text.substr(0, at),
                              value};
         }
-        return Error{Errc::kInvalid, std::string("a quote never closes: add a ") + first};
+        return Error{Errc::kInvalid, std::string("a quote is not closed: add a ") + first};
     }
     if (!isOfName(first)) {
         std::size_t length = among(text.substr(0, 2), " <= >= == != <> || << >> -> -- /* ") ? 2 : 1;
@@ -138,9 +138,11 @@ Status Tokens::read(BytesView text)
     }
     shortenDistinct();
     if (size() > kTokensMax)
-        return Error{Errc::kInvalid, "it has more than 5000 parts: give some of them a --let"};
-    if (open != 0) return Error{Errc::kInvalid, "its brackets are no pairs: count them"};
-    if (all_.empty()) return Error{Errc::kInvalid, "it is empty: give one like total > 100"};
+        return Error{Errc::kInvalid,
+                     "it has more than 5000 tokens: move some of them into a --let"};
+    if (open != 0) return Error{Errc::kInvalid, "its parentheses are unbalanced: check them"};
+    if (all_.empty())
+        return Error{Errc::kInvalid, "it is empty: write a condition such as total > 100"};
     return {};
 }
 
@@ -273,22 +275,21 @@ Status Tokens::check(int i) const
     };
     if (token.is(" select with values exists ; ? : @ $ # [ -- /* "))
         return wrong(
-            "has no place in an expression: leave it out; a field of such a name stands in double "
-            "quotes");
+            "is not allowed in an expression: remove it, or use double quotes if it is part of a "
+            "field name");
     const bool call = token.kind == Token::kWord && at[i + 1].is(" ( ") && !token.is(kKeywords);
     if (call && !isAllowedFunction(token.value))
         return wrong(
-            "is no function that may be used: a column with brackets in its name stands in double "
-            "quotes; functions are"
+            "is not a supported function: put a column name that contains parentheses in double "
+            "quotes; the functions are"
             + Bytes(kOfNumbers) + Bytes(kOfTexts.substr(1)) + Bytes(kOfTimes.substr(1))
             + Bytes(kOfAny.substr(1, kOfAny.find(" ->") - 1)));
     if (call && token.is(" min max ") && at[i + 3].is(" ) "))
-        return wrong(
-            "takes two arguments or more here, of one row: that of many rows is for --agg");
+        return wrong("needs two or more arguments here: to aggregate over rows, use --agg");
     if (givesText(i) && isBesideNumber(i, around(i + 1, 1)))
         return wrong(
-            "gives a text, and is compared with a number: put the number in single quotes, or "
-            "write CAST(... AS INTEGER)");
+            "returns text but is compared with a number: put the number in single quotes, or write "
+            "CAST(... AS INTEGER)");
     bool clock = token.is(" current_date current_time current_timestamp ");
     if (call && token.is(kOfTimes)) {
         clock = at[i + (token.is(" strftime ") ? 3 : 2)].is(" ) ");
@@ -299,12 +300,12 @@ Status Tokens::check(int i) const
     }
     if (clock)
         return wrong(
-            "would read this machine's clock or time zone, and the same stream must give the same "
-            "results: use a field of the record");
+            "depends on this machine's clock or time zone, but results must be reproducible: use a "
+            "field of the record");
     if (token.kind == Token::kText && (at[i - 1].is(kArithmetic) || at[i + 1].is(kArithmetic)))
         return wrong(
-            "is a text, and is reckoned with: || joins texts; the name of a field stands in double "
-            "quotes or in none");
+            "is text but is used in arithmetic: use || to join text, and double quotes or none for "
+            "a field name");
     return {};
 }
 

@@ -31,9 +31,9 @@ std::string delimiterAdvice(const std::vector<std::string>& names)
     const std::size_t at = names.size() == 1 ? names[0].find_first_of(",;\t|") : kNone;
     const auto isNumber = [](const std::string& name) { return parseNumber(name).has_value(); };
     if (std::any_of(names.begin(), names.end(), isNumber))
-        return "; if that is a row, give --no-header and --columns";
+        return "; if that line is data, use --no-header and --columns";
     if (at == kNone) return {};
-    return ": give --delimiter "
+    return ": use --delimiter "
            + (names[0][at] == '\t' ? "tab" : "'" + names[0].substr(at, 1) + "'");
 }
 
@@ -208,12 +208,11 @@ Result<CsvFormat::Column> CsvFormat::find(const std::string& wanted,
     const auto again = std::find(found + 1, names.end(), wanted);
     const auto number = [&](auto at) { return std::to_string(at - names.begin() + 1); };
     if (again != names.end())
-        return Error{Errc::kInvalid, "csv column '" + wanted
-                                         + "' is not clear: it stands twice in the header, as "
-                                           "columns "
-                                         + number(found) + " and " + number(again)
-                                         + ": give one of them another name, there or with "
-                                           "--columns"};
+        return Error{Errc::kInvalid,
+                     "csv column '" + wanted
+                         + "' is ambiguous: it appears twice in the header, as columns "
+                         + number(found) + " and " + number(again)
+                         + ": rename one of them in the file or with --columns"};
     return Column(static_cast<std::size_t>(found - names.begin()));
 }
 
@@ -240,16 +239,16 @@ Status CsvFormat::readHeader(BytesView raw)
     if (syntax_.split(line, fields_) != RejectReason::kNone)
         return Error{
             Errc::kInvalid,
-            "csv header cannot be read: a quoted column name is never closed, or text "
-            "stands behind its quote: check the first line of the source, and --delimiter"};
+            "csv header cannot be read: a quoted column name is not closed, or text follows its "
+            "closing quote: check the first line of the source, and --delimiter"};
     if (trimmed(line).empty())
         return Error{Errc::kInvalid,
-                     "csv header cannot be read: the first line is blank: begin the source with "
-                     "the names of its columns"};
+                     "csv header cannot be read: the first line is blank: start the source with "
+                     "its column names"};
     if (dialect_.header && line.find('\r') != kNone)
         return Error{Errc::kInvalid,
-                     "csv header cannot be read: it holds carriage returns, as where lines end "
-                     "with them alone: tr '\\r' '\\n' makes line feeds of them"};
+                     "csv header cannot be read: its lines end with carriage returns only: convert "
+                     "them with tr '\\r' '\\n'"};
     ByteArena arena;
     std::vector<std::string> names;
     for (const CsvField& field : fields_)

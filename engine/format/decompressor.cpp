@@ -78,12 +78,12 @@ Result<Bytes> Decompressor::next(BytesView& data, bool last)
         data.remove_prefix(done.taken);
         between_ = done.memberEnds;
         const bool starved = done.made == 0 && data.empty();
-        if (starved && last && !between_ && done.fault == nullptr) done.fault = "it ends too early";
+        if (starved && last && !between_ && done.fault == nullptr) done.fault = "it is truncated";
         if (done.fault != nullptr)
             return Error{Errc::kInvalid,
                          std::string("the compressed data cannot be read (") + done.fault
-                             + "): it is damaged, or not yet whole: bring a whole copy; " + reader_
-                             + " FILE prints what there is"};
+                             + "): it is damaged or incomplete: use a complete copy; " + reader_
+                             + " FILE prints the readable part"};
         if (done.made > 0 || starved) return room_.substr(0, done.made);
     }
 }

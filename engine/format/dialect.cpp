@@ -11,28 +11,28 @@ namespace foreshard {
 namespace {
 
 constexpr DialectOption kOptions[] = {
-    {"delimiter", "CHAR", "csv: what stands between fields (,); also: tab, space"},
+    {"delimiter", "CHAR", "csv: field delimiter (,); also tab or space"},
     {"quote", "CHAR|none",
-     "csv: what stands around a field with a delimiter or line end in it (\")"},
-    {"escape", "CHAR", "csv: makes text of the character behind it, as \\ in \"a \\\" b\""},
-    {"no-header", nullptr, "csv: the first line is a row; the fields are column1, column2..."},
-    {"columns", "LIST", "csv: names for all columns, parted by commas, in place of the header's"},
+     "csv: quote character for fields that contain a delimiter or line break (\")"},
+    {"escape", "CHAR", "csv: escape character, such as \\ in \"a \\\" b\""},
+    {"no-header", nullptr, "csv: the first line is data; the fields are named column1, column2..."},
+    {"columns", "LIST", "csv: comma-separated names for all columns, replacing the header's"},
     {"record-start", "REGEX",
-     "lines: a record begins with a line that matches, and has all up to the next one"},
-    {"comment", "PREFIX", "lines that begin so are no rows"},
+     "lines: a matching line starts a record, which extends to the next match"},
+    {"comment", "PREFIX", "ignore lines that start with this prefix"},
     {"encoding", "NAME",
-     "latin1, windows-1252 or another of `iconv -l`; UTF-8, UTF-16 and UTF-32 are recognised"},
-    {"null", "WORD", "a field with this text has no value: NULL, N/A; again for more", true},
+     "latin1, windows-1252 or another name from `iconv -l`; UTF-8, UTF-16 and UTF-32 are detected"},
+    {"null", "WORD", "text that means a missing value, such as NULL or N/A; repeatable", true},
     {"decimal", "CHAR", "decimal mark of numbers (.)"},
-    {"thousands", "CHAR", "what groups the digits of numbers; also: space"},
+    {"thousands", "CHAR", "thousands separator; also space"},
     {"time-format", "auto|s|ms|us|ns|FORMAT",
-     "how --time is written (auto): a unit since 1970, or as for strftime, with %f for parts of a "
-     "second: '%d.%m.%Y %H:%M'; again for more",
+     "format of --time (auto): a Unix time unit, or a strftime format with %f for fractions of a "
+     "second: '%d.%m.%Y %H:%M'; repeatable",
      true},
-    {"time-zone", "ZONE", "of times that name none (UTC): Europe/Berlin, +05:30"},
+    {"time-zone", "ZONE", "time zone for times without one (UTC): Europe/Berlin, +05:30"},
     {"time-year", "YEAR",
-     "of times whose --time-format has none, as syslog's; 2026-07: the twelve months from July on. "
-     "It may change between runs"},
+     "year for times without one, as in syslog; 2026-07 means the twelve months from July. It may "
+     "change between runs"},
 };
 
 Error invalid(const std::string& name, const std::string& value, const std::string& what)
@@ -51,9 +51,9 @@ Status readCharacter(const std::string& name, const std::string& value, Target& 
     const std::string text = spelled(value);
     const auto byte = static_cast<unsigned char>(text[0]);
     if (text.size() != 1 || byte > 127 || std::isalnum(byte) != 0 || byte == '\n' || byte == '\r')
-        return invalid(name, value,
-                       "this cannot be told from text: give one ASCII character that is no letter, "
-                       "digit or line end");
+        return invalid(
+            name, value,
+            "invalid character: use one ASCII character that is not a letter, digit or line break");
     target = text[0];
     return {};
 }
@@ -96,8 +96,8 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
         *texts.at(name) = value;
     else
         return invalid("set", name + '=' + value,
-                       "a source has no such option: give key, time, type, pattern, where, let, or "
-                       "one that says how rows are written, such as delimiter");
+                       "unknown source option: use key, time, type, pattern, where, let, or a "
+                       "format option such as delimiter");
     return {};
 }
 
@@ -115,17 +115,20 @@ Result<Dialect> dialectOf(const StreamSchema& schema, std::size_t source)
     }
     if (dialect.escape == dialect.quote) dialect.escape.reset();  // a doubled quote, as ever
     if (dialect.delimiter == dialect.quote || dialect.delimiter == dialect.escape)
-        return invalid("delimiter", {dialect.delimiter},
-                       "it is the --quote or the --escape, too: give each its own");
+        return invalid(
+            "delimiter", {dialect.delimiter},
+            "it is also the --quote or --escape character: use a different one for each");
     if (dialect.thousands.find_first_of(dialect.decimal + std::string("0123456789+-eE"))
         != std::string::npos)
-        return invalid("thousands", dialect.thousands,
-                       "it is part of numbers anyway: with a point, give --decimal , as well");
+        return invalid(
+            "thousands", dialect.thousands,
+            "this character is already part of numbers: to use a point, also specify --decimal ,");
     if (dialect.decimal == '+' || dialect.decimal == '-')
-        return invalid("decimal", {dialect.decimal}, "it is a sign: give a point or a comma");
+        return invalid("decimal", {dialect.decimal},
+                       "a sign cannot be used: use a point or a comma");
     if (dialect.comment.find('\n') != std::string::npos)
         return invalid("comment", dialect.comment,
-                       "it holds a line end: give what such lines begin with");
+                       "it contains a line break: specify only the prefix of such lines");
     return dialect;
 }
 
@@ -133,8 +136,8 @@ Status checkDialect(const Dialect& dialect, RecordFormatKind format)
 {
     const auto useless = [](const std::string& what) {
         return Error{Errc::kInvalid, what
-            + ": the source has another format: leave that out, or give it to one of several "
-              "sources with --set"};
+            + ": the source has a different format: remove the flag, or apply it to one source "
+"with --set"};
     };
     const bool csv = format == RecordFormatKind::kCsv;
     const bool lines = format == RecordFormatKind::kLines;

@@ -41,8 +41,8 @@ Result<std::string> parserFormat(const std::string& format, bool yearGiven)
         const char letter = letters.append(1, format[++i]).back();
         if (BytesView("aAbBdDeFfhHImMpRsSTyYz%").find(letter) == BytesView::npos)
             return invalid("%" + printable(format.substr(i, 1))
-                + " cannot be read: use %Y %y %m %b %B %d %e %a %A %H %I %p %M %S %f %z %s %F %T "
-                  "%R %D, and write a zone's name out, with --time-zone");
+                + " is not supported: use %Y %y %m %b %B %d %e %a %A %H %I %p %M %S %f %z %s %F "
+"%T %R %D; write a zone name literally and specify --time-zone");
         // A plain %Y would take all digits of 20240501.
         made += letter == 'f'   ? "E*f"
                 : letter == 'z' ? "Ez"
@@ -53,11 +53,11 @@ Result<std::string> parserFormat(const std::string& format, bool yearGiven)
     }
     if (letters.find_first_of("deDFs") == std::string::npos)
         return invalid(
-            "it has no day: give auto, s, ms, us, ns, or a format such as '%d.%m.%Y %H:%M:%S'");
+            "it has no day: use auto, s, ms, us, ns, or a format such as '%d.%m.%Y %H:%M:%S'");
     if (letters.find_first_of("mbBhDFs") == std::string::npos)
         return invalid("it has no month: add %m or %b");
     if (letters.find_first_of("yYDFs") != std::string::npos) return made.substr(2);
-    if (!yearGiven) return invalid("it has no year: say which one it is with --time-year");
+    if (!yearGiven) return invalid("it has no year: specify one with --time-year");
     return made;
 }
 
@@ -70,8 +70,9 @@ Result<cctz::time_zone> zoneNamed(const std::string& name)
     const bool plain =
         name.find_first_of(".:") == std::string::npos && name[0] != '/' && name != "localtime";
     if (plain && cctz::load_time_zone(name, &zone)) return zone;
-    return Error{Errc::kInvalid, "--time-zone " + printable(name)
-        + ": the time zone database has no such zone: give one such as Europe/Berlin, or +05:30"};
+    return Error{Errc::kInvalid,
+                 "--time-zone " + printable(name)
+                     + ": unknown time zone: use a name such as Europe/Berlin, or +05:30"};
 }
 
 }  // namespace
@@ -94,8 +95,7 @@ Result<FieldForms> FieldForms::of(const Dialect& dialect)
         return Error{
             Errc::kInvalid,
             "--time-year " + printable(year)
-                + ": it cannot be used: give 2026 or 2026-07, and a --time-format such as '%b %e "
-                  "%T'"};
+                + ": invalid value: use 2026 or 2026-07, with a --time-format such as '%b %e %T'"};
     if (dialect.timeFormats.empty() && dialect.timeZone.empty()) return forms;
     if (dialect.timeFormats.empty()) forms.dialect_.timeFormats = {"auto"};
     for (std::string& format : forms.dialect_.timeFormats) {

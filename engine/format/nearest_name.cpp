@@ -65,7 +65,7 @@ std::string nearestName(BytesView wanted, const std::vector<std::string>& names)
 
 std::string nameAdvice(BytesView wanted, const std::vector<std::string>& names)
 {
-    if (names.empty()) return "has no names at all";
+    if (names.empty()) return "has no names";
     std::string text = "has ";
     for (std::size_t i = 0; i < names.size() && i < kNamesListed; ++i)
         text += (i == 0 ? "" : ", ") + readable(names[i], kLengthMax);
@@ -74,7 +74,7 @@ std::string nameAdvice(BytesView wanted, const std::vector<std::string>& names)
     const std::string* best = nearest(wanted, names, wanted.size() / 2 + 1);
     return text
            + (best != nullptr ? ": did you mean '" + readable(*best, kLengthMax) + "'?"
-                              : ": name one of these");
+                              : ": use one of these");
 }
 
 }  // namespace foreshard

@@ -31,8 +31,8 @@ Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, Rec
 Error itemTooLong(std::uint64_t byte)
 {
     return {Errc::kInvalid, "the JSON item at byte " + std::to_string(byte)
-        + " is longer than --record-max: a brace is missing, or the records lie inside of one "
-          "object: mend it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
+        + " is longer than --record-max: a brace is missing, or the records are nested in one "
+"object: correct it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
 }
 
 }  // namespace
@@ -113,8 +113,8 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
         if (cut.reason == kOtherHeader) {
             if (used > 0) break;
             return Error{Errc::kInvalid, "line " + std::to_string(position_.line + 1)
-                + " is the header again, in another order: the fields behind it would be mixed up: "
-                  "give such files as a folder or a pattern, where each has its own"};
+                + " repeats the header in a different order: the following fields would be "
+"mixed up: pass such files separately, as a folder or a pattern"};
         }
         if (kind_ == RecordFormatKind::kJson) {
             // There is no line end from which reading could go on safely.
@@ -329,7 +329,7 @@ Result<std::unique_ptr<RecordParser>> makeParser(const StreamSchema& schema,
                                                  RecordFormatKind format, std::size_t source)
 {
     if (schema.recordBytesMax == 0)
-        return Error{Errc::kInvalid, "record limit is 0: no record fits: give at least 1 byte"};
+        return Error{Errc::kInvalid, "the record limit is 0: no record fits: use at least 1 byte"};
     FS_TRY(Dialect dialect, dialectOf(schema, source));
     FS_TRY_STATUS(checkDialect(dialect, format));
     FS_TRY(auto made, makeFormat(schema, format, source));

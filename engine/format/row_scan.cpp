@@ -137,12 +137,18 @@ struct BordersUpToBit {
     std::uint32_t before;
 };
 
-// Scans the chunks from `at` up to `end`, or until `out` has `rowsEnd` rows. False: it has stopped
-// before `end`. Without kFields the rows have neither delimiters nor quotes.
+std::size_t chunksEnd(BytesView text, std::size_t at)
+{
+    return std::min(text.size(), at + kChunksAtOnce * kChunkBytes);
+}
+
+// Scans the chunks from `at` up to chunksEnd(), or until `out` has `rowsEnd` rows. False: the scan
+// stopped early. Without kFields the rows have neither delimiters nor quotes.
 template <bool kFields>
-HWY_INLINE bool scanChunks(BytesView text, std::size_t at, std::size_t end, const RowSyntax& syntax,
+HWY_INLINE bool scanChunks(BytesView text, std::size_t at, const RowSyntax& syntax,
                            std::size_t rowsEnd, Quotes& state, RowBorders& out)
 {
+    const std::size_t end = chunksEnd(text, at);
     std::uint32_t* borderTo = out.borders.room(end - at + kChunkBytes);
     std::uint32_t* rowTo = out.rowEnds.room(end - at + kChunkBytes);
     const std::uint32_t* const firstBorder = out.borders.data();
@@ -204,10 +210,10 @@ void reserveBorders(std::size_t at, std::size_t end, std::size_t textBytes, RowB
     const bool fields = syntax.delimiter != '\n' || syntax.quote;
     Quotes state;
     for (std::size_t at = out.endOf(out.rows()); at < text.size() && out.rows() < rowsEnd;) {
-        const std::size_t end = std::min(text.size(), at + kChunksAtOnce * kChunkBytes);
+        const std::size_t end = chunksEnd(text, at);
         reserveBorders(at, end, text.size(), out);
-        if (!(fields ? scanChunks<true>(text, at, end, syntax, rowsEnd, state, out)
-                     : scanChunks<false>(text, at, end, syntax, rowsEnd, state, out)))
+        if (!(fields ? scanChunks<true>(text, at, syntax, rowsEnd, state, out)
+                     : scanChunks<false>(text, at, syntax, rowsEnd, state, out)))
             break;
         at = end;
     }

@@ -111,7 +111,7 @@ FieldText RowShaper::plainOf(FieldText text, ByteArena& arena) const
 {
     if (!text) return text;
     if (const FieldText plain = forms_.plainNumber(*text, arena)) return plain;
-    return parseNumber(*text) ? "no number" : text;
+    return parseNumber(*text) ? "not a number" : text;
 }
 
 void RowShaper::makeNumbersPlain(ByteArena& arena)

@@ -22,7 +22,7 @@ std::optional<RecordFormatKind> formatOf(std::string_view name)
 
 Error invalid(const std::string& uri, const std::string& why, const std::string& next = kKnown)
 {
-    return {Errc::kInvalid, "source '" + uri + "' not understood: " + why + ": " + next};
+    return {Errc::kInvalid, "source '" + uri + "' is invalid: " + why + ": " + next};
 }
 
 // Of a source of no known kind: without what may be a login, or the value of a setting.
@@ -38,8 +38,8 @@ Error unknownKind(const std::string& uri)
     const std::string shown = withoutLogin(uri);
     if (const std::size_t colon = shown.find(':'); colon != std::string::npos)
         return invalid(shown, "unknown scheme '" + shown.substr(0, colon) + "'");
-    if (uri.empty() || shown != uri) return invalid(shown, "it names no format");
-    return invalid(uri, "it names no format",
+    if (uri.empty() || shown != uri) return invalid(shown, "it specifies no format");
+    return invalid(uri, "it specifies no format",
                    "write csv:" + uri + ", jsonl:" + uri + " or lines:" + uri);
 }
 
@@ -78,14 +78,14 @@ Result<SourceUri> parsePushed(const std::string& uri, std::string_view rest)
     const std::size_t question = rest.find('?');
     out.path = rest.substr(0, question);
     if (out.path.starts_with("inproc:"))
-        return invalid(uri, "no other program reaches this endpoint",
+        return invalid(uri, "other programs cannot reach this endpoint",
                        "write zmq:tcp://127.0.0.1:7071 or zmq:ipc:///path");
     if (out.path.empty())
         return invalid(uri, "the endpoint is missing",
                        "write zmq:tcp://127.0.0.1:7071 or zmq:ipc:///path");
     if (question != std::string_view::npos
         && !parseParameters(rest.substr(question + 1), out.parameters))
-        return invalid(uri, "parameters are name=value, joined by &, each once");
+        return invalid(uri, "parameters must be unique name=value pairs, joined by &");
     for (const auto& [name, value] : out.parameters) {
         if (name != "format") return invalid(uri, "unknown parameter '" + name + "'");
         const auto format = formatOf(value);
@@ -120,7 +120,7 @@ Result<SourceUri> parseSynth(const std::string& uri, std::string_view rest)
     if (out.name.empty()) out.name = "mixed";
     if (question != std::string_view::npos
         && !parseParameters(rest.substr(question + 1), out.parameters))
-        return invalid(uri, "parameters are name=value, joined by &, each once");
+        return invalid(uri, "parameters must be unique name=value pairs, joined by &");
     return out;
 }
 
@@ -131,7 +131,7 @@ Result<SourceUri> parseSourceUri(const std::string& uri)
     if (uri == "-" || uri.starts_with("-?")) {
         SourceUri out;
         if (uri.size() > 2 && !parseParameters(std::string_view(uri).substr(2), out.parameters))
-            return invalid(uri, "parameters are name=value, joined by &, each once");
+            return invalid(uri, "parameters must be unique name=value pairs, joined by &");
         return parseStandardInput(uri, std::move(out));
     }
     const std::size_t colon = uri.find(':');

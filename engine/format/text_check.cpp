@@ -54,7 +54,7 @@ Error notText(const std::string& what, const std::string& reader, RecordFormatKi
     return {Errc::kInvalid, "the source cannot be read: it is " + what + ", not "
                                 + formatName(format) + ": " + reader
                                 + " | foreshard run --source '-?format=" + formatName(format)
-                                + "' with the other arguments as they are"};
+                                + "' with the same other arguments"};
 }
 
 // "PAR1" and "ORC" may begin a name in text; there no control byte follows.
@@ -89,12 +89,12 @@ Status checkJson(BytesView head)
     if (first == BytesView::npos) return {};
     const BytesView rest = head.substr(first);
     if (rest.front() == '[') {
-        return notText("one JSON array", "give --source json:FILE, or jq -c '.[]' FILE",
+        return notText("one JSON array", "use --source json:FILE, or jq -c '.[]' FILE",
                        RecordFormatKind::kJsonl);
     }
     const BytesView line = trimmed(withoutLineEnd(rest.substr(0, rest.find('\n'))));
     if (line == "{")
-        return notText("JSON over several lines", "give --source json:FILE, or jq -c . FILE",
+        return notText("multi-line JSON", "use --source json:FILE, or jq -c . FILE",
                        RecordFormatKind::kJsonl);
     return {};
 }

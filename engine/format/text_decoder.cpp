@@ -58,7 +58,7 @@ Status TextDecoder::chooseEncoding()
     if (reinterpret_cast<std::intptr_t>(converter) == -1)
         return Error{Errc::kInvalid,
                      "--encoding " + printable(name)
-                         + ": there is none of this name: give one of `iconv -l`, such as latin1"};
+                         + ": unknown encoding: use a name from `iconv -l`, such as latin1"};
     converter_.reset(converter, iconv_close);
     return {};
 }

@@ -50,8 +50,8 @@ void HistoryDriver::open()
     if (unusable) {
         const Result<std::string> name = HistoryStore::setAside(path);
         if (!name.ok()) return say(name.error());
-        say(Error{Errc::kCorrupt,
-                  store.error().message + ": it is set aside as " + *name + ", a new one begins"});
+        say(Error{Errc::kCorrupt, store.error().message + ": it was renamed to " + *name
+                                      + ", and a new history begins"});
         store = HistoryStore::open(path, options_.bytesMax);
     }
     if (!store.ok()) return say(store.error());
@@ -94,7 +94,7 @@ void HistoryDriver::flush()
         event.code = EventCode::kHistoryProblem;
         event.text = std::to_string(entries - toldEntries_) + " entries and "
                      + std::to_string(samples - toldSamples_)
-                     + " samples were not recorded: the disk was too slow or refused";
+                     + " samples were not recorded: the disk was too slow or failed";
         batch.emplace_back(std::move(event));
     }
     const Status status = store_->write(batch, samples_);

@@ -29,7 +29,7 @@ Error historyError(const std::string& path, int code, const std::string& why)
         default:
             break;
     }
-    return {errc, "history " + path + ": " + why + ": look at the file and the disk it is on"};
+    return {errc, "history " + path + ": " + why + ": check the file and its disk"};
 }
 
 }  // namespace

@@ -17,7 +17,8 @@ SELECT id, wall_ms, 0, 'sample', shard, node, '',
     printf('shard %d: predicted %g, actual %g per mille, interval %d ms, lag %d', shard, predicted,
         actual, interval_ms, lag),
     json_object('predicted', predicted, 'actual', actual, 'interval_ms', interval_ms, 'lag', lag,
-        'buffered_bytes', buffered_bytes, 'buffered_records', buffered_records), '' FROM sample_shard
+        'buffered_bytes', buffered_bytes, 'buffered_records', buffered_records), ''
+    FROM sample_shard
 UNION ALL SELECT id, wall_ms, 0, 'sample', NULL, node, '',
     printf('node %d: cpu %g per mille, %d bytes', node, cpu, rss_bytes),
     json_object('cpu', cpu, 'rss_bytes', rss_bytes), '' FROM sample_node
@@ -80,14 +81,14 @@ Result<std::unique_ptr<HistoryReader>> HistoryReader::open(const std::string& pa
 {
     Result<std::unique_ptr<Sqlite>> database = openHistory(path, true);
     if (!database.ok()) {
-        return Error{Errc::kNotFound, path + " cannot be opened: no history was kept here, or the "
-                                             "folder cannot be read: look with `ls`"};
+        return Error{Errc::kNotFound, path + " cannot be opened: no history was recorded here, "
+"or the folder is unreadable: check the path and permissions"};
     }
     FS_TRY(const std::int64_t version, (*database)->number("PRAGMA user_version"));
     if (version != 1) {
         return Error{Errc::kUnsupported,
-                     path + " is no history, or of another version: read it with the program that "
-                            "made it"};
+                     path + " is not a history file of this version: read it with the program "
+"that created it"};
     }
     return std::unique_ptr<HistoryReader>(new HistoryReader(std::move(*database)));
 }

@@ -16,7 +16,7 @@ std::string dump(const Json& json)
 
 Error damaged(const HistoryRow& row, const char* why)
 {
-    return {Errc::kCorrupt, "row " + std::to_string(row.id) + " of the history is no "
+    return {Errc::kCorrupt, "row " + std::to_string(row.id) + " of the history is not a valid "
                                 + nameOf(row.event.kind) + ": " + why
                                 + ": another program wrote it"};
 }
@@ -62,7 +62,7 @@ HistoryEvent eventOfRecovery(const RecoverySnapshot& recovery)
     event.kind = EventKind::kRecovery;
     event.code = EventCode::kShardRecovered;
     event.shard = recovery.shard;
-    event.text = nameOf(recovery.shard) + " is back after " + std::to_string(recovery.totalMs)
+    event.text = nameOf(recovery.shard) + " recovered in " + std::to_string(recovery.totalMs)
                  + " ms (" + nameOf(recovery.cause)
                  + "): " + std::to_string(recovery.recordsReplayed) + " records replayed";
     event.detail = dump({{"seq", recovery.seq},

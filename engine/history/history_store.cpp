@@ -60,8 +60,7 @@ Status HistoryStore::check(Sqlite& database)
                                 + "; PRAGMA user_version=" + std::to_string(kVersion) + "; COMMIT");
     }
     if (application == kApplicationId && version == kVersion) return addLateColumns(database);
-    return Error{Errc::kUnsupported,
-                 "the history is another program's file, or of another version"};
+    return Error{Errc::kUnsupported, "the history file belongs to another program or version"};
 }
 
 Result<std::unique_ptr<HistoryStore>> HistoryStore::open(const std::string& path,
@@ -118,8 +117,8 @@ Result<std::string> HistoryStore::setAside(const std::string& path)
         std::remove((path + "-shm").c_str());
         return name;
     }
-    return Error{Errc::kBusy, "set " + path + " aside: nine are there already, or the folder "
-                                              "cannot be written: move them away"};
+    return Error{Errc::kBusy, "set " + path + " aside: nine old files exist already, or the "
+"folder is not writable: move them elsewhere"};
 }
 
 Status HistoryStore::addEvent(const HistoryEvent& event)
@@ -191,7 +190,7 @@ Status HistoryStore::write(const std::vector<HistoryEntry>& entries,
 {
     if (database_->hasMoved())
         return Error{Errc::kNotFound,
-                     "the history was removed while it was written: a new one begins"};
+                     "the history file was deleted while in use: a new one begins"};
     FS_TRY_STATUS(makeRoom());
     FS_TRY_STATUS(database_->execute("BEGIN IMMEDIATE"));
     Status status = writeAll(entries, samples);

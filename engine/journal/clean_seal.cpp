@@ -152,12 +152,12 @@ Result<Entries> decodeEntries(BytesView data)
 {
     FS_TRY(const EnvelopeView opened, openEnvelope(data));
     if (opened.type != static_cast<std::uint16_t>(WireType::kCleanSeal))
-        return Error{Errc::kCorrupt, "it holds something else than a seal"};
-    if (opened.size != data.size()) return Error{Errc::kCorrupt, "bytes follow behind its end"};
+        return Error{Errc::kCorrupt, "it is not a seal file"};
+    if (opened.size != data.size()) return Error{Errc::kCorrupt, "it has trailing bytes"};
     NumberReader reader(opened.payload);
     if (const auto version = reader.take<std::uint32_t>(); reader.ok() && version > kVersion) {
         return Error{Errc::kUnsupported, "it has format " + std::to_string(version)
-                                             + ": a newer version wrote it: use that one"};
+                                             + ": a newer version wrote it: use that version"};
     }
     Entries entries;
     const auto count = reader.take<std::uint32_t>();
@@ -169,7 +169,7 @@ Result<Entries> decodeEntries(BytesView data)
         const BytesView name = reader.takeBytes(reader.take<std::uint32_t>());
         entries[Bytes(name)] = entry;
     }
-    if (!reader.ok()) return Error{Errc::kCorrupt, "its parts do not fit its size"};
+    if (!reader.ok()) return Error{Errc::kCorrupt, "its parts do not match its size"};
     return entries;
 }
 
@@ -185,7 +185,7 @@ Damage placeOf(Disk& disk, const std::string& path, std::uint64_t bytes)
     const auto nothing = [](JournalPosition, BytesView) { return Status{}; };
     const auto found = findDamage(disk, path, number, nothing, {bytes, 0});
     if (found.ok() && !found->places.empty()) return found->places.front();
-    return {0, "its content is not what was sealed"};
+    return {0, "its content differs from the sealed content"};
 }
 
 void compare(Disk& disk, const DataDirectory& data, const std::string& name, const Entry& sealed,
@@ -200,10 +200,10 @@ void compare(Disk& disk, const DataDirectory& data, const std::string& name, con
     } else if (it->second.bytes != sealed.bytes) {
         problems.push_back({path, std::min(it->second.bytes, sealed.bytes), Errc::kCorrupt,
                             "it has " + std::to_string(it->second.bytes) + " bytes and had "
-                                + std::to_string(sealed.bytes) + " when the engine ended"});
+                                + std::to_string(sealed.bytes) + " when the engine stopped"});
     } else if (it->second.crc != sealed.crc || it->second.checked != sealed.checked) {
         const Damage damage = name.ends_with(".seg") ? placeOf(disk, path, sealed.bytes)
-                                                     : Damage{0, "the checksum does not hold"};
+                                                     : Damage{0, "the checksum is invalid"};
         problems.push_back({path, damage.position, Errc::kCorrupt, damage.text});
     }
 }
@@ -243,7 +243,7 @@ std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirec
     for (const auto& [name, entry] : *now) {
         if (!sealed->contains(name)) {
             problems.push_back({dataDirectory.at(name), 0, Errc::kCorrupt,
-                                "it was not there when the engine ended"});
+                                "it did not exist when the engine stopped"});
         }
     }
     return problems;
@@ -262,9 +262,8 @@ Status checkSeal(Disk& disk, const DataDirectory& dataDirectory)
     }
     return Error{first.code,
                  first.file + " at offset " + std::to_string(first.position) + ": " + first.text
-                     + ": the directory has changed since the engine ended well: restore the file "
-                       "from a copy; `foreshard verify` names every damaged file; if SEAL, which "
-                       "only lists the others, is the only one, remove it"};
+                     + ": the directory has changed since its clean shutdown: restore the file "
+"from a backup; `foreshard verify` lists all damaged files (if it lists only SEAL, delete SEAL)"};
 }
 
 Status breakSeal(Disk& disk, const DataDirectory& dataDirectory)

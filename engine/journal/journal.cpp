@@ -19,8 +19,8 @@ Status followsOn(const std::string& directory, const std::vector<SegmentFile>& s
         const std::uint64_t wanted = segments[i - 1].number + 1;
         if (segments[i].number == wanted) continue;
         return Error{Errc::kGap, segmentPath(directory, wanted)
-                                     + " is not there, but later segments are: it was removed or "
-                                       "is lost: restore it from a copy"};
+                                     + " is missing, but later segments exist: it was deleted "
+"or lost: restore it from a backup"};
     }
     return {};
 }
@@ -72,7 +72,7 @@ Result<std::unique_ptr<Journal>> Journal::open(Env& env, Options options,
             FS_TRY_STATUS(dropLastWhole(env.disk, path, segment.number));
         FS_TRY(const ScanEnd end,
                scanSegment(env.disk, path, segment.number, visit, segment.proof));
-        if (end.torn && !last) return damagedSegment(path, end.validBytes, "the file is cut short");
+        if (end.torn && !last) return damagedSegment(path, end.validBytes, "the file is truncated");
         if (last) FS_TRY_STATUS(journal->openLast(segment, end));
     }
     return journal;
@@ -203,7 +203,7 @@ Result<Bytes> Journal::read(JournalPosition at, std::uint64_t bytes)
     if (!envelope.ok() || envelope->size != bytes) {
         return damagedSegment(
             path, at.position,
-            envelope.ok() ? "another length than noted" : envelope.error().message);
+            envelope.ok() ? "its length differs from the recorded one" : envelope.error().message);
     }
     return data;
 }
@@ -256,8 +256,8 @@ Status Journal::filesThere()
         const std::string path = pathOf(segment);
         const std::string name = path.substr(path.rfind('/') + 1);
         if (std::binary_search(names.begin(), names.end(), name)) continue;
-        return Error{Errc::kCorrupt, path + " is gone: it was removed or moved while the engine "
-                                           "runs: put it back from a copy, then start again"};
+        return Error{Errc::kCorrupt, path + " is missing: it was deleted or moved while the "
+"engine was running: restore it from a backup, then restart"};
     }
     if (fileSegment_ == 0 || waiting()) return {};
     const std::string path = pathOf(fileSegment_);

@@ -51,14 +51,14 @@ Bytes encodeSegmentHeader(const SegmentHeader& header)
 Result<SegmentHeader> decodeSegmentHeader(BytesView data)
 {
     if (data.size() < kSegmentHeaderBytes) {
-        return Error{Errc::kCorrupt, data.empty() ? "the file is empty, its header is gone"
-                                                  : "the file is cut short in its header"};
+        return Error{Errc::kCorrupt, data.empty() ? "the file is empty and has no header"
+                                                  : "the file's header is truncated"};
     }
     FS_TRY(const EnvelopeView opened, openEnvelope(data));
     if (opened.type != static_cast<std::uint16_t>(WireType::kSegmentHeader)) {
         return Error{Errc::kUnsupported,
-                     "it has no segment header: an older version or another program wrote it: "
-                     "read it with that one"};
+                     "it has no segment header: an older version or another program wrote it: use "
+                     "that program"};
     }
     NumberReader reader(opened.payload);
     const auto version = reader.take<std::uint32_t>();
@@ -66,7 +66,7 @@ Result<SegmentHeader> decodeSegmentHeader(BytesView data)
         return Error{Errc::kUnsupported, "it has format " + std::to_string(version)
                                              + ", this version reads up to "
                                              + std::to_string(kSegmentVersion)
-                                             + ": a newer version wrote it: use that one"};
+                                             + ": a newer version wrote it: use that version"};
     }
     SegmentHeader header;
     reader.take<std::uint32_t>();
@@ -76,7 +76,7 @@ Result<SegmentHeader> decodeSegmentHeader(BytesView data)
     header.previousSalt = reader.take<std::uint64_t>();
     const BytesView name = reader.takeBytes(kNameBytes);
     if (!reader.ok() || version == 0 || opened.size != kSegmentHeaderBytes)
-        return Error{Errc::kCorrupt, "its segment header has a wrong length"};
+        return Error{Errc::kCorrupt, "its segment header has the wrong length"};
     header.journal = Bytes(name.substr(0, std::min(name.find('\0'), name.size())));
     return header;
 }

@@ -24,9 +24,10 @@ bool parseSegmentName(const std::string& name, std::uint64_t& number)
 
 Error otherFile(const std::string& path, const std::string& what)
 {
-    return Error{Errc::kCorrupt, path + " " + what
-                                     + ": files were swapped or mixed: restore the data directory "
-                                       "from one copy"};
+    return Error{
+        Errc::kCorrupt,
+        path + " " + what
+            + ": files were swapped or mixed: restore the data directory from a single backup"};
 }
 
 // Walks over one segment in memory.
@@ -48,12 +49,12 @@ public:
         }
         const std::string wanted = journalName(path_.substr(0, path_.rfind('/')));
         if (header->journal != wanted || header->segment != segment_) {
-            return otherFile(path_, "holds segment " + std::to_string(header->segment) + " of "
+            return otherFile(path_, "contains segment " + std::to_string(header->segment) + " of "
                                         + header->journal + ", not segment "
                                         + std::to_string(segment_) + " of " + wanted);
         }
         if (proof_.salt != 0 && proof_.salt != header->salt)
-            return otherFile(path_, "is not the file that the next segment was written behind");
+            return otherFile(path_, "is not the predecessor of the next segment");
         salt_ = header->salt;
         at_ = kSegmentHeaderBytes;
         return {};
@@ -83,7 +84,7 @@ public:
             durableBatch_ = std::max(durableBatch_, mark->durableBatch);
             return Kind::kMark;
         }
-        cause_ = "the bytes here belong to another place or file";
+        cause_ = "the bytes here belong to another position or file";
         return Kind::kBroken;
     }
     void next() { at_ += size_; }
@@ -152,8 +153,7 @@ Error damagedSegment(const std::string& path, std::uint64_t position, const std:
     return Error{Errc::kCorrupt, path + " is damaged at offset " + std::to_string(position) + " ("
                                      + cause
                                      + "): the disk or another program changed it: restore the "
-                                       "file from a copy; `foreshard verify` names every damaged "
-                                       "file"};
+"file from a backup; `foreshard verify` lists all damaged files"};
 }
 
 Result<std::vector<SegmentFile>> listSegments(Disk& disk, const std::string& directory)

@@ -108,7 +108,7 @@ private:
         if (record.offset != result_.end)
             return Error{Errc::kGap, "offset " + std::to_string(result_.end) + " is not in "
                                          + old_.path.boxes()
-                                         + ": restore the data directory from a copy"};
+                                         + ": restore the data directory from a backup"};
         ++result_.end;
         if (frames.empty() || frames.back().records.size() >= kFrameBytes) frames.emplace_back();
         Frame& frame = frames.back();

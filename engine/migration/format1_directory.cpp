@@ -14,7 +14,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kFormat1Slots = 4096;
-constexpr char kRestore[] = ": restore the data directory from a copy";
+constexpr char kRestore[] = ": restore the data directory from a backup";
 
 struct JournalSummary {
     bool trimmed = false;

@@ -14,7 +14,7 @@ namespace {
 Error damagedCheckpoint(const CheckpointInfo& info)
 {
     return {Errc::kCorrupt, "checkpoint " + std::to_string(info.id.value) + " in " + info.file
-                                + " is not of format 1: restore the file from a copy"};
+                                + " is not in format 1: restore the file from a backup"};
 }
 
 Format1Totals takeTotals(NumberReader& reader)
@@ -164,7 +164,7 @@ Result<Format1Shard> recoverFormat1Shard(Disk& disk, const Format1Directory& old
                          ? recovered.error()
                          : Error{Errc::kGap, nameOf(shard) + " lacks frame "
                                                  + std::to_string(recovered->lastFrame + 1)
-                                                 + ": restore the data directory from a copy"};
+                                                 + ": restore the data directory from a backup"};
     }
     return *firstError;
 }

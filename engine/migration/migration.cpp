@@ -38,7 +38,7 @@ Status removeTree(const std::string& path)
     std::filesystem::remove_all(path, error);
     if (!error) return {};
     return Error{Errc::kIo, "remove " + path + ": " + error.message()
-                                + ": correct that, and repeat the command"};
+                                + ": fix the cause, and run the command again"};
 }
 
 // Files that another user creates, root for example, would lock the owner's engine out.
@@ -70,8 +70,7 @@ Status convertAndCommit(Disk& disk, Random& random, const DataDirectory& data)
     FS_TRY_STATUS(removeTree(workFolder(data)));
     FS_TRY_STATUS(disk.createDirectories(oldFiles(data).path()));
     crashPoint("migration.begun");
-    if (const Status converted = convertFormat1(disk, random, data, newFiles(data));
-        !converted.ok()) {
+    if (Status converted = convertFormat1(disk, random, data, newFiles(data)); !converted.ok()) {
         static_cast<void>(removeTree(workFolder(data)));  // else the next attempt removes it
         return converted;
     }

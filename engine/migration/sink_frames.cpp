@@ -22,8 +22,8 @@ Error noRowsLeft(ShardId shard)
 {
     return {Errc::kUnsupported,
             nameOf(shard)
-                + " had outputs in data format 1 and has no key since the migration: restore the "
-                  "sink from a copy, or use --from-checkpoints with sqlite: or postgres:"};
+                + " had outputs in data format 1 and has had no keys since the migration: "
+"restore the sink from a backup, or use --from-checkpoints with sqlite: or postgres:"};
 }
 
 }  // namespace

@@ -15,7 +15,8 @@ constexpr const char* kKnown =
 
 Error wrong(BytesView call, const std::string& why)
 {
-    return {Errc::kInvalid, "--agg " + printable(call) + ": " + why + ": known are " + kKnown};
+    return {Errc::kInvalid,
+            "--agg " + printable(call) + ": " + why + ": the functions are " + kKnown};
 }
 
 BytesView trimmed(BytesView text)
@@ -67,14 +68,14 @@ Result<AggregateCall> parseCall(BytesView text, AggregateList& list)
     const std::size_t bracket = std::min(text.find('('), text.size());
     const BytesView name = trimmed(text.substr(0, bracket));
     const std::optional<AggregateFunction> known = named<AggregateFunction>(name);
-    if (!known) return wrong(text, "there is no such function");
+    if (!known) return wrong(text, "unknown function");
     call.function = *known;
     if (call.function == AggregateFunction::kCount) {
         if (bracket == text.size()) return call;
-        return wrong(text, "count takes no field, it counts the records of the key");
+        return wrong(text, "count takes no field: it counts the key's records");
     }
     if (!text.ends_with(')') && text.find(')') != BytesView::npos)
-        return wrong(text, "a column is named as its function is written, and takes no alias");
+        return wrong(text, "aliases are not supported: a column is named after its function");
     if (bracket == text.size() || !text.ends_with(')')) return wrong(text, "it needs a field");
     BytesView inside = text.substr(bracket + 1, text.size() - bracket - 2);
     const std::optional<std::string> field = takeField(inside);
@@ -85,10 +86,10 @@ Result<AggregateCall> parseCall(BytesView text, AggregateList& list)
         const auto [end, error] = std::from_chars(number.data(), last, call.quantile);
         const bool whole = error == std::errc{} && end == last && !number.empty();
         if (!whole || !(call.quantile >= 0 && call.quantile <= 1))
-            return wrong(text, "behind the field it needs a number from 0 to 1");
+            return wrong(text, "it needs a number from 0 to 1 after the field");
         inside = {};
     }
-    if (!inside.empty()) return wrong(text, "text stands behind the field");
+    if (!inside.empty()) return wrong(text, "unexpected text after the field");
     call.field = placeField(takesText(call.function) ? list.texts : list.numbers, *field);
     return call;
 }
@@ -108,7 +109,7 @@ Result<AggregateList> parseAggregates(const std::string& text)
     AggregateList list;
     const auto isControl = [](char c) { return static_cast<unsigned char>(c) < 0x20; };
     if (std::any_of(text.begin(), text.end(), isControl))
-        return wrong(text, "it holds a line end or another control character");
+        return wrong(text, "it contains a line break or another control character");
     BytesView rest = text;
     while (!trimmed(rest).empty() || list.calls.empty()) {
         const BytesView call = nextCall(rest);
@@ -116,9 +117,9 @@ Result<AggregateList> parseAggregates(const std::string& text)
         FS_TRY(AggregateCall parsed, parseCall(call, list));
         const auto same = [&](const AggregateCall& other) { return other.name == parsed.name; };
         if (std::any_of(list.calls.begin(), list.calls.end(), same))
-            return wrong(call, "it stands twice, and columns need different names");
+            return wrong(call, "it appears twice, but column names must be unique");
         if (list.calls.size() == AggregateList::kCallsMax)
-            return wrong(call, "it is one too many, at most 64 can be kept");
+            return wrong(call, "at most 64 aggregates are supported");
         list.calls.push_back(std::move(parsed));
     }
     return list;

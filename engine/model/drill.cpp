@@ -13,19 +13,19 @@ bool hasTarget(DrillKind kind)
 
 std::string measured(const DrillSnapshot& drill)
 {
-    std::string text = std::to_string(drill.shards)
-                       + (drill.shards == 1 ? " shard was" : " shards were") + " back after "
-                       + millis(drill.totalMs) + " (forecast " + millis(drill.forecastMs);
+    std::string text = std::to_string(drill.shards) + (drill.shards == 1 ? " shard" : " shards")
+                       + " recovered in " + millis(drill.totalMs) + " (forecast "
+                       + millis(drill.forecastMs);
     if (drill.promisedMs > 0) {
-        text += drill.totalMs <= drill.promisedMs ? ", promised " : ", but promised ";
+        text += drill.totalMs <= drill.promisedMs ? ", target " : ", missing the target of ";
         text += millis(drill.promisedMs);
     }
-    text += "): found " + millis(drill.detectMs) + ", loaded " + millis(drill.loadMs)
-            + ", replayed " + millis(drill.replayMs) + " with "
-            + std::to_string(drill.recordsReplayed) + " records in all; ";
+    text += "): detection " + millis(drill.detectMs) + ", load " + millis(drill.loadMs)
+            + ", replay " + millis(drill.replayMs) + " for " + std::to_string(drill.recordsReplayed)
+            + " records; ";
     return text
-           + (drill.framesLost == 0 ? "nothing is lost"
-                                    : std::to_string(drill.framesLost) + " frames ARE LOST");
+           + (drill.framesLost == 0 ? "nothing was lost"
+                                    : std::to_string(drill.framesLost) + " frames WERE LOST");
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ std::string describe(const DrillSnapshot& drill)
 {
     std::string text = nameOf(drill.kind);
     if (hasTarget(drill.kind)) text += " " + std::to_string(drill.target);
-    if (!drill.over) return text + ": under way";
+    if (!drill.over) return text + ": in progress";
     const bool restored = drill.kind == DrillKind::kKillNode && drill.shards > 0;
     if (restored) text += ": " + measured(drill);
     if (!drill.outcome.empty()) text += (restored ? "; " : ": ") + drill.outcome;

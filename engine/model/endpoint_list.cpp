@@ -27,7 +27,7 @@ Status checkEndpointList(const std::string& what, const std::string& list)
     const std::vector<std::string> endpoints = endpointsOf(list);
     if (endpoints.size() > kEndpointsMax) {
         return Error{Errc::kInvalid, what + ": the list has " + std::to_string(endpoints.size())
-                                         + " endpoints: give " + std::to_string(kEndpointsMax)
+                                         + " endpoints: use " + std::to_string(kEndpointsMax)
                                          + " at most"};
     }
     for (const std::string& endpoint : endpoints)
@@ -37,7 +37,7 @@ Status checkEndpointList(const std::string& what, const std::string& list)
     });
     if (twice == endpoints.end()) return {};
     return Error{Errc::kInvalid,
-                 what + " " + *twice + ": it is twice in the list: name each member once"};
+                 what + " " + *twice + ": it appears twice in the list: list each member once"};
 }
 
 }  // namespace foreshard

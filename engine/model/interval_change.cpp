@@ -25,7 +25,7 @@ HistoryEvent eventOf(const IntervalChange& decision)
     const bool stays = decision.wasMs == decision.intervalMs;
     event.text = nameOf(decision.shard) + ": checkpoint every "
                  + std::to_string(decision.intervalMs) + " ms, "
-                 + (stays ? "as before" : "was " + std::to_string(decision.wasMs)) + ": "
+                 + (stays ? "unchanged" : "was " + std::to_string(decision.wasMs)) + ": "
                  + decision.reason;
     event.detail = "{\"interval_ms\":" + std::to_string(decision.intervalMs)
                    + ",\"was_ms\":" + std::to_string(decision.wasMs) + ",\"class\":\""

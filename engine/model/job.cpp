@@ -57,7 +57,7 @@ private:
     }
     Error lacks(const std::string& what) const
     {
-        return wrong(what + " is missing: write it like '" + Bytes(form_->word) + form_->example
+        return wrong(what + " is missing: write it as '" + Bytes(form_->word) + form_->example
                      + "', in quotes");
     }
     std::string take(const std::string& name);
@@ -86,8 +86,7 @@ Status PlanReader::outline()
         if (file ? word.starts_with(form.word) : word == form.word) form_ = &form;
         known += Bytes(form.word) + (file ? form.example : "") + ", ";
     }
-    if (form_ == nullptr)
-        return wrong("there is none of this name: give " + known + "or work alone");
+    if (form_ == nullptr) return wrong("unknown operator: use " + known + "or work on its own");
     plan_.name = name.empty() ? word.substr(0, word.find(':')) : name;
     plan_.kind = form_->kind;
     plan_.file = word.substr(form_->word.size());
@@ -106,11 +105,11 @@ Status PlanReader::readParameters(BytesView list)
         list.remove_prefix(std::min(list.size(), pair.size() + 1));
         const std::string name(pair.substr(0, pair.find('=')));
         if (std::find(known.begin(), known.end(), name) == known.end())
-            return wrong("it takes no parameter '" + printable(name) + "': known are "
+            return wrong("it has no parameter '" + printable(name) + "': its parameters are "
                          + form_->parameters);
         if (pair.size() <= name.size() + 1) return lacks("the value of " + name);
         if (!parameters_.emplace(name, pair.substr(name.size() + 1)).second)
-            return wrong(name + " stands twice: give it once");
+            return wrong(name + " appears twice: specify it once");
     }
     return {};
 }
@@ -128,8 +127,8 @@ Status PlanReader::readSpan(const std::string& name, std::int64_t& ms, bool need
     const std::optional<std::int64_t> span = parseSpanMs(text);
     if (!span || (needed && *span == 0))
         return wrong(name + "=" + printable(text)
-                             + " is no length of time: give a whole number with ms, s, m, h or "
-                               "d, from 1ms to 36600d (a year is 365d)");
+                             + " is not a duration: use a whole number with ms, s, m, h or d, "
+"from 1ms to 36600d (a year is 365d)");
     ms = *span;
     return {};
 }
@@ -148,18 +147,18 @@ Status PlanReader::readTimes(const StreamSchema& schema)
     FS_TRY_STATUS(readSpan("keep", plan_.keepMs, false));
     if (plan_.everyMs > plan_.spanMs)
         return wrong(
-            "every is longer than size: records between two windows would count for none: exchange "
-            "them");
+            "every is longer than size: records between two windows would be lost: swap the "
+            "values");
     if (plan_.spanMs / plan_.everyMs > Job::kOverlapMax)
         return wrong("a record would be in " + std::to_string(plan_.spanMs / plan_.everyMs)
-                     + " windows, and 10000 are the most: give a longer every");
+                     + " windows, but the maximum is 10000: increase every");
     bool known = !schema.sources.empty() || !schema.timeField.empty();
     for (std::size_t i = 0; i < schema.sources.size(); ++i) {
         FS_TRY(const StreamSchema own, schemaOfSource(schema, i));
         known = known && !own.timeField.empty();
     }
     if (known) return {};
-    return wrong("it goes by event time, and a source has none: name its field with --time");
+    return wrong("it needs event time, and a source has none: specify the field with --time");
 }
 
 Status PlanReader::readTop(Job& job)
@@ -168,7 +167,7 @@ Status PlanReader::readTop(Job& job)
     const auto [end, error] = std::from_chars(k.data(), k.data() + k.size(), plan_.top);
     if (error != std::errc{} || end != k.data() + k.size() || plan_.top == 0
         || plan_.top > Job::kTopMax)
-        return wrong("k=" + printable(k) + " is no length of a list: give 1 to 100000");
+        return wrong("k=" + printable(k) + " is out of range: use 1 to 100000");
     if (parameters_.contains("of")) {
         plan_.kind = OperatorKind::kTopRecords;
         plan_.by = take("of");
@@ -203,7 +202,7 @@ Status PlanReader::readAggregates(StreamSchema schema, Job& job)
             call.field = placeField(job.fields.numbers, own.numbers[call.field]);
     }
     if (ranked) return {};
-    return wrong("by=" + printable(plan_.by) + " is none of its columns: give " + columns
+    return wrong("by=" + printable(plan_.by) + " is not one of its columns: use " + columns
                  + ", or add it to --agg");
 }
 
@@ -218,25 +217,25 @@ Status PlanReader::readSelected(Job& job)
     }
     for (const std::string& name : namesIn(take("select"))) {
         if (name.empty() || name != printable(name))
-            return wrong("select has no name of a field between two commas: give select=F,G");
+            return wrong("select contains an empty field name: use select=F,G");
         const bool second = join && name.starts_with(job.sources[1] + '.');
         if (join && !second && !name.starts_with(job.sources[0] + '.'))
-            return wrong(name + " does not say whose field it is: write " + job.sources[0] + '.'
-                         + name + " or " + job.sources[1] + '.' + name);
+            return wrong(name + " does not specify its source: write " + job.sources[0] + '.' + name
+                         + " or " + job.sources[1] + '.' + name);
         plan_.selected.push_back({name, placeField(job.fields.texts, name), second});
     }
     if (plan_.selected.size() <= AggregateList::kCallsMax) return {};
-    return wrong("select has more than 64 fields: leave it out, for the whole record");
+    return wrong("select has more than 64 fields: omit it to output the whole record");
 }
 
 Status PlanReader::readJoin(Job& job)
 {
     if (job.sources.size() != 2)
-        return wrong("it needs two sources: give --source a=URI --source b=URI");
+        return wrong("it needs two sources: use --source a=URI --source b=URI");
     const std::string kind = take("kind");
     plan_.left = kind == "left";
     if (plan_.left || kind.empty() || kind == "inner") return {};
-    return wrong("kind=" + printable(kind) + " is no kind of join: give inner or left");
+    return wrong("kind=" + printable(kind) + " is not a join kind: use inner or left");
 }
 
 Status PlanReader::complete(const StreamSchema& schema, Job& job)
@@ -264,8 +263,7 @@ Status PlanReader::complete(const StreamSchema& schema, Job& job)
             break;
     }
     if (parameters_.empty()) return {};
-    return wrong(parameters_.begin()->first
-                 + " does not go with its other parameters: leave it out");
+    return wrong(parameters_.begin()->first + " conflicts with its other parameters: remove it");
 }
 
 Status addOperator(Job& job, const StreamSchema& schema, const OperatorText& text)
@@ -282,9 +280,9 @@ Status addOperator(Job& job, const StreamSchema& schema, const OperatorText& tex
     for (const OperatorPlan& other : job.operators) {
         if (other.name != plan.name) continue;
         return Error{Errc::kInvalid,
-                     "--operator " + printable(text.text) + ": another one is called " + plan.name
-                         + ", too: give each a name of its own, as in --operator NAME="
-                         + printable(plan.text)};
+                     "--operator " + printable(text.text) + ": another operator is also named "
+                         + plan.name
+                         + ": use unique names, as in --operator NAME=" + printable(plan.text)};
     }
     job.operators.push_back(std::move(plan));
     return {};
@@ -298,13 +296,14 @@ Status addSources(Job& job, const StreamSchema& schema)
         const std::string& name = schema.sources[i].name;
         if (name.empty() || placeField(job.sources, name) != i)
             return Error{Errc::kInvalid, "--source " + printable(own.source)
-                             + ": each of several sources needs a name of its own: give --source"
-                               " a=URI --source b=URI"};
+                             + ": with several sources, each needs a unique name: use --source "
+"a=URI --source b=URI"};
         if (i == 0) job.keyFields = keyFieldsOf(own);
         if (keyFieldsOf(own).size() != job.keyFields.size())
-            return Error{Errc::kInvalid,
-                         "--source " + name + ": its key has not as many fields as that of "
-                             + job.sources[0] + ": no two would be the same: give as many"};
+            return Error{
+                Errc::kInvalid,
+                "--source " + name + ": its key has a different number of fields than that of "
+                    + job.sources[0] + ": keys would never match: use the same number of fields"};
     }
     return {};
 }
@@ -342,7 +341,7 @@ Result<Job> jobOf(const StreamSchema& schema)
     if (schema.operators.size() > Job::kOperatorsMax || schema.sources.size() > Job::kSourcesMax)
         return Error{
             Errc::kInvalid,
-            "a stream has at most 16 operators and 16 sources: give the others another --data"};
+            "a job supports up to 16 operators and 16 sources: run the others with another --data"};
     Job job;
     FS_TRY_STATUS(addSources(job, schema));
     job.fields.required = schema.aggregates.empty() && !schema.valueField.empty();

@@ -33,7 +33,7 @@ Status addPoison(OperatorSpec& spec, std::string_view value)
     }
     return Error{Errc::kInvalid,
                  "operator " + spec.name + ": poison=" + std::string(value)
-                     + " is not understood: give throw:KEY, crash:KEY, hang:KEY or flaky:KEY"};
+                     + " is invalid: use throw:KEY, crash:KEY, hang:KEY or flaky:KEY"};
 }
 
 Status applyParameter(OperatorSpec& spec, std::string_view pair)
@@ -43,8 +43,9 @@ Status applyParameter(OperatorSpec& spec, std::string_view pair)
     const std::string_view value = equals == std::string_view::npos ? "" : pair.substr(equals + 1);
     if (name == "poison") return addPoison(spec, value);
     if (!spec.work) {
-        return Error{Errc::kInvalid, "operator aggregate takes no parameter '" + std::string(pair)
-                                         + "': known is poison=throw|crash|hang|flaky:KEY"};
+        return Error{Errc::kInvalid,
+                     "operator aggregate has no parameter '" + std::string(pair)
+                         + "': its only parameter is poison=throw|crash|hang|flaky:KEY"};
     }
     if (name == "scale") {
         const auto [end, error] =
@@ -53,7 +54,7 @@ Status applyParameter(OperatorSpec& spec, std::string_view pair)
             && spec.workScale <= kScaleMax)
             return {};
         return Error{Errc::kInvalid, "operator work: scale=" + std::string(value)
-                                         + " is no number: give e.g. scale=2"};
+                                         + " is not a number: use e.g. scale=2"};
     }
     if (name == "cost" && (value == "type" || value == "value")) {
         spec.workByValue = value == "value";
@@ -68,9 +69,8 @@ Status applyParameter(OperatorSpec& spec, std::string_view pair)
         return {};
     }
     return Error{Errc::kInvalid, "operator work: unknown parameter '" + std::string(pair)
-                                     + "': known are scale=NUMBER, cost=type|value, "
-                                       "mode=busy|wait, state=small|large and "
-                                       "poison=throw|crash|hang|flaky:KEY"};
+                                     + "': its parameters are scale=NUMBER, cost=type|value, "
+"mode=busy|wait, state=small|large and poison=throw|crash|hang|flaky:KEY"};
 }
 
 }  // namespace
@@ -101,8 +101,8 @@ Result<OperatorSpec> parseOperator(const std::string& text)
     rest = question == std::string_view::npos ? "" : rest.substr(question + 1);
     spec.work = spec.name == "work";
     if (spec.name != "aggregate" && spec.name != "work") {
-        return Error{Errc::kInvalid, "operator " + spec.name
-                                         + ": there is none of this name: give aggregate or work"};
+        return Error{Errc::kInvalid,
+                     "operator " + spec.name + ": unknown operator: use aggregate or work"};
     }
     while (!rest.empty()) {
         const std::size_t end = rest.find('&');

@@ -26,17 +26,16 @@ Result<PeerKey> parsePeerKey(std::string_view line)
     std::string surplus;
     std::istringstream(std::string(line)) >> roleName >> peer.name >> peer.key >> surplus;
     if (peer.key.empty() || !surplus.empty())
-        return Error{Errc::kInvalid, "these are not three words: give a role, a name and a key"};
+        return Error{Errc::kInvalid, "expected three words: a role, a name and a key"};
     const std::optional<PeerRole> role = named<PeerRole>(roleName);
     if (!role)
-        return Error{
-            Errc::kInvalid,
-            "the role is not known: give viewer, operator, control, producer, sink or predictor"};
+        return Error{Errc::kInvalid,
+                     "unknown role: use viewer, operator, control, producer, sink or predictor"};
     peer.role = *role;
     if (peer.name.size() > kNameBytesMax || !std::ranges::all_of(peer.name, isOfName))
-        return Error{Errc::kInvalid, "this is no name: give up to 40 letters, digits and ._-"};
+        return Error{Errc::kInvalid, "invalid name: use up to 40 letters, digits and ._-"};
     if (fromHex(peer.key).size() != kCurveKeyBytes)
-        return Error{Errc::kInvalid, "this is no public key: give the 64 digits of a curve.pub"};
+        return Error{Errc::kInvalid, "invalid public key: use the 64 digits of a curve.pub"};
     return peer;
 }
 

@@ -30,8 +30,8 @@ std::string describe(const PlanScore& score)
             ? std::string("The last plan ") + (score.helped == 1 ? "helped" : "did not help")
             : std::to_string(score.helped) + " of the last " + std::to_string(score.plans)
                   + " plans helped";
-    return plans + ": the busiest node had " + std::to_string(percent) + " % "
-           + (score.gain >= 0 ? "less" : "more") + " to do";
+    return plans + ": the busiest node's load was " + std::to_string(percent) + " % "
+           + (score.gain >= 0 ? "lower" : "higher");
 }
 
 }  // namespace foreshard

@@ -14,7 +14,7 @@ const char* rejectReasonText(RejectReason reason)
         case RejectReason::kValueNotANumber:
             return "value is not a number";
         case RejectReason::kTimeNotATime:
-            return "time is not a time";
+            return "time cannot be parsed";
         case RejectReason::kKeyMissing:
             return "key field is missing";
         case RejectReason::kKeyNotUtf8:
@@ -30,43 +30,43 @@ const char* rejectReasonText(RejectReason reason)
         case RejectReason::kTooManyFields:
             return "more fields than columns";
         case RejectReason::kTextBehindQuote:
-            return "text stands behind a closing quote";
+            return "text follows a closing quote";
         case RejectReason::kQuoteHoldsRows:
-            return "quoted field holds whole rows";
+            return "quoted field contains whole rows";
         case RejectReason::kNulByte:
-            return "line holds NUL bytes";
+            return "line contains NUL bytes";
         case RejectReason::kBlankLine:
             return "line is blank";
         case RejectReason::kContinuation:
             return "indented line does not match the pattern";
         case RejectReason::kKeyNotPlain:
-            return "key is no text and no number";
+            return "key is neither text nor a number";
         case RejectReason::kFieldTwice:
-            return "a field that is asked for stands twice";
+            return "a required field appears twice";
         case RejectReason::kValueMissing:
             return "value field is missing";
         case RejectReason::kValueInexact:
-            return "integer beyond 2^53 cannot be held exactly";
+            return "integer above 2^53 cannot be represented exactly";
         case RejectReason::kValueTooLarge:
-            return "value is beyond the largest number";
+            return "value exceeds the largest number";
         case RejectReason::kGrownLine:
-            return "goes on with a line that was counted before it was complete";
+            return "continues a line that was processed before it was complete";
         case RejectReason::kFiltered:
-            return "left out by --where";
+            return "filtered out by --where";
         case RejectReason::kMixedTypes:
-            return "an expression reckons with a field that is no number";
+            return "a field used in arithmetic is not numeric";
         case RejectReason::kNoValue:
-            return "an expression has no value, as after a division by zero";
+            return "an expression is null, e.g. after a division by zero";
         case RejectReason::kExpressionFailed:
-            return "an expression failed: an overflow, too long a text, or no JSON";
+            return "an expression failed: overflow, text too long, or invalid JSON";
         case RejectReason::kComment:
             return "line is a comment";
         case RejectReason::kTornRow:
-            return "row was not finished when its file was given up";
+            return "row was incomplete when its file was closed";
         case RejectReason::kTombstone:
             return "message has no value";
         case RejectReason::kLostInput:
-            return "input was gone or damaged before it was read";
+            return "input was deleted or damaged before it was read";
     }
     return "unknown reason";
 }

@@ -22,6 +22,7 @@ void gather(const std::vector<const NumberColumn*>& from, std::span<const Picked
     const unsigned scale = from.front()->scale();
     if (std::ranges::all_of(from, [scale](const auto* one) { return one->scale() == scale; })) {
         std::vector<const SparseColumn<std::int64_t>*> cells;
+        cells.reserve(from.size());
         for (const NumberColumn* one : from)
             cells.push_back(&one->cells());
         return gather(cells, picks, to.reset(scale));

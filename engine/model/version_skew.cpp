@@ -4,12 +4,12 @@ namespace foreshard {
 
 std::string skewText(Protocols protocols)
 {
-    return "this program speaks protocol " + std::to_string(protocols.client)
+    return "this program uses protocol " + std::to_string(protocols.client)
            + " and the engine protocol " + std::to_string(protocols.engine)
-           + ", so it may look and change nothing: "
+           + ", so the connection is read-only: "
            + (protocols.client < protocols.engine
                   ? "upgrade this program"
-                  : "use the program of the engine's version until the engine is upgraded");
+                  : "use a program of the engine's version until the engine is upgraded");
 }
 
 }  // namespace foreshard

@@ -100,8 +100,8 @@ Status OutputCore::load(BytesView packed)
         return {};
     }
     return Error{Errc::kCorrupt,
-                 "the pending outputs of a checkpoint do not hold: it is damaged "
-                 "or from another version: check it with verify"};
+                 "the pending outputs of a checkpoint are invalid: it is damaged or from another "
+                 "version: run `foreshard verify`"};
 }
 
 }  // namespace foreshard

@@ -85,10 +85,12 @@ void AggregateOperator::applyRun(KeyedFrame& frame, std::size_t first) const
 {
     const RecordColumns& records = frame.records;
     const std::size_t size = std::min(Run::kRowsMax, frame.size() - first);
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): written before it is read
     std::array<char*, Run::kRowsMax> fixed;
     std::ranges::transform(frame.entries.subspan(first, size), fixed.begin(),
                            [](KeyEntry* entry) { return entry->fixed(); });
     const Run run{first, frame.rows.data() + first, {fixed.data(), size}};
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): written before it is read
     std::array<double, Run::kRowsMax> values;
     std::size_t valuesOf = SIZE_MAX;  // the field
 

@@ -245,7 +245,7 @@ void AggregateOperator::appendResult(const KeyStateView& state, std::vector<Cell
 
 Status AggregateOperator::check(const KeyStateView& state) const
 {
-    const Error damaged{Errc::kCorrupt, "packed state has an entry that no records lead to"};
+    const Error damaged{Errc::kCorrupt, "serialized state has an impossible entry"};
     if (!areSections(state.rest, sections_)) return damaged;
     for (const Part& part : parts_) {
         const BytesView section = sectionOf(state.rest, part.section);

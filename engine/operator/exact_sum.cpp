@@ -186,7 +186,7 @@ Result<ExactSum> ExactSum::unpack(double value, BytesView rest)
     }
     const bool same = sum.value() == value || (std::isnan(sum.value()) && std::isnan(value));
     if (same && sum.packRest() == rest) return sum;
-    return Error{Errc::kCorrupt, "packed state has a sum that is none"};
+    return Error{Errc::kCorrupt, "serialized state has an invalid sum"};
 }
 
 double ExactSum::rest() const

@@ -149,7 +149,7 @@ Pieces FinalRows::pack(bool all)
 Status FinalRows::load(BytesView key, BytesView rest)
 {
     const auto damaged = [] {
-        return Error{Errc::kCorrupt, "packed state has a row that no operator has made"};
+        return Error{Errc::kCorrupt, "serialized state has an invalid row"};
     };
     NumberReader reader(rest);
     const auto member = reader.take<std::uint8_t>();

@@ -38,7 +38,7 @@ Status ItemOperator::check(const KeyStateView& state) const
             sound = isItem(items, list, i);
     }
     if (sound) return {};
-    return Error{Errc::kCorrupt, "packed state has an entry that no records lead to"};
+    return Error{Errc::kCorrupt, "serialized state has an impossible entry"};
 }
 
 }  // namespace foreshard

@@ -51,7 +51,7 @@ public:
         struct Keep {
             Changes& changes;
             Entry& entry;
-            std::int64_t before;
+            std::int64_t before = 0;
             std::optional<std::uint64_t> hash;
             ~Keep() noexcept(false) { changes.endChange(entry, before, hash); }
         } const keep{*this, entry, beginChange(entry), hash};

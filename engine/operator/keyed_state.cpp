@@ -182,11 +182,12 @@ void KeyedState::apply(const RecordView& record, std::uint64_t hash, RowTaker* r
     if (open_.empty()) return;
     if (entry.state().rest.size() > kKeyBytesMax)
         throw std::length_error(
-            "its key holds more than 24 MiB: give a finer key, or a shorter span or lateness");
+            "its key has more than 24 MiB of state: use a finer key, or a shorter span or "
+            "lateness");
     if (rowBytes_ > kRowBytesMax)
         throw std::length_error(
-            "it and the records beside it put out more than 24 MiB: give a finer key, a shorter "
-            "span or a lower --rate, or select fewer fields");
+            "its frame outputs more than 24 MiB: use a finer key, a shorter span or a lower "
+            "--rate, or select fewer fields");
 }
 
 std::size_t KeyedState::passTime(std::int64_t timeMs, Offset offset, RowTaker* rows,
@@ -305,7 +306,7 @@ Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
             one.key = reader.takeBytes(keyLength & ~FinalRows::kMark);
             one.fixed = reader.takeBytes(row ? 0 : fixedBytes_);
             one.rest = reader.takeBytes(restLength);
-            if (!reader.ok()) return Error{Errc::kCorrupt, "packed state is cut short"};
+            if (!reader.ok()) return Error{Errc::kCorrupt, "serialized state is truncated"};
             if (wanted && !wanted(one.key)) continue;
             if (row) {
                 FS_TRY_STATUS(final_.load(one.key, one.rest));

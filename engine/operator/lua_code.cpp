@@ -19,10 +19,9 @@ namespace {
 constexpr int kStepsMax = 10'000'000;
 constexpr std::size_t kAllocatedMax = 64U << 20U;
 constexpr std::size_t kLeftOverMax = 1U << 20U;
-constexpr char kTooManySteps[] =
-    "the script takes more than 10 million steps: look for a loop without an end";
+constexpr char kTooManySteps[] = "the script exceeded 10 million steps: check for an infinite loop";
 constexpr char kTooMuchMemory[] =
-    "the script asks for more than 64 MiB of memory: make fewer or smaller strings and tables";
+    "the script exceeded 64 MiB of memory: create fewer or smaller strings and tables";
 constexpr std::size_t kMessageBytesMax = 500;
 
 ForeshardText textAt(lua_State* lua, int index)
@@ -152,7 +151,8 @@ Status Interpreter::run()
     // LuaJIT refuses gigabytes without asking for them.
     if (outcome == LUA_ERRMEM) return Error{Errc::kInvalid, kTooMuchMemory};
     if (lua_type(lua_, -1) != LUA_TSTRING)
-        return Error{Errc::kInvalid, "the script failed without words: give error() a string"};
+        return Error{Errc::kInvalid,
+                     "the script failed without a message: pass a string to error()"};
     return Error{Errc::kInvalid, printable(bytesAt(lua_, -1).substr(0, kMessageBytesMax))};
 }
 

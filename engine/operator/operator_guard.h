@@ -60,7 +60,8 @@ public:
         } catch (const std::exception& exception) {
             return failed(record, index, std::string("the operator threw: ") + exception.what());
         } catch (...) {
-            return failed(record, index, "the operator threw something that is no std::exception");
+            return failed(record, index,
+                          "the operator threw something other than a std::exception");
         }
         slot_.inside.store(0, std::memory_order_release);
         return true;

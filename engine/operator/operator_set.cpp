@@ -46,8 +46,8 @@ Status checkColumns(const OperatorPlan& plan, const KeyedOperator& keyed, const 
     for (const std::string& column : keyed.columns()) {
         if (names.insert(nameInSink(column)).second) continue;
         return Error{Errc::kInvalid, "--operator " + printable(plan.text)
-                                         + ": two of its columns are called " + printable(column)
-                                         + ": leave one out, or give it another name with --let"};
+                                         + ": two of its columns are named " + printable(column)
+                                         + ": remove one, or rename it with --let"};
     }
     return {};
 }
@@ -209,7 +209,7 @@ void OperatorSet::measure(const KeyStateView& state, bool adds,
 Status OperatorSet::check(const KeyStateView& state) const
 {
     if (members_.size() > 1 && !areSections(state.rest, members_.size()))
-        return Error{Errc::kCorrupt, "packed state is not of as many operators as there are"};
+        return Error{Errc::kCorrupt, "serialized state has a different number of operators"};
     for (std::size_t i = 0; i < members_.size(); ++i)
         FS_TRY_STATUS(member(i).check(stateOf(state, i)));
     return {};

@@ -24,13 +24,14 @@ Error refusal(const std::string& why) { return {Errc::kInvalid, printable(why)};
 Error buildIt(const std::string& why)
 {
     return refusal(
-        why + ": build it with cc -O2 -shared -fPIC -o FILE.so FILE.c, and -l for what it needs");
+        why
+        + ": build it with cc -O2 -shared -fPIC -o FILE.so FILE.c, adding -l for its dependencies");
 }
 
 Error unreadable(int number)
 {
     return refusal("the library cannot be read (" + std::generic_category().message(number)
-                   + "): check the path, or put it back there");
+                   + "): check the path, or restore the file");
 }
 
 Error lacks(const std::string& function)
@@ -73,19 +74,19 @@ Status LibraryFile::open(const std::string& path)
 {
     FS_TRY(const std::string canonical, canonicalPath(path));
     if (canonical != path)
-        return refusal("its path is not canonical, but leads to " + canonical
-                       + ": put the library itself where it was");
+        return refusal("its path is not canonical and resolves to " + canonical
+                       + ": put the library itself at its original path");
     fd_ = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
     struct stat facts = {};
     if (fd_ < 0 || ::fstat(fd_, &facts) != 0) return unreadable(errno);
     if (!S_ISREG(facts.st_mode) || facts.st_size > kLibraryBytesMax)
-        return buildIt("it is no file of up to 256 MiB");
+        return buildIt("it is not a regular file of up to 256 MiB");
     if (facts.st_uid != 0 && facts.st_uid != ::geteuid())
         return refusal(
-            "the library belongs to another user, and would run with your rights: run this as that "
-            "user, or give the file to root");
+            "the library belongs to another user and would run with your privileges: run as that "
+            "user, or make root its owner");
     if ((facts.st_mode & (S_IWGRP | S_IWOTH)) != 0)
-        return refusal("others may write to the library: chmod go-w " + path);
+        return refusal("the library is writable by others: chmod go-w " + path);
     return read(static_cast<std::size_t>(facts.st_size));
 }
 
@@ -97,7 +98,7 @@ Status LibraryFile::read(std::size_t size)
         if (got <= 0) return unreadable(got < 0 ? errno : EIO);
         at += static_cast<std::size_t>(got);
     }
-    if (!bytes.starts_with("\177ELF")) return buildIt("it is no shared library");
+    if (!bytes.starts_with("\177ELF")) return buildIt("it is not a shared library");
     // Loading runs a library's constructors: not those of any that happens to be installed.
     if (bytes.find("foreshard_abi") == Bytes::npos) return lacks("foreshard_abi");
     hash_ = toHex(Sha256().add(bytes).digest());
@@ -186,7 +187,7 @@ Status PluginCode::load(const OperatorPlan& plan)
     FS_TRY_STATUS(file_.open(plan.file));
     if (file_.hash() != plan.code)
         return refusal(
-            "the library has changed since the stream began: put back the one with the SHA-256 "
+            "the library has changed since the stream began: restore the one with the SHA-256 "
             + plan.code);
     FS_TRY(const std::string name, file_.nameForLoader());
     library_ = dlopen(name.c_str(), RTLD_NOW | RTLD_LOCAL);
@@ -198,9 +199,9 @@ Status PluginCode::load(const OperatorPlan& plan)
     decltype(foreshard_abi)* abi = nullptr;
     FS_TRY_STATUS(find("foreshard_abi", abi));
     if (abi() != FORESHARD_ABI)
-        return refusal("the library is of ABI version " + std::to_string(abi())
-                       + ", this program of version " + std::to_string(FORESHARD_ABI)
-                       + ": build it again with this program's foreshard/plugin.h");
+        return refusal("the library has ABI version " + std::to_string(abi())
+                       + ", but this program needs version " + std::to_string(FORESHARD_ABI)
+                       + ": rebuild it with this program's foreshard/plugin.h");
     FS_TRY_STATUS(find("foreshard_apply", apply_));
     config_ = plan.config;
     return describe();
@@ -214,15 +215,15 @@ Status PluginCode::describe()
         const NoExit noExit;
         ForeshardOperator self{};
         if (const char* why = ask(config_.c_str(), &self))
-            return refusal(std::string("the plug-in does not start: ") + why);
+            return refusal(std::string("the plug-in failed to start: ") + why);
         self_ = self;
     } catch (const std::exception& exception) {
-        return refusal(std::string("the plug-in threw at its start: ") + exception.what());
+        return refusal(std::string("the plug-in threw at startup: ") + exception.what());
     }
     for (const auto& column : listOf(self_.columns, self_.column_count, FORESHARD_COLUMNS_MAX)) {
         if (column.type > FORESHARD_TEXT)
             return refusal("column " + orEmpty(column.name)
-                           + " has no known type: give FORESHARD_NUMBER or FORESHARD_TEXT");
+                           + " has an unknown type: use FORESHARD_NUMBER or FORESHARD_TEXT");
         shape_.columns.push_back({orEmpty(column.name), column.type == FORESHARD_TEXT,
                                   column.number, orEmpty(column.text)});
     }

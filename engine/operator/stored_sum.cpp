@@ -166,7 +166,7 @@ Status StoredSum::check(const KeyStateView& state) const
     // Far above any real sum, and far enough below the type's limit that adding cannot overflow.
     constexpr Billionths kDecimalsEnd = Billionths{1} << 122U;
     if (parts->decimals > -kDecimalsEnd && parts->decimals < kDecimalsEnd) return {};
-    return Error{Errc::kCorrupt, "packed state has a sum that is out of range"};
+    return Error{Errc::kCorrupt, "serialized state has a sum that is out of range"};
 }
 
 }  // namespace foreshard

@@ -25,7 +25,7 @@ BytesView checkedText(const UserShape::Column& column, const ForeshardText& text
 {
     if (text.data == nullptr) return "";
     if (text.size <= FORESHARD_TEXT_BYTES_MAX) return {text.data, text.size};
-    throw std::length_error("column " + column.name + " holds more than 1 MiB: keep less in it");
+    throw std::length_error("column " + column.name + " exceeds 1 MiB: store less in it");
 }
 
 // Processors differ in the bits of the NaNs that they make.
@@ -43,25 +43,25 @@ Status UserShape::check() const
     if (columns.empty() || columns.size() > FORESHARD_COLUMNS_MAX)
         return Error{Errc::kInvalid, "it has no columns, or too many: declare 1 to 64"};
     if (numbers.size() + texts.size() > FORESHARD_FIELDS_MAX)
-        return Error{Errc::kInvalid, "it asks for too many fields: declare at most 64"};
+        return Error{Errc::kInvalid, "it requests too many fields: declare at most 64"};
     std::set<std::string> taken = {"", "key"};
     for (const Column& column : columns) {
         if (!taken.insert(column.name).second || column.name.size() > kNameBytesMax
             || column.name.find_first_not_of(kNameLetters) != std::string::npos)
             return Error{
                 Errc::kInvalid,
-                "a column cannot be called '" + printable(column.name)
-                    + "': give each its own name of up to 64 letters, digits and _, other than "
-                      "key"};
+                "a column cannot be named '" + printable(column.name)
+                    + "': use unique names of up to 64 letters, digits and _, other than key"};
         if (column.text.size() > FORESHARD_TEXT_BYTES_MAX)
-            return Error{Errc::kInvalid,
-                         "column " + column.name + " begins with more than 1 MiB: give less"};
+            return Error{
+                Errc::kInvalid,
+                "column " + column.name + " has an initial value above 1 MiB: use a smaller one"};
     }
     const auto unfit = [](const std::string& name) {
         return name.empty() || name != printable(name);
     };
     if (std::ranges::any_of(numbers, unfit) || std::ranges::any_of(texts, unfit))
-        return Error{Errc::kInvalid, "it asks for a field without a readable name: give it one"};
+        return Error{Errc::kInvalid, "it requests a field without a valid name: specify one"};
     return {};
 }
 
@@ -138,7 +138,7 @@ ForeshardText UserCall::copy(const ForeshardCall* call, const char* data, std::s
     try {
         // A wild size is the record's failure, and must not look like a machine without memory.
         if (size > FORESHARD_TEXT_BYTES_MAX)
-            throw std::length_error("it copies a text of more than 1 MiB: keep less");
+            throw std::length_error("it copies a text of more than 1 MiB: store less");
         constexpr std::size_t kCopiedBytesMax = 64U << 20U;
         if ((self.copiedBytes_ += size) > kCopiedBytesMax)
             throw std::length_error("it copies more than 64 MiB for one record: copy less");
@@ -166,7 +166,7 @@ void UserCall::keepRow(const ForeshardValue* row)
         if (shape_.columns[i].isText)
             rowBytes_ += checkedText(shape_.columns[i], row[i].text).size();
     if (rowBytes_ > FORESHARD_OUT_BYTES_MAX)
-        throw std::length_error("it puts out more than 4 MiB for one record: put out fewer rows");
+        throw std::length_error("it outputs more than 4 MiB for one record: output fewer rows");
     if (out_ == nullptr) return;
     shape_.toCells(row, rows_.emplace_back());
     for (Cell& cell : rows_.back())

@@ -44,7 +44,8 @@ public:
         for (std::size_t i = 0; fits && i < texts; ++i)
             fits = sectionOf(state.rest, i).size() <= FORESHARD_TEXT_BYTES_MAX;
         if (fits) return {};
-        return Error{Errc::kCorrupt, "packed state has not the texts that its operator declares"};
+        return Error{Errc::kCorrupt,
+                     "serialized state lacks the text columns that its operator declares"};
     }
 
 private:
@@ -68,7 +69,7 @@ Status readScript(Disk& disk, OperatorPlan& plan)
     Result<Bytes> script = disk.readWhole(plan.file);
     if (!script.ok()) return Error{Errc::kInvalid, script.error().message};
     if (script->size() > kScriptBytesMax)
-        return Error{Errc::kInvalid, "the script is longer than 256 KiB: make it shorter"};
+        return Error{Errc::kInvalid, "the script is longer than 256 KiB: shorten it"};
     plan.code = std::move(*script);
     return {};
 }
@@ -100,8 +101,8 @@ Result<std::unique_ptr<KeyedOperator>> makeUserOperator(const OperatorPlan& plan
     FS_TRY(std::unique_ptr<UserCode> code, load(plan));
     if (!areAt(code->shape().numbers, plan.numbers, plan.aggregates.numbers)
         || !areAt(code->shape().texts, plan.texts, plan.aggregates.texts))
-        return Error{Errc::kInvalid, taskOf(plan) + ": it asks for other fields than when the "
-                                                   "stream began: choose them by config alone"};
+        return Error{Errc::kInvalid, taskOf(plan) + ": it requests different fields than when "
+"the stream began: select fields from config only"};
     return {std::make_unique<UserOperator>(plan, std::move(code))};
 }
 

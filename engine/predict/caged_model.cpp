@@ -39,10 +39,10 @@ Result<Bytes> CagedModel::ask(const Bytes& question, Nanos patience)
 {
     Result<Bytes> answer = ask_(question, patience);
     if (!answer.ok()) {
-        lost_ = Error{Errc::kUnavailable,
-                      "the model was ended: " + answer.error().message
-                          + ": it is slow, wants too much memory or does what a model may not: "
-                            "replace it"};
+        lost_ =
+            Error{Errc::kUnavailable,
+                  "the model was terminated: " + answer.error().message
+                      + ": it is slow, uses too much memory or violated its sandbox: replace it"};
         rest_ = kRest;
         return *lost_;
     }
@@ -50,7 +50,7 @@ Result<Bytes> CagedModel::ask(const Bytes& question, Nanos patience)
     // Its words come from a program of somebody else.
     constexpr std::size_t kWordsMax = 400;
     return Error{Errc::kCorrupt,
-                 answer->empty() ? "an empty answer" : printable(answer->substr(1, kWordsMax))};
+                 answer->empty() ? "an empty reply" : printable(answer->substr(1, kWordsMax))};
 }
 
 Status CagedModel::load()
@@ -73,7 +73,7 @@ Result<std::vector<float>> CagedModel::predict(const std::vector<float>& in)
         sound = sound && std::isfinite(value);
     if (sound) return out;
     return Error{Errc::kUnavailable,
-                 "the model's forecast makes no sense: the model is unfit: retrain it"};
+                 "the model's forecast is invalid: the model is faulty: retrain it"};
 }
 
 Result<Bytes> CagedModelServer::reply(BytesView question)
@@ -86,7 +86,7 @@ Result<Bytes> CagedModelServer::reply(BytesView question)
     }
     const std::vector<float> rows = unpacked(rest);
     if (!question.starts_with(kPredict) || !model_ || rows.size() % kFeatureCount != 0)
-        return Error{Errc::kInvalid, "no model is loaded, or the question is none"};
+        return Error{Errc::kInvalid, "no model is loaded, or the request is invalid"};
     FS_TRY(const std::vector<float> out, model_->predict(rows));
     return packed(kDone, out);
 }

@@ -89,7 +89,7 @@ LoadForecast ForecastCore::mixture(const Shard& known, ShardId id, Instant now,
 
 std::string ForecastCore::expertsText(Instant now) const
 {
-    if (expertsErrMore()) return "mean of the last half second 100 %";
+    if (expertsErrMore()) return "half-second moving average 100 %";
     constexpr std::size_t kNamed = 3;
     std::array<std::pair<double, const char*>, SeriesForecaster::kExperts> sums{};
     for (std::size_t i = 0; i < sums.size(); ++i)

@@ -109,11 +109,11 @@ std::string ForecastGate::text(Instant now) const
         case GateCode::kFailed:
             return "reactive (" + failure_ + ")";
         case GateCode::kInvalidForecast:
-            return "reactive (model benched: senseless forecast)";
+            return "reactive (model in shadow mode: invalid forecast)";
         case GateCode::kInaccurate: {
             char ratio[32];
             std::snprintf(ratio, sizeof ratio, "%.2f", maeRatio());
-            return std::string("reactive (model benched: error ") + ratio + "x reactive)";
+            return std::string("reactive (model in shadow mode: error ") + ratio + "x reactive)";
         }
         case GateCode::kUnknown:
         case GateCode::kOnTrial:

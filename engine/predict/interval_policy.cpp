@@ -81,17 +81,19 @@ Promised promisedInterval(const IntervalPolicySetting& policy, const IntervalInp
     // As RecoveryForecast has it: found and loaded, and what was not saved applied again.
     const double back = restore * (1 + load) + node.queued + std::max(allowed, floor);
     double seconds = toSeconds(inputs.longest);
-    const char* limit = "no interval is longer";
+    const char* limit = "this is the longest interval allowed";
     if (inputs.load > 0 && node.roots > 0) {
         const double part = std::sqrt(toSeconds(inputs.checkpointCost) / inputs.load) / node.roots;
         const double wanted = std::max(allowed, floor) * part;
         if (wanted < seconds)
-            limit = allowed > floor ? "" : "a shorter one would take too much of the node's time";
+            limit =
+                allowed > floor ? "" : "a shorter interval would take too much of the node's time";
         seconds = std::min(seconds, wanted);
     }
     if (policy.bufferedBytesMax > 0 && node.bytesPerSecond > 0) {
         const double fills = static_cast<double>(policy.bufferedBytesMax) / node.bytesPerSecond;
-        if (fills < seconds) limit = "a longer one would keep too many bytes in the box";
+        if (fills < seconds)
+            limit = "a longer interval would retain too many bytes in the buffer box";
         seconds = std::min(seconds, fills);
     }
     return {static_cast<std::uint32_t>(std::max(seconds * 1000, kPromisedMsMin)), back <= promised,
@@ -111,18 +113,19 @@ IntervalDecision decidePromise(const IntervalPolicySetting& policy, const Interv
     const Promised kept = promisedInterval(policy, inputs);
     IntervalDecision decision{kept.ms, {}, kept.reachable, targetCode(kept)};
     const std::string promised = secondsText(policy.backWithinMs / 1000.0);
-    std::string ahead = "its node has " + percent(node.load) + " ahead, and " + percent(inputs.load)
-                        + " of that node is this shard's";
-    if (node.queued > kNoticed) ahead += "; " + secondsText(node.queued) + " of work waits there";
+    std::string ahead =
+        "node load forecast " + percent(node.load) + ", this shard " + percent(inputs.load);
+    if (node.queued > kNoticed) ahead += "; " + secondsText(node.queued) + " of backlog";
     if (*kept.limit != '\0') ahead += std::string("; ") + kept.limit;
     const double restore = toSeconds(inputs.restoreTime);
     if (kept.reachable)
-        decision.reason = "promise: back within " + promised + ": " + ahead;
+        decision.reason = "recovery target " + promised + ": " + ahead;
     else
-        decision.reason = "promise: " + promised + " cannot be kept: " + ahead
-                          + (restore > kPlanned * policy.backWithinMs / 1000.0
-                                 ? ": to find and load a shard takes " + secondsText(restore)
-                                 : ": move or split shards, or add nodes");
+        decision.reason =
+            "recovery target " + promised + " cannot be met: " + ahead
+            + (restore > kPlanned * policy.backWithinMs / 1000.0
+                   ? ": failure detection and loading alone take " + secondsText(restore)
+                   : ": move or split shards, or add nodes");
     return decision;
 }
 
@@ -139,7 +142,7 @@ IntervalDecision decideInterval(const IntervalPolicySetting& policy, const Inter
 {
     if (inputs.overrideMs > 0)
         return {.ms = inputs.overrideMs,
-                .reason = "override: set by hand",
+                .reason = "override: set manually",
                 .code = IntervalCode::kOverride};
     switch (policy.kind) {
         case PolicyKind::kClasses:

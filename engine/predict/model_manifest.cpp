@@ -15,8 +15,8 @@ Status checkShape(const std::string& path, const ModelManifest& manifest)
     const std::vector<int> horizons(kHorizonTicks.begin(), kHorizonTicks.end());
     if (manifest.columns != FeatureBuilder::columns() || manifest.horizons != horizons)
         return Error{Errc::kUnsupported,
-                     path + " describes a model of other inputs or horizons: it was trained for "
-                            "another version: retrain with `foreshard predict train`"};
+                     path + " describes a model with different inputs or horizons: it was "
+"trained for another version: retrain with `foreshard predict train`"};
     if (manifest.goldenInput.size() != kFeatureCount || manifest.goldenOutput.size() != kOutputCount
         || manifest.sha256.size() != 64)
         return Error{Errc::kCorrupt,

@@ -99,9 +99,8 @@ Result<SigningKey> parseKey(const std::string& path, BytesView text)
     const bool parted = line.size() <= kKeyDigits || line[kKeyDigits] == ' ';
     const auto bytes = bytesOfHex<crypto_sign_PUBLICKEYBYTES>(digits);
     if (!bytes || !parted || name.size() > kNameMax || printable(name) != name) {
-        return Error{Errc::kInvalid, path + " is no public signing key: it is another file, or "
-                                            "damaged: give the signing.pub that `foreshard keys "
-                                            "new` has made"};
+        return Error{Errc::kInvalid, path + " is not a public signing key: it is another file, "
+"or damaged: use the signing.pub from `foreshard keys new`"};
     }
     return SigningKey{hexOfBytes(bytes->data(), bytes->size()), std::string(name)};
 }
@@ -127,25 +126,25 @@ Result<SigningKey> signerOf(const std::string& path, BytesView signature, BytesV
         whole ? bytesOfHex<crypto_sign_BYTES>(line.substr(kKeyDigits + 1)) : std::nullopt;
     const auto key = bytesOfHex<crypto_sign_PUBLICKEYBYTES>(digits);
     if (!made || !key) {
-        return Error{Errc::kInvalid, path + " is no signature: the file is damaged: get it again "
-                                            "from whoever made the model"};
+        return Error{Errc::kInvalid, path + " is not a valid signature: the file is damaged: "
+"get it again from the model's author"};
     }
     const auto signer = std::find_if(trusted.begin(), trusted.end(), [&](const SigningKey& one) {
         return one.key == hexOfBytes(key->data(), key->size());
     });
     if (signer == trusted.end()) {
-        return Error{Errc::kInvalid, path + " is by key " + std::string(digits.substr(0, 16))
-                                         + ", which is not trusted here: somebody else has signed "
-                                           "the model: find out who, then give that key, too, with "
-                                           "--model-key"};
+        return Error{Errc::kInvalid, path + " was signed with key "
+                                         + std::string(digits.substr(0, 16))
+                                         + ": this key is not trusted here: verify the signer, "
+"then add that key with --model-key"};
     }
     const Bytes message = signedBytes(manifest);
     if (crypto_sign_verify_detached(made->data(), unsignedOf(message), message.size(), key->data())
         == 0)
         return *signer;
-    return Error{Errc::kInvalid, path + " does not fit the manifest beside it: one of them was "
-                                        "changed after " + signer->title()
-                                     + " had signed: get model, manifest and signature again"};
+    return Error{Errc::kInvalid,
+                 path + " does not match its manifest: one of them was changed after "
+                     + signer->title() + " signed it: get the model, manifest and signature again"};
 }
 
 std::string signaturePathOf(const std::string& modelPath)

@@ -43,12 +43,12 @@ Result<std::vector<float>> TorchModel::predict(const std::vector<float>& in) con
     if (api_->predict(handle_.get(), static_cast<std::int32_t>(rows), kFeatureCount, in.data(),
                       kOutputCount, out.data(), error.data(), error.size())
         != 0)
-        return Error{Errc::kUnavailable, std::string("the model gave no forecast: ") + error.data()
-                                             + ": the reactive estimate decides"};
+        return Error{Errc::kUnavailable, std::string("the model returned no forecast: ")
+                                             + error.data() + ": using the reactive estimate"};
     for (const float value : out)
         if (!std::isfinite(value))
             return Error{Errc::kUnavailable,
-                         "the model's forecast is not a number: the model is unfit: retrain it"};
+                         "the model's forecast is not a number: the model is faulty: retrain it"};
     return out;
 }
 
@@ -71,11 +71,11 @@ Result<TorchModule> TorchModule::open(const std::vector<std::string>& paths)
         }
         const FsPredictorApi* api = reinterpret_cast<FsPredictorEntry>(entry)();
         if (api->abiVersion == FS_PREDICTOR_ABI_VERSION) return TorchModule(api);
-        reasons += (reasons.empty() ? "" : "; ") + path + " is of another version";
+        reasons += (reasons.empty() ? "" : "; ") + path + " is from another version";
     }
     return Error{Errc::kUnavailable,
                  "no predictor module: " + (reasons.empty() ? "no path given" : reasons)
-                     + ": install the predictor package, or go on with reactive estimates"};
+                     + ": install the predictor package, or continue with reactive estimates"};
 }
 
 Result<TorchModel> TorchModule::load(BytesView model) const
@@ -108,9 +108,8 @@ Status checkAnswers(const ModelManifest& manifest, const std::string& modelPath,
     for (std::size_t i = 0; i < answer.size(); ++i)
         if (std::abs(answer[i] - manifest.goldenOutput[i]) > kGoldenTolerance)
             return Error{Errc::kCorrupt,
-                         modelPath + " does not give its manifest's known answer: this machine's "
-                                     "LibTorch computes differently or the manifest is of another "
-                                     "model: reinstall or retrain"};
+                         modelPath + " fails its manifest's known-answer test: this machine's "
+"LibTorch computes differently, or the manifest belongs to another model: reinstall or retrain"};
     const std::vector<float> blank(64 * kFeatureCount);
     for (int i = 0; i < kWarmUps; ++i)
         if (const auto warm = ask(blank); !warm.ok()) return warm.error();
@@ -142,7 +141,7 @@ Result<Bytes> TorchModule::train(const TrainingSet& data, const FitOptions& opti
     ErrorText error{};
     if (api_->train(&request, error.data(), error.size()) != 0)
         return Error{Errc::kInvalid, std::string("training failed: ") + error.data()
-                                         + ": give it more or other data"};
+                                         + ": use more or different data"};
     return std::move(context.model);
 }
 

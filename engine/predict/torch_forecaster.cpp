@@ -58,9 +58,9 @@ Result<VerifiedModel> readModel(Disk& disk, const std::string& modelPath,
     const auto signature = disk.readWhole(signaturePath);
     if (!signature.ok()) {
         return Error{Errc::kInvalid, modelPath
-                                         + " is not signed, and only signed models are wanted: "
+                                         + " is not signed, and only signed models are allowed: "
                                          + signature.error().message
-                                         + ": get its signature from whoever made the model"};
+                                         + ": get its signature from the model's author"};
     }
     FS_TRY(const SigningKey signer, signerOf(signaturePath, *signature, *text, keys));
     model.signedBy = signer.title();

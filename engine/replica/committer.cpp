@@ -19,9 +19,9 @@ Status checkNotFenced(const Mark& found, std::uint64_t term, std::uint64_t owner
 {
     if (found.term() < term || (found.term() == term && found.owner == owner)) return {};
     return Error{Errc::kStale, "term " + std::to_string(term)
-                                   + " is over: another leader has the second copy in term "
+                                   + " has ended: another leader owns the replica in term "
                                    + std::to_string(found.term())
-                                   + ": this machine is to follow it"};
+                                   + ": this machine becomes a follower"};
 }
 
 Committer::Committer(Context& context, Streams streams, Mark mark, std::vector<SourceAid> aids,
@@ -120,16 +120,16 @@ Status Committer::tryCommit(std::span<const ReplicaBatch> round, const Mark& wis
         const std::uint64_t sequence = std::exchange(seen_, std::nullopt)->sequence;
         FS_TRY(const bool swapped, streams_.swapMark(sequence, next_));
         if (swapped && (found.term() < mark_.term() || found.batch < mark_.batch))
-            context_.say("JetStream had lost commit marks: it was back at batch "
+            context_.say("JetStream lost commit marks: it reverted to batch "
                          + std::to_string(found.batch) + " of term " + std::to_string(found.term())
                          + " from batch " + std::to_string(mark_.batch)
-                         + ": the mark is written again");
+                         + ": the mark is rewritten");
         if (swapped) break;
         FS_TRY_STATUS(look());
         if (tries > 0 && seen_->mark != next_)
             return Error{Errc::kUnavailable,
-                         "JetStream refuses the commit mark: its replicas do "
-                         "not agree on the last one: look at its servers' logs"};
+                         "JetStream refuses the commit mark: its replicas disagree on the last "
+                         "one: check its servers' logs"};
     }
     mark_ = next_;
     return {};

@@ -15,10 +15,11 @@ bool isFault(const Error& error)
            || error.code == Errc::kUnsupported;
 }
 
-// Without the advice for those who have no second copy.
+// Drops the last clause of "what failed: cause: next step", which assumes there is no replica.
 std::string withoutAdvice(const std::string& message)
 {
-    return message.substr(0, std::min(message.rfind(": restore "), message.rfind(": put it back")));
+    const std::size_t last = message.rfind(": ");
+    return last == message.find(": ") ? message : message.substr(0, last);
 }
 
 }  // namespace
@@ -34,8 +35,8 @@ Status Follower::checkOurs(const Mark& mark) const
 {
     if (!terms_.empty() || mark.terms.empty()) return {};
     return Error{Errc::kInvalid, "the buffer boxes in " + context_.data.boxes()
-        + " cannot follow the cluster's: they were written outside of it, or replica.terms was "
-          "removed: move them away, and they are made anew from JetStream"};
+        + " diverge from the cluster's: they were written outside of it, or replica.terms was "
+"deleted: move them elsewhere, and they are rebuilt from JetStream"};
 }
 
 Status Follower::findFault(const Mark& mark)
@@ -79,8 +80,8 @@ Status Follower::settle(const Mark& mark, const GoOn& goOn)
     const std::uint64_t last = local_.span().last;
     if (last == 0 || last + 1 >= mark.retention.keepFrom) return {};
     context_.log(LogLevel::kInfo,
-                 "retention has passed the buffer boxes here, which end with batch "
-                     + std::to_string(last) + ": they are made anew");
+                 "retention has advanced past the local buffer boxes, which end with batch "
+                     + std::to_string(last) + ": they are rebuilt");
     FS_TRY_STATUS(local_.cutBehind(0));
     scrubAgain();
     return local_.open();
@@ -104,10 +105,9 @@ Result<std::string> Follower::nameTail(std::uint64_t kept, std::uint64_t newest,
     }
     return "dropped " + nameBatches(kept + 1, newest) + " of term "
            + std::to_string(termOf(terms_, newest)) + " (" + held
-           + "): this machine had taken them, and JetStream has no commit of them: with --ack "
-             "replicated none was acknowledged, unless JetStream has lost it; "
-             "with --ack local what was is lost, "
-             "unless the source gives it again";
+           + "): this machine had accepted them, but JetStream has no commit for them: with "
+"--ack replicated none was acknowledged, unless JetStream lost it; with --ack local, "
+"acknowledged records are lost unless the source resends them";
 }
 
 Status Follower::rescue(std::uint64_t first, std::uint64_t last, const Mark& mark, const GoOn& goOn)
@@ -131,7 +131,7 @@ Status Follower::rescue(std::uint64_t first, std::uint64_t last, const Mark& mar
             FS_TRY_STATUS(streams_.publish(messages));
             context_.say("JetStream lacked " + nameBatches(batch, batch) + " ("
                          + nameOffsets(whole->firstOffset, whole->after.nextOffset)
-                         + "): refilled from the buffer boxes here");
+                         + "): refilled from the local buffer boxes");
         }
         nextOffset = whole->after.nextOffset;
     }
@@ -183,7 +183,7 @@ Error Follower::gapAt(std::uint64_t batch, std::optional<Offset> firstOffset, co
     const std::string offsets =
         firstOffset && nextOffset ? nameOffsets(*firstOffset, *nextOffset)
         : firstOffset ? "and perhaps more, from offset " + std::to_string(*firstOffset) + " on"
-        : nextOffset  ? "in front of offset " + std::to_string(*nextOffset)
+        : nextOffset  ? "before offset " + std::to_string(*nextOffset)
                       : "and perhaps more";
     return {Errc::kGap, "neither JetStream nor the buffer boxes in " + context_.data.boxes()
         + " have " + nameBatches(batch, last) + " (" + offsets
@@ -219,7 +219,7 @@ Status Follower::fetchAids(const Mark& mark)
     FS_TRY(const auto aids, reader_.readAids(mark));
     if (!aids)
         return Error{Errc::kNotFound,
-                     "JetStream lacks the files that say what was read of the source"};
+                     "JetStream lacks the files that record the source's position"};
     for (const SourceAid& aid : *aids) {
         const std::string path = context_.data.at(aid.name);
         const Result<Bytes> there = context_.disk.readWhole(path);

@@ -103,7 +103,7 @@ Status LocalCopy::waitFor(const std::function<bool()>& done)
         if (store_->waitingForSpace())
             return abandon(
                 {Errc::kNoSpace, "the buffer boxes in " + context_.data.boxes()
-                                     + " fall behind: the disk is full: free some space"});
+                                     + " are lagging: the disk is full: free some space"});
         pump_->runOne();
     }
     return {};
@@ -160,7 +160,8 @@ Status LocalCopy::prepareFor(std::uint64_t batch, const WholeBatch& whole)
     FS_TRY_STATUS(open());
     if (span().last == last) return {};
     // The first few batches of boxes that have begun late pass for torn ones.
-    return Error{Errc::kUnavailable, "the buffer boxes have grown in number, and are filled anew"};
+    return Error{Errc::kUnavailable,
+                 "the number of buffer boxes has increased, so they are refilled"};
 }
 
 Status LocalCopy::checkNumbers(std::uint64_t batch, const WholeBatch& whole)
@@ -174,10 +175,10 @@ Status LocalCopy::checkNumbers(std::uint64_t batch, const WholeBatch& whole)
         if (sure ? n != known->second + 1 : n <= known->second)
             return Error{Errc::kGap, nameBatches(batch, batch) + " in JetStream has frame "
                                          + std::to_string(n) + " of shard "
-                                         + std::to_string(shard.value) + " behind frame "
+                                         + std::to_string(shard.value) + " after frame "
                                          + std::to_string(known->second)
-                                         + ": the copies are not of one stream: move "
-                                         + context_.data.boxes() + " away, and it is made anew"};
+                                         + ": the copies belong to different streams: move "
+                                         + context_.data.boxes() + " elsewhere, and it is rebuilt"};
         known->second = n;
     }
     return {};

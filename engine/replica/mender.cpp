@@ -105,7 +105,7 @@ Status Mender::checkNext()
         if (leads_ && next_ > lacking_)
             context_->say(
                 "JetStream lacks " + nameBatches(next_, next_)
-                + ", and so do the buffer boxes here: the other machines are asked for it");
+                + ", and so do the local buffer boxes: requesting it from the other machines");
         lacking_ = std::max(lacking_, next_);
         checkAt_ = Clock::now() + kMarkEvery;
     }
@@ -143,7 +143,7 @@ Result<std::uint64_t> Mender::refill(std::uint64_t first)
     if (next > first)
         context_->say("JetStream lacked " + nameBatches(first, next - 1) + " ("
                       + nameOffsets(offsets.first, offsets.second)
-                      + "): refilled from the buffer boxes here");
+                      + "): refilled from the local buffer boxes");
     if (!more.ok()) return more.error();
     return next - first;
 }

@@ -16,10 +16,10 @@ std::string caveatOf(const Streams::Servers& servers)
     const std::string& version = servers.version;
     const bool old = version.size() > 3 && version.starts_with("2.") && version[3] == '.';
     return std::string(
-               old ? "This version acknowledges before it syncs, and has no setting against that"
+               old ? "This version acknowledges before it syncs, and has no setting to change that"
                    : "Without `sync_interval: always` JetStream acknowledges before it syncs")
            + ": when " + (servers.replicas > 1 ? "most of its servers lose" : "its server loses")
-           + " power, the machines' own disks have the only copy, and refill it.";
+           + " power, the machines' own disks have the only copy, and refill JetStream.";
 }
 
 }  // namespace
@@ -107,7 +107,7 @@ void Publisher::note(const Status& status, Clock::time_point since)
     servers_ = committer_->servers();
     if (status.ok()) {
         if (!std::exchange(trouble_, {}).empty())
-            context_->log(LogLevel::kInfo, "JetStream is written again");
+            context_->log(LogLevel::kInfo, "JetStream is writable again");
     } else if (status.error().code == Errc::kStale) {
         fenced_ = status.error();
         if (heard_) heard_(*fenced_);

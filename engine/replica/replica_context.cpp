@@ -51,9 +51,9 @@ Result<Terms> Context::readTerms() const
     if (local.ok() && local->cluster == options.cluster) return local->terms;
     return Error{Errc::kInvalid,
                  data.at(kTermsFile) + " cannot be used: it is "
-                     + (local.ok() ? "of another cluster" : "damaged, or of another version")
+                     + (local.ok() ? "from another cluster" : "damaged, or from another version")
                      + ": move it and " + data.boxes()
-                     + " away, and both are made anew from JetStream"};
+                     + " elsewhere, and both are rebuilt from JetStream"};
 }
 
 Status Context::writeTerms(const Terms& terms) const

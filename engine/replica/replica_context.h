@@ -18,7 +18,7 @@ using GoOn = std::function<bool()>;
 
 inline Error calledOff()
 {
-    return {Errc::kUnavailable, "the work on the second copy of the buffer boxes was called off"};
+    return {Errc::kUnavailable, "the work on the buffer box replica was cancelled"};
 }
 
 // "batch 7", "batches 7 to 9".

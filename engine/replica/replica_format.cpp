@@ -14,7 +14,7 @@ constexpr std::uint32_t kMarkMagic = 0x4D525346;   // "FSRM"
 constexpr std::uint32_t kPieceMagic = 0x50525346;  // "FSRP"
 constexpr std::uint32_t kTermsMagic = 0x54525346;  // "FSRT"
 
-Error senseless(const std::string& what) { return {Errc::kCorrupt, what + " makes no sense"}; }
+Error senseless(const std::string& what) { return {Errc::kCorrupt, what + " is invalid"}; }
 
 void appendTerms(Bytes& out, const Terms& terms)
 {

@@ -25,7 +25,7 @@ constexpr std::uint64_t kScrubAtTakeOver = 128U << 20U;
 Result<BrokerAddress> addressOf(const std::string& uri)
 {
     const Error invalid{Errc::kInvalid,
-                        "the address of the replica is not understood: write "
+                        "the replica address is invalid: write "
                         "jetstream:nats://HOST:PORT[,nats://HOST:PORT][?settings=FILE], with %XX "
                         "for each of / ? & , @ % inside a password"};
     if (!uri.starts_with(kScheme)) return invalid;
@@ -93,7 +93,7 @@ private:
             pause = kPoll;
             if (status.ok()) {
                 if (!std::exchange(said, {}).empty())
-                    context_.log(LogLevel::kInfo, "follows again");
+                    context_.log(LogLevel::kInfo, "is following again");
                 well = Clock::now();
                 continue;
             }
@@ -104,7 +104,7 @@ private:
             pause = std::clamp(took, kTryAgain, kPauseMax);
             if (Clock::now() - well < kTroubleAfter || stop_.raised()) continue;
             if (!said.insert(error.code).second) continue;
-            context_.log(LogLevel::kWarning, "does not follow: " + error.message);
+            context_.log(LogLevel::kWarning, "cannot follow: " + error.message);
         }
     }
 
@@ -139,7 +139,7 @@ public:
         const Status fetched = insist([this] { return fetch(); });
         if (!fetched.ok() && fetched.error().code != Errc::kNotFound) return fetched.error();
         if (!fetched.ok())
-            context_.say(fetched.error().message + ": those of this machine are used");
+            context_.say(fetched.error().message + ": this machine's copies are used");
         FS_TRY_STATUS(follower_.local().open());
         const std::uint64_t last = mark_.terms.back().batch - 1;
         if (last < follower_.local().span().wholeFrom + kBatchesKept) {
@@ -176,7 +176,7 @@ private:
             if (code != Errc::kUnavailable && Clock::now() - lackingSince >= patience)
                 return status;
             if (!std::exchange(said, true))
-                context_.log(LogLevel::kWarning, "waits to take over: " + status.error().message);
+                context_.log(LogLevel::kWarning, "waiting to take over: " + status.error().message);
         }
         return calledOff();
     }
@@ -213,9 +213,9 @@ private:
             FS_TRY(const bool swapped, streams_.swapMark(found.sequence, mark_));
             if (!swapped) continue;
             if (foundLoss_)
-                context_.say("JetStream had lost commit marks: it was back at batch "
+                context_.say("JetStream lost commit marks: it reverted to batch "
                              + std::to_string(found.mark.batch)
-                             + ": it is refilled from the buffer boxes here");
+                             + ": it is refilled from the local buffer boxes");
             return {};
         }
         return calledOff();
@@ -226,18 +226,17 @@ private:
     {
         if (known_.neverShared && mark.term() > context_.readLed())
             return Error{Errc::kCorrupt,
-                         "another machine has led in term " + std::to_string(mark.term())
+                         "another machine was the leader in term " + std::to_string(mark.term())
                              + ", and " + context_.data.path()
-                             + " knows of none: it is an old copy: let `foreshard cluster leave` "
-                               "remove this machine, and join with an empty --data"};
+                             + " has no record of it: this is an outdated copy: remove this "
+"machine with `foreshard cluster leave`, and join again with an empty --data"};
         const Offset end = std::max(mark.nextOffset, follower_.local().position().nextOffset);
         if (known_.checkpointed <= end) return {};
-        return Error{Errc::kBusy,
-                     "JetStream and the boxes here end at offset " + std::to_string(end)
-                         + ", but a checkpoint contains records up to "
-                         + std::to_string(known_.checkpointed)
-                         + ": JetStream has lost commits: start the machine that led last, and it "
-                           "refills them"};
+        return Error{
+            Errc::kBusy,
+            "JetStream and the local buffer boxes end at offset " + std::to_string(end)
+                + ", but a checkpoint contains records up to " + std::to_string(known_.checkpointed)
+                + ": JetStream has lost commits: start the most recent leader, which refills them"};
     }
 
     // The new term begins behind all that is here: what is not committed of that was cut on this
@@ -254,10 +253,9 @@ private:
         mark.retention.wholeFrom = std::max(mark.retention.wholeFrom, span.wholeFrom);
         mark.terms = withStart(follower_.terms(), {term_, std::max(span.last, mark.batch) + 1});
         if (mark.terms.size() <= kTermsMax) return mark;
-        return Error{
-            Errc::kUnsupported,
-            "the stream has had more than " + std::to_string(kTermsMax)
-                + " leaders: the commit mark has no room for another: begin a new cluster"};
+        return Error{Errc::kUnsupported,
+                     "the stream has had more than " + std::to_string(kTermsMax)
+                         + " leaders: the commit mark cannot record another: create a new cluster"};
     }
 
     Status fetch()
@@ -278,8 +276,8 @@ private:
     Error lacks(std::uint64_t batch) const
     {
         return {Errc::kGap, "the buffer boxes in " + context_.data.boxes() + " lack "
-            + nameBatches(batch, batch) + ", and JetStream cannot give it: both are damaged: "
-              "let another machine lead"};
+            + nameBatches(batch, batch) + ", and JetStream cannot supply it: both copies are "
+"damaged: let another machine become the leader"};
     }
 
     Status publishTail(Committer& committer, std::uint64_t last)
@@ -369,7 +367,7 @@ Result<std::shared_ptr<BoxReplica>> ReplicaKeeper::takeOver(std::uint64_t term,
     parts.foundLoss = steps.foundLoss();
     if (!committer.ok()) {
         static_cast<void>(parts.follower.local().close());  // the first error is the cause
-        return committer.error().during("take the buffer boxes over");
+        return committer.error().during("take over the buffer boxes");
     }
     parts.mender->lead();
     return std::shared_ptr<BoxReplica>(

@@ -54,9 +54,9 @@ std::uint64_t acknowledged(natsMsg* answer)
 
 std::string refusalOf(natsMsg* answer)
 {
-    if (answer == nullptr) return "no answer";
+    if (answer == nullptr) return "no reply";
     const std::string_view text = behind(dataOf(answer), "description");
-    return text.empty() ? "the stream is gone or has no leader"
+    return text.empty() ? "the stream is missing or has no leader"
                         : readable(text.substr(0, text.find('"')), 200);
 }
 
@@ -130,9 +130,10 @@ Error Streams::failed(const std::string& task, const std::string& reason)
     version_.reset();
     hasMarks_ = false;
     elections_.failed();
-    return {Errc::kUnavailable, "JetStream at " + serverList(context_.address) + " does not " + task
-                                    + ": " + (reason.empty() ? "no answer" : reason)
-                                    + ": see that most of its servers run and have room"};
+    return {Errc::kUnavailable,
+            "JetStream at " + serverList(context_.address) + " cannot " + task + ": "
+                + (reason.empty() ? "no reply" : reason)
+                + ": check that most of its servers are running and have free space"};
 }
 
 Result<std::int64_t> Streams::createOne(std::size_t stream)
@@ -161,7 +162,7 @@ Result<std::int64_t> Streams::createOne(std::size_t stream)
             if (status == NATS_OK || code != JSStreamReplicasNotSupportedErr) break;
         }
     }
-    if (status != NATS_OK) return failed("give the stream " + name, natsReason(status));
+    if (status != NATS_OK) return failed("provide the stream " + name, natsReason(status));
     return std::max<std::int64_t>(1, info->Config->Replicas);
 }
 
@@ -309,7 +310,7 @@ Result<StoredMark> Streams::lastMark()
                       subjectOf(kMarkStream, "0").c_str(), nullptr, &code);
     hasMarks_ = status == NATS_OK;
     if (status != NATS_OK && isAbsent(code)) return StoredMark{};
-    if (status != NATS_OK) return failed("give the commit mark", natsReason(status));
+    if (status != NATS_OK) return failed("provide the commit mark", natsReason(status));
     const std::uint64_t last = natsMsg_GetSequence(message.get());
     Result<Mark> mark = decodeMark(dataOf(message.get()));
     // What is no mark hides none.

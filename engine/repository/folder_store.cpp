@@ -84,8 +84,8 @@ private:
     {
         return {Errc::kUnavailable,
                 "the folder " + folder_
-                    + " cannot be opened: its file system is not mounted, or it was moved: bring "
-                      "it back; if it is lost for good, make an empty one"};
+                    + " cannot be opened: its file system is not mounted, or it was moved: "
+"restore it; if it is lost permanently, create an empty one"};
     }
 
     static Status write(const std::string& path, const Pieces& data)

@@ -25,8 +25,8 @@ BytesView payloadOf(const NatsMessage& message)
 Error damaged(const std::string& name)
 {
     return {Errc::kCorrupt, "the object " + name
-                                + " is not what was written: the servers have lost or changed a "
-                                  "part of it: check their disks"};
+                                + " differs from what was written: the servers have lost or "
+"changed a part of it: check their disks"};
 }
 
 class JetStreamStore final : public ObjectStore {
@@ -140,14 +140,15 @@ private:
         client_.reset();
         streamKnown_ = false;
         elections_.failed();
-        return {Errc::kUnavailable, what + " the stream " + stream_ + ": " + reason
-                                        + ": check that most of the servers run, with JetStream "
-                                          "and room for it"};
+        return {
+            Errc::kUnavailable,
+            what + " the stream " + stream_ + ": " + reason
+                + ": check that most of the servers are running, with JetStream and free space"};
     }
 
     Status connect()
     {
-        if (ending_) return Error{Errc::kUnavailable, "the program ends"};
+        if (ending_) return Error{Errc::kUnavailable, "the program is exiting"};
         code_ = {};
         if (!client_) {
             FS_TRY(NatsClient client, connectNats(address_));

@@ -29,9 +29,9 @@ using MakeStore = std::function<std::unique_ptr<ObjectStore>(const std::atomic<b
 
 inline Error noSuchObject(const std::string& name)
 {
-    return {Errc::kNotFound, "there is no object " + name
-                                 + ": it was removed, or the place has lost it: put it back from "
-                                   "a copy"};
+    return {Errc::kNotFound,
+            "there is no object " + name
+                + ": it was deleted, or the repository has lost it: restore it from a backup"};
 }
 
 }  // namespace foreshard

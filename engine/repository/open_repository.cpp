@@ -33,9 +33,9 @@ Result<Place> parseServers(std::string_view text)
         && (address->settingsFile.empty() || address->settingsFile.starts_with('/')))
         return Place{*address};
     return Error{Errc::kInvalid,
-                 "the jetstream: URI is not understood: it has servers and settings, and nothing "
-                 "else: write jetstream:nats://HOST:PORT,nats://HOST:PORT?settings=/FULL/PATH, "
-                 "with %XX for each of / ? & , @ % inside a password"};
+                 "the jetstream: URI is invalid: it may contain only servers and settings: write "
+                 "jetstream:nats://HOST:PORT,nats://HOST:PORT?settings=/FULL/PATH, with %XX for "
+                 "each of / ? & , @ % inside a password"};
 }
 
 Result<Place> parse(std::string_view uri)
@@ -51,7 +51,7 @@ Result<Place> parse(std::string_view uri)
         return Place{std::move(address)};
     }
     return Error{Errc::kInvalid,
-                 "the repository is not understood: write dir:PATH, jetstream:nats://HOST:PORT or "
+                 "the repository is invalid: write dir:PATH, jetstream:nats://HOST:PORT or "
                  "s3:https://HOST/BUCKET/PREFIX?region=REGION"};
 }
 
@@ -75,7 +75,7 @@ Status checkRepositoryUri(const std::string& uri)
 std::string publicRepositoryUri(const std::string& uri)
 {
     const Result<Place> place = parse(uri);
-    if (!place.ok()) return "a repository that is not understood";
+    if (!place.ok()) return "an invalid repository";
     const auto* servers = std::get_if<BrokerAddress>(&*place);
     return readable(servers == nullptr ? uri : "jetstream:" + serverList(*servers), kUriBytesMax);
 }

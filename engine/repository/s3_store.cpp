@@ -153,8 +153,9 @@ public:
             if (token.empty()) break;
             behind = "continuation-token=" + uriEncoded(token) + "&";
         }
-        return Error{Errc::kUnavailable,
-                     "the list of objects has no end: the server does not speak S3: check the URL"};
+        return Error{
+            Errc::kUnavailable,
+            "the object listing does not end: the server is not S3-compatible: check the URL"};
     }
 
     Status remove(const std::string& name) override
@@ -198,8 +199,9 @@ private:
         curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
         curl_easy_reset(curl);  // nothing may point to `exchange` any more
         if (code != CURLE_OK) {
-            return Error{Errc::kUnavailable, std::string("no answer: ") + curl_easy_strerror(code)
-                                                 + ": check the URL, and that the server runs"};
+            return Error{Errc::kUnavailable,
+                         std::string("no reply: ") + curl_easy_strerror(code)
+                             + ": check the URL, and that the server is running"};
         }
         if (status == 200 || status == 204) return std::move(exchange.body);
         // A bucket that is missing, or a proxy in between, says 404 too.
@@ -228,7 +230,7 @@ std::string fromEnvironment(const char* name)
 Result<S3Address> parseS3Address(std::string_view url)
 {
     const auto invalid = [](const std::string& why) {
-        return Error{Errc::kInvalid, "the s3: URI is not understood: " + why
+        return Error{Errc::kInvalid, "the s3: URI is invalid: " + why
                                          + ": write s3:https://HOST/BUCKET/PREFIX?region=REGION"};
     };
     S3Address address;
@@ -246,11 +248,14 @@ Result<S3Address> parseS3Address(std::string_view url)
     if (url.ends_with('/')) url.remove_suffix(1);
     const std::vector<std::string_view> parts = splitAt(url, '/');
     if (!consistsOf(parts[0], ".-_:[]"))
-        return invalid("its server is no HOST:PORT (credentials come from the environment)");
+        return invalid(
+            "its server is not of the form HOST:PORT (credentials come from the environment)");
     if (parts.size() < 2) return invalid("it names no bucket");
     for (std::size_t i = 1; i < parts.size(); ++i) {
         if (!consistsOf(parts[i], "._-") || parts[i].starts_with('.'))
-            return invalid("bucket and prefix are letters, digits and . _ -, and no . comes first");
+            return invalid(
+                "bucket and prefix may contain only letters, digits and . _ -, and must not start "
+                "with a dot");
         if (i > 1) address.prefix.append(parts[i]).append("/");
     }
     address.host = parts[0];
@@ -268,8 +273,8 @@ Result<MakeStore> s3Store(S3Address address, const std::string& cluster)
         std::all_of(sent.begin(), sent.end(), [](char c) { return c > ' ' && c <= '~'; });
     if (credentials.keyId.empty() || credentials.secret.empty() || !fit) {
         return Error{Errc::kInvalid,
-                     "s3: has no credentials: they are missing, or have a space or a line's end in "
-                     "them: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"};
+                     "s3: has no credentials: they are missing, or contain a space or line break: "
+                     "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"};
     }
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
         return Error{Errc::kIo, "libcurl cannot start: check its installation"};

@@ -68,7 +68,8 @@ public:
         const std::lock_guard lock(mutex_);
         const std::uint64_t most = stuck().empty() ? kWaitingBytesMax : kStuckBytesMax;
         if (puts_.size() >= kWaitingMax || waitingBytes_ >= most) {
-            const Error full = unavailable("too much waits to be written: it is away or too slow");
+            const Error full =
+                unavailable("too many pending writes: the repository is unavailable or too slow");
             return strand.post([done = std::move(done), full] { done(full); });
         }
         waitingBytes_ += sizeOf(data);

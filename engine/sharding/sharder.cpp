@@ -17,7 +17,8 @@ constexpr std::uint32_t kGroupSlots = 32;
 
 Error tableError(const std::string& cause)
 {
-    return {Errc::kInvalid, "routing table refused: " + cause + ": the former table stays"};
+    return {Errc::kInvalid,
+            "routing table refused: " + cause + ": the previous table stays in effect"};
 }
 
 struct SlotTable {

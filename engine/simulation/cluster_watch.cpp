@@ -218,7 +218,7 @@ std::string ClusterWatch::standing()
     if (life_.engine == nullptr) return "the engine is down";
     const ClusterSnapshot snapshot = life_.engine->snapshot();
     std::string text = std::string("engine ") + nameOf(snapshot.state) + ", source "
-                       + (snapshot.source.end ? "ended" : "goes on") + " at offset "
+                       + (snapshot.source.end ? "ended" : "continues") + " at offset "
                        + std::to_string(snapshot.source.nextOffset);
     for (const ShardSnapshot& shard : snapshot.shards) {
         text += "; shard " + std::to_string(shard.id.value) + " node "

@@ -378,10 +378,10 @@ Result<Rehearsed> rehearse(const RecordedLoads& recorded, const std::vector<Comm
     if (shards.empty() || recorded.nodes == 0)
         return Error{Errc::kInvalid, "rehearse: no loads were recorded: let the engine run first"};
     if (shards.size() > kRehearsedShardsMax)
-        return Error{Errc::kInvalid, "rehearse: " + std::to_string(shards.size())
-                                         + " shards are too many for a virtual cluster: it takes "
-                                           "up to "
-                                         + std::to_string(kRehearsedShardsMax)};
+        return Error{Errc::kInvalid,
+                     "rehearse: " + std::to_string(shards.size())
+                         + " shards are too many for a virtual cluster: it supports up to "
+                         + std::to_string(kRehearsedShardsMax)};
     return VirtualCluster(recorded, commands, watch).run();
 }
 

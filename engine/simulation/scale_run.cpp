@@ -307,7 +307,7 @@ private:
         world_.runFor(span);
         // Nothing here is meant to cost an edge the lead but its own end.
         if (failure_.ok() && led && (!edges_->engine() || edges_->leader() != leader))
-            return Error{Errc::kTimeout, "the leading edge has lost the lead without any fault"};
+            return Error{Errc::kTimeout, "the leading edge lost leadership without any fault"};
         return failure_;
     }
 
@@ -317,7 +317,7 @@ private:
             FS_TRY_STATUS(pass(kLookEvery));
             if (holds()) return {};
         }
-        return Error{Errc::kTimeout, "it got no further in two virtual minutes"};
+        return Error{Errc::kTimeout, "no progress in two virtual minutes"};
     }
 
     // `ended`: nodes with the incarnation that they must have left behind.
@@ -414,11 +414,11 @@ Result<ScaleReport> simulateAtScale(const ScaleOptions& options)
     if (options.nodes < 2 || options.nodes > kNodesMax || options.shards < 2
         || options.shards > kSlotCount || options.racks == 0)
         return Error{Errc::kInvalid,
-                     "simulate a large cluster: its size is out of range: give 2 to 256 --nodes, 2 "
-                     "to 131072 --shards, and one rack or more"};
+                     "simulate a large cluster: its size is out of range: use 2 to 256 --nodes, 2 "
+                     "to 131072 --shards, and at least one rack"};
     if (options.edges == 0 || options.edges > kEdgesMax)
         return Error{Errc::kInvalid, "simulate " + std::to_string(options.edges)
-                                         + " edges: each is a member of the control log: give 1 to "
+                                         + " edges: each is a member of the control log: use 1 to "
                                          + std::to_string(kEdgesMax) + " --edges"};
     return ScaleRun(options).run();
 }
@@ -444,11 +444,10 @@ std::string scaleText(const ScaleOptions& options, const ScaleReport& report)
         text += line;
     }
     text += "\nthe results of " + std::to_string(report.records) + " records are exact\n";
-    std::snprintf(
-        line, sizeof line,
-        "time to recover, without that of processors: %.1f s from the rack's loss, %.1f s "
-        "from the leading edge's\n",
-        secondsOf(report, kRackFails), secondsOf(report, kEdgeLost));
+    std::snprintf(line, sizeof line,
+                  "recovery time, excluding CPU time: %.1f s after the rack failure, %.1f s after "
+                  "the leading edge's failure\n",
+                  secondsOf(report, kRackFails), secondsOf(report, kEdgeLost));
     text += line;
     const Limit limit = limitOf(report);
     if (limit.share == 0) return text;

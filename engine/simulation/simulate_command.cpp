@@ -67,7 +67,7 @@ void printFailure(const SimulateCommand& command, const SimulationReport& report
         << " s: " << report.violation << "\n  " << report.shape << "\n"
         << report.faultPlan;
     printLines("the world's last events", report.lastTrace, out);
-    printLines("the last that was said about " + report.shard, report.shardEvents, out);
+    printLines("the last messages about " + report.shard, report.shardEvents, out);
     out << "  again: " << replayCommand(command, report.seed) << "\n";
 }
 

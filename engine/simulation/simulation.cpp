@@ -363,7 +363,7 @@ void Run::removeSegment()
     if (!engine_ || finished_ || !rare_.segment.remove()) return;
     world_.at(world_.now() + kNoticeMax, [this, life = life_] {
         if (life != life_ || !engine_ || !rare_.segment.missing()) return;
-        watch_.report("files", rare_.segment.path() + " was removed, and nothing is said of it");
+        watch_.report("files", rare_.segment.path() + " was removed, and no error reports it");
     });
 }
 
@@ -395,7 +395,7 @@ void Run::planAbsences()
         world_.at(World::kStart + one.at, [this, one] {
             world_.note(
                 "the machine of " + nameOf(one.node) + " is off "
-                + (one.span ? "for " + std::to_string(*one.span / 1ms) + " ms" : "for good"));
+                + (one.span ? "for " + std::to_string(*one.span / 1ms) + " ms" : "permanently"));
             if (engine_ && !finished_) engine_->killNode(one.node);
         });
     }
@@ -542,7 +542,7 @@ Status checkFaultSet(const std::string& faultSet)
         for (const std::string& name : known)
             names += (names.empty() ? "" : ", ") + name;
         return Error{Errc::kInvalid,
-                     "fault set has '" + word + "': that is no fault: choose from " + names};
+                     "fault set has '" + word + "': unknown fault: choose from " + names};
     }
     return {};
 }

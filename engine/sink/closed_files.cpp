@@ -64,9 +64,8 @@ Error nameIsTaken(const std::string& path)
 {
     return {Errc::kInvalid,
         path
-        + " would be overwritten: rotation needs its name, and it is not "
-          "known to be this sink's: move such files away, or give the sink "
-          "another name"};
+        + " would be overwritten: rotation needs this name, and the file may not belong to this "
+"sink: move such files elsewhere, or give the sink another name"};
 }
 
 bool isClosedFile(const std::string& path)

@@ -47,8 +47,8 @@ SinkStatus FileTarget::status() const
 {
     SinkStatus status{file_->stream(), file_->rows(), file_->durableBytes(), {}};
     if (file_->full())
-        status.problem =
-            "the disk of " + name() + " is full: free some space, and it goes on by itself";
+        status.problem = "the disk of " + name()
+                         + " is full: free some space, and writing resumes automatically";
     return status;
 }
 

@@ -31,7 +31,7 @@ public:
     bool isOpen() const override { return true; }
     bool whole() const override { return file_->whole() && !rotating_; }
     SinkStatus status() const override;
-    std::string relief() const override { return "there is room again for " + name(); }
+    std::string relief() const override { return "disk space is available again for " + name(); }
     const std::string& columns() const override { return file_->columns(); }
     Status bind(std::uint64_t stream, const std::string& columns) override
     {

@@ -144,20 +144,20 @@ Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch)
     }
     FS_TRY_STATUS(rows.status());
     if (i == batch.rows && i > 0) return out;
-    return Error{Errc::kCorrupt, "outputs of shard " + std::to_string(batch.shard.value)
-                                     + ", frame " + std::to_string(batch.n) + ": "
-                                     + std::to_string(i) + " rows where "
-                                     + std::to_string(batch.rows)
-                                     + " are said to be: the message is damaged: it is sent again"};
+    return Error{Errc::kCorrupt,
+                 "outputs of shard " + std::to_string(batch.shard.value) + ", frame "
+                     + std::to_string(batch.n) + ": " + std::to_string(i) + " rows instead of "
+                     + std::to_string(batch.rows) + ": the message is damaged and will be resent"};
 }
 
 Result<SinkRow> readRow(SinkFormat format, BytesView text)
 {
     const Error noRow{Errc::kCorrupt,
-                      "this is no row of a sink file: something else wrote there: "
-                      "restore the file from a copy"};
+                      "this is not a row of a sink file: another program wrote there: restore the "
+                      "file from a backup"};
     const std::size_t length = rowLength(format, text);
-    if (length == 0) return Error{Errc::kGap, "the row has no end: the write was torn: cut it off"};
+    if (length == 0)
+        return Error{Errc::kGap, "the row is incomplete: the write was torn: truncate it"};
     const BytesView line = text.substr(0, length);
     const bool json = format == SinkFormat::kJsonl;
     const BytesView before = json ? kJsonCrc : BytesView(",");

@@ -60,13 +60,15 @@ Status SinkDriver::check(const OutputBatch& batch)
     const std::uint64_t stream = target_->status().stream;
     if (stream != 0 && stream != batch.stream) {
         return Error{Errc::kInvalid, "sink " + target_->name()
-                                         + " holds the outputs of another data directory: they "
-                                           "would mix: give this one a sink of its own"};
+                                         + " contains the outputs of another data directory: "
+"the outputs would be mixed: use a separate sink for this one"};
     }
     if (stream != 0 && target_->columns() != batch.columns) {
-        return Error{Errc::kInvalid, "sink " + target_->name()
-                                         + " holds rows with other columns: they would mix: give "
-                                           "these a sink of its own"};
+        return Error{
+            Errc::kInvalid,
+            "sink " + target_->name()
+                + " contains rows with different columns: the rows would be mixed: use a "
+"separate sink for these rows"};
     }
     return checkHolds(batch.shard, target_->has(batch.shard), batch.floor)
         .during("sink " + target_->name());

@@ -62,7 +62,8 @@ Result<std::unique_ptr<File>> takeRotationBack(Disk& disk, const std::string& pa
 
 std::string restoreOrResink()
 {
-    return std::string("restore the file and its .progress from one copy, or ") + kResinkAdvice;
+    return std::string("restore the file and its .progress from the same backup, or ")
+           + kResinkAdvice;
 }
 
 }  // namespace
@@ -137,7 +138,7 @@ Status SinkFile::openFiles()
         if (crc != progress_.tailCrc) {
             return Error{Errc::kCorrupt,
                          path() + " was changed before offset " + std::to_string(durableBytes_)
-                             + ": something else wrote to it: " + restoreOrResink()};
+                             + ": another program wrote to it: " + restoreOrResink()};
         }
     }
     FS_TRY(Bytes tail, readTail());
@@ -148,9 +149,9 @@ Status SinkFile::makeNew(bool fileExists)
 {
     if (fileExists && file_->size() > 0) {
         return Error{Errc::kInvalid,
-                     "the file exists and is not one that this program wrote, or its .progress is "
-                     "lost: it is never overwritten: choose another name, or restore the file and "
-                     "its .progress from one copy; `foreshard sink --verify` checks its rows"};
+                     "the file exists and is not overwritten: another program wrote it, or its "
+                     ".progress file is lost: choose another name, or restore both from the same "
+                     "backup; `foreshard sink --verify` checks its rows"};
     }
     progress_ = {};
     progress_.format = options_.format;
@@ -164,14 +165,15 @@ Status SinkFile::makeNew(bool fileExists)
 Status SinkFile::checkKnownPart(std::uint64_t size) const
 {
     if (progress_.format != options_.format) {
-        return Error{Errc::kInvalid, std::string("the file holds ") + nameOf(progress_.format)
+        return Error{Errc::kInvalid, std::string("the file contains ") + nameOf(progress_.format)
                                          + ", not " + nameOf(options_.format)
                                          + ": use the same format, or another file"};
     }
     if (size >= progress_.bytes) return {};
-    return Error{Errc::kGap, path() + " has " + std::to_string(size) + " bytes where "
-                                 + std::to_string(progress_.bytes)
-                                 + " were durable: it was cut or replaced: " + restoreOrResink()};
+    return Error{Errc::kGap,
+                 path() + " has " + std::to_string(size) + " bytes where "
+                     + std::to_string(progress_.bytes)
+                     + " were durable: it was truncated or replaced: " + restoreOrResink()};
 }
 
 Result<Bytes> SinkFile::readTail()
@@ -200,10 +202,10 @@ Result<std::size_t> SinkFile::scan(BytesView text)
         const Result<SinkRow> row = readRow(options_.format, text.substr(position));
         if (!row.ok()) return end;
         if (!tracker.take(*row, has(row->shard))) {
-            return Error{Errc::kCorrupt, path() + " at offset "
-                                             + std::to_string(durableBytes_ + position)
-                                             + " has a row that does not follow the one before: "
-                                               "something else wrote to it: " + restoreOrResink()};
+            return Error{Errc::kCorrupt,
+                         path() + " at offset " + std::to_string(durableBytes_ + position)
+                             + " has a row that is out of sequence: another program wrote to it: "
+                             + restoreOrResink()};
         }
         position += row->bytes;
         if (!tracker.whole()) continue;
@@ -397,13 +399,13 @@ Status SinkFile::stillThere()
 {
     if (failed_ || redoing_ || writer_.waiting()) return {};
     const std::string next =
-        ": a sink rotates its file itself, with ?rotate=: " + restoreOrResink();
+        ": use ?rotate= to let the sink rotate its own file: " + restoreOrResink();
     const Result<std::unique_ptr<Input>> file = env_.disk.openInput(path());
     if (!file.ok()) {
         // Anything else the next append will say.
         failed_ = file.error().code == Errc::kNotFound;
         if (!failed_) return {};
-        return Error{Errc::kCorrupt, "it is gone: it was removed or renamed" + next};
+        return Error{Errc::kCorrupt, "it is missing: it was deleted or renamed" + next};
     }
     const std::uint64_t noted = progress_.bytes;
     const std::uint64_t begin = noted - std::min<std::uint64_t>(noted, kTailBytes);
@@ -412,8 +414,8 @@ Status SinkFile::stillThere()
     if (!tail.ok() || !fresh.ok()) return {};
     if (*tail == progress_.tailCrc && *fresh == newCrc_) return {};
     failed_ = true;
-    return Error{Errc::kCorrupt,
-                 "it was cut or overwritten before offset " + std::to_string(durableBytes_) + next};
+    return Error{Errc::kCorrupt, "it was truncated or overwritten before offset "
+                                     + std::to_string(durableBytes_) + next};
 }
 
 Status SinkFile::noteProgress()

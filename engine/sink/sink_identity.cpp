@@ -134,12 +134,11 @@ std::optional<Bytes> SinkDoor::heard(const std::string& self, const std::string&
             network_.send(self, from, withProof(stranger->second, SinkWay::kToEngine, answer));
     }
     if (options_.key.empty()) {
-        say("an engine that knows another sink already sends its outputs here: it gives its "
-            "identity to the first sink alone: if this is to be its sink now, start it with "
-            "--identity DIR/stream.secret of its data directory");
+        say("an engine that is bound to another sink is sending outputs here: to make this its "
+            "sink, start it with --identity DIR/stream.secret from the engine's data directory");
     } else {
-        say("messages came that do not prove to be from the data directory of this file: they are "
-            "refused: another engine uses this endpoint, or its --data is another copy");
+        say("refused messages that are not from this file's data directory: another engine uses "
+            "this endpoint, or its --data is a different copy");
     }
     return std::nullopt;
 }

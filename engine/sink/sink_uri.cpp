@@ -34,8 +34,8 @@ Error invalid(const std::string& shown, const std::string& what)
 {
     return {Errc::kInvalid,
         "sink " + shown + ": " + what
-        + ": give null:, jsonl:FILE, csv:FILE, sqlite:FILE?table=T, postgres:CONNINFO?table=T, "
-          "kafka:BROKERS/TOPIC, nats:URL/SUBJECT or zmq:ENDPOINT"};
+        + ": use null:, jsonl:FILE, csv:FILE, sqlite:FILE?table=T, postgres:CONNINFO?table=T, "
+"kafka:BROKERS/TOPIC, nats:URL/SUBJECT or zmq:ENDPOINT"};
 }
 
 Status parseParameters(SinkUri& uri, const Scheme& scheme, std::string_view query)
@@ -43,10 +43,11 @@ Status parseParameters(SinkUri& uri, const Scheme& scheme, std::string_view quer
     std::string known = "mode=committed or mode=immediate";
     for (const std::string_view name : scheme.parameters)
         if (!name.empty()) known.append(", ").append(name).append("=");
-    const Error wrong{Errc::kInvalid,
+    const Error wrong{
+        Errc::kInvalid,
         "sink " + (scheme.server ? "" : uri.uri + " ")
-        + "has a parameter that is not understood: they are NAME=VALUE, joined by &, each once: "
-          "give " + known};
+            + "has an invalid parameter: parameters are unique NAME=VALUE pairs, joined by &: use "
+            + known};
     for (std::size_t at = 0; at <= query.size();) {
         const std::string_view part = query.substr(at, query.find('&', at) - at);
         at += part.size() + 1;
@@ -75,7 +76,7 @@ Result<SinkUri> parseSinkUri(const std::string& text)
     // What follows may hold a password.
     if (scheme == kSchemes.end()) {
         const std::string front = text.substr(0, text.find_first_of(":="));
-        return invalid(front.substr(front.rfind('@') + 1), "it has no known kind in front");
+        return invalid(front.substr(front.rfind('@') + 1), "its scheme is missing or unknown");
     }
     const std::size_t query = text.rfind('?');
     SinkUri uri;
@@ -86,7 +87,7 @@ Result<SinkUri> parseSinkUri(const std::string& text)
     if (query != std::string::npos)
         FS_TRY_STATUS(parseParameters(uri, *scheme, text.substr(query + 1)));
     if (uri.kind == Kind::kNull && !uri.target.empty())
-        return invalid(text, "null: takes nothing behind it");
+        return invalid(text, "null: takes no argument");
     if (uri.kind == Kind::kNull || scheme->server) return uri;
     if (uri.target.empty()) return invalid(text, "the file or endpoint is missing");
     if (uri.kind == Kind::kZmq) FS_TRY_STATUS(checkEndpoint("sink zmq:", uri.target));

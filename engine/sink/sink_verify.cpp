@@ -18,7 +18,7 @@ constexpr std::size_t kStep = 4U << 20U;
 // No message is longer than 64 MiB, and of a control character JSON makes six.
 constexpr std::size_t kRowMax = 6U * (64U << 20U);
 constexpr int kLinesOfAKeyMax = 64;  // searched for a sound row behind a row without an end
-constexpr const char* kRestore = ": restore the file and its .progress from one copy";
+constexpr const char* kRestore = ": restore the file and its .progress from the same backup";
 
 class Verifier {
 public:
@@ -55,9 +55,8 @@ private:
         if (!bytes.ok() && isClosedFile(path_)) return {};
         if (!bytes.ok()) {
             problem(Errc::kGap,
-                    path + " is lost: it was removed, or the file was copied without it: how much "
-                           "of the file was durable is not known, and no sink goes on with it: "
-                           "restore both from one copy",
+                    path + " is missing: it was deleted, or the file was copied without it, so "
+"a sink cannot resume this file: restore both from the same backup",
                     false);
             return {};
         }
@@ -75,8 +74,7 @@ private:
         if (window_.starts_with("\x1f\x8b") || window_.starts_with("\x28\xb5\x2f\xfd"))
             return Error{
                 Errc::kInvalid,
-                path_
-                    + " cannot be checked: it is compressed: unpack a copy of it, and check that"};
+                path_ + " cannot be checked: it is compressed: decompress a copy, and check that"};
         const bool json = window_.starts_with('{') || window_.empty();
         report_.format = progress_ ? progress_->format
                          : json    ? SinkFormat::kJsonl
@@ -124,7 +122,7 @@ private:
     {
         if (rest().empty()) FS_TRY_STATUS(fill(kStep));
         if (rest().empty()) {
-            problem(Errc::kGap, "the file was cut while it was read: check it again");
+            problem(Errc::kGap, "the file was truncated while it was being read: check it again");
             position_ = report_.bytes;
             return {};
         }
@@ -148,13 +146,13 @@ private:
         const std::size_t end = rest().find('\n');
         const bool last = end == BytesView::npos;
         if (open && (last || !soundBehind(end + 1)) && !durableHere()) {
-            halfEnd("the last row has no end");
+            halfEnd("the last row is incomplete");
             take(rest().size());
         } else {
-            problem(Errc::kCorrupt,
-                    std::string("this is no row as it was written, its checksum or its words are "
-                                "wrong: it was edited or damaged")
-                        + kRestore);
+            problem(
+                Errc::kCorrupt,
+                std::string("this row has an invalid checksum or syntax: it was edited or damaged")
+                    + kRestore);
             take(last ? rest().size() : end + 1);
         }
         inFrame_ = false;
@@ -181,9 +179,8 @@ private:
             return;
         }
         problem(Errc::kGap, what
-                                + ": the sink was killed or still writes: start it again, it cuts "
-                                  "this off and the engine sends it anew; leave these lines out "
-                                  "until then");
+                                + ": the sink was killed or is still writing: ignore these "
+"lines; after a restart the sink truncates them and the engine resends them");
     }
     void follow(const SinkRow& row)
     {
@@ -193,11 +190,11 @@ private:
                                          && row.of == last_.of && row.i == last_.i + 1
                                    : begins && row.n > newest;
         if (!fits && !resync_) {
-            problem(Errc::kCorrupt, "a sound row that does not follow the one before (shard "
-                                        + std::to_string(row.shard.value) + ", n "
-                                        + std::to_string(row.n) + ", " + std::to_string(row.i)
-                                        + " of " + std::to_string(row.of)
-                                        + "): rows were removed, doubled or put in" + kRestore);
+            problem(Errc::kCorrupt,
+                    "a valid row that is out of sequence (shard " + std::to_string(row.shard.value)
+                        + ", n " + std::to_string(row.n) + ", " + std::to_string(row.i) + " of "
+                        + std::to_string(row.of) + "): rows were removed, duplicated or inserted"
+                        + kRestore);
         }
         ++report_.rows;
         resync_ = resync_ && row.i != row.of;
@@ -216,8 +213,8 @@ private:
         if (report_.bytes < progress_->bytes) {
             problem(Errc::kGap,
                     "the file has " + std::to_string(report_.bytes) + " bytes where "
-                        + std::to_string(progress_->bytes) + " were durable: it was cut or replaced"
-                        + kRestore,
+                        + std::to_string(progress_->bytes)
+                        + " were durable: it was truncated or replaced" + kRestore,
                     false);
             return;
         }

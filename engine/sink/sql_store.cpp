@@ -9,8 +9,8 @@ std::string filledMark(std::size_t table) { return "filled." + std::to_string(ta
 
 Error tableChanged(const std::string& why)
 {
-    return {Errc::kGap, why + ": a table was dropped or changed: undo that, or " + kResinkAdvice
-                            + ", a changed one with --force"};
+    return {Errc::kGap, why + ": a table was dropped or altered: undo that, or " + kResinkAdvice
+                            + ", with --force for an altered table"};
 }
 
 Result<std::string> SqlStore::read()
@@ -48,8 +48,8 @@ Status SqlStore::begin(Clearing clearing)
         if (filled)
             return Error{Errc::kInvalid,
                 "table " + name
-                + " has rows that no progress speaks of: they are somebody else's, or "
-                  "foreshard_progress was changed: give another ?table=, or " + kResinkAdvice
+                + " has rows without a progress entry: another program wrote them, or "
+"foreshard_progress was changed: use another ?table=, or " + kResinkAdvice
                 + " and --force"};
         if (clearing == Clearing::kEmptyTables)
             FS_TRY_STATUS(connection_->run({"DROP TABLE " + name}));
@@ -86,9 +86,9 @@ Status SqlStore::replaceProgress(const std::string& text)
     swap.text += " RETURNING 1";
     FS_TRY(const std::string swapped, connection_->run(swap));
     if (swapped.empty())
-        return Error{Errc::kUnavailable,
-                     "its progress has changed meanwhile: somebody else writes to it: let only one "
-                     "of them run"};
+        return Error{
+            Errc::kUnavailable,
+            "its progress has changed: another program is writing to it: run only one writer"};
     known_ = text;
     return {};
 }

@@ -359,9 +359,9 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
         table.name = lowered(table.name);
         if (table.name.size() > kTableBytesMax || !names.insert(table.name).second)
             return Error{Errc::kInvalid,
-                "there can be no table " + printable(table.name)
-                + ": the name is taken, or longer than 57 bytes: give another ?table=, or the "
-                  "operator another name"};
+                "cannot create table " + printable(table.name)
+                + ": the name is taken, or longer than 57 bytes: use another ?table=, or rename "
+"the operator"};
         makeNamesDistinct(table, dialect);
     }
     made.layout_ = std::move(layout);

@@ -46,7 +46,7 @@ Result<StoreProgress> parseProgress(const std::string& text)
     if (progressText(progress) == text) return progress;
     return Error{
         Errc::kCorrupt,
-        std::string("its progress cannot be read: it was edited, or is of a later version: ")
+        std::string("its progress cannot be read: it was edited, or is from a newer version: ")
             + kResinkAdvice + " and --force"};
 }
 

@@ -7,9 +7,10 @@ namespace {
 
 Error ofAnotherStream()
 {
-    return {Errc::kInvalid, std::string("it holds the outputs of another data directory: they "
-                                        "would mix: give this one a sink of its own, or ")
-                                + kResinkAdvice + " and --force"};
+    return {Errc::kInvalid,
+            std::string("it contains the outputs of another data directory: the outputs would be "
+                        "mixed: use a separate sink for this one, or ")
+                + kResinkAdvice + " and --force"};
 }
 
 }  // namespace
@@ -28,7 +29,7 @@ Result<StoreProgress> StoreSession::readOwn()
         && found.writer != predecessor_)
         return Error{Errc::kStale,
                      "another writer has taken it over: a second engine or sink was started on it, "
-                     "or it was written anew: let only one of them run"};
+                     "or it was rewritten: run only one writer"};
     // A stream that never got a row in binds nothing.
     if (found.stream != progress_.stream && !found.frames.empty()) return ofAnotherStream();
     return found;

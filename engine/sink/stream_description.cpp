@@ -126,8 +126,8 @@ Status checkHolds(ShardId shard, FrameNo has, FrameNo confirmed)
     return Error{Errc::kGap,
         "it has the outputs of " + nameOf(shard) + " up to frame " + std::to_string(has)
         + ", but had confirmed " + std::to_string(confirmed)
-        + ": it was deleted, is an older copy, or its end was damaged: restore the newest copy, "
-          "or " + kResinkAdvice};
+        + ": it was deleted, is an older copy, or its end was damaged: restore the latest "
+"copy, or " + kResinkAdvice};
 }
 
 }  // namespace foreshard

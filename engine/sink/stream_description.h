@@ -24,7 +24,7 @@ std::optional<StreamDescription> unpackDescription(BytesView message);
 
 // The next step of an error about a target that is not as it was left.
 inline constexpr const char* kResinkAdvice =
-    "write it anew from the data directory with `foreshard resink`";
+    "rewrite it from the data directory with `foreshard resink`";
 
 // kGap when the target has less of the shard than it had confirmed.
 Status checkHolds(ShardId shard, FrameNo has, FrameNo confirmed);

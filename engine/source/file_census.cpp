@@ -50,8 +50,8 @@ Status FileCensus::list(FileTree& tree)
     if (wanted <= kFilesMax) return {};
     return Error{Errc::kInvalid, std::to_string(wanted) + " files match, more than "
         + std::to_string(kFilesMax)
-        + ": each is looked at again and again: move some away, and bring them in when others are "
-          "read"};
+        + ": each one is polled: move some elsewhere, and add them after the others have "
+"been read"};
 }
 
 bool FileCensus::isAsKnown() const
@@ -216,10 +216,10 @@ Result<bool> FileCensus::examine(Listed& one)
     const bool unknown = !rules_.finishAtEnd && !one.head.hasRow() && one.rotated();
     if (text.empty() || copy || unknown) {
         const bool duplicate = copy && !text.empty();
-        outcome_.leftOut.push_back(
-            {one.file,
-             duplicate ? "left out: a copy of the file beside it" : "its last row has no end yet",
-             duplicate});
+        outcome_.leftOut.push_back({one.file,
+                                    duplicate ? "skipped: a copy of another file in the folder"
+                                              : "its last row is incomplete",
+                                    duplicate});
         return false;
     }
     const std::vector<Number> relatives = relativesOf(one);
@@ -307,9 +307,9 @@ void FileCensus::admit(const Listed& one)
         const bool edited = one.like == number && mark.head.isFull() && one.head.isFull();
         if (edited || (!rules_.follow && !mark.gone && mark.byte > 0)) {
             const Error error = edited ? Error{Errc::kStale, one.file.path
-                + " was edited or shortened in front of line " + std::to_string(mark.line + 1)
-                + ", where reading stands: its rows would count twice: put it back as it was, or "
-                  "move it to another folder"} : changedError(one.file.path, 0, mark.byte);
+                + " was edited or truncated before line " + std::to_string(mark.line + 1)
+                + ", the current read position: its rows would be counted twice: restore its "
+"previous content, or move it to another folder"} : changedError(one.file.path, 0, mark.byte);
             outcome_.edited = {error, one.file.size};
             return;
         }

@@ -89,8 +89,8 @@ Status FileLedger::load(BytesView cursor)
         const Result<Bytes> bytes = disk_.readWhole(path);
         if (!bytes.ok() && bytes.error().code != Errc::kNotFound) return bytes.error();
         const Error lost{Errc::kCorrupt, path
-            + " is gone, or of another time than the buffer boxes: it says which files were read: "
-              "restore the data directory from a copy"};
+            + " is missing, or does not match the buffer boxes: it records which files were "
+"read: restore the data directory from a backup"};
         if (!bytes.ok()) return lost;
         FS_TRY(const BytesView body, openSourceFile(kMagic, *bytes, kWhat).during("read " + path));
         NumberReader saved(body);

@@ -124,10 +124,10 @@ Status FileSetSource::look(Instant now)
 {
     FS_TRY(FileCensus::Outcome outcome, FileCensus::take(rules_, *doors_.files, shelf_, ledger_));
     if (outcome.strange && !lookedAt_ && !doors_.adopt)
-        return Error{Errc::kStale, uri_ + " has nothing of what was read from "
+        return Error{Errc::kStale, uri_ + " contains nothing that was read from "
             + ledger_.marks().rbegin()->second.family
-            + ": it is another place: check the path and the current folder, or let its files "
-              "count as new with --adopt-source"};
+            + ": this is a different location: check the path and the current folder, or treat "
+"its files as new with --adopt-source"};
     if (rules_.first && rules_.follow && outcome.settled && outcome.folderThere
         && position_.byte == 0)
         FS_TRY_STATUS(ledger_.saveBeginning());
@@ -256,9 +256,9 @@ ParsedBatch FileSetSource::giveUp(Number number)
     if (mark.skipped || (mark.finished && !overwritten)) return parsed;
     RecordView note;
     note.raw = parsed.arena.store(printable(mark.file.path.empty() ? uri_ : mark.file.path)
-        + " was cut, replaced or removed when " + std::to_string(mark.line)
-        + " of its lines were read, and no whole copy was found: if it had more they are lost, and "
-          "what is there now counts as new\n");
+        + " was truncated, replaced or deleted after " + std::to_string(mark.line)
+        + " of its lines were read, and no complete copy was found: any further lines are lost, "
+"and its current content is treated as new\n");
     reject(note, RejectReason::kLostInput);
     countRejected(note, true, parsed);
     parsed.records.append(note);
@@ -275,8 +275,8 @@ SourceSight FileSetSource::sight(Instant now)
         SourcePart& part =
             sight.parts.emplace_back(SourcePart{mark.file.path, mark.file.size, mark.file.size});
         part.skipped = mark.skipped;
-        part.state = mark.skipped   ? "left out: rotated, and nothing new"
-                     : mark.missing ? "removed or cut"
+        part.state = mark.skipped   ? "skipped: rotated, with no new rows"
+                     : mark.missing ? "deleted or truncated"
                                     : "at its end";
         if (mark.skipped || mark.finished || mark.missing) continue;
         FileReader* const reader = shelf_.find(number);
@@ -284,15 +284,15 @@ SourceSight FileSetSource::sight(Instant now)
         part.position = std::min(
             part.end, reader != nullptr ? reader->source().input().placeOf(mark.byte) : mark.byte);
         part.state = watch.failure       ? "cannot be read"
-                     : watch.caughtUp    ? "its last row has no end yet"
+                     : watch.caughtUp    ? "its last row is incomplete"
                      : reader != nullptr ? "reading"
-                                         : "waits for its turn";
+                                         : "queued";
         if (watch.failure) sight.waitingFor = watch.failure->message;
         if (reader != nullptr && watch.caughtUp && reader->source().hasStalled(now))
             sight.waitingFor = "the row at line " + std::to_string(mark.line + 1) + " of "
                 + mark.file.path
-                + " stays open: a quote without an end holds back the lines behind it: end the row "
-                  "in the source";
+                + " is still open: an unclosed quote blocks the following lines: close the "
+"quote in the source";
     }
     for (const auto& [file, why, duplicate] : seen_.leftOut)
         sight.parts.push_back({file.path, file.size, file.size, why, duplicate});
@@ -323,9 +323,8 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
     FS_TRY_STATUS(ledger.load(at.cursor));
     if (at.cursor.empty() && at.byte > 0) {
         if (at.hash == 0)
-            return Error{Errc::kStale, "cannot go on with " + request.schema.source
-                + ": nothing is kept by which the file could be known again: read some more of it "
-                  "without --follow first"};
+            return Error{Errc::kStale, "cannot resume " + request.schema.source
+                + ": no fingerprint of the file is stored: first read more of it without --follow"};
         ledger.add({.file = {},
                     .family = {},
                     .byte = at.byte,

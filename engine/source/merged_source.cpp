@@ -22,7 +22,7 @@ struct Feed {
     ReadAhead ahead;
     std::size_t next = 0;      // in `batch`
     std::uint32_t picked = 0;  // its number in the merge under way
-    BytesView unhashed;    // taken, and not yet in the fingerprint
+    BytesView unhashed;        // taken, and not yet in the fingerprint
     SourcePart part;
 
     const RecordColumns& records() const { return batch->parsed.records; }
@@ -232,11 +232,11 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
         if (resumeAt.byte > 0) feed.readCursor(cursor);
         if (!cursor.ok())
             return Error{Errc::kCorrupt,
-                         "the buffer boxes do not say where each source stands: they are of "
-                         "another stream: restore the data directory from a copy"};
+                         "the buffer boxes contain no position for each source: they belong to "
+                         "another stream: restore the data directory from a backup"};
         const Error noFile{Errc::kUnsupported, "--source " + schema.sources[i].uri
-                             + ": one of several sources must be a file, to be read again after "
-                               "a crash: write it to one, which may grow"};
+                             + ": with several sources, each must be a file so that it can be "
+"reread after a crash: write it to a file, which may grow"};
         FS_TRY(const SourceUri uri, parseSourceUri(schema.sources[i].uri));
         if (uri.kind != SourceKind::kFile) return noFile;
         help.only = i;

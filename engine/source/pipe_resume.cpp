@@ -44,17 +44,17 @@ bool fitsLastBatch(BytesView block, std::uint64_t begin, BytesView lastBatch, st
 std::string continuationNote(const std::string& uri, std::uint64_t byte)
 {
     return uri
-           + " does not begin with what was taken of it before: all of it counts as new, behind "
+           + " does not start with the previously read data: all of it is treated as new input, "
+"after "
            + "byte " + std::to_string(byte);
 }
 
 Error changedError(const std::string& uri, std::uint64_t from, std::uint64_t to)
 {
-    return {Errc::kStale, uri + " is not what was read any more: between its bytes "
+    return {Errc::kStale, uri + " has changed since it was read: between bytes "
                               + std::to_string(from) + " and " + std::to_string(to)
-                              + " it holds something else: it was replaced, cut or edited: put the "
-                                "old file back, read the new one into another --data, or give "
-                                  "--follow where files are rotated"};
+                              + " its content differs: it was replaced, truncated or edited: "
+"restore the old file, read the new one into another --data, or use --follow for rotated files"};
 }
 
 Status checkHash(const std::string& uri, std::uint64_t hash, const SourceFingerprint& taken,
@@ -116,11 +116,11 @@ Status PipeResume::continueWith(BytesView data, bool end)
             std::mismatch(data.begin(), data.end(), prefix_.begin(), prefix_.end()).first
             - data.begin());
         return Error{Errc::kStale,
-                     uri_ + " begins like what was read, but is another stream from byte "
+                     uri_ + " starts like the previously read stream, but differs from byte "
                          + std::to_string(differs)
-                         + " on: it was edited, or is a second one with the same first line: send "
-                           "the whole stream again as it was, or only what is new and no first "
-                           "line before it, or read it into another --data"};
+                         + " on: it was edited, or is another stream with the same first line: "
+"resend the whole original stream, send only new lines without the first line, or use another "
+"--data"};
     }
     done_ = true;
     continues_ = true;
@@ -160,9 +160,9 @@ Status PipeResume::compareBlock()
 
 Error PipeResume::cutError(std::uint64_t missing) const
 {
-    return {Errc::kGap, "standard input cannot go on where it stopped: the source was cut, it ends "
+    return {Errc::kGap, "standard input cannot be resumed: it is truncated, ending "
                             + std::to_string(missing)
-                            + " bytes too early: send the whole stream again, or only what is new"};
+                            + " bytes too early: resend the whole stream, or only the new part"};
 }
 
 }  // namespace foreshard

@@ -44,8 +44,8 @@ Status PushQueue::beginAt(const SourcePosition& position)
     }
     if (cursor.ok()) return {};
     return Error{Errc::kCorrupt,
-                 "the producers' numbers in the buffer boxes cannot be read: another kind of "
-                 "source has written them: use that one, or another --data"};
+                 "the producers' sequence numbers in the buffer boxes cannot be read: a different "
+                 "kind of source wrote them: use that source, or another --data"};
 }
 
 PushQueue::Verdict PushQueue::offer(const std::string& from, Produce chunk)
@@ -87,9 +87,9 @@ std::string PushQueue::lostBefore(const Produce& chunk) const
     const bool cut = producer.read == producer.taken && producer.readOfNext > 0;
     return nameOfChunks(chunk.producer, producer.taken, cut ? producer.readOfNext : 0,
                         chunk.oldest - 1)
-           + " were acknowledged and are not in the stream"
-           + (known ? "" : ", unless the producer was forgotten among too many")
-           + ": they were lost with the machine that led before: send their records again";
+           + " were acknowledged but are not in the stream"
+           + (known ? "" : ", unless the producer was evicted because there were too many")
+           + ": they were lost with the previous leader: resend their records";
 }
 
 std::string PushQueue::chunksBetween(BytesView earlier, BytesView later)

@@ -25,18 +25,17 @@ void addAct(const Act& act, std::uint64_t day, std::uint32_t nodes, std::vector<
     switch (act.kind) {
         case ActKind::kFlashSale: {
             const std::string group = kArticleGroups[saleGroupOn(day)];
-            cues.emplace_back(act.at, "flash sale: everybody wants " + group
-                                          + ", five times as much as before, for "
+            cues.emplace_back(act.at, "flash sale: demand for " + group + " rises fivefold, for "
                                           + secondsOf(act.lasts));
             cues.emplace_back(end, "the flash sale of " + group + " is over");
             return;
         }
         case ActKind::kHotKey: {
             const std::string article = nameOf(hotArticleOn(day));
-            cues.emplace_back(act.at, "hot key: one customer asks for " + article
-                                          + " again and again, half of all records, for "
+            cues.emplace_back(act.at, "hot key: one customer requests " + article
+                                          + " repeatedly, producing half of all records, for "
                                           + secondsOf(act.lasts));
-            cues.emplace_back(end, "the customer who asked for " + article + " has gone");
+            cues.emplace_back(end, "the customer who requested " + article + " has stopped");
             return;
         }
         case ActKind::kSlowNode:
@@ -61,16 +60,16 @@ const std::vector<Scenario>& scenarios()
           {ActKind::kHotKey, 24s, 14s},
           {ActKind::kSlowNode, 44s, 8s}}},
         {"flash-sale",
-         "one group of articles is asked for five times as much",
+         "demand for one group of articles rises fivefold",
          {{ActKind::kFlashSale, 4s, 12s}, {ActKind::kFlashSale, 34s, 12s}}},
         {"hot-key",
-         "one customer and one article have half of all records",
+         "one customer and one article produce half of all records",
          {{ActKind::kHotKey, 4s, 14s}, {ActKind::kHotKey, 34s, 14s}}},
         {"slow-node",
-         "a node stands still again and again",
+         "a node freezes repeatedly",
          {{ActKind::kSlowNode, 4s, 8s}, {ActKind::kSlowNode, 34s, 8s}}},
         {"kill",
-         "a node dies and comes back",
+         "a node fails and recovers",
          {{ActKind::kDeadNode, 4s, 0s},
           {ActKind::kDeadNode, 24s, 0s},
           {ActKind::kDeadNode, 44s, 0s}}},

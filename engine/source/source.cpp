@@ -24,8 +24,8 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
     if (isFileSet(request, uri)) {
         if (!help.only) return openFileSet(request, disk, uri);
         return Error{Errc::kUnsupported, "--source " + name
-            + ": one of several sources is one file, which may grow: leave patterns, folders and "
-              "--follow out"};
+            + ": with several sources, each must be a single file, which may grow: do not use "
+"patterns, folders or --follow"};
     }
     TextSource::Options options{name, request.ratePerSecond, request.finishAtEnd};
     options.writersChange =
@@ -52,8 +52,8 @@ Result<std::unique_ptr<Source>> openBroker(const SourceRequest& request)
     const SourceDoors* doors = request.help.doors;
     if (doors != nullptr && doors->openBroker) return doors->openBroker(request);
     return Error{Errc::kUnsupported,
-                 "a broker cannot be read here: only `foreshard run` reads one: give a file, such "
-                 "as `foreshard rebuild` writes"};
+                 "a broker cannot be read here: only `foreshard run` reads brokers: use a file, "
+                 "such as the output of `foreshard rebuild`"};
 }
 
 }  // namespace
@@ -65,8 +65,8 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
 {
     if (!std::isfinite(ratePerSecond) || ratePerSecond < 0)
         return Error{Errc::kInvalid,
-                     "rate cannot be used: it is not a number of records per "
-                     "second: give 0 for no limit, or more"};
+                     "invalid rate: it is not a number of records per second: use a positive "
+                     "number, or 0 for no limit"};
     const SourceRequest request{schema, resumeAt, ratePerSecond, finishAtEnd, help};
     if (help.doors != nullptr && help.doors->openInstead) return help.doors->openInstead(request);
     if (!schema.sources.empty() && !help.only)

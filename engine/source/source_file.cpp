@@ -31,14 +31,14 @@ Result<BytesView> openSourceFile(std::uint32_t magic, BytesView bytes, const std
         return damagedSourceFile(what);
     if (loadNumber<std::uint32_t>(sealed.data() + 4) != kVersion)
         return Error{Errc::kUnsupported,
-                     what + " is of another version: use the program that wrote it"};
+                     what + " is from another version: use the program that wrote it"};
     return sealed.substr(kHeadBytes);
 }
 
 Error damagedSourceFile(const std::string& what)
 {
     return {Errc::kCorrupt,
-            what + " is damaged: a checksum does not hold: restore the file from a copy"};
+            what + " is damaged: a checksum is invalid: restore the file from a backup"};
 }
 
 }  // namespace foreshard

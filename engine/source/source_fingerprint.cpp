@@ -14,7 +14,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kMagic = 0x50465346;  // "FSFP"
-constexpr const char* kWhat = "what is known of the source";
+constexpr const char* kWhat = "the source's fingerprint";
 
 }  // namespace
 

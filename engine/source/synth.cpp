@@ -134,7 +134,7 @@ Status checkFields(const StreamSchema& schema, const Fields& fields)
     for (const auto& [given, own] : asked)
         if (!values.shapes() && !given->empty()
             && std::find(own.begin(), own.end(), *given) == own.end())
-            return unknown(*given, "leave it out or say '" + own.front() + "'");
+            return unknown(*given, "omit it or use '" + own.front() + "'");
     for (std::size_t i = 0; i < values.count(); ++i)
         if (columnOf(fields.columns, values.name(i)) == fields.columns.size())
             return unknown(values.name(i), "use one of them");
@@ -149,8 +149,8 @@ Result<std::uint64_t> wholeNumber(const std::string& name, const std::string& te
     const auto [end, error] = std::from_chars(text.data(), last, number);
     if (error != std::errc{} || end != last || number < least || number > most)
         return invalid(
-            "synth parameter " + name + "=" + text + " cannot be used", "it is not in its range",
-            "give a whole number from " + std::to_string(least) + " to " + std::to_string(most));
+            "synth parameter " + name + "=" + text + " cannot be used", "it is out of range",
+            "use a whole number from " + std::to_string(least) + " to " + std::to_string(most));
     return number;
 }
 
@@ -183,7 +183,7 @@ Result<SynthOptions> synthOptions(const SourceUri& uri, const StreamSchema& sche
             options.types = static_cast<std::uint32_t>(types);
         } else {
             return invalid("synth parameter '" + name + "' not found",
-                           "this synth stream has others",
+                           "this synth stream has other parameters",
                            std::string("use seed, rate, count")
                                + (options.shop ? " or scenario" : ", keys or types"));
         }

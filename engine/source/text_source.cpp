@@ -40,10 +40,10 @@ Result<Bytes> readHeader(Input& input, const RecordParser& parser, std::uint64_t
 
 Error cutError(const std::string& uri, const SourcePosition& position)
 {
-    return {Errc::kGap, "cannot go on with " + uri + ": the source was cut, it ends before byte "
-                            + std::to_string(position.byte)
-                            + " where reading stopped: bring the whole file back, or start with a "
-                              "new data directory"};
+    return {Errc::kGap,
+            "cannot resume " + uri + ": the source was truncated before byte "
+                + std::to_string(position.byte)
+                + ", where reading stopped: restore the whole file, or use a new data directory"};
 }
 
 bool isCompared(std::uint64_t block, std::uint64_t blocks)
@@ -105,18 +105,16 @@ Status resumePipe(TextSource::Parts& parts, const SourcePosition& resumeAt, Stor
     if (!known)
         return Error{Errc::kStale,
                      parts.uri
-                         + " cannot go on where it stopped: its beginning is not known: "
-                           "source.prefix in the data directory was removed, or the stream came "
-                           "from a file before: restore it from a copy, give the file again, or "
-                           "read it into another --data"};
+                         + " cannot be resumed: its beginning is unknown: source.prefix was "
+"deleted from the data directory, or the source used to be a file: restore source.prefix from a "
+"backup, use the file again, or use another --data"};
     if (parts.parser->needsHeader()) {
         const std::size_t length = parts.parser->headerLength(prefix);
         if (length == 0 && prefix.size() < resumeAt.byte)
             return Error{Errc::kUnsupported,
-                         "standard input cannot go on where it stopped: its csv header is longer "
-                         "than the "
+                         "standard input cannot be resumed: its csv header is longer than the "
                              + std::to_string(prefix.size())
-                             + " bytes known of it: use a file instead"};
+                             + " bytes stored of it: use a file instead"};
         parts.header = prefix.substr(0, length > 0 ? length : prefix.size());
     }
     if (!parts.writersChange) parts.pipe.emplace(parts.uri, resumeAt, parts.header, stored);
@@ -164,12 +162,12 @@ SourceSight TextSource::sight()
     const std::uint64_t place = parts_.input->placeOf(parser().position().byte);
     const bool cutOff = ended_ && caughtUp_ && parser().arrayIsOpen();
     const char* const state = !caughtUp_                    ? "reading"
-                              : parser().pendingBytes() > 0 ? "its last row has no end yet"
+                              : parser().pendingBytes() > 0 ? "its last row is incomplete"
                                                             : "at its end";
     return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes",
         cutOff ? parts_.uri
-        + " ends inside of its JSON array: it is cut off, or still being written: a later run goes "
-          "on behind the last whole item" : ""};
+        + " ends inside its JSON array: it is truncated or still being written: a later run "
+"resumes after the last complete item" : ""};
 }
 
 bool TextSource::holdsItsPlace()
@@ -271,9 +269,9 @@ Status TextSource::lookForAnother(Instant now)
     if (now - *movedSince_ < kMovedFor) return {};
     return Error{Errc::kStale,
                  parts_.uri
-                     + " leads to another file than the one that is being read: it was renamed, "
-                       "removed or replaced, by a rotation perhaps: all of the old file is taken: "
-                       "go on in the new one with --follow, or read it into another --data"};
+                     + " now refers to a different file: it was renamed, deleted or replaced, "
+"possibly by rotation; the old file was read completely: continue in the new one with --follow, "
+"or read it into another --data"};
 }
 
 }  // namespace foreshard

@@ -137,7 +137,7 @@ Sqlite::~Sqlite() { sqlite3_close_v2(database_); }
 
 Error Sqlite::error(int code) const
 {
-    const std::string why = database_ == nullptr ? "no memory" : sqlite3_errmsg(database_);
+    const std::string why = database_ == nullptr ? "out of memory" : sqlite3_errmsg(database_);
     return options_.explain(code & 0xff, why);
 }
 

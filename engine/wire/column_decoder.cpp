@@ -74,7 +74,7 @@ std::uint64_t ColumnDecoder::takeVarint()
         value |= std::uint64_t{byte & 0x7FU} << shift;
         if (byte < 0x80) return value;
     }
-    require(false, "a number has no end");
+    require(false, "a number is not terminated");
     return 0;
 }
 
@@ -87,7 +87,7 @@ Cells ColumnDecoder::takeCells(std::int64_t absent, std::int64_t defaultValue)
     require(width <= kWord && (head & ~(kWidthBits | kHasAbsent)) == 0, "unknown column encoding");
     const std::uint64_t zigzag = takeVarint();
     const BytesView bytes = reader_.takeBytes(rows_ * width);
-    require(reader_.ok(), "the bytes end inside a column");
+    require(reader_.ok(), "a column is truncated");
     if (damage_ != nullptr) return constant;
     const std::uint64_t base = zigzag >> 1U ^ (0 - (zigzag & 1U));
     return {
@@ -201,7 +201,7 @@ const char* ColumnDecoder::decode()
         takeTexts(column);
     for (NumberColumn& column : out_.numbers)
         takeNumbers(column);
-    require(reader_.ok(), "the bytes end inside a column");
+    require(reader_.ok(), "a column is truncated");
     require(reader_.rest().size() < kWord, "bytes belong to no column");
 
     if (floorMs_ != kNoTime) {
@@ -228,12 +228,13 @@ Status decodeRecords(BytesView packed, RecordColumns& out)
             out.append(record);
         return rows.status();
     }
-    const char* const damage = packed.size() % kWord != 0 ? "the length is no multiple of 8"
+    const char* const damage = packed.size() % kWord != 0 ? "the length is not a multiple of 8"
                                                           : ColumnDecoder(packed, out).decode();
     if (damage == nullptr) return {};
     out.clear();
-    return Error{Errc::kCorrupt, std::string("decode record columns: ") + damage
-                                     + ": the frame is damaged: check it with verify"};
+    return Error{Errc::kCorrupt,
+                 std::string("decode record columns: ") + damage
+                     + ": the frame is damaged: `foreshard verify` lists all damaged files"};
 }
 
 }  // namespace foreshard

@@ -48,7 +48,8 @@ bool splitPayload(BytesView payload, FrameHeader& header, BytesView& body)
 Error damagedFrame(const std::string& what)
 {
     return {Errc::kCorrupt,
-            "decode frame: " + what + ": the bytes are damaged: check the file with verify"};
+            "decode frame: " + what
+                + ": the bytes are damaged: `foreshard verify` lists all damaged files"};
 }
 
 }  // namespace
@@ -140,7 +141,7 @@ Bytes UnsealedFrame::sealCompressed(const FrameHeader& header)
 Status readColumnFrame(BytesView payload, FrameHeader& header, BytesView& records)
 {
     if (splitPayload(payload, header, records) && isColumnar(records)) return {};
-    return damagedFrame("its parts do not fit its size");
+    return damagedFrame("its parts do not match its size");
 }
 
 Status readCompressedFrame(BytesView payload, FrameHeader& header, Bytes* records)
@@ -152,7 +153,7 @@ Status readCompressedFrame(BytesView payload, FrameHeader& header, Bytes* record
     const BytesView block = reader.takeBytes(reader.take<std::uint32_t>());
     if (!split || !reader.ok() || reader.rest().size() / kWord != 1 || size % kWord != 0
         || size > std::min(kPayloadMax, block.size() * kExpansionMax))
-        return damagedFrame("its parts do not fit its size");
+        return damagedFrame("its parts do not match its size");
     if (records == nullptr) return {};
     *records = makeBytes(size + kWord, [&](char* to) -> std::size_t {
         const int wanted = static_cast<int>(size);

@@ -71,21 +71,20 @@ Result<EnvelopeHead> peekEnvelope(BytesView first16, std::size_t payloadMax)
 {
     if (first16.size() < kEnvelopeHeadBytes)
         return Error{Errc::kGap, "envelope: " + std::to_string(first16.size())
-                                     + " bytes are no whole head: the write was cut short: "
-                                       "read more, or end here"};
+                                     + " bytes are not a complete header: the write was "
+"interrupted: read more, or stop here"};
     const char* at = first16.data();
     if (loadNumber<std::uint32_t>(at) != kEnvelopeMagic
         || loadNumber<std::uint16_t>(at + kFlagsAt) != 0)
         return Error{Errc::kCorrupt,
-                     "envelope: no magic number here: the bytes are damaged or not Foreshard's: "
-                     "check the file with verify"};
+                     "envelope: no magic number: the bytes are damaged or not Foreshard's"};
     EnvelopeHead head{.type = loadNumber<std::uint16_t>(at + kTypeAt),
                       .payloadLength = loadNumber<std::uint32_t>(at + kLengthAt),
                       .crc = loadNumber<std::uint32_t>(at + kCrcAt)};
     if (head.payloadLength > payloadMax || head.payloadLength % 8 != 0)
         return Error{Errc::kCorrupt, "envelope: impossible length "
                                          + std::to_string(head.payloadLength)
-                                         + ": the head is damaged: check the file with verify"};
+                                         + ": the header is damaged"};
     return head;
 }
 
@@ -95,13 +94,13 @@ Result<EnvelopeView> openEnvelope(BytesView data, std::size_t payloadMax)
     if (data.size() - kEnvelopeHeadBytes < head.payloadLength)
         return Error{Errc::kGap, "envelope: " + std::to_string(data.size()) + " bytes of "
                                      + std::to_string(kEnvelopeHeadBytes + head.payloadLength)
-                                     + ": the write was cut short: read more, or end here"};
+                                     + ": the write was interrupted: read more, or stop here"};
     const BytesView payload = data.substr(kEnvelopeHeadBytes, head.payloadLength);
     const bool trusted = mutant(Mutant::kAcceptDamaged) && head.type == kCheckpointDataType;
     if (!trusted && envelopeCrc(data, payload) != head.crc)
-        return Error{Errc::kCorrupt,
-                     "envelope: the checksum does not hold: the bytes were damaged after they "
-                     "were written: check the file with verify"};
+        return Error{
+            Errc::kCorrupt,
+            "envelope: the checksum is invalid: the bytes were damaged after they were written"};
     return EnvelopeView{.type = head.type,
                         .crc = head.crc,
                         .payload = payload,

@@ -177,6 +177,7 @@ std::size_t compressFields(BytesView input, std::span<char> room)
     const char* const last = to + room.size();
     RecentPlaces places;
     std::size_t done = 0;
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): written before it is read
     std::array<std::uint32_t, kRunBytes / kLongField + 1> fields;
     for (std::size_t run = 0; run < end; run += kRunBytes) {
         const std::size_t runEnd = std::min(run + kRunBytes, end);

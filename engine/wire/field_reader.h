@@ -59,7 +59,7 @@ void readEnum(capnp::Text::Reader in, Enum& out, Damage& damage)
     if constexpr (requires { Enum::kUnknown; }) {
         out = found.value_or(Enum::kUnknown);  // a code of another version is not damage
     } else {
-        if (!found) return damage.mark("an enum has an unknown word");
+        if (!found) return damage.mark("an enum has an unknown name");
         out = *found;
     }
 }
@@ -68,7 +68,7 @@ template <class Reader, class List>
 void readItems(Reader in, List& out, Damage& damage)
 {
     if constexpr (std::is_array_v<List>) {
-        if (in.size() != std::size(out)) return damage.mark("an array has another length");
+        if (in.size() != std::size(out)) return damage.mark("an array has the wrong length");
     } else {
         if (in.size() > kListMax) return damage.mark("a list is too long");
         out.resize(in.size());
@@ -118,8 +118,8 @@ public:
     void version(std::uint32_t number, A access)
     {
         const std::uint32_t found = access.get(in_);
-        if (found == 0) damage_.mark("an older version wrote it: use that one");
-        if (found > number) damage_.mark("a newer version wrote it: use that one");
+        if (found == 0) damage_.mark("an older version wrote it: use that version");
+        if (found > number) damage_.mark("a newer version wrote it: use that version");
     }
     template <class T, class Variant, class Inner, class Is, class A>
     void choice(const char* name, Variant& out, Inner inner, Is is, A access)
@@ -145,7 +145,7 @@ void read(Reader in, T& out, Damage& damage)
     FieldReader reader(in, damage);
     Described<T>::walk(reader, out);
     if constexpr (requires { out.index(); }) {
-        if (!reader.chosen()) damage.mark("none of the alternatives that are known");
+        if (!reader.chosen()) damage.mark("unknown alternative");
     }
 }
 

@@ -138,10 +138,10 @@ bool OutputUnpacker::next(OutputRow& out)
         out.cells.push_back(takeCell(reader, known));
     if (!reader.ok() || !known) {
         status_ = Error{Errc::kCorrupt, "unpack output at byte " + std::to_string(position_) + ": "
-                                            + (known ? "the bytes end inside it"
+                                            + (known ? "it is truncated"
                                                      : "it has a cell of an unknown kind")
-                                            + ": the checkpoint or message is damaged: check it "
-                                              "with verify"};
+                                            + ": the checkpoint or message is damaged: "
+"`foreshard verify` lists all damaged files"};
         return false;
     }
     position_ = packed_.size() - reader.rest().size();

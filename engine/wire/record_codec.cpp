@@ -102,19 +102,19 @@ bool RecordUnpacker::next(RecordView& out)
         record.streamTimeMs = reader.take<std::int64_t>();
         record.source = reader.take<std::uint8_t>();
         if (record.streamTimeMs == kNoTime && record.source == 0)
-            return damaged("its place in the stream is none");
+            return damaged("its stream position is invalid");
     }
     if ((more & kMoreValues) != 0)
         record.moreValues = reader.takeBytes(reader.take<std::uint32_t>());
     record.type = reader.takeBytes(typeLength);
     record.key = reader.takeBytes(keyLength);
     record.raw = reader.takeBytes(rawLength);
-    if (!reader.ok()) return damaged("the bytes end inside it");
+    if (!reader.ok()) return damaged("it is truncated");
     if (kind > static_cast<std::uint8_t>(RecordKind::kRejected)) return damaged("unknown kind");
     if (reason >= kRejectReasonCount) return damaged("unknown reject reason");
     if (more > (kMoreValues | kPlaceInStream)
         || ((more & kMoreValues) != 0 && record.moreValues.empty()))
-        return damaged("it does not say whether more values follow");
+        return damaged("its continuation flag is invalid");
     record.kind = static_cast<RecordKind>(kind);
     record.reason = static_cast<RejectReason>(reason);
     position_ = packed_.size() - reader.rest().size();
@@ -124,8 +124,9 @@ bool RecordUnpacker::next(RecordView& out)
 
 bool RecordUnpacker::damaged(const char* what)
 {
-    status_ = Error{Errc::kCorrupt, "unpack record at byte " + std::to_string(position_) + ": "
-                                        + what + ": the frame is damaged: check it with verify"};
+    status_ = Error{Errc::kCorrupt,
+                    "unpack record at byte " + std::to_string(position_) + ": " + what
+                        + ": the frame is damaged: `foreshard verify` lists all damaged files"};
     return false;
 }
 

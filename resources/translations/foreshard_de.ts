@@ -4,17 +4,17 @@
 <TS version="2.1" language="de">
 <context>
     <name>console</name>
-    <message><source>%1; below, the %2 of %3 parts that lag most</source><translation>%1; unten die %2 von %3 Teilen mit dem größten Rückstand</translation></message>
+    <message><source>%1; the table shows the %2 of %3 parts with the highest lag</source><translation>%1; die Tabelle zeigt die %2 von %3 Teilen mit dem größten Rückstand</translation></message>
     <message><source>.</source><comment>decimal mark</comment><translation>,</translation></message>
     <message><source>%1 of %2 shards: select another one to see it</source><translation>%1 von %2 Shards: einen anderen auswählen, um ihn zu sehen</translation></message>
-    <message><source>%1&#xa;Check that it is running and reachable; the console goes on trying.</source><translation>%1&#xa;Läuft sie, und ist sie erreichbar? Die Konsole versucht es weiter.</translation></message>
+    <message><source>%1&#xa;Check that the engine is running and reachable; the console keeps retrying.</source><translation>%1&#xa;Prüfen, ob die Engine läuft und erreichbar ist; die Konsole versucht es weiter.</translation></message>
     <message><source>%1 (read-only)</source><translation>%1 (nur lesen)</translation></message>
     <message><source>%1 - Foreshard</source><translation>%1 - Foreshard</translation></message>
     <message><source>%1 ago</source><translation>vor %1</translation></message>
     <message><source>%1 at %2 UTC: %3</source><translation>%1 um %2 UTC: %3</translation></message>
-    <message><source>%1 catches up</source><translation>%1 holt auf</translation></message>
+    <message><source>%1 is catching up</source><translation>%1 holt auf</translation></message>
     <message><source>%1 checkpoints</source><translation>%1 Checkpoints</translation></message>
-    <message><source>%1 checkpoints kept</source><translation>%1 Checkpoints vorhanden</translation></message>
+    <message><source>%1 checkpoints retained</source><translation>%1 Checkpoints vorhanden</translation></message>
     <message><source>%1, %2 alerts</source><translation>%1, %2 Alarme</translation></message>
     <message><source>%1, 1 alert</source><translation>%1, 1 Alarm</translation></message>
     <message><source>1 commit at %1 UTC, in term %2.</source><translation>1 Commit um %1 UTC, in Term %2.</translation></message>
@@ -23,72 +23,72 @@
     <message><source>%1 election since %2 UTC; term %3 began at %4.</source><translation>%1 Wahl seit %2 UTC; Term %3 begann um %4.</translation></message>
     <message><source>%1 elections since %2 UTC; term %3 began at %4.</source><translation>%1 Wahlen seit %2 UTC; Term %3 begann um %4.</translation></message>
     <message><source>%1 events</source><translation>%1 Ereignisse</translation></message>
-    <message><source>%1   (not possible now)</source><translation>%1   (jetzt nicht möglich)</translation></message>
-    <message><source>%1 fell out; shards were back after %2</source><translation>%1 fiel aus; Shards waren nach %2 zurück</translation></message>
+    <message><source>%1   (currently unavailable)</source><translation>%1   (jetzt nicht möglich)</translation></message>
+    <message><source>%1 failed; its shards recovered in %2</source><translation>%1 fiel aus; seine Shards waren nach %2 wiederhergestellt</translation></message>
     <message><source>no engine ran for %1</source><translation>%1 lang lief keine Engine</translation></message>
-    <message><source>nothing was heard of the engine for %1</source><translation>%1 lang war von der Engine nichts zu hören</translation></message>
-    <message><source>%1 fell out</source><translation>%1 fiel aus</translation></message>
+    <message><source>no contact with the engine for %1</source><translation>%1 lang kein Kontakt zur Engine</translation></message>
+    <message><source>%1 failed</source><translation>%1 fiel aus</translation></message>
     <message><source>%1 frames LOST</source><translation>%1 Frames VERLOREN</translation></message>
     <message><source>%1 from %2</source><translation>%1 ab %2</translation></message>
-    <message><source>%1 in about %2 ms, each shard pauses about %3 ms, %4 of state to load, %5 records to apply again</source><translation>%1 in etwa %2 ms, Pause je Shard etwa %3 ms, %4 Zustand zu laden, %5 Records erneut anzuwenden</translation></message>
+    <message><source>%1 in about %2 ms, each shard pauses about %3 ms, %4 of state to load, %5 records to replay</source><translation>%1 in etwa %2 ms, Pause je Shard etwa %3 ms, %4 Zustand zu laden, %5 Records erneut anzuwenden</translation></message>
     <message><source>%1 in size, %2 in time</source><translation>Größe %1, Dauer %2</translation></message>
     <message><source>%1 into %2</source><translation>%1 in %2</translation></message>
     <message><source>%1 is %2</source><translation>%1 %2</translation></message>
     <message><source>%1 is at %2</source><translation>%1 bei %2</translation></message>
-    <message><source>%1 is dead</source><translation>%1 ist ausgefallen</translation></message>
-    <message><source>%1 is dead: choose another node</source><translation>%1 ist ausgefallen: einen anderen Knoten wählen</translation></message>
-    <message><source>%1 lines were no records. The first: %2. The newest: %3.</source><translation>%1 Zeilen waren keine Records. Die erste: %2. Die neueste: %3.</translation></message>
+    <message><source>%1 is down</source><translation>%1 ist ausgefallen</translation></message>
+    <message><source>%1 is down: choose another node</source><translation>%1 ist ausgefallen: einen anderen Knoten wählen</translation></message>
+    <message><source>%1 lines were rejected. First: %2. Latest: %3.</source><translation>%1 Zeilen wurden abgewiesen. Die erste: %2. Die neueste: %3.</translation></message>
     <message><source>%1 maybe</source><translation>%1 vielleicht</translation></message>
-    <message><source>1 member: every commit is durable on this machine, and lost with it. Start the engine with --members 3 for more copies.</source><translation>1 Mitglied: jeder Commit liegt dauerhaft auf dieser Maschine und ginge mit ihr verloren. Mehr Kopien gibt es mit --members 3 beim Start.</translation></message>
-    <message><source>%1 members, %2 vote: an entry is committed when %3 of them hold it, so %4 may fail.</source><translation>%1 Mitglieder, %2 stimmen ab: ein Eintrag gilt, wenn %3 ihn haben; %4 dürfen ausfallen.</translation></message>
+    <message><source>1 member: commits are durable on this machine only. For replication, start the engine with --members 3.</source><translation>1 Mitglied: Commits liegen nur auf dieser Maschine dauerhaft. Zur Replikation die Engine mit --members 3 starten.</translation></message>
+    <message><source>%1 members, %2 voting: an entry is committed when %3 of them have stored it, so %4 may fail.</source><translation>%1 Mitglieder, %2 stimmen ab: ein Eintrag gilt, wenn %3 ihn haben; %4 dürfen ausfallen.</translation></message>
     <message><source>1 move</source><translation>1 Umzug</translation></message>
     <message><source>%1 moves</source><translation>%1 Umzüge</translation></message>
     <message><source>%1 moves done</source><translation>%1 Umzüge</translation></message>
     <message><source>%1 moves from %2 to %3</source><translation>%1 zieht um: %2 → %3</translation></message>
     <message><source>%1 new</source><translation>%1 neu</translation></message>
     <message><source>1 node up</source><translation>1 Knoten läuft</translation></message>
-    <message><source>%1 nodes are dead</source><translation>%1 Knoten sind ausgefallen</translation></message>
+    <message><source>%1 nodes are down</source><translation>%1 Knoten sind ausgefallen</translation></message>
     <message><source>%1 nodes up</source><translation>%1 Knoten laufen</translation></message>
     <message><source>%1 of %2</source><translation>%1 von %2</translation></message>
     <message><source>%1 of %2 events</source><translation>%1 von %2 Ereignissen</translation></message>
-    <message><source>%1 of %2 rows, %3. The first %4 are shown. A click on a column's name puts its highest first; Enter on a row finds the key's records.</source><translation>%1 von %2 Zeilen, %3. Gezeigt sind die ersten %4. Ein Klick auf einen Spaltennamen ordnet nach dieser Spalte, Höchste zuerst; Enter auf einer Zeile findet die Records des Schlüssels.</translation></message>
+    <message><source>%1 of %2 rows, %3. The first %4 are shown. Click a column header to sort in descending order; press Enter on a row to find the key's records.</source><translation>%1 von %2 Zeilen, %3. Gezeigt sind die ersten %4. Ein Klick auf einen Spaltennamen ordnet nach dieser Spalte, Höchste zuerst; Enter auf einer Zeile findet die Records des Schlüssels.</translation></message>
     <message><source>%1 of %2 shards</source><translation>%1 von %2 Shards</translation></message>
     <message><source>%1 of %2 steps done</source><translation>%1 von %2 Schritten fertig</translation></message>
     <message><source>%1 of %2%3</source><translation>%1 von %2%3</translation></message>
     <message><source>%1 of %2: %3</source><translation>%1 von %2: %3</translation></message>
-    <message><source>%1 of disk left</source><translation>noch %1 Platz auf der Platte</translation></message>
-    <message><source>%1 on %2, %3, load %4, a checkpoint every %5, %6</source><translation>%1 auf %2, %3, Last %4, ein Checkpoint alle %5, %6</translation></message>
+    <message><source>%1 of disk space left</source><translation>noch %1 Platz auf der Platte</translation></message>
+    <message><source>%1 on %2, %3, load %4, checkpoint every %5, %6</source><translation>%1 auf %2, %3, Last %4, ein Checkpoint alle %5, %6</translation></message>
     <message><source>%1 read</source><translation>%1 gelesen</translation></message>
     <message><source>%1 rec</source><translation>%1 Rec</translation></message>
     <message><source>%1 records</source><translation>%1 Records</translation></message>
-    <message><source>%1 records a second</source><translation>%1 Records pro Sekunde</translation></message>
+    <message><source>%1 records per second</source><translation>%1 Records pro Sekunde</translation></message>
     <message><source>%1 records applied</source><translation>%1 Records angewendet</translation></message>
-    <message><source>%1 records at a start</source><translation>%1 Records beim Start</translation></message>
-    <message><source>%1 records, if it died now</source><translation>%1 Records, fiele er jetzt aus</translation></message>
+    <message><source>%1 records at the next start</source><translation>%1 Records beim nächsten Start</translation></message>
+    <message><source>%1 records if it failed now</source><translation>%1 Records, fiele er jetzt aus</translation></message>
     <message><source>%1 s ago</source><translation>vor %1 s</translation></message>
-    <message><source>%1 segments asked, %2 said maybe</source><translation>%1 Segmente gefragt, %2 sagten „vielleicht“</translation></message>
+    <message><source>%1 segments checked, %2 candidates</source><translation>%1 Segmente geprüft, %2 Kandidaten</translation></message>
     <message><source>1 shard</source><translation>1 Shard</translation></message>
-    <message><source>1 shard high</source><translation>1 Shard hoch</translation></message>
+    <message><source>1 high-load shard</source><translation>1 Shard mit hoher Last</translation></message>
     <message><source>%1 shards</source><translation>%1 Shards</translation></message>
     <message><source>%1 shards are not live</source><translation>%1 Shards nicht aktiv</translation></message>
-    <message><source>%1 shards back, %2%3</source><translation>%1 Shards zurück, %2%3</translation></message>
-    <message><source>%1 shards from %2 UTC on. The arrows walk through the cells.</source><translation>%1 Shards ab %2 UTC. Die Pfeiltasten gehen durch die Zellen.</translation></message>
-    <message><source>%1 shards high</source><translation>%1 Shards hoch</translation></message>
+    <message><source>%1 shards recovered, %2%3</source><translation>%1 Shards zurück, %2%3</translation></message>
+    <message><source>%1 shards since %2 UTC. Use the arrow keys to select a cell.</source><translation>%1 Shards ab %2 UTC. Die Pfeiltasten gehen durch die Zellen.</translation></message>
+    <message><source>%1 high-load shards</source><translation>%1 Shards mit hoher Last</translation></message>
     <message><source>%1 shards on %2 nodes, intervals %3</source><translation>%1 Shards auf %2 Knoten, Intervalle %3</translation></message>
     <message><source>%1 shards on %2 nodes; data directory: %3</source><translation>%1 Shards auf %2 Knoten; Datenverzeichnis: %3</translation></message>
-    <message><source>%1 shards would be away too long</source><translation>%1 Shards wären zu lange weg</translation></message>
+    <message><source>%1 shards would miss the recovery target</source><translation>%1 Shards würden das Wiederherstellungsziel verfehlen</translation></message>
     <message><source>%1 shards, %2 checkpoints from %3 to %4 UTC. Show as table lists them.</source><translation>%1 Shards, %2 Checkpoints von %3 bis %4 UTC. „Als Tabelle“ listet sie auf.</translation></message>
     <message><source>%1 since this start</source><translation>%1 seit diesem Start</translation></message>
     <message><source>1 slot</source><translation>1 Slot</translation></message>
     <message><source>%1 slots</source><translation>%1 Slots</translation></message>
     <message><source>1 step</source><translation>1 Schritt</translation></message>
     <message><source>%1 steps</source><translation>%1 Schritte</translation></message>
-    <message><source>%1 takes over</source><translation>%1 übernimmt</translation></message>
+    <message><source>%1 is taking over</source><translation>%1 übernimmt</translation></message>
     <message><source>%1 to %2</source><translation>%1 bis %2</translation></message>
     <message><source>%1 UTC</source><translation>%1 UTC</translation></message>
     <message><source>%1 UTC  %2</source><translation>%1 UTC  %2</translation></message>
-    <message><source>%1 was not found: %2. It may be older than what the boxes still keep.</source><translation>%1 nicht gefunden: %2. Vielleicht ist es älter als das, was die Boxen noch haben.</translation></message>
-    <message><source>%1 would be away too long</source><translation>%1 wäre zu lange weg</translation></message>
+    <message><source>%1 was not found: %2. It may be older than the retained records.</source><translation>%1 nicht gefunden: %2. Vielleicht ist es älter als die aufbewahrten Records.</translation></message>
+    <message><source>%1 would miss the recovery target</source><translation>%1 würde das Wiederherstellungsziel verfehlen</translation></message>
     <message><source>%1, %2 checkpoint %3&#xa;%4, %5 keys&#xa;snapshot %6, store %7&#xa;%8</source><translation>%1, Checkpoint %3 (%2)&#xa;%4, %5 Schlüssel&#xa;Snapshot %6, Speichern %7&#xa;%8</translation></message>
     <message><source>%1, %2 of them full</source><translation>%1, davon %2 volle</translation></message>
     <message><source>%1, all in term %2.</source><translation>%1, alle in Term %2.</translation></message>
@@ -97,88 +97,88 @@
     <message><source>%1, in %2 terms.</source><translation>%1, in %2 Terms.</translation></message>
     <message><source>%1, index %2</source><translation>%1, Index %2</translation></message>
     <message><source>%1, load %2, forecast %3, cpu %4</source><translation>%1, Last %2, Prognose %3, CPU %4</translation></message>
-    <message><source>17, high, node 2, moving, pinned, a key: all words must fit</source><translation>17, hoch, Knoten 2, zieht um, fixiert, ein Schlüssel: alle Wörter müssen passen</translation></message>
+    <message><source>17, high, node 2, moving, pinned or a key; all words must match</source><translation>17, hoch, Knoten 2, zieht um, fixiert, ein Schlüssel: alle Wörter müssen passen</translation></message>
     <message><source>%1: %2 has its state</source><translation>%1: %2 hat seinen Zustand</translation></message>
     <message><source>%1: %2 on %3</source><translation>%1: %2 auf %3</translation></message>
     <message><source>%1, in frames: %2 verified, %3 maybe</source><translation>%1, in Frames: %2 geprüft, %3 vielleicht</translation></message>
     <message><source>%1: %2 verified, %3 maybe</source><translation>%1: %2 geprüft, %3 vielleicht</translation></message>
-    <message><source>%1: asking the filters and reading what they name…</source><translation>%1: Filter werden gefragt, Treffer gelesen…</translation></message>
+    <message><source>%1: searching…</source><translation>%1: Suche läuft…</translation></message>
     <message><source>%1: drop on a node to move</source><translation>%1: zum Verschieben auf einem Knoten ablegen</translation></message>
-    <message><source>%1: no answer in %2 s: the engine may be busy reading segments: try again.</source><translation>%1: keine Antwort in %2 s: vielleicht liest die Engine noch Segmente: noch einmal versuchen.</translation></message>
+    <message><source>%1: no reply in %2 s: the engine may be busy reading segments: try again.</source><translation>%1: keine Antwort in %2 s: vielleicht liest die Engine noch Segmente: noch einmal versuchen.</translation></message>
     <message><source>%1: none</source><translation>%1: keine</translation></message>
     <message><source>%1: standby %2</source><translation>%1: Standby %2</translation></message>
-    <message><source>%1: the link to the engine was lost: search again once it is back.</source><translation>%1: die Verbindung zur Engine ging verloren: danach noch einmal suchen.</translation></message>
-    <message><source>99 % of the work waited at most</source><translation>99 % der Arbeit warteten höchstens</translation></message>
-    <message><source>A checkpoint every %1: %2.</source><translation>Ein Checkpoint alle %1: %2.</translation></message>
-    <message><source>A click opens the list, another one closes it</source><translation>Ein Klick öffnet die Liste, ein zweiter schließt sie</translation></message>
-    <message><source>A cluster inside this program, on a stream that is made up. It is gone when you leave.</source><translation>Ein Cluster in diesem Programm, mit einem erfundenen Stream. Beim Verlassen ist er weg.</translation></message>
+    <message><source>%1: the connection to the engine was lost: search again once it reconnects.</source><translation>%1: die Verbindung zur Engine ging verloren: danach noch einmal suchen.</translation></message>
+    <message><source>Wait, p99</source><translation>Wartezeit, p99</translation></message>
+    <message><source>Checkpoint every %1: %2.</source><translation>Checkpoint alle %1: %2.</translation></message>
+    <message><source>Click to open or close the list</source><translation>Ein Klick öffnet die Liste, ein zweiter schließt sie</translation></message>
+    <message><source>An embedded cluster on a synthetic stream. Its data is deleted when you quit.</source><translation>Ein eingebetteter Cluster mit einem synthetischen Stream. Seine Daten werden beim Beenden gelöscht.</translation></message>
     <message><source>Comment</source><translation>Kommentar</translation></message>
     <message><source>Decimal</source><translation>Dezimal</translation></message>
     <message><source>Delimiter</source><translation>Trenner</translation></message>
     <message><source>Encoding</source><translation>Kodierung</translation></message>
     <message><source>Escape</source><translation>Maskierung</translation></message>
     <message><source>Files, partitions or producers of the source</source><translation>Dateien, Partitionen oder Produzenten der Quelle</translation></message>
-    <message><source>First and newest</source><translation>Erste und neueste</translation></message>
+    <message><source>First and latest</source><translation>Erste und neueste</translation></message>
     <message><source>First line</source><translation>Erste Zeile</translation></message>
     <message><source>Format</source><translation>Format</translation></message>
-    <message><source>No value</source><translation>Kein Wert</translation></message>
+    <message><source>Null values</source><translation>Nullwerte</translation></message>
     <message><source>Part</source><translation>Teil</translation></message>
     <message><source>Pattern</source><translation>Muster</translation></message>
     <message><source>Position</source><translation>Position</translation></message>
     <message><source>Quote</source><translation>Anführung</translation></message>
-    <message><source>Record begins</source><translation>Record beginnt</translation></message>
-    <message><source>Still to read</source><translation>Noch zu lesen</translation></message>
+    <message><source>Record start</source><translation>Record-Anfang</translation></message>
+    <message><source>Unread</source><translation>Noch zu lesen</translation></message>
     <message><source>Text</source><translation>Text</translation></message>
     <message><source>Thousands</source><translation>Tausender</translation></message>
     <message><source>Time zone</source><translation>Zeitzone</translation></message>
-    <message><source>Times</source><translation>Zeiten</translation></message>
+    <message><source>Time format</source><translation>Zeitformat</translation></message>
     <message><source>a full lane is %1 records</source><translation>eine volle Bahn sind %1 Records</translation></message>
-    <message><source>a mark is a change of owner</source><translation>ein Strich ist ein Wechsel des Besitzers</translation></message>
-    <message><source>a node fell out; %1 was back after %2</source><translation>ein Knoten fiel aus; %1 war nach %2 zurück</translation></message>
-    <message><source>A node has to do more than</source><translation>Ein Knoten hat mehr zu tun als</translation></message>
-    <message><source>A node without room lets records wait at the next burst. Move or split one of its shards.</source><translation>Ohne Reserve lässt ein Knoten bei der nächsten Spitze Records warten. Einen seiner Shards verschieben oder teilen.</translation></message>
-    <message><source>A past moment: nothing can be changed in it.   Arrows: walk</source><translation>Ein früherer Moment: hier lässt sich nichts ändern.   Pfeile: bewegen</translation></message>
-    <message><source>A record costs</source><translation>Kosten je Record</translation></message>
-    <message><source>A second or ten back and on</source><translation>Eine Sekunde oder zehn zurück und vor</translation></message>
-    <message><source>a row</source><translation>Daten</translation></message>
-    <message><source>a start goes on from here</source><translation>ein Start macht hier weiter</translation></message>
-    <message><source>a start recovers</source><translation>ein Start stellt wieder her</translation></message>
+    <message><source>each mark is a change of owner</source><translation>ein Strich ist ein Wechsel des Besitzers</translation></message>
+    <message><source>a node failed; %1 recovered in %2</source><translation>ein Knoten fiel aus; %1 war nach %2 zurück</translation></message>
+    <message><source>A node's load exceeds</source><translation>Die Last eines Knotens übersteigt</translation></message>
+    <message><source>The next burst will overload this node and delay records. Move or split one of its shards.</source><translation>Die nächste Lastspitze überlastet diesen Knoten und verzögert Records. Einen seiner Shards verschieben oder teilen.</translation></message>
+    <message><source>Showing the past: changes are disabled.   Arrows: select</source><translation>Die Vergangenheit wird gezeigt: keine Änderungen möglich.   Pfeile: auswählen</translation></message>
+    <message><source>Cost per record</source><translation>Kosten je Record</translation></message>
+    <message><source>Step one or ten seconds back or forward</source><translation>Eine Sekunde oder zehn zurück und vor</translation></message>
+    <message><source>data</source><translation>Daten</translation></message>
+    <message><source>can be resumed</source><translation>fortsetzbar</translation></message>
+    <message><source>recovers at the next start</source><translation>Wiederherstellung beim nächsten Start</translation></message>
     <message><source>About Foreshard</source><translation>Über Foreshard</translation></message>
     <message><source>Accept</source><translation>Annehmen</translation></message>
     <message><source>Accept proposal %1</source><translation>Vorschlag %1 annehmen</translation></message>
     <message><source>Acknowledge</source><translation>Quittieren</translation></message>
     <message><source>, acknowledged</source><translation>, quittiert</translation></message>
     <message><source>Actor</source><translation>Von</translation></message>
-    <message><source>acts by itself</source><translation>handelt selbst</translation></message>
+    <message><source>automatic</source><translation>automatisch</translation></message>
     <message><source>Actual</source><translation>Ist</translation></message>
-    <message><source>As entered below</source><translation>Wie unten eingegeben</translation></message>
+    <message><source>Custom</source><translation>Benutzerdefiniert</translation></message>
     <message><source>Close one of several clusters</source><translation>Einen von mehreren Clustern schließen</translation></message>
     <message><source>Close this cluster</source><translation>Diesen Cluster schließen</translation></message>
     <message><source>Ctrl+Tab</source><translation>Strg+Tab</translation></message>
     <message><source>Ctrl+W</source><translation>Strg+W</translation></message>
-    <message><source>Figures are known from %1 to %2.</source><translation>Zahlen sind von %1 bis %2 bekannt.</translation></message>
-    <message><source>It ends before it begins.</source><translation>Das Ende liegt vor dem Anfang.</translation></message>
-    <message><source>It was on %1, which is dead. Its records wait in the buffer box until it is restored; none is lost.</source><translation>Er lag auf %1, und der ist tot. Seine Records warten in der Pufferbox, bis er wiederhergestellt ist; keiner geht verloren.</translation></message>
+    <message><source>Metrics are available from %1 to %2.</source><translation>Kennzahlen liegen von %1 bis %2 vor.</translation></message>
+    <message><source>The end is before the start.</source><translation>Das Ende liegt vor dem Anfang.</translation></message>
+    <message><source>Its node, %1, is down. Its records wait in the buffer box until the shard is restored; none are lost.</source><translation>Sein Knoten, %1, ist ausgefallen. Seine Records warten in der Pufferbox, bis der Shard wiederhergestellt ist; keiner geht verloren.</translation></message>
     <message><source>Last 24 hours</source><translation>Letzte 24 Stunden</translation></message>
     <message><source>Last hour</source><translation>Letzte Stunde</translation></message>
-    <message><source>Later rows are left out: choose a shorter time.</source><translation>Spätere Zeilen fehlen: einen kürzeren Zeitraum wählen.</translation></message>
-    <message><source>began at %1, next %2</source><translation>begonnen bei %1, nächster %2</translation></message>
+    <message><source>Later rows are omitted: choose a shorter time range.</source><translation>Spätere Zeilen fehlen: einen kürzeren Zeitraum wählen.</translation></message>
+    <message><source>started at %1, next %2</source><translation>begonnen bei %1, nächster %2</translation></message>
     <message><source>blank line, or comment</source><translation>Leerzeile oder Kommentar</translation></message>
     <message><source>line %1</source><translation>Zeile %1</translation></message>
-    <message><source>load light, but uneven</source><translation>Last gering, aber ungleich</translation></message>
-    <message><source>Nothing out of the ordinary is known.</source><translation>Nichts Ungewöhnliches ist bekannt.</translation></message>
+    <message><source>low but uneven load</source><translation>Last gering, aber ungleich</translation></message>
+    <message><source>No incidents were recorded.</source><translation>Keine Vorfälle aufgezeichnet.</translation></message>
     <message><source>Open clusters</source><translation>Offene Cluster</translation></message>
     <message><source>Records since each shard's checkpoint</source><translation>Records seit dem Checkpoint, je Shard</translation></message>
     <message><source>Report of a time range</source><translation>Bericht über einen Zeitraum</translation></message>
-    <message><source>Report of a time range…</source><translation>Bericht über einen Zeitraum…</translation></message>
+    <message><source>Create a report…</source><translation>Bericht über einen Zeitraum…</translation></message>
     <message><source>Save the report…</source><translation>Bericht speichern…</translation></message>
-    <message><source>The next cluster; with Shift the one before</source><translation>Nächster Cluster; mit Umschalt der vorige</translation></message>
+    <message><source>Next cluster; with Shift, the previous one</source><translation>Nächster Cluster; mit Umschalt der vorige</translation></message>
     <message><source>Time range</source><translation>Zeitraum</translation></message>
-    <message><source>Which node had each shard</source><translation>Welcher Knoten welchen Shard hatte</translation></message>
-    <message><source>names</source><translation>Namen</translation></message>
+    <message><source>Owner of each shard over time</source><translation>Besitzer jedes Shards im Zeitverlauf</translation></message>
+    <message><source>column names</source><translation>Spaltennamen</translation></message>
     <message><source>— actual %1</source><translation>— Ist %1</translation></message>
     <message><source>Actual load</source><translation>Ist-Last</translation></message>
-    <message><source>Against %1</source><translation>Gegenüber %1</translation></message>
+    <message><source>Compared with %1</source><translation>Gegenüber %1</translation></message>
     <message><source>Alerts</source><translation>Alarme</translation></message>
     <message><source>■ recording</source><translation>■ Aufzeichnung</translation></message>
     <message><source>▲ Alerts %1</source><translation>▲ Alarme %1</translation></message>
@@ -186,64 +186,63 @@
     <message><source>All nodes</source><translation>Alle Knoten</translation></message>
     <message><source>all records are applied</source><translation>alle Records sind angewendet</translation></message>
     <message><source>All severities</source><translation>Alle</translation></message>
-    <message><source>all that has come is applied</source><translation>alles, was kam, ist angewandt</translation></message>
-    <message><source>All views go back to when it was made</source><translation>Alle Ansichten gehen zu dem Moment zurück, in dem er entstand</translation></message>
+    <message><source>caught up</source><translation>kein Rückstand</translation></message>
+    <message><source>Rewinds all pages to the time of this checkpoint</source><translation>Setzt alle Seiten auf den Zeitpunkt dieses Checkpoints</translation></message>
     <message><source>already on %1</source><translation>schon auf %1</translation></message>
-    <message><source>An engine runs on this directory, without --listen: it cannot be watched live. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine ohne --listen: live ist sie nicht zu sehen. Dies sind ihre Dateien um %1.</translation></message>
-    <message><source>An engine runs on this directory. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine. Dies sind ihre Dateien um %1.</translation></message>
-    <message><source>an engine runs, not watched</source><translation>eine Engine läuft, unbeobachtet</translation></message>
-    <message><source>An offset is a whole number from 0 on</source><translation>Ein Offset ist eine ganze Zahl ab 0</translation></message>
-    <message><source>An output leaves</source><translation>Ausgabe geht hinaus</translation></message>
+    <message><source>An engine is running on this directory without --listen, so the console cannot connect. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine ohne --listen, daher kann sich die Konsole nicht verbinden. Dies sind ihre Dateien um %1.</translation></message>
+    <message><source>An engine is running on this directory. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine. Dies sind ihre Dateien um %1.</translation></message>
+    <message><source>an engine is running, not connected</source><translation>eine Engine läuft, nicht verbunden</translation></message>
+    <message><source>An offset is a whole number, starting at 0</source><translation>Ein Offset ist eine ganze Zahl ab 0</translation></message>
+    <message><source>Delivery</source><translation>Zustellung</translation></message>
     <message><source>and %1 more</source><translation>und %1 weitere</translation></message>
     <message><source>and %1 more shards, see the table</source><translation>und %1 weitere Shards, siehe Tabelle</translation></message>
-    <message><source>Another cluster, or a file…</source><translation>Anderer Cluster oder eine Datei…</translation></message>
-    <message><source>Another plan in the place of proposal %1</source><translation>Anderer Plan statt Vorschlag %1</translation></message>
-    <message><source>any time is fine</source><translation>egal wie lange</translation></message>
+    <message><source>Open a cluster or file…</source><translation>Cluster oder Datei öffnen…</translation></message>
+    <message><source>Alternative to proposal %1</source><translation>Alternative zu Vorschlag %1</translation></message>
+    <message><source>no limit</source><translation>keine Grenze</translation></message>
     <message><source>Applied</source><translation>Angewendet</translation></message>
     <message><source>applied at index %1</source><translation>angewendet bei Index %1</translation></message>
     <message><source>Applied index</source><translation>Angewendet</translation></message>
-    <message><source>applied, now by %1</source><translation>angewendet, jetzt bei %1</translation></message>
-    <message><source>Arrive</source><translation>Eingang</translation></message>
+    <message><source>applied; current owner: %1</source><translation>angewendet, jetzt bei %1</translation></message>
+    <message><source>Input rate</source><translation>Eingang</translation></message>
     <message><source>Arrows</source><translation>Pfeile</translation></message>
     <message><source>Arrows, Enter</source><translation>Pfeile, Enter</translation></message>
-    <message><source>as before</source><translation>wie vorher</translation></message>
-    <message><source>As fast as it goes</source><translation>So schnell es geht</translation></message>
-    <message><source>as it was at %1 UTC</source><translation>Stand von %1 UTC</translation></message>
-    <message><source>as it was then</source><translation>wie es damals war</translation></message>
-    <message><source>as of offset %1, the moment that is shown</source><translation>Stand bei Offset %1, dem gezeigten Moment</translation></message>
-    <message><source>as soon as it is made</source><translation>sobald sie entstanden ist</translation></message>
-    <message><source>As the engine was started</source><translation>Wie beim Start der Engine</translation></message>
-    <message><source>as you call it</source><translation>beliebiger Name</translation></message>
-    <message><source>Asked by</source><translation>Auftrag von</translation></message>
-    <message><source>asked → %1</source><translation>Auftrag → %1</translation></message>
-    <message><source>asked, no answer yet</source><translation>gefragt, noch keine Antwort</translation></message>
-    <message><source>asking the engine…</source><translation>Engine wird gefragt…</translation></message>
-    <message><source>Assignment log</source><translation>Zuweisungslog</translation></message>
-    <message><source>Assignment log, %1 new when the pointer leaves</source><translation>Zuweisungslog, %1 neu, sobald der Zeiger weg ist</translation></message>
-    <message><source>Assignment log, newest first</source><translation>Zuweisungslog, neueste zuerst</translation></message>
+    <message><source>unchanged</source><translation>unverändert</translation></message>
+    <message><source>Unlimited</source><translation>Unbegrenzt</translation></message>
+    <message><source>as of %1 UTC</source><translation>Stand von %1 UTC</translation></message>
+    <message><source>as recorded</source><translation>wie aufgezeichnet</translation></message>
+    <message><source>as of offset %1, the displayed moment</source><translation>Stand bei Offset %1, dem gezeigten Moment</translation></message>
+    <message><source>immediately</source><translation>sofort</translation></message>
+    <message><source>Engine default</source><translation>Standard der Engine</translation></message>
+    <message><source>display name</source><translation>Anzeigename</translation></message>
+    <message><source>Requested by</source><translation>Auftrag von</translation></message>
+    <message><source>requested → %1</source><translation>Auftrag → %1</translation></message>
+    <message><source>sent, no reply yet</source><translation>gesendet, noch keine Antwort</translation></message>
+    <message><source>waiting for the engine…</source><translation>Warten auf die Engine…</translation></message>
+    <message><source>Control log</source><translation>Control-Log</translation></message>
+    <message><source>Control log, %1 new (paused while hovering)</source><translation>Control-Log, %1 neu (angehalten, solange der Zeiger darauf steht)</translation></message>
+    <message><source>Control log, newest first</source><translation>Control-Log, neueste zuerst</translation></message>
     <message><source>At %1 UTC actual load %2, predicted %3. %4</source><translation>Um %1 UTC Last %2, Prognose %3. %4</translation></message>
     <message><source>At (UTC)</source><translation>Um (UTC)</translation></message>
-    <message><source>at rest</source><translation>ruht</translation></message>
+    <message><source>stopped</source><translation>gestoppt</translation></message>
     <message><source>Audit</source><translation>Audit</translation></message>
-    <message><source>automatic</source><translation>automatisch</translation></message>
     <message><source>Automatic (the policy decides)</source><translation>Automatisch (die Strategie entscheidet)</translation></message>
     <message><source>automatic interval</source><translation>automatisches Intervall</translation></message>
-    <message><source>Away if its node died</source><translation>Ausfallzeit (Prognose)</translation></message>
-    <message><source>Back in</source><translation>Zurück in</translation></message>
+    <message><source>Estimated recovery time</source><translation>Wiederherstellung (Prognose)</translation></message>
+    <message><source>Recovery</source><translation>Wiederherstellung</translation></message>
     <message><source>Back to live</source><translation>Zurück zu live</translation></message>
     <message><source>balance the nodes</source><translation>Knoten ausgleichen</translation></message>
     <message><source>Balance the nodes…</source><translation>Knoten ausgleichen…</translation></message>
     <message><source>Base</source><translation>Basis</translation></message>
-    <message><source>Because</source><translation>Weil</translation></message>
-    <message><source>being committed</source><translation>wird festgeschrieben</translation></message>
-    <message><source>◔ being made</source><translation>◔ in Arbeit</translation></message>
-    <message><source>, beside %1 others</source><translation>, neben %1 anderen</translation></message>
+    <message><source>Reason</source><translation>Grund</translation></message>
+    <message><source>committing</source><translation>wird festgeschrieben</translation></message>
+    <message><source>◔ in progress</source><translation>◔ in Arbeit</translation></message>
+    <message><source>, compared with %1 others</source><translation>, verglichen mit %1 anderen</translation></message>
     <message><source>Board</source><translation>Board</translation></message>
     <message><source>Board of shards</source><translation>Board der Shards</translation></message>
     <message><source>bootstrap</source><translation>Anfang</translation></message>
     <message><source>Box</source><translation>Box</translation></message>
     <message><source>Break the model for 30 s</source><translation>Modell für 30 s stören</translation></message>
-    <message><source>Buffer boxes and checkpoints need room; the engine stops before the disk is full. Free some space, or keep less with --retain.</source><translation>Pufferboxen und Checkpoints brauchen Platz; bevor die Platte voll ist, stoppt die Engine. Platz schaffen oder mit --retain weniger behalten.</translation></message>
+    <message><source>Buffer boxes and checkpoints need disk space; the engine pauses before the disk is full. Free some space, or retain less with --retain.</source><translation>Pufferboxen und Checkpoints brauchen Platz; bevor die Platte voll ist, stoppt die Engine. Platz schaffen oder mit --retain weniger behalten.</translation></message>
     <message><source>Buffered</source><translation>Gepuffert</translation></message>
     <message><source>Buffered bytes</source><translation>Gepufferte Bytes</translation></message>
     <message><source>Busiest node</source><translation>Vollster Knoten</translation></message>
@@ -251,15 +250,15 @@
     <message><source>by class</source><translation>nach Klasse</translation></message>
     <message><source>By filter</source><translation>Laut Filter</translation></message>
     <message><source>By node</source><translation>Nach Knoten</translation></message>
-    <message><source>By node: a click on a node's name folds its shards. Slowest first: by the longest of the last 20 checkpoints.</source><translation>Nach Knoten: ein Klick auf den Namen eines Knotens klappt seine Shards zu. Langsamste zuerst: nach dem längsten der letzten 20 Checkpoints.</translation></message>
+    <message><source>By node: click a node's name to collapse its shards. Slowest first: sorted by the longest of the last 20 checkpoints.</source><translation>Nach Knoten: ein Klick auf den Namen eines Knotens klappt seine Shards zu. Langsamste zuerst: nach dem längsten der letzten 20 Checkpoints.</translation></message>
     <message><source>By number</source><translation>Nach Nummer</translation></message>
-    <message><source>by promise: back within %1</source><translation>nach Zusage: zurück in %1</translation></message>
+    <message><source>by recovery target: %1</source><translation>nach Wiederherstellungsziel: %1</translation></message>
     <message><source>By shard</source><translation>Nach Shard</translation></message>
     <message><source>Bytes</source><translation>Bytes</translation></message>
-    <message><source>Bytes taken</source><translation>Bytes angenommen</translation></message>
+    <message><source>Bytes written</source><translation>Bytes geschrieben</translation></message>
     <message><source>Bytes/s</source><translation>Bytes/s</translation></message>
-    <message><source>━ came   ┅ forecast</source><translation>━ Ist   ┅ Prognose</translation></message>
-    <message><source>━ came   ┅ forecast, with p10 to p90</source><translation>━ Ist   ┅ Prognose, mit p10 bis p90</translation></message>
+    <message><source>━ actual   ┅ forecast</source><translation>━ Ist   ┅ Prognose</translation></message>
+    <message><source>━ actual   ┅ forecast, with p10 to p90</source><translation>━ Ist   ┅ Prognose, mit p10 bis p90</translation></message>
     <message><source>Can be undone</source><translation>Lässt sich rückgängig machen</translation></message>
     <message><source>Cancel</source><translation>Abbrechen</translation></message>
     <message><source>Cancel plan %1</source><translation>Plan %1 abbrechen</translation></message>
@@ -268,44 +267,44 @@
     <message><source>Cannot be undone: %1</source><translation>Nicht rückgängig zu machen: %1</translation></message>
     <message><source>Capacity</source><translation>Kapazität</translation></message>
     <message><source>Cards</source><translation>Karten</translation></message>
-    <message><source>Carry out</source><translation>Ausführen</translation></message>
+    <message><source>Apply</source><translation>Anwenden</translation></message>
     <message><source>Cause</source><translation>Ursache</translation></message>
     <message><source>Certainty</source><translation>Gewissheit</translation></message>
     <message><source>Changes</source><translation>Änderungen</translation></message>
     <message><source>Chapter</source><translation>Kapitel</translation></message>
     <message><source>Chapters</source><translation>Kapitel</translation></message>
     <message><source>Charts</source><translation>Diagramme</translation></message>
-    <message><source>Check all that is stored</source><translation>Alles Gespeicherte prüfen</translation></message>
+    <message><source>Verify stored data</source><translation>Gespeicherte Daten prüfen</translation></message>
     <message><source>Checkpoint</source><translation>Checkpoint</translation></message>
     <message><source>Checkpoint %1</source><translation>Checkpoint %1</translation></message>
     <message><source>Checkpoint %1 now</source><translation>Jetzt Checkpoint von %1</translation></message>
     <message><source>Checkpoint (UTC)</source><translation>Checkpoint (UTC)</translation></message>
-    <message><source>Checkpoint all %1 shards at intervals %2? Now they are %3.</source><translation>Checkpoints aller %1 Shards %2? Jetzt: %3.</translation></message>
+    <message><source>Change the interval policy of all %1 shards to %2? The current policy is %3.</source><translation>Die Intervallstrategie aller %1 Shards ändern: %2? Derzeit gilt: %3.</translation></message>
     <message><source>Checkpoint interval, ms</source><translation>Checkpoint-Intervall, ms</translation></message>
     <message><source>Checkpoint intervals</source><translation>Checkpoint-Intervalle</translation></message>
     <message><source>Checkpoint now</source><translation>Jetzt Checkpoint</translation></message>
     <message><source>Checkpoint timeline</source><translation>Zeitachse der Checkpoints</translation></message>
     <message><source>Checkpoints</source><translation>Checkpoints</translation></message>
     <message><source>Checkpoints, newest first</source><translation>Checkpoints, neueste zuerst</translation></message>
-    <message><source>Choose a cell, and see everything at its moment</source><translation>Zelle wählen und alles in ihrem Moment sehen</translation></message>
-    <message><source>Choose a node; Enter moves, Space gathers, Esc leaves</source><translation>Knoten wählen; Enter verschiebt, Leertaste sammelt, Esc bricht ab</translation></message>
+    <message><source>Select a cell; rewind all pages to its time</source><translation>Zelle wählen und alles in ihrem Moment sehen</translation></message>
+    <message><source>Choose a node; Enter moves, Space adds to a draft, Esc cancels</source><translation>Knoten wählen; Enter verschiebt, Leertaste sammelt, Esc bricht ab</translation></message>
     <message><source>Class</source><translation>Klasse</translation></message>
     <message><source>Close</source><translation>Schließen</translation></message>
     <message><source>Cluster</source><translation>Cluster</translation></message>
     <message><source>Cluster, records/s</source><translation>Cluster, Records/s</translation></message>
-    <message><source>Comes from</source><translation>Kommt von</translation></message>
+    <message><source>Input</source><translation>Eingabe</translation></message>
     <message><source>Comma-separated values (*.csv)</source><translation>Kommagetrennte Werte (*.csv)</translation></message>
     <message><source>Committed index</source><translation>Commit-Index</translation></message>
     <message><source>Connect</source><translation>Verbinden</translation></message>
     <message><source>◌ connecting</source><translation>◌ verbindet</translation></message>
     <message><source>◌ connecting to %1</source><translation>◌ verbindet mit %1</translation></message>
-    <message><source>Answer</source><translation>Antwort</translation></message>
+    <message><source>Summary</source><translation>Übersicht</translation></message>
     <message><source>Copy</source><translation>Kopieren</translation></message>
-    <message><source>leads</source><translation>führt</translation></message>
-    <message><source>✕ not heard</source><translation>✕ nicht zu hören</translation></message>
-    <message><source>not heard yet</source><translation>noch nicht gehört</translation></message>
-    <message><source>✕ not heard for %1</source><translation>✕ seit %1 nicht zu hören</translation></message>
-    <message><source>is heard</source><translation>ist zu hören</translation></message>
+    <message><source>leader</source><translation>Leader</translation></message>
+    <message><source>✕ unreachable</source><translation>✕ nicht erreichbar</translation></message>
+    <message><source>no contact yet</source><translation>noch kein Kontakt</translation></message>
+    <message><source>✕ unreachable for %1</source><translation>✕ seit %1 nicht erreichbar</translation></message>
+    <message><source>reachable</source><translation>erreichbar</translation></message>
     <message><source>Machines</source><translation>Maschinen</translation></message>
     <message><source>Machine</source><translation>Maschine</translation></message>
     <message><source>Roles</source><translation>Rollen</translation></message>
@@ -315,19 +314,19 @@
     <message><source>Version, protocol</source><translation>Version, Protokoll</translation></message>
     <message><source>Machines of the cluster</source><translation>Maschinen des Clusters</translation></message>
     <message><source>Acknowledgement: %1</source><translation>Bestätigung: %1</translation></message>
-    <message><source>machine %1 is not heard</source><translation>Maschine %1 ist nicht zu hören</translation></message>
-    <message><source>%1 machines are not heard</source><translation>%1 Maschinen sind nicht zu hören</translation></message>
-    <message><source>It is down or cut off from the leader. The cluster goes on while most members of its log are there: look at the machine and its network.</source><translation>Sie ist ausgefallen oder vom Leader abgeschnitten. Der Cluster läuft weiter, solange die meisten Mitglieder seines Logs da sind: die Maschine und ihr Netz prüfen.</translation></message>
+    <message><source>machine %1 is unreachable</source><translation>Maschine %1 ist nicht erreichbar</translation></message>
+    <message><source>%1 machines are unreachable</source><translation>%1 Maschinen sind nicht erreichbar</translation></message>
+    <message><source>The machine is down or cut off from the leader. The cluster continues while its control log has a quorum. Check the machine and its network.</source><translation>Die Maschine ist ausgefallen oder vom Leader abgeschnitten. Der Cluster läuft weiter, solange sein Control-Log ein Quorum hat. Die Maschine und ihr Netz prüfen.</translation></message>
     <message><source>Upgrade the console.</source><translation>Bitte die Konsole aktualisieren.</translation></message>
     <message><source>Use a console of the engine's version until it is upgraded.</source><translation>Bis die Engine aktualisiert ist, eine Konsole ihrer Version verwenden.</translation></message>
-    <message><source>Read-only: this console speaks protocol %1, the engine protocol %2. %3</source><translation>Nur lesen: diese Konsole spricht Protokoll %1, die Engine Protokoll %2. %3</translation></message>
-    <message><source>Of a cluster several members, with commas between them: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</source><translation>Bei einem Cluster mehrere Mitglieder, durch Kommas getrennt: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</translation></message>
+    <message><source>Read-only: this console uses protocol %1, the engine protocol %2. %3</source><translation>Nur lesen: diese Konsole spricht Protokoll %1, die Engine Protokoll %2. %3</translation></message>
+    <message><source>For a cluster, a comma-separated list: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</source><translation>Bei einem Cluster mehrere Mitglieder, durch Kommas getrennt: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400</translation></message>
     <message><source>Shard map</source><translation>Shard-Karte</translation></message>
-    <message><source>Shard map, as the log makes it</source><translation>Shard-Karte, wie das Log sie ergibt</translation></message>
+    <message><source>Shard map, according to the log</source><translation>Shard-Karte, wie das Log sie ergibt</translation></message>
     <message><source>1 move done</source><translation>1 Umzug fertig</translation></message>
     <message><source>All views show %1 UTC: %2</source><translation>Alle Ansichten zeigen %1 UTC: %2</translation></message>
-    <message><source>All views show %1 UTC, as far as it is remembered. Nothing can be changed there.</source><translation>Alle Ansichten zeigen %1 UTC, soweit es bekannt ist. Dort lässt sich nichts ändern.</translation></message>
-    <message><source>   Enter: move   Space: gather   Esc: leave</source><translation>   Enter: verschieben   Leertaste: sammeln   Esc: lassen</translation></message>
+    <message><source>All views show the recorded state at %1 UTC. Changes are disabled.</source><translation>Alle Ansichten zeigen den aufgezeichneten Stand von %1 UTC. Änderungen sind nicht möglich.</translation></message>
+    <message><source>   Enter: move   Space: add to draft   Esc: cancel</source><translation>   Enter: verschieben   Leertaste: zum Entwurf   Esc: abbrechen</translation></message>
     <message><source>%1 records; %2</source><translation>%1 Records; %2</translation></message>
     <message><source>%1 records in the first %2 frames; there may be more. Search by offset for a later one.</source><translation>%1 Records in den ersten %2 Frames; es kann mehr geben. Ein späterer findet sich nach Offset.</translation></message>
     <message><source>read at %1 UTC</source><translation>gelesen um %1 UTC</translation></message>
@@ -337,29 +336,27 @@
     <message><source>Cordon %1</source><translation>%1 sperren</translation></message>
     <message><source>cordoned</source><translation>gesperrt</translation></message>
     <message><source>Correlation</source><translation>Korrelation</translation></message>
-    <message><source>Cost of a record</source><translation>Kosten je Record</translation></message>
-    <message><source>Cost per record</source><translation>Kosten je Record</translation></message>
-    <message><source>counts, but its time cannot be read</source><translation>zählt, doch ihre Zeit ist nicht lesbar</translation></message>
-    <message><source>counts, with bytes that are no UTF-8</source><translation>zählt, mit Bytes, die kein UTF-8 sind</translation></message>
+    <message><source>applied, with an unreadable time</source><translation>angewendet, mit unlesbarer Zeit</translation></message>
+    <message><source>applied, with invalid UTF-8</source><translation>angewendet, mit ungültigem UTF-8</translation></message>
     <message><source>cpu</source><translation>CPU</translation></message>
-    <message><source>CSV, JSON lines or a log, as a stream for an engine inside this program; or a recording.</source><translation>CSV, JSON-Zeilen oder ein Log als Strom für eine Engine in diesem Programm; oder eine Aufzeichnung.</translation></message>
+    <message><source>Process a CSV, JSON Lines or log file with an embedded engine, or open a recording.</source><translation>Eine CSV-, JSON-Lines- oder Logdatei mit einer eingebetteten Engine verarbeiten oder eine Aufzeichnung öffnen.</translation></message>
     <message><source>CSV, JSON lines, a log or a recording</source><translation>CSV, JSON-Zeilen, ein Log oder eine Aufzeichnung</translation></message>
     <message><source>Ctrl or Shift and click</source><translation>Strg oder Umschalt und Klick</translation></message>
     <message><source>Dark theme</source><translation>Dunkle Farben</translation></message>
     <message><source>data age %1</source><translation>Alter der Daten %1</translation></message>
-    <message><source>Data that should be there are missing. Verify the data directory.</source><translation>Es fehlen Daten, die da sein müssten. Das Datenverzeichnis prüfen (verify).</translation></message>
+    <message><source>Stored data is missing. Verify the data directory.</source><translation>Es fehlen Daten, die da sein müssten. Das Datenverzeichnis prüfen (verify).</translation></message>
     <message><source>Dead letters</source><translation>Dead Letters</translation></message>
     <message><source>delta</source><translation>Delta</translation></message>
     <message><source>▄ delta</source><translation>▄ Delta</translation></message>
     <message><source>Demo</source><translation>Demo</translation></message>
     <message><source>Detect</source><translation>Erkennen</translation></message>
     <message><source>Detected</source><translation>Erkannt</translation></message>
-    <message><source>✕ died</source><translation>✕ abgestürzt</translation></message>
+    <message><source>✕ crashed</source><translation>✕ abgestürzt</translation></message>
     <message><source>directory</source><translation>Verzeichnis</translation></message>
     <message><source>Discard</source><translation>Verwerfen</translation></message>
     <message><source>Dismiss</source><translation>Schließen</translation></message>
-    <message><source>does nothing</source><translation>tut nichts</translation></message>
-    <message><source>doing nothing</source><translation>ohne Plan</translation></message>
+    <message><source>off</source><translation>aus</translation></message>
+    <message><source>without the plan</source><translation>ohne Plan</translation></message>
     <message><source>done</source><translation>fertig</translation></message>
     <message><source>Done</source><translation>Fertig</translation></message>
     <message><source>done in %1 ms (forecast %2)</source><translation>fertig in %1 ms (Prognose %2)</translation></message>
@@ -368,8 +365,8 @@
     <message><source>Draft: %1</source><translation>Entwurf: %1</translation></message>
     <message><source>Drag</source><translation>Ziehen</translation></message>
     <message><source>Drag a card to a node, or press M.   D: draft   S: split   J: merge   B: balance   I: interval   C: checkpoint   T: table</source><translation>Karte ziehen oder M.   D: Entwurf   S: teilen   J: zusammenlegen   B: ausgleichen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
-    <message><source>Drag the card to another node, or press M, choose one with the arrows, and Enter. Ctrl+Z takes it back.</source><translation>Die Karte auf einen anderen Knoten ziehen, oder M drücken, einen mit den Pfeilen wählen, dann Enter. Strg+Z nimmt es zurück.</translation></message>
-    <message><source>Drag to look closer, double-click to see everything at that moment</source><translation>Ziehen zeigt es näher, ein Doppelklick zeigt alles in diesem Moment</translation></message>
+    <message><source>Drag the card to another node, or press M, choose a node with the arrow keys and press Enter. Ctrl+Z undoes the move.</source><translation>Die Karte auf einen anderen Knoten ziehen, oder M drücken, einen mit den Pfeilen wählen, dann Enter. Strg+Z nimmt es zurück.</translation></message>
+    <message><source>Drag to zoom; double-click to rewind all pages to that moment</source><translation>Ziehen zeigt es näher, ein Doppelklick zeigt alles in diesem Moment</translation></message>
     <message><source>Drag, Esc</source><translation>Ziehen, Esc</translation></message>
     <message><source>drain %1</source><translation>%1 leeren</translation></message>
     <message><source>Drain %1: move its shards to the others…</source><translation>%1 leeren: Shards auf die anderen verteilen…</translation></message>
@@ -378,8 +375,8 @@
     <message><source>Drill: %1</source><translation>Übung: %1</translation></message>
     <message><source>Drills</source><translation>Übungen</translation></message>
     <message><source>Drills, newest first</source><translation>Übungen, neueste zuerst</translation></message>
-    <message><source>Each bar is a checkpoint. Busy shards have them closer together, so that less is replayed after a failure.</source><translation>Jeder Balken ist ein Checkpoint. Bei Shards mit viel Last liegen sie dichter, damit nach einem Ausfall weniger nachzuholen ist.</translation></message>
-    <message><source>Each card is a shard, in the column of its node; the fuller its line, the more it has to do. Click the busiest one.</source><translation>Jede Karte ist ein Shard, in der Spalte seines Knotens; je voller seine Linie, desto mehr hat er zu tun. Jetzt den vollsten anklicken.</translation></message>
+    <message><source>Each bar is a checkpoint. Busy shards checkpoint more often, so less is replayed after a failure.</source><translation>Jeder Balken ist ein Checkpoint. Bei Shards mit viel Last liegen sie dichter, damit nach einem Ausfall weniger nachzuholen ist.</translation></message>
+    <message><source>Each card is a shard, shown in its node's column. The higher its line, the higher its load. Click the busiest one.</source><translation>Jede Karte ist ein Shard, in der Spalte seines Knotens. Je höher seine Linie, desto höher seine Last. Jetzt den mit der höchsten Last anklicken.</translation></message>
     <message><source>Edit</source><translation>Bearbeiten</translation></message>
     <message><source>Edit the open proposal</source><translation>Offenen Vorschlag bearbeiten</translation></message>
     <message><source>End</source><translation>Ende</translation></message>
@@ -387,27 +384,27 @@
     <message><source>ended</source><translation>beendet</translation></message>
     <message><source>&amp;Engine</source><translation>&amp;Engine</translation></message>
     <message><source>engine</source><translation>Engine</translation></message>
-    <message><source>Engine, as `run --listen` names it</source><translation>Engine, wie in `run --listen`</translation></message>
+    <message><source>Engine address</source><translation>Adresse der Engine</translation></message>
     <message><source>Enter</source><translation>Enter</translation></message>
-    <message><source>Enter or a click goes to the moment and the object</source><translation>Enter oder ein Klick führt zum Moment und zum Objekt</translation></message>
-    <message><source>Enter or a double click finds the records of the key</source><translation>Enter oder Doppelklick findet die Records des Schlüssels</translation></message>
-    <message><source>Enter or a double click opens it, Del forgets it</source><translation>Enter oder Doppelklick öffnet, Entf vergisst den Eintrag</translation></message>
-    <message><source>Enter or a double click: why the shard was so then</source><translation>Enter oder Doppelklick: warum der Shard damals so war</translation></message>
+    <message><source>Enter or click jumps to that time and object</source><translation>Enter oder ein Klick führt zum Moment und zum Objekt</translation></message>
+    <message><source>Enter or double-click finds the key's records</source><translation>Enter oder Doppelklick findet die Records des Schlüssels</translation></message>
+    <message><source>Enter or double-click opens an entry; Del removes it from the list</source><translation>Enter oder Doppelklick öffnet einen Eintrag, Entf entfernt ihn aus der Liste</translation></message>
+    <message><source>Enter or double-click explains the shard's state at that time</source><translation>Enter oder Doppelklick erklärt den damaligen Zustand des Shards</translation></message>
     <message><source>Epoch</source><translation>Epoche</translation></message>
     <message><source>✖ error</source><translation>✖ Fehler</translation></message>
-    <message><source>, error %1 of a mean's</source><translation>, Fehler %1 mal der des Mittels</translation></message>
+    <message><source>, error %1 times a moving average's</source><translation>, Fehler %1-mal der eines gleitenden Mittels</translation></message>
     <message><source>Errors only</source><translation>Nur Fehler</translation></message>
     <message><source>Esc</source><translation>Esc</translation></message>
     <message><source>Events</source><translation>Ereignisse</translation></message>
     <message><source>Events, newest first</source><translation>Ereignisse, neueste zuerst</translation></message>
-    <message><source>Every line was a record.</source><translation>Jede Zeile war ein Record.</translation></message>
-    <message><source>Everything as it was at %1 UTC</source><translation>Alles, wie es um %1 UTC war</translation></message>
+    <message><source>No lines were rejected.</source><translation>Keine Zeile wurde abgewiesen.</translation></message>
+    <message><source>State as of %1 UTC</source><translation>Stand von %1 UTC</translation></message>
     <message><source>Everywhere</source><translation>Überall</translation></message>
     <message><source>Expected range</source><translation>Erwarteter Bereich</translation></message>
     <message><source>Export rows</source><translation>Zeilen exportieren</translation></message>
     <message><source>Export rows as CSV…</source><translation>Als CSV exportieren…</translation></message>
     <message><source>✕ failed</source><translation>✕ gescheitert</translation></message>
-    <message><source>Figures</source><translation>Kennzahlen</translation></message>
+    <message><source>Metrics</source><translation>Kennzahlen</translation></message>
     <message><source>&amp;File</source><translation>&amp;Datei</translation></message>
     <message><source>File</source><translation>Datei</translation></message>
     <message><source>File and position</source><translation>Datei und Position</translation></message>
@@ -422,39 +419,38 @@
     <message><source>Find its last record</source><translation>Seinen letzten Record finden</translation></message>
     <message><source>Find records</source><translation>Records finden</translation></message>
     <message><source>Find the records of the key %1</source><translation>Records mit Schlüssel %1 finden</translation></message>
-    <message><source>Find where a record is: which shard, buffer box, frame and checkpoint hold it. Enter a key or a stream offset above, or take a key that is busy now.</source><translation>Findet, wo ein Record ist: in welchem Shard, welcher Pufferbox, welchem Frame und Checkpoint. Oben einen Schlüssel oder Offset eingeben, oder einen Schlüssel nehmen, der gerade häufig ist.</translation></message>
+    <message><source>Find the shard, buffer box, frame and checkpoint of a record. Enter a key or a stream offset above, or select a hot key.</source><translation>Findet, wo ein Record ist: in welchem Shard, welcher Pufferbox, welchem Frame und Checkpoint. Oben einen Schlüssel oder Offset eingeben, oder einen Schlüssel nehmen, der gerade häufig ist.</translation></message>
     <message><source>✓ finished</source><translation>✓ fertig</translation></message>
     <message><source>Fit</source><translation>Einpassen</translation></message>
     <message><source>Fit everything</source><translation>Alles einpassen</translation></message>
     <message><source>fixed at %1</source><translation>fest %1</translation></message>
     <message><source>○ follower</source><translation>○ Follower</translation></message>
     <message><source>Forecast</source><translation>Prognose</translation></message>
-    <message><source>forecast %1, came %2</source><translation>Prognose %1, Ist %2</translation></message>
+    <message><source>forecast %1, actual %2</source><translation>Prognose %1, Ist %2</translation></message>
     <message><source>&#xa;forecast by %1</source><translation>&#xa;Prognose von %1</translation></message>
     <message><source>Forecast load</source><translation>Lastprognose</translation></message>
     <message><source>Foreshard</source><translation>Foreshard</translation></message>
     <message><source>Foreshard %1: dynamic data sharding with predictive checkpointing. GPL-3.0-or-later.</source><translation>Foreshard %1: dynamisches Sharding mit vorausschauenden Checkpoints. GPL-3.0-or-later.</translation></message>
     <message><source>Foreshard, %1 to %2</source><translation>Foreshard, %1 bis %2</translation></message>
     <message><source>Frame n</source><translation>Frame n</translation></message>
-    <message><source>Free: a dropped card moves at once</source><translation>Frei: eine abgelegte Karte zieht sofort um</translation></message>
+    <message><source>Direct: a dropped card moves immediately</source><translation>Direkt: eine abgelegte Karte zieht sofort um</translation></message>
     <message><source>Freeze a node for 2 s</source><translation>Einen Knoten für 2 s einfrieren</translation></message>
     <message><source>From</source><translation>Von</translation></message>
     <message><source>From (UTC)</source><translation>Von (UTC)</translation></message>
     <message><source>from %1 to %2</source><translation>von %1 bis %2</translation></message>
-    <message><source>From %1. Nodes, shards and their loads appear here as soon as it answers.</source><translation>Von %1. Knoten, Shards und ihre Last erscheinen, sobald sie antwortet.</translation></message>
+    <message><source>From %1. Nodes, shards and their loads appear here once it responds.</source><translation>Von %1. Knoten, Shards und ihre Last erscheinen, sobald sie antwortet.</translation></message>
     <message><source>full</source><translation>voll</translation></message>
     <message><source>█ full</source><translation>█ voll</translation></message>
     <message><source>full: snapshot, store</source><translation>voll: Snapshot, Speichern</translation></message>
-    <message><source>Give %1 no more shards</source><translation>%1 keine Shards mehr geben</translation></message>
-    <message><source>Go back in time</source><translation>In der Zeit zurückgehen</translation></message>
-    <message><source>Go back to %1 UTC</source><translation>Zurück zu %1 UTC</translation></message>
+    <message><source>Rewind</source><translation>Zurückspulen</translation></message>
+    <message><source>Rewind to %1 UTC</source><translation>Zurück zu %1 UTC</translation></message>
     <message><source>Go live</source><translation>Live</translation></message>
     <message><source>Go to %1</source><translation>Zu %1 gehen</translation></message>
-    <message><source>Goes to</source><translation>Geht an</translation></message>
-    <message><source>Guarded: every change is a draft first</source><translation>Gesichert: jede Änderung ist erst ein Entwurf</translation></message>
+    <message><source>Destination</source><translation>Ziel</translation></message>
+    <message><source>Guarded: a dropped card becomes a draft first</source><translation>Gesichert: eine abgelegte Karte wird erst ein Entwurf</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
-    <message><source>✔ has helped</source><translation>✔ hat geholfen</translation></message>
+    <message><source>✔ effective</source><translation>✔ wirksam</translation></message>
     <message><source>Health</source><translation>Zustand</translation></message>
     <message><source>Heatmap</source><translation>Heatmap</translation></message>
     <message><source>Heatmap of shards over time</source><translation>Heatmap der Shards über die Zeit</translation></message>
@@ -462,19 +458,19 @@
     <message><source>High contrast theme</source><translation>Hoher Kontrast</translation></message>
     <message><source>Highest</source><translation>Maximum</translation></message>
     <message><source>Highest first</source><translation>Höchste zuerst</translation></message>
-    <message><source>Highest load of a second</source><translation>Höchste Last einer Sekunde</translation></message>
-    <message><source>Hold back a buffer box for 2 s</source><translation>Eine Pufferbox für 2 s anhalten</translation></message>
+    <message><source>Peak load over one second</source><translation>Höchste Last einer Sekunde</translation></message>
+    <message><source>Delay a buffer box for 2 s</source><translation>Eine Pufferbox um 2 s verzögern</translation></message>
     <message><source>Id</source><translation>Id</translation></message>
     <message><source>○ idle</source><translation>○ untätig</translation></message>
-    <message><source>If %1 died now, %2 would go on at once: it follows the shard.</source><translation>Fiele %1 jetzt aus, machte %2 sofort weiter: er folgt dem Shard.</translation></message>
-    <message><source>If %1 died now, the shard would be back after %2, with %3 records replayed.</source><translation>Fiele %1 jetzt aus, wäre der Shard nach %2 zurück, mit Replay von %3 Records.</translation></message>
-    <message><source>If its node died now, the promised time would not be kept: split or move the shard, or keep a standby.</source><translation>Fiele sein Knoten jetzt aus, wäre die zugesagte Zeit nicht zu halten: den Shard teilen oder verschieben oder einen Standby halten.</translation></message>
-    <message><source>if the worst node died now: %1</source><translation>schlimmster Ausfall: %1</translation></message>
-    <message><source>In all</source><translation>Insgesamt</translation></message>
+    <message><source>If %1 failed now, the standby on %2 would take over immediately.</source><translation>Fiele %1 jetzt aus, übernähme der Standby auf %2 sofort.</translation></message>
+    <message><source>If %1 failed now, the shard would recover in %2, replaying %3 records.</source><translation>Fiele %1 jetzt aus, wäre der Shard nach %2 wiederhergestellt, mit Replay von %3 Records.</translation></message>
+    <message><source>If its node failed now, recovery would take longer than the target. Split or move the shard, or add a standby.</source><translation>Fiele sein Knoten jetzt aus, würde das Wiederherstellungsziel verfehlt. Den Shard teilen oder verschieben oder einen Standby hinzufügen.</translation></message>
+    <message><source>worst-case recovery: %1</source><translation>längste Wiederherstellung: %1</translation></message>
+    <message><source>Total</source><translation>Gesamt</translation></message>
     <message><source>in checkpoint %1 and all later ones</source><translation>in Checkpoint %1 und allen späteren</translation></message>
-    <message><source>in no checkpoint yet: it would be replayed</source><translation>noch in keinem Checkpoint: er käme beim Replay wieder</translation></message>
-    <message><source>▲ in trouble</source><translation>▲ gestört</translation></message>
-    <message><source>✖ in vain</source><translation>✖ vergebens</translation></message>
+    <message><source>not in a checkpoint yet: it would be replayed</source><translation>noch in keinem Checkpoint: er käme beim Replay wieder</translation></message>
+    <message><source>▲ unhealthy</source><translation>▲ gestört</translation></message>
+    <message><source>✖ ineffective</source><translation>✖ unwirksam</translation></message>
     <message><source>Incarnation</source><translation>Inkarnation</translation></message>
     <message><source>Incident</source><translation>Vorfall</translation></message>
     <message><source>Index</source><translation>Index</translation></message>
@@ -484,99 +480,96 @@
     <message><source>interval</source><translation>Intervall</translation></message>
     <message><source>interval %1 ms</source><translation>Intervall %1 ms</translation></message>
     <message><source>Interval %1. %2</source><translation>Intervall %1. %2</translation></message>
-    <message><source>Interval in force</source><translation>Geltendes Intervall</translation></message>
+    <message><source>Interval at the time</source><translation>Damaliges Intervall</translation></message>
     <message><source>Interval policy</source><translation>Intervallstrategie</translation></message>
     <message><source>interval policy: %1</source><translation>Intervallstrategie: %1</translation></message>
     <message><source>interval, 0 to 1 s</source><translation>Intervall, 0 bis 1 s</translation></message>
     <message><source>Intervals %1</source><translation>Intervalle %1</translation></message>
     <message><source>ipc:///tmp/orders.sock or tcp://127.0.0.1:7000</source><translation>ipc:///tmp/orders.sock oder tcp://127.0.0.1:7000</translation></message>
-    <message><source>it has ended</source><translation>sie ist zu Ende</translation></message>
-    <message><source>it is not done yet</source><translation>noch nicht fertig</translation></message>
-    <message><source>an engine reads it</source><translation>eine Engine liest sie</translation></message>
-    <message><source>it takes rows</source><translation>sie nimmt Zeilen an</translation></message>
-    <message><source>Its busiest key is %1, with %2 of its records.</source><translation>Sein häufigster Schlüssel ist %1, mit %2 seiner Records.</translation></message>
-    <message><source>Its name; one of the same name is replaced:</source><translation>Ihr Name; eine gleichnamige wird ersetzt:</translation></message>
-    <message><source>; its node has %1</source><translation>; sein Knoten hat %1</translation></message>
-    <message><source>its result waits for one</source><translation>sein Ergebnis wartet auf einen</translation></message>
-    <message><source>its result was handed to the sink with it</source><translation>sein Ergebnis ging damit an die Senke</translation></message>
-    <message><source>Its shards are restored from their checkpoints, and it is started again.</source><translation>Seine Shards werden aus ihren Checkpoints wiederhergestellt, und er startet neu.</translation></message>
-    <message><source>Its state is loaded and the records behind it are applied again</source><translation>Sein Zustand wird geladen, und die Records danach werden erneut angewendet</translation></message>
-    <message><source>Keep a standby of %1</source><translation>Standby von %1 halten</translation></message>
-    <message><source>Keep no standby of %1</source><translation>Keinen Standby von %1 halten</translation></message>
-    <message><source>Keep none</source><translation>Keinen halten</translation></message>
-    <message><source>Keep one: another node follows, and takes over at once</source><translation>Halten: ein zweiter Knoten folgt und übernimmt sofort</translation></message>
-    <message><source>kept in box %1, frame %2 of %3</source><translation>aufgehoben in Box %1, Frame %2 von %3</translation></message>
+    <message><source>it has not finished yet</source><translation>noch nicht fertig</translation></message>
+    <message><source>being read</source><translation>wird gelesen</translation></message>
+    <message><source>accepting rows</source><translation>nimmt Zeilen an</translation></message>
+    <message><source>Its hottest key is %1, with %2 of its records.</source><translation>Sein häufigster Schlüssel ist %1, mit %2 seiner Records.</translation></message>
+    <message><source>Name (replaces a layout with the same name):</source><translation>Name (ersetzt eine gleichnamige Anordnung):</translation></message>
+    <message><source>; its node is at %1</source><translation>; sein Knoten liegt bei %1</translation></message>
+    <message><source>its result is waiting for a checkpoint</source><translation>sein Ergebnis wartet auf einen Checkpoint</translation></message>
+    <message><source>its result was sent to the sink with that checkpoint</source><translation>sein Ergebnis ging mit diesem Checkpoint an die Senke</translation></message>
+    <message><source>Its shards are restored from their checkpoints, and the node is restarted.</source><translation>Seine Shards werden aus ihren Checkpoints wiederhergestellt, und er startet neu.</translation></message>
+    <message><source>Loads this checkpoint and replays the records after it</source><translation>Sein Zustand wird geladen, und die Records danach werden erneut angewendet</translation></message>
+    <message><source>Add a standby for %1</source><translation>Standby für %1 hinzufügen</translation></message>
+    <message><source>Remove the standby of %1</source><translation>Standby von %1 entfernen</translation></message>
+    <message><source>Off</source><translation>Aus</translation></message>
+    <message><source>On: keep a live copy on another node</source><translation>An: eine laufende Kopie auf einem anderen Knoten halten</translation></message>
+    <message><source>stored in buffer box %1, frame %2 of %3</source><translation>gespeichert in Pufferbox %1, Frame %2 von %3</translation></message>
     <message><source>Key</source><translation>Schlüssel</translation></message>
     <message><source>Key %1</source><translation>Schlüssel %1</translation></message>
     <message><source>Key to find</source><translation>Gesuchter Schlüssel</translation></message>
     <message><source>Key, exactly as in the stream</source><translation>Schlüssel, genau wie im Stream</translation></message>
-    <message><source>Key: colour is the class that the shard had, tall bars are full checkpoints, low bars are deltas, the dark part is the snapshot, the pale part the store</source><translation>Legende: die Farbe ist die damalige Klasse des Shards, hohe Balken sind volle Checkpoints, niedrige Deltas, der dunkle Teil ist der Snapshot, der helle das Speichern</translation></message>
+    <message><source>Legend: colour is the shard's load class, tall bars are full checkpoints, short bars are deltas, the dark part is the snapshot time and the pale part is the store time</source><translation>Legende: die Farbe ist die damalige Klasse des Shards, hohe Balken sind volle Checkpoints, niedrige Deltas, der dunkle Teil ist der Snapshot, der helle das Speichern</translation></message>
     <message><source>Keys</source><translation>Schlüssel</translation></message>
     <message><source>Kill %1</source><translation>%1 hart beenden</translation></message>
     <message><source>Kill %1 (drill)</source><translation>%1 hart beenden (Übung)</translation></message>
     <message><source>Kill %1 (drill)…</source><translation>%1 hart beenden (Übung)…</translation></message>
-    <message><source>Kill %1 as a drill? It stops at once and is started again; its %2 shards restore and replay about %3 records. No record is lost.</source><translation>%1 zur Übung hart beenden? Er stoppt sofort und startet neu; seine %2 Shards werden geladen, mit Replay von etwa %3 Records. Kein Record geht verloren.</translation></message>
+    <message><source>Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are restored and replay about %3 records. No records are lost.</source><translation>%1 zur Übung hart beenden? Er stoppt sofort und startet neu; seine %2 Shards werden geladen, mit Replay von etwa %3 Records. Kein Record geht verloren.</translation></message>
     <message><source>Kill a node…</source><translation>Einen Knoten hart beenden…</translation></message>
     <message><source>Kill node (drill)…</source><translation>Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kill the selected node (drill)…</source><translation>Gewählten Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kind</source><translation>Art</translation></message>
     <message><source>Language</source><translation>Sprache</translation></message>
-    <message><source>Language of the desktop</source><translation>Sprache des Desktops</translation></message>
+    <message><source>System language</source><translation>Systemsprache</translation></message>
     <message><source>Last</source><translation>Zuletzt</translation></message>
     <message><source>Last 10 minutes</source><translation>Letzte 10 min</translation></message>
     <message><source>Last 2 minutes</source><translation>Letzte 2 min</translation></message>
-    <message><source>last checkpoints are written</source><translation>letzte Checkpoints werden geschrieben</translation></message>
+    <message><source>writing final checkpoints</source><translation>letzte Checkpoints werden geschrieben</translation></message>
     <message><source>Last frame n</source><translation>Letzter Frame n</translation></message>
-    <message><source>Last heard</source><translation>Gehört</translation></message>
+    <message><source>Last contact</source><translation>Letzter Kontakt</translation></message>
     <message><source>last known</source><translation>zuletzt bekannt</translation></message>
     <message><source>Last minute</source><translation>Letzte Minute</translation></message>
-    <message><source>◌ late</source><translation>◌ verspätet</translation></message>
+    <message><source>◌ delayed</source><translation>◌ verzögert</translation></message>
     <message><source>Latency</source><translation>Latenz</translation></message>
     <message><source>Latency of records, ms</source><translation>Latenz der Records, ms</translation></message>
-    <message><source>, later than promised</source><translation>, später als zugesagt</translation></message>
+    <message><source>, target missed</source><translation>, Ziel verfehlt</translation></message>
     <message><source>Layout</source><translation>Anordnung</translation></message>
     <message><source>Leader</source><translation>Leader</translation></message>
     <message><source>★ leader</source><translation>★ Leader</translation></message>
     <message><source>leader %1   </source><translation>Leader %1   </translation></message>
     <message><source>□ learner</source><translation>□ Lernend</translation></message>
-    <message><source>Least severity shown</source><translation>Geringste gezeigte Schwere</translation></message>
-    <message><source>Leave as it is</source><translation>So lassen</translation></message>
-    <message><source>Leave out: %1</source><translation>Weglassen: %1</translation></message>
-    <message><source>Leaves this step out; Shift+drop on the board adds one</source><translation>Lässt diesen Schritt weg; Umschalt+Ablegen auf dem Board fügt einen hinzu</translation></message>
-    <message><source>Let %1 have shards again</source><translation>%1 wieder Shards geben</translation></message>
-    <message><source>Let %1 in</source><translation>%1 freigeben</translation></message>
+    <message><source>Minimum severity</source><translation>Geringste gezeigte Schwere</translation></message>
+    <message><source>Remove: %1</source><translation>Entfernen: %1</translation></message>
+    <message><source>Removes this step; Shift+drop on the board adds one</source><translation>Entfernt diesen Schritt; Umschalt+Ablegen auf dem Board fügt einen hinzu</translation></message>
+    <message><source>Uncordon %1</source><translation>%1 freigeben</translation></message>
     <message><source>Light theme</source><translation>Helle Farben</translation></message>
     <message><source>line %1: %2</source><translation>Zeile %1: %2</translation></message>
-    <message><source>Lines that are no records</source><translation>Zeilen, die keine Records sind</translation></message>
-    <message><source>lines up to %1</source><translation>Linien bis %1</translation></message>
-    <message><source>Link</source><translation>Verbindung</translation></message>
-    <message><source>✕ link lost</source><translation>✕ Verbindung weg</translation></message>
-    <message><source>✕ Link lost since %1: %2. The last state is shown, and no command is taken; the console goes on trying.</source><translation>✕ Verbindung weg seit %1: %2. Gezeigt ist der letzte Stand, Befehle gehen nicht; die Konsole versucht es weiter.</translation></message>
+    <message><source>Rejected lines</source><translation>Abgewiesene Zeilen</translation></message>
+    <message><source>Scale 0–%1</source><translation>Skala 0–%1</translation></message>
+    <message><source>Connection</source><translation>Verbindung</translation></message>
+    <message><source>✕ disconnected</source><translation>✕ getrennt</translation></message>
+    <message><source>✕ Disconnected since %1: %2. The last known state is shown and commands are disabled; the console keeps retrying.</source><translation>✕ Verbindung weg seit %1: %2. Gezeigt ist der letzte Stand, Befehle gehen nicht; die Konsole versucht es weiter.</translation></message>
     <message><source>Live</source><translation>Live</translation></message>
-    <message><source>live</source><comment>the newest moment</comment><translation>live</translation></message>
+    <message><source>live</source><comment>the latest moment</comment><translation>live</translation></message>
     <message><source>Load</source><translation>Last</translation></message>
     <message><source>Load</source><comment>a phase of a recovery</comment><translation>Laden</translation></message>
     <message><source>load</source><translation>Last</translation></message>
     <message><source>load %1 → %2</source><translation>Last %1 → %2</translation></message>
-    <message><source>load now</source><translation>Last jetzt</translation></message>
+    <message><source>current load</source><translation>Last jetzt</translation></message>
     <message><source>Load of %1</source><translation>Last von %1</translation></message>
     <message><source>Load of %1, %</source><translation>Last von %1, %</translation></message>
     <message><source>Load of %1, % of a node</source><translation>Last von %1, % eines Knotens</translation></message>
     <message><source>Load of %1, the busiest</source><translation>Last von %1, der vollste</translation></message>
-    <message><source>Load of the shard, a row per second, newest first</source><translation>Last des Shards, eine Zeile je Sekunde, neueste zuerst</translation></message>
+    <message><source>Load of the shard, one row per second, newest first</source><translation>Last des Shards, eine Zeile je Sekunde, neueste zuerst</translation></message>
     <message><source>Loaded</source><translation>Geladen</translation></message>
     <message><source>Locate key %1</source><translation>Schlüssel %1 suchen</translation></message>
     <message><source>Locate offset %1</source><translation>Offset %1 suchen</translation></message>
-    <message><source>Long</source><translation>Länge</translation></message>
+    <message><source>Duration</source><translation>Dauer</translation></message>
     <message><source>Longest wait</source><translation>Längste Wartezeit</translation></message>
-    <message><source>Look closer, and see all again</source><translation>Näher ansehen und wieder alles sehen</translation></message>
-    <message><source>Looking it up…</source><translation>Wird nachgesehen…</translation></message>
-    <message><source>Lose a shard's newest checkpoint</source><translation>Neuesten Checkpoint eines Shards verlieren</translation></message>
+    <message><source>Zoom in; reset the zoom</source><translation>Vergrößern; Zoom zurücksetzen</translation></message>
+    <message><source>Loading…</source><translation>Wird geladen…</translation></message>
+    <message><source>Lose a shard's latest checkpoint</source><translation>Neuesten Checkpoint eines Shards verlieren</translation></message>
     <message><source>M, then ← →</source><translation>M, dann ← →</translation></message>
-    <message><source>Remark</source><translation>Anmerkung</translation></message>
-    <message><source>Mark</source><translation>Markierung</translation></message>
+    <message><source>Note</source><translation>Anmerkung</translation></message>
+    <message><source>Environment</source><translation>Umgebung</translation></message>
     <message><source>Markdown (*.md);;Picture (*.png)</source><translation>Markdown (*.md);;Bild (*.png)</translation></message>
-    <message><source>Marked area</source><translation>Markierter Bereich</translation></message>
+    <message><source>Selection</source><translation>Auswahl</translation></message>
     <message><source>Match</source><translation>Match</translation></message>
     <message><source>? maybe</source><translation>? vielleicht</translation></message>
     <message><source>MB</source><translation>MB</translation></message>
@@ -584,50 +577,48 @@
     <message><source>member %1</source><translation>Mitglied %1</translation></message>
     <message><source>member %1 leads in term %2</source><translation>Mitglied %1 führt in Term %2</translation></message>
     <message><source>Members</source><translation>Mitglieder</translation></message>
-    <message><source>Members of the assignment log</source><translation>Mitglieder des Zuweisungslogs</translation></message>
+    <message><source>Members of the control log</source><translation>Mitglieder des Control-Logs</translation></message>
     <message><source>Memory</source><translation>Speicher</translation></message>
     <message><source>merge %1 into %2</source><translation>%1 mit %2 zusammenlegen</translation></message>
-    <message><source>Merge the chosen shards</source><translation>Gewählte Shards zusammenlegen</translation></message>
+    <message><source>Merge the selected shards</source><translation>Gewählte Shards zusammenlegen</translation></message>
     <message><source>move</source><translation>Umzug</translation></message>
     <message><source>Move %1 shards to</source><translation>%1 Shards verschieben auf</translation></message>
     <message><source>Move %1 to</source><translation>%1 verschieben auf</translation></message>
     <message><source>Move %1 to %2</source><translation>%1 auf %2 verschieben</translation></message>
     <message><source>move finished</source><translation>Umzug beendet</translation></message>
     <message><source>move started</source><translation>Umzug begonnen</translation></message>
-    <message><source>Move the selected shards to a node; with Shift gather moves</source><translation>Gewählte Shards auf einen Knoten verschieben; mit Umschalt Umzüge sammeln</translation></message>
+    <message><source>Move the selected shards to a node; with Shift, add to a draft</source><translation>Gewählte Shards auf einen Knoten verschieben; mit Umschalt Umzüge sammeln</translation></message>
     <message><source>Move to</source><translation>Verschieben auf</translation></message>
     <message><source>Move to another node…</source><translation>Auf anderen Knoten verschieben…</translation></message>
     <message><source>Move to node…</source><translation>Auf Knoten verschieben…</translation></message>
     <message><source>moving → %1</source><translation>Umzug → %1</translation></message>
     <message><source>ms</source><translation>ms</translation></message>
     <message><source>Name</source><translation>Name</translation></message>
-    <message><source>△ near its limit</source><translation>△ fast am Limit</translation></message>
-    <message><source>Need</source><translation>Anlass</translation></message>
+    <message><source>△ near capacity</source><translation>△ fast am Limit</translation></message>
     <message><source>Next</source><translation>Weiter</translation></message>
     <message><source>Next and previous checkpoint</source><translation>Nächster und voriger Checkpoint</translation></message>
     <message><source>Next and previous event</source><translation>Nächstes und voriges Ereignis</translation></message>
-    <message><source>No answer came in time. It may still happen: look before trying again.</source><translation>Keine Antwort in der Zeit. Es kann noch geschehen: erst nachsehen, dann wiederholen.</translation></message>
-    <message><source>No assignment log yet. Term, leader, members and every change of an owner show here as soon as an engine answers.</source><translation>Noch kein Zuweisungslog. Term, Leader, Mitglieder und jeder Besitzerwechsel stehen hier, sobald eine Engine antwortet.</translation></message>
-    <message><source>No chapter has this word.</source><translation>Kein Kapitel enthält dieses Wort.</translation></message>
+    <message><source>No reply in time. The command may still be applied: check before trying again.</source><translation>Keine Antwort in der Zeit. Es kann noch geschehen: erst nachsehen, dann wiederholen.</translation></message>
+    <message><source>No control log yet. The term, leader, members and ownership changes appear here once an engine is connected.</source><translation>Noch kein Control-Log. Term, Leader, Mitglieder und jeder Besitzerwechsel stehen hier, sobald eine Engine antwortet.</translation></message>
+    <message><source>No chapter contains this word.</source><translation>Kein Kapitel enthält dieses Wort.</translation></message>
     <message><source>no data yet</source><translation>noch keine Daten</translation></message>
     <message><source>No election since %1 UTC; %2 commits in that time.</source><translation>Keine Wahl seit %1 UTC; Commits seither: %2.</translation></message>
-    <message><source>No engine answers</source><translation>Keine Engine antwortet</translation></message>
-    <message><source>no engine reads it</source><translation>keine Engine liest sie</translation></message>
-    <message><source>no engine runs</source><translation>keine Engine läuft</translation></message>
-    <message><source>No engine runs on it: at the next start about %1 records are applied again.</source><translation>Hier läuft keine Engine: beim nächsten Start werden etwa %1 Records erneut angewendet.</translation></message>
+    <message><source>No engine is responding</source><translation>Keine Engine antwortet</translation></message>
+    <message><source>no engine is running</source><translation>keine Engine läuft</translation></message>
+    <message><source>No engine is running: the next start replays about %1 records.</source><translation>Hier läuft keine Engine: beim nächsten Start werden etwa %1 Records erneut angewendet.</translation></message>
     <message><source>No event matches the filter. Clear it to see all %1.</source><translation>Kein Ereignis passt zum Filter. Ohne ihn sind es %1.</translation></message>
-    <message><source>No events here: this data directory keeps no history of them, or its history cannot be read.</source><translation>Keine Ereignisse: dieses Datenverzeichnis führt keinen Verlauf, oder er ist nicht lesbar.</translation></message>
-    <message><source>No events yet. Moves, recoveries and anything that goes wrong are listed here as they happen.</source><translation>Noch keine Ereignisse. Umzüge, Wiederherstellungen und alles, was schiefgeht, stehen hier, sobald es geschieht.</translation></message>
-    <message><source>No figures are known of this time.</source><translation>Aus dieser Zeit sind keine Zahlen bekannt.</translation></message>
-    <message><source>No forecast was scored yet. Intervals: %1.</source><translation>Noch keine Prognose bewertet. Intervalle: %1.</translation></message>
-    <message><source>No load yet. Every shard is a row here as soon as an engine answers.</source><translation>Noch keine Last. Jeder Shard ist hier eine Zeile, sobald eine Engine antwortet.</translation></message>
-    <message><source>No load yet. The predicted and actual load of every shard is drawn here as soon as an engine answers.</source><translation>Noch keine Last. Last und Prognose jedes Shards erscheinen hier, sobald eine Engine antwortet.</translation></message>
-    <message><source>no record was read: only the filters answered</source><translation>kein Record gelesen: nur die Filter haben geantwortet</translation></message>
+    <message><source>No events: this data directory has no history, or its history cannot be read.</source><translation>Keine Ereignisse: dieses Datenverzeichnis führt keinen Verlauf, oder er ist nicht lesbar.</translation></message>
+    <message><source>No events yet. Moves, recoveries and problems are listed here as they happen.</source><translation>Noch keine Ereignisse. Umzüge, Wiederherstellungen und alles, was schiefgeht, stehen hier, sobald es geschieht.</translation></message>
+    <message><source>No data for this time.</source><translation>Aus dieser Zeit sind keine Zahlen bekannt.</translation></message>
+    <message><source>No forecast has been scored yet. Intervals: %1.</source><translation>Noch keine Prognose bewertet. Intervalle: %1.</translation></message>
+    <message><source>No load data yet. Each shard gets a row here once an engine is connected.</source><translation>Noch keine Last. Jeder Shard ist hier eine Zeile, sobald eine Engine antwortet.</translation></message>
+    <message><source>No load data yet. Each shard's predicted and actual load appears here once an engine is connected.</source><translation>Noch keine Last. Last und Prognose jedes Shards erscheinen hier, sobald eine Engine antwortet.</translation></message>
+    <message><source>no records were read: these are index filter results only</source><translation>kein Record gelesen: nur die Filter haben geantwortet</translation></message>
     <message><source>No recoveries listed. After a node is lost, each recovery is listed here with the time it took to detect, load and replay.</source><translation>Keine Wiederherstellungen. Nach einem Knotenausfall steht hier jede mit der Zeit für Erkennen, Laden und Replay.</translation></message>
-    <message><source>No samples here: this data directory keeps no history of them, or its history cannot be read.</source><translation>Keine Messwerte: dieses Datenverzeichnis führt keinen Verlauf, oder er ist nicht lesbar.</translation></message>
+    <message><source>No samples: this data directory has no history, or its history cannot be read.</source><translation>Keine Messwerte: dieses Datenverzeichnis führt keinen Verlauf, oder er ist nicht lesbar.</translation></message>
     <message><source>No shard</source><translation>Kein Shard</translation></message>
-    <message><source>No shards yet. Every shard gets a lane here as soon as an engine answers; start one or connect to one.</source><translation>Noch keine Shards. Jeder Shard bekommt hier eine Bahn, sobald eine Engine antwortet.</translation></message>
-    <message><source>No source yet. Where records come from and where results go is shown here as soon as an engine answers.</source><translation>Noch keine Quelle. Woher Records kommen und wohin Ergebnisse gehen, steht hier, sobald eine Engine antwortet.</translation></message>
+    <message><source>No shards yet. Each shard gets a lane here once an engine is connected.</source><translation>Noch keine Shards. Jeder Shard bekommt hier eine Bahn, sobald eine Engine antwortet.</translation></message>
+    <message><source>No source yet. The source and the sink appear here once an engine is connected.</source><translation>Noch keine Quelle. Woher Records kommen und wohin Ergebnisse gehen, steht hier, sobald eine Engine antwortet.</translation></message>
     <message><source>No term seen yet.</source><translation>Noch kein Term.</translation></message>
     <message><source>&amp;Node</source><translation>&amp;Knoten</translation></message>
     <message><source>Node</source><translation>Knoten</translation></message>
@@ -638,30 +629,31 @@
     <message><source>none</source><translation>keine</translation></message>
     <message><source>none</source><comment>no leader</comment><translation>keiner</translation></message>
     <message><source>none yet</source><translation>noch keiner</translation></message>
-    <message><source>none yet: one comes when a node has 80 % or more ahead</source><translation>noch keine: einer kommt, wenn ein Knoten 80 % oder mehr vor sich hat</translation></message>
-    <message><source>none, it is full</source><translation>keine, er ist voll</translation></message>
-    <message><source>– not answered</source><translation>– unbeantwortet</translation></message>
-    <message><source>not applied yet: %1 has frame %2</source><translation>noch nicht angewendet: %1 ist bei Frame %2</translation></message>
-    <message><source>not asked</source><translation>nicht gefragt</translation></message>
+    <message><source>none yet: one is made when a node is forecast to reach 80 %</source><translation>noch keine: einer entsteht, wenn ein Knoten laut Prognose 80 % erreicht</translation></message>
+    <message><source>none (full checkpoint)</source><translation>keine (voller Checkpoint)</translation></message>
+    <message><source>– expired</source><translation>– abgelaufen</translation></message>
+    <message><source>not applied yet: %1 is at frame %2</source><translation>noch nicht angewendet: %1 ist bei Frame %2</translation></message>
+    <message><source>not queried</source><translation>nicht abgefragt</translation></message>
     <message><source>Not confirmed</source><translation>Unbestätigt</translation></message>
-    <message><source>not done, the shard stays</source><translation>nicht ausgeführt, der Shard bleibt</translation></message>
-    <message><source>not known</source><translation>unbekannt</translation></message>
-    <message><source>not known whether it was applied: look before trying again</source><translation>unklar, ob angewendet: erst nachsehen, dann wiederholen</translation></message>
+    <message><source>failed; the shard was not moved</source><translation>gescheitert; der Shard wurde nicht verschoben</translation></message>
+    <message><source>unknown</source><translation>unbekannt</translation></message>
+    <message><source>outcome unknown: check before trying again</source><translation>unklar, ob angewendet: erst nachsehen, dann wiederholen</translation></message>
     <message><source>not running</source><translation>läuft nicht</translation></message>
-    <message><source>not watched</source><translation>unbeobachtet</translation></message>
-    <message><source>Note at the moment shown</source><translation>Notiz zum gezeigten Moment</translation></message>
-    <message><source>Note this moment…</source><translation>Notiz zu diesem Moment…</translation></message>
-    <message><source>Nothing can be changed while the link is lost.</source><translation>Ohne Verbindung lässt sich nichts ändern.</translation></message>
-    <message><source>No move, failure or warning so far.</source><translation>Bisher kein Umzug, Ausfall oder Warnhinweis.</translation></message>
-    <message><source>Nothing here.</source><translation>Hier ist nichts.</translation></message>
+    <message><source>not connected</source><translation>nicht verbunden</translation></message>
+    <message><source>Note for the displayed moment</source><translation>Notiz zum gezeigten Moment</translation></message>
+    <message><source>Add a note…</source><translation>Notiz hinzufügen…</translation></message>
+    <message><source>Changes are disabled: the engine has failed.</source><translation>Keine Änderungen möglich: die Engine ist ausgefallen.</translation></message>
+    <message><source>Changes are disabled: no running engine is connected.</source><translation>Keine Änderungen möglich: keine laufende Engine ist verbunden.</translation></message>
+    <message><source>No moves, failures or warnings so far.</source><translation>Bisher kein Umzug, Ausfall oder Warnhinweis.</translation></message>
+    <message><source>No entries.</source><translation>Keine Einträge.</translation></message>
     <message><source>nothing lost</source><translation>nichts verloren</translation></message>
-    <message><source>Nothing selected.&#xa;&#xa;Click a card or the head of a node on the board to see its loads, interval and recovery here.</source><translation>Nichts gewählt.&#xa;&#xa;Ein Klick auf eine Karte oder den Kopf eines Knotens auf dem Board zeigt hier Last, Intervall und Wiederherstellung.</translation></message>
+    <message><source>Nothing selected.&#xa;&#xa;Click a card or a node header on the board to see its load, interval and recovery time.</source><translation>Nichts gewählt.&#xa;&#xa;Ein Klick auf eine Karte oder den Kopf eines Knotens auf dem Board zeigt hier Last, Intervall und Wiederherstellung.</translation></message>
     <message><source>now</source><translation>jetzt</translation></message>
-    <message><source>nowhere: `run --sink` says where results are to go</source><translation>nirgendwohin: `run --sink` sagt, wohin die Ergebnisse sollen</translation></message>
+    <message><source>none: set a destination with `run --sink`</source><translation>keines: mit `run --sink` ein Ziel angeben</translation></message>
     <message><source>Number of shards</source><translation>Anzahl der Shards</translation></message>
     <message><source>of a node, predicted</source><translation>eines Knotens, laut Prognose</translation></message>
-    <message><source>of a node, together</source><translation>eines Knotens, zusammen</translation></message>
-    <message><source>Of the selected node or shard, else the busiest</source><translation>Am gewählten Knoten oder Shard, sonst am vollsten</translation></message>
+    <message><source>of a node, in total</source><translation>eines Knotens, zusammen</translation></message>
+    <message><source>Targets the selected node or shard, otherwise the busiest</source><translation>Am gewählten Knoten oder Shard, sonst am vollsten</translation></message>
     <message><source>Offset</source><translation>Offset</translation></message>
     <message><source>Offset %1</source><translation>Offset %1</translation></message>
     <message><source>offset %1</source><translation>Offset %1</translation></message>
@@ -669,11 +661,11 @@
     <message><source>On nodes</source><translation>Auf Knoten</translation></message>
     <message><source>On the board</source><translation>Auf dem Board</translation></message>
     <message><source>On the heatmap</source><translation>Auf der Heatmap</translation></message>
-    <message><source>On the line of time</source><translation>Auf der Zeitleiste</translation></message>
+    <message><source>On the time slider</source><translation>Auf der Zeitleiste</translation></message>
     <message><source>On the timeline</source><translation>Auf der Zeitachse</translation></message>
-    <message><source>One record in a hundred takes longer than that until it is applied. Look for a node near its limit, or a shard that is being restored.</source><translation>Einer von hundert Records braucht länger, bis er angewendet ist. Ist ein Knoten am Limit, oder wird ein Shard wiederhergestellt?</translation></message>
-    <message><source>One record in a hundred waits longer than</source><translation>Einer von hundert Records wartet länger als</translation></message>
-    <message><source>one waits for an answer</source><translation>einer wartet auf Antwort</translation></message>
+    <message><source>1 % of the records take longer than this to be applied. Look for a node near its capacity, or a shard that is being restored.</source><translation>Einer von hundert Records braucht länger, bis er angewendet ist. Ist ein Knoten am Limit, oder wird ein Shard wiederhergestellt?</translation></message>
+    <message><source>p99 latency exceeds</source><translation>Die p99-Latenz übersteigt</translation></message>
+    <message><source>one is waiting for a decision</source><translation>einer wartet auf eine Entscheidung</translation></message>
     <message><source>● open</source><translation>● offen</translation></message>
     <message><source>Open a data directory…</source><translation>Datenverzeichnis öffnen…</translation></message>
     <message><source>Opens its steps as a draft on the board (E)</source><translation>Öffnet seine Schritte als Entwurf auf dem Board (E)</translation></message>
@@ -690,7 +682,7 @@
     <message><source>Pause, live</source><translation>Pause, live</translation></message>
     <message><source>Paused at %1 UTC</source><translation>Pause um %1 UTC</translation></message>
     <message><source>paused at %1 UTC</source><translation>Pause um %1 UTC</translation></message>
-    <message><source>Paused at %1 UTC. The engine goes on; what happens meanwhile is kept.</source><translation>Pause um %1 UTC. Die Engine läuft weiter; was inzwischen geschieht, wird behalten.</translation></message>
+    <message><source>View paused at %1 UTC. The engine keeps running, and its history is recorded.</source><translation>Ansicht um %1 UTC angehalten. Die Engine läuft weiter, und ihr Verlauf wird aufgezeichnet.</translation></message>
     <message><source>Picture (*.png);;Drawing (*.svg);;Table (*.csv)</source><translation>Bild (*.png);;Zeichnung (*.svg);;Tabelle (*.csv)</translation></message>
     <message><source>pinned</source><translation>fixiert</translation></message>
     <message><source>Plan</source><translation>Plan</translation></message>
@@ -701,22 +693,22 @@
     <message><source>Planner</source><translation>Planer</translation></message>
     <message><source>Planner: %1</source><translation>Planer: %1</translation></message>
     <message><source>Plans</source><translation>Pläne</translation></message>
-    <message><source>Plays its steps on the loads of the last minute (R)</source><translation>Spielt seine Schritte mit der Last der letzten Minute durch (R)</translation></message>
-    <message><source>Plays the steps on the loads of the last minute (R)</source><translation>Spielt die Schritte mit der Last der letzten Minute durch (R)</translation></message>
+    <message><source>Simulates its steps on the last minute's load (R)</source><translation>Spielt seine Schritte mit der Last der letzten Minute durch (R)</translation></message>
+    <message><source>Simulates the steps on the last minute's load (R)</source><translation>Spielt die Schritte mit der Last der letzten Minute durch (R)</translation></message>
     <message><source>policy</source><translation>Strategie</translation></message>
     <message><source>Predicted</source><translation>Prognose</translation></message>
     <message><source>╌ predicted %1</source><translation>╌ Prognose %1</translation></message>
     <message><source>Predicted load</source><translation>Lastprognose</translation></message>
     <message><source>predictor: %1</source><translation>Prognose: %1</translation></message>
-    <message><source>Press a node to see its shards, or drop shards on it</source><translation>Ein Klick zeigt die Shards des Knotens; Shards lassen sich darauf ablegen</translation></message>
-    <message><source>Press or drag to go back to a moment</source><translation>Klicken oder ziehen, um zu einem Moment zurückzugehen</translation></message>
-    <message><source>Processor</source><translation>Prozessor</translation></message>
+    <message><source>Click a node to see its shards, or drop shards on it</source><translation>Ein Klick zeigt die Shards des Knotens; Shards lassen sich darauf ablegen</translation></message>
+    <message><source>Click or drag to rewind</source><translation>Klicken oder ziehen, um zu einem Moment zurückzugehen</translation></message>
+    <message><source>CPU</source><translation>CPU</translation></message>
     <message><source>Production</source><translation>Produktion</translation></message>
-    <message><source>Promised</source><translation>Zusage</translation></message>
-    <message><source>Proposal %1: %2; a plan would bring it to %3.</source><translation>Vorschlag %1: %2; ein Plan brächte ihn auf %3.</translation></message>
+    <message><source>Target</source><translation>Ziel</translation></message>
+    <message><source>Proposal %1: %2; a plan would reduce it to %3.</source><translation>Vorschlag %1: %2; ein Plan brächte ihn auf %3.</translation></message>
     <message><source>Proposals</source><translation>Vorschläge</translation></message>
     <message><source>Proposals, newest first</source><translation>Vorschläge, neueste zuerst</translation></message>
-    <message><source>proposes</source><translation>schlägt vor</translation></message>
+    <message><source>propose</source><translation>vorschlagen</translation></message>
     <message><source>&amp;Quit</source><translation>&amp;Beenden</translation></message>
     <message><source>Raft</source><translation>Raft</translation></message>
     <message><source>Rate</source><translation>Rate</translation></message>
@@ -728,25 +720,24 @@
     <message><source>Read, records/s</source><translation>Gelesen, Records/s</translation></message>
     <message><source>Read-only</source><translation>Nur lesen</translation></message>
     <message><source>read-only</source><translation>nur lesen</translation></message>
-    <message><source>Read-only. Arrows: walk   T: table</source><translation>Nur lesen. Pfeile: bewegen   T: Tabelle</translation></message>
-    <message><source>Reading the checkpoints and what lies behind them…</source><translation>Die Checkpoints und was danach kam werden gelesen…</translation></message>
-    <message><source>Reason</source><translation>Grund</translation></message>
+    <message><source>Read-only. Arrows: select   T: table</source><translation>Nur lesen. Pfeile: auswählen   T: Tabelle</translation></message>
+    <message><source>Reading the checkpoints and the records after them…</source><translation>Die Checkpoints und was danach kam werden gelesen…</translation></message>
     <message><source>Received</source><translation>Empfangen</translation></message>
     <message><source>Record the last ten minutes</source><translation>Die letzten zehn Minuten aufzeichnen</translation></message>
     <message><source>recorded</source><translation>aufgezeichnet</translation></message>
     <message><source>Recording (*.fsrec)</source><translation>Aufzeichnung (*.fsrec)</translation></message>
-    <message><source>Recording of the last ten minutes…</source><translation>Aufzeichnung der letzten zehn Minuten…</translation></message>
+    <message><source>Save the last ten minutes…</source><translation>Aufzeichnung der letzten zehn Minuten…</translation></message>
     <message><source>Records</source><translation>Records</translation></message>
-    <message><source>Records belong together by</source><translation>Records gehören zusammen nach</translation></message>
+    <message><source>Group by</source><translation>Gruppieren nach</translation></message>
     <message><source>Records replayed</source><translation>Records im Replay</translation></message>
     <message><source>Records waiting</source><translation>Wartende Records</translation></message>
     <message><source>Records/s</source><translation>Records/s</translation></message>
-    <message><source>Records: %1 on average, %2 at most. The slowest p99 was %3.</source><translation>Records: im Mittel %1, höchstens %2. Das langsamste p99 war %3.</translation></message>
+    <message><source>Records: %1 on average, %2 at most. The highest p99 was %3.</source><translation>Records: im Mittel %1, höchstens %2. Das langsamste p99 war %3.</translation></message>
     <message><source>Recoveries</source><translation>Wiederherstellungen</translation></message>
     <message><source>Recoveries (%1)</source><translation>Wiederherstellungen (%1)</translation></message>
     <message><source>Recoveries, newest first</source><translation>Wiederherstellungen, neueste zuerst</translation></message>
     <message><source>recovers in</source><translation>zurück in</translation></message>
-    <message><source>recovery: noticed, loaded, replayed</source><translation>Wiederherstellung: erkannt, geladen, Replay</translation></message>
+    <message><source>recovery: detect, load, replay</source><translation>Wiederherstellung: erkannt, geladen, Replay</translation></message>
     <message><source>Reduce motion</source><translation>Weniger Bewegung</translation></message>
     <message><source>refused: %1</source><translation>abgelehnt: %1</translation></message>
     <message><source>Rehearse</source><translation>Durchspielen</translation></message>
@@ -758,7 +749,7 @@
     <message><source>Replay</source><translation>Replay</translation></message>
     <message><source>Replayed</source><translation>Nachgeholt</translation></message>
     <message><source>replays %1 records</source><translation>Replay von %1 Records</translation></message>
-    <message><source>reports</source><translation>meldet</translation></message>
+    <message><source>self</source><translation>selbst</translation></message>
     <message><source>Restore default layout</source><translation>Anordnung zurücksetzen</translation></message>
     <message><source>Results</source><translation>Ergebnisse</translation></message>
     <message><source>Results are read from the data directory, which is not on this machine. There, `foreshard results --data DIR` prints them.</source><translation>Ergebnisse werden aus dem Datenverzeichnis gelesen, und das liegt nicht auf dieser Maschine. Dort gibt `foreshard results --data DIR` sie aus.</translation></message>
@@ -766,30 +757,30 @@
     <message><source>Role</source><translation>Rolle</translation></message>
     <message><source>Rows</source><translation>Zeilen</translation></message>
     <message><source>Rows of the drawer</source><translation>Zeilen der Leiste</translation></message>
-    <message><source>Rows taken</source><translation>Zeilen angenommen</translation></message>
+    <message><source>Rows written</source><translation>Zeilen geschrieben</translation></message>
     <message><source>Run a drill</source><translation>Übung starten</translation></message>
     <message><source>● running</source><translation>● läuft</translation></message>
-    <message><source>● running, not watched</source><translation>● läuft, unbeobachtet</translation></message>
+    <message><source>● running, not connected</source><translation>● läuft, nicht verbunden</translation></message>
     <message><source>Save the layout</source><translation>Anordnung speichern</translation></message>
-    <message><source>Save this one as…</source><translation>Diese speichern als…</translation></message>
+    <message><source>Save current layout as…</source><translation>Aktuelle Anordnung speichern als…</translation></message>
     <message><source>Save this page…</source><translation>Diese Seite speichern…</translation></message>
-    <message><source>Save what this page shows</source><translation>Speichern, was diese Seite zeigt</translation></message>
+    <message><source>Save this page</source><translation>Diese Seite speichern</translation></message>
     <message><source>Saved to %1</source><translation>Gespeichert: %1</translation></message>
     <message><source>Saves the rows shown, with the filters applied</source><translation>Speichert die gezeigten Zeilen, so wie gefiltert</translation></message>
     <message><source>Scale</source><translation>Skala</translation></message>
     <message><source>Search by</source><translation>Suchen nach</translation></message>
-    <message><source>Seen before</source><translation>Schon gesehen</translation></message>
-    <message><source>Select a shard first: a click on its card, or the arrows.</source><translation>Erst einen Shard wählen: mit einem Klick auf seine Karte oder den Pfeilen.</translation></message>
+    <message><source>Recent</source><translation>Zuletzt geöffnet</translation></message>
+    <message><source>Select a shard first: click its card, or use the arrow keys.</source><translation>Erst einen Shard wählen: mit einem Klick auf seine Karte oder den Pfeilen.</translation></message>
     <message><source>Select several shards</source><translation>Mehrere Shards auswählen</translation></message>
-    <message><source>Set %1 back to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
-    <message><source>Set %1 back to checkpoint %2? It stands still until the records behind it are applied again. No record is lost; newer checkpoints are given up.</source><translation>%1 auf Checkpoint %2 zurücksetzen? Er steht still, bis die Records danach wieder angewendet sind. Kein Record geht verloren; neuere Checkpoints werden aufgegeben.</translation></message>
+    <message><source>Restore %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
+    <message><source>Restore %1 to checkpoint %2? Processing pauses until the records after it are replayed. No records are lost; newer checkpoints are discarded.</source><translation>%1 auf Checkpoint %2 zurücksetzen? Er steht still, bis die Records danach wieder angewendet sind. Kein Record geht verloren; neuere Checkpoints werden aufgegeben.</translation></message>
     <message><source>Set for all shards</source><translation>Für alle Shards setzen</translation></message>
     <message><source>Set interval…</source><translation>Intervall setzen…</translation></message>
-    <message><source>Set it back</source><translation>Zurücksetzen</translation></message>
+    <message><source>Restore</source><translation>Zurücksetzen</translation></message>
     <message><source>Set the interval of %1 to %2</source><translation>Intervall von %1 auf %2 setzen</translation></message>
     <message><source>Set the interval policy to %1</source><translation>Intervallstrategie setzen: %1</translation></message>
     <message><source>Set the interval…</source><translation>Intervall setzen…</translation></message>
-    <message><source>Set the shard back to it…</source><translation>Shard darauf zurücksetzen…</translation></message>
+    <message><source>Restore…</source><translation>Zurücksetzen…</translation></message>
     <message><source>Severity</source><translation>Schwere</translation></message>
     <message><source>&amp;Shard</source><translation>&amp;Shard</translation></message>
     <message><source>Shard</source><translation>Shard</translation></message>
@@ -802,40 +793,40 @@
     <message><source>Share</source><translation>Anteil</translation></message>
     <message><source>← →, Shift</source><translation>← →, Umschalt</translation></message>
     <message><source>Shortcuts</source><translation>Tastenkürzel</translation></message>
-    <message><source>Shorter checkpoint intervals, or a standby, bring that down.</source><translation>Kürzere Checkpoint-Intervalle oder ein Standby senken das.</translation></message>
-    <message><source>Show all again</source><translation>Wieder alles zeigen</translation></message>
+    <message><source>Shorter checkpoint intervals or a standby reduce this time.</source><translation>Kürzere Checkpoint-Intervalle oder ein Standby senken das.</translation></message>
+    <message><source>Reset zoom</source><translation>Zoom zurücksetzen</translation></message>
     <message><source>Show as charts</source><translation>Als Diagramme</translation></message>
     <message><source>Show as heatmap</source><translation>Als Heatmap</translation></message>
     <message><source>Show the proposal</source><translation>Vorschlag zeigen</translation></message>
     <message><source>Show as table</source><translation>Als Tabelle</translation></message>
     <message><source>Show as timeline</source><translation>Als Zeitachse</translation></message>
-    <message><source>Show everything that is known (F). Step through a lane with comma and dot, zoom with W and S, pan with A and D. Shift and drag mark an area to sum up.</source><translation>Zeigt alles Bekannte (F). Mit Komma und Punkt durch eine Bahn gehen, mit W und S zoomen, mit A und D verschieben. Umschalt und Ziehen markiert einen Bereich und fasst ihn zusammen.</translation></message>
-    <message><source>Show only this time</source><translation>Nur diese Zeit zeigen</translation></message>
+    <message><source>Fit all data (F). Comma and period step through a lane, W and S zoom, A and D pan. Shift-drag selects an area to summarise.</source><translation>Zeigt alles Bekannte (F). Mit Komma und Punkt durch eine Bahn gehen, mit W und S zoomen, mit A und D verschieben. Umschalt und Ziehen markiert einen Bereich und fasst ihn zusammen.</translation></message>
+    <message><source>Zoom to selection</source><translation>Auf Auswahl zoomen</translation></message>
     <message><source>Show this moment</source><translation>Diesen Moment zeigen</translation></message>
     <message><source>Silence for an hour</source><translation>1 Stunde stumm</translation></message>
-    <message><source>, silent until %1</source><translation>, stumm bis %1</translation></message>
+    <message><source>, silenced until %1</source><translation>, stumm bis %1</translation></message>
     <message><source>since %1</source><translation>seit %1</translation></message>
     <message><source>Sink</source><translation>Senke</translation></message>
     <message><source>Size</source><translation>Größe</translation></message>
     <message><source>Size of the cards</source><translation>Größe der Karten</translation></message>
     <message><source>Slots</source><translation>Slots</translation></message>
     <message><source>slots</source><translation>Slots</translation></message>
-    <message><source>Slowest back in</source><translation>Langsamster zurück in</translation></message>
+    <message><source>Slowest recovery</source><translation>Längste Wiederherstellung</translation></message>
     <message><source>Slowest first</source><translation>Langsamste zuerst</translation></message>
     <message><source>small ticks are commits</source><translation>kleine Striche sind Commits</translation></message>
-    <message><source>small ticks are commits; a member's lane is filled while it leads</source><translation>kleine Striche sind Commits; die Bahn eines Mitglieds ist gefüllt, solange es führt</translation></message>
+    <message><source>small ticks are commits; a member's lane is filled while it is the leader</source><translation>kleine Striche sind Commits; die Bahn eines Mitglieds ist gefüllt, solange es führt</translation></message>
     <message><source>Snapshot</source><translation>Snapshot</translation></message>
     <message><source>Source</source><translation>Quelle</translation></message>
     <message><source>◑ source ended</source><translation>◑ Quelle zu Ende</translation></message>
     <message><source>Space, L</source><translation>Leertaste, L</translation></message>
     <message><source>split %1 → %2</source><translation>%1 teilen → %2</translation></message>
-    <message><source>split %1, the new half on %2</source><translation>%1 teilen, neue Hälfte auf %2</translation></message>
-    <message><source>Split, the new half on</source><translation>Teilen, neue Hälfte auf</translation></message>
+    <message><source>split %1, with the new shard on %2</source><translation>%1 teilen, der neue Shard auf %2</translation></message>
+    <message><source>Split onto</source><translation>Teilen auf</translation></message>
     <message><source>Split…</source><translation>Teilen…</translation></message>
     <message><source>Staging</source><translation>Staging</translation></message>
     <message><source>Standby</source><translation>Standby</translation></message>
     <message><source>standby</source><translation>Standby</translation></message>
-    <message><source>Standby of %1 as started</source><translation>Standby von %1 wie beim Start</translation></message>
+    <message><source>Use the default standby setting for %1</source><translation>Standby-Voreinstellung für %1 verwenden</translation></message>
     <message><source>Start</source><translation>Starten</translation></message>
     <message><source>Start the demo</source><translation>Demo starten</translation></message>
     <message><source>◌ starting</source><translation>◌ startet</translation></message>
@@ -844,7 +835,7 @@
     <message><source>■ stopped</source><translation>■ gestoppt</translation></message>
     <message><source>◑ stopping</source><translation>◑ stoppt</translation></message>
     <message><source>Store</source><translation>Speichern</translation></message>
-    <message><source>Stored data are damaged. Verify the data directory before going on.</source><translation>Gespeicherte Daten sind beschädigt. Erst das Datenverzeichnis prüfen (verify).</translation></message>
+    <message><source>Stored data is damaged. Verify the data directory before you continue.</source><translation>Gespeicherte Daten sind beschädigt. Erst das Datenverzeichnis prüfen (verify).</translation></message>
     <message><source>stream</source><translation>Stream</translation></message>
     <message><source>Stream offset</source><translation>Offset im Stream</translation></message>
     <message><source>Stream offset to find</source><translation>Gesuchter Offset</translation></message>
@@ -859,43 +850,43 @@
     <message><source>term %1   commit %2</source><translation>Term %1   Commit %2</translation></message>
     <message><source>Terms over time</source><translation>Terms über die Zeit</translation></message>
     <message><source>Test</source><translation>Test</translation></message>
-    <message><source>That is longer than promised: split or move it, or keep a standby.</source><translation>Das ist länger als zugesagt: teilen, verschieben oder einen Standby halten.</translation></message>
-    <message><source>The assignment has changed meanwhile. Look at the new state and try again.</source><translation>Die Zuweisung hat sich inzwischen geändert. Den neuen Stand ansehen, dann wiederholen.</translation></message>
-    <message><source>The chosen alert, or all: also when they come again</source><translation>Den gewählten Alarm oder alle: auch wenn sie wiederkommen</translation></message>
-    <message><source>The chosen alert, or all: they are counted no longer</source><translation>Den gewählten Alarm oder alle: sie zählen nicht mehr</translation></message>
+    <message><source>This misses the recovery target: split or move the shard, or add a standby.</source><translation>Das verfehlt das Wiederherstellungsziel: den Shard teilen oder verschieben oder einen Standby hinzufügen.</translation></message>
+    <message><source>The shard map has changed. Review the new state and try again.</source><translation>Die Shard-Karte hat sich geändert. Den neuen Stand ansehen, dann wiederholen.</translation></message>
+    <message><source>Silences the selected alert, or all alerts, even if they recur</source><translation>Schaltet den gewählten Alarm oder alle stumm, auch wenn sie wiederkehren</translation></message>
+    <message><source>Stops counting the selected alert, or all alerts</source><translation>Der gewählte Alarm oder alle werden nicht mehr gezählt</translation></message>
     <message><source>The data directory cannot be written. Check its permissions.</source><translation>Das Datenverzeichnis ist nicht beschreibbar. Die Rechte prüfen.</translation></message>
     <message><source>The data directory is not on this machine.</source><translation>Das Datenverzeichnis liegt nicht auf dieser Maschine.</translation></message>
     <message><source>The data directory of an engine</source><translation>Das Datenverzeichnis einer Engine</translation></message>
-    <message><source>The demo, or another cluster…</source><translation>Die Demo oder ein anderer Cluster…</translation></message>
-    <message><source>The disk has less room than</source><translation>Auf der Platte ist weniger Platz als</translation></message>
-    <message><source>The disk is full. Free some space; the engine goes on by itself.</source><translation>Die Platte ist voll. Platz schaffen; die Engine macht von selbst weiter.</translation></message>
-    <message><source>The engine could not make sense of the request. Check the values given.</source><translation>Die Engine hat die Anfrage nicht verstanden. Die Werte prüfen.</translation></message>
-    <message><source>The engine does not answer: the draft waits until it does.</source><translation>Die Engine antwortet nicht: der Entwurf wartet darauf.</translation></message>
-    <message><source>The engine does not know this request. Its version may differ.</source><translation>Die Engine kennt diese Anfrage nicht. Vielleicht ist es eine andere Version.</translation></message>
-    <message><source>The engine has not named the members of its assignment log.</source><translation>Die Engine hat die Mitglieder ihres Zuweisungslogs nicht genannt.</translation></message>
-    <message><source>The engine has stopped. What it has read is safe: the next start goes on from there.</source><translation>Die Engine steht. Was sie gelesen hat, ist sicher: der nächste Start macht dort weiter.</translation></message>
-    <message><source>The engine is busy with something else. Try again in a moment.</source><translation>Die Engine ist gerade beschäftigt. Gleich noch einmal versuchen.</translation></message>
-    <message><source>the engine should have spoken again</source><translation>die Engine hätte sich längst melden müssen</translation></message>
-    <message><source>The error of the forecasts is %1 of that of a simple mean, and %2 of the loads came below p90. Experts: %3. Intervals: %4.</source><translation>Der Prognosefehler ist %1 mal der eines einfachen Mittels, und %2 der Lasten lagen unter p90. Experten: %3. Intervalle: %4.</translation></message>
+    <message><source>Open the demo or another cluster…</source><translation>Demo oder anderen Cluster öffnen…</translation></message>
+    <message><source>Free disk space is below</source><translation>Der freie Plattenplatz liegt unter</translation></message>
+    <message><source>The disk is full. Free some space; the engine resumes automatically.</source><translation>Die Platte ist voll. Platz schaffen; die Engine macht von selbst weiter.</translation></message>
+    <message><source>The request is invalid. Check its values.</source><translation>Die Anfrage ist ungültig. Die Werte prüfen.</translation></message>
+    <message><source>The engine is not responding: the draft is kept until it does.</source><translation>Die Engine antwortet nicht: der Entwurf wartet darauf.</translation></message>
+    <message><source>The engine does not support this request. Its version may differ.</source><translation>Die Engine kennt diese Anfrage nicht. Vielleicht ist es eine andere Version.</translation></message>
+    <message><source>The engine has not reported the members of its control log.</source><translation>Die Engine hat die Mitglieder ihres Control-Logs nicht genannt.</translation></message>
+    <message><source>The engine has stopped. All ingested records are safe, and the next start resumes from there.</source><translation>Die Engine steht. Was sie gelesen hat, ist sicher: der nächste Start macht dort weiter.</translation></message>
+    <message><source>The engine is busy. Try again in a moment.</source><translation>Die Engine ist gerade beschäftigt. Gleich noch einmal versuchen.</translation></message>
+    <message><source>an update from the engine is overdue</source><translation>eine Meldung der Engine ist überfällig</translation></message>
+    <message><source>Forecast error is %1 times that of a moving average, and %2 of the loads were below p90. Forecaster weights: %3. Intervals: %4.</source><translation>Der Prognosefehler ist %1-mal der eines gleitenden Mittels, und %2 der Lasten lagen unter p90. Gewichte der Prognoseverfahren: %3. Intervalle: %4.</translation></message>
     <message><source>The highest value of each shard</source><translation>Der höchste Wert jedes Shards</translation></message>
-    <message><source>The inspector on the right says why it is busy and what its node's death would cost. Press Y for the whole story.</source><translation>Rechts sagt der Inspektor, warum der Shard viel zu tun hat und was der Ausfall seines Knotens kosten würde. Die Taste Y erzählt die ganze Geschichte.</translation></message>
+    <message><source>The inspector on the right shows why the shard is busy and how long it would take to recover. Press Y for a full explanation.</source><translation>Der Inspektor rechts zeigt, warum der Shard ausgelastet ist und wie lange seine Wiederherstellung dauern würde. Die Taste Y erklärt es ausführlich.</translation></message>
     <message><source>The language changes at the next start.</source><translation>Die Sprache wechselt beim nächsten Start.</translation></message>
-    <message><source>The last engine here was killed, crashed or failed: the next `foreshard run` recovers. This is the state at %1.</source><translation>Die letzte Engine hier wurde beendet, ist abgestürzt oder gescheitert: das nächste `foreshard run` stellt wieder her. Stand von %1.</translation></message>
-    <message><source>The limits from which on something is an alert</source><translation>Ab welchen Grenzen etwas ein Alarm ist</translation></message>
-    <message><source>The marked time fills the strip (F)</source><translation>Die markierte Zeit füllt die Breite (F)</translation></message>
+    <message><source>The last engine did not shut down cleanly: the next `foreshard run` recovers. This is the state at %1.</source><translation>Die letzte Engine wurde nicht ordentlich beendet: das nächste `foreshard run` stellt wieder her. Stand von %1.</translation></message>
+    <message><source>Set the thresholds that raise alerts</source><translation>Die Grenzwerte für Alarme festlegen</translation></message>
+    <message><source>Fits the selected time range to the timeline (F)</source><translation>Die markierte Zeit füllt die Breite (F)</translation></message>
     <message><source>The operating system refused a read or a write. See the engine's log.</source><translation>Das Betriebssystem hat Lesen oder Schreiben verweigert. Mehr im Log der Engine.</translation></message>
-    <message><source>The other side does not answer. Check that it is running and reachable.</source><translation>Die Gegenseite antwortet nicht. Läuft sie, und ist sie erreichbar?</translation></message>
-    <message><source>the planner waits for the end of a plan</source><translation>der Planer wartet auf das Ende eines Plans</translation></message>
+    <message><source>The peer is not responding. Check that it is running and reachable.</source><translation>Die Gegenseite antwortet nicht. Läuft sie, und ist sie erreichbar?</translation></message>
+    <message><source>the planner is waiting for a plan to finish</source><translation>der Planer wartet auf das Ende eines Plans</translation></message>
     <message><source>The same checkpoints as a table</source><translation>Dieselben Checkpoints als Tabelle</translation></message>
-    <message><source>the sink does not take its rows</source><translation>die Senke nimmt ihre Zeilen nicht an</translation></message>
+    <message><source>the sink is not accepting rows</source><translation>die Senke nimmt ihre Zeilen nicht an</translation></message>
     <message><source>the source cannot be read</source><translation>die Quelle ist nicht lesbar</translation></message>
-    <message><source>The strip below is the last ten minutes. Click into it: every page shows that moment. End brings you back.</source><translation>Die Zeitleiste unten zeigt die letzten zehn Minuten. Ein Klick hinein, und alle Seiten zeigen diesen Moment. Die Taste Ende führt zurück.</translation></message>
-    <message><source>The worst node's death would last longer than</source><translation>Der schlimmste Knotenausfall dauert länger als</translation></message>
+    <message><source>The time slider below covers the last ten minutes. Click it to rewind every page; End returns to live.</source><translation>Die Zeitleiste unten zeigt die letzten zehn Minuten. Ein Klick hinein, und alle Seiten zeigen diesen Moment. Die Taste Ende führt zurück.</translation></message>
+    <message><source>Worst-case recovery exceeds</source><translation>Die längste Wiederherstellung übersteigt</translation></message>
     <message><source>Their records wait in the buffer boxes until they are restored. Nothing is lost.</source><translation>Ihre Records warten in den Pufferboxen, bis sie wiederhergestellt sind. Nichts geht verloren.</translation></message>
     <message><source>Theme</source><translation>Farbschema</translation></message>
-    <message><source>Theme as the desktop</source><translation>Farben wie der Desktop</translation></message>
-    <message><source>then</source><translation>damals</translation></message>
-    <message><source>Then the arrows, , and . walk in time, End is live</source><translation>Danach führen Pfeile, Komma und Punkt durch die Zeit, Ende ist live</translation></message>
+    <message><source>System theme</source><translation>Systemfarben</translation></message>
+    <message><source>at that time</source><translation>damals</translation></message>
+    <message><source>Arrow keys, comma and period move in time; End returns to live</source><translation>Danach führen Pfeile, Komma und Punkt durch die Zeit, Ende ist live</translation></message>
     <message><source>this console: %1</source><translation>diese Konsole: %1</translation></message>
     <message><source>Time</source><translation>Zeit</translation></message>
     <message><source>Time (UTC)</source><translation>Zeit (UTC)</translation></message>
@@ -905,194 +896,190 @@
     <message><source>To</source><translation>Auf</translation></message>
     <message><source>To (UTC)</source><translation>Bis (UTC)</translation></message>
     <message><source>To replay</source><translation>Für Replay</translation></message>
-    <message><source>Took</source><translation>Dauer</translation></message>
-    <message><source>Took, longest</source><translation>Längste Dauer</translation></message>
-    <message><source>Took, p50</source><translation>Dauer, p50</translation></message>
-    <message><source>Took, p95</source><translation>Dauer, p95</translation></message>
-    <message><source>Total</source><translation>Gesamt</translation></message>
+    <message><source>Measured</source><translation>Gemessen</translation></message>
+    <message><source>Duration, max</source><translation>Längste Dauer</translation></message>
+    <message><source>Duration, p50</source><translation>Dauer, p50</translation></message>
+    <message><source>Duration, p95</source><translation>Dauer, p95</translation></message>
     <message><source>Tour in five steps</source><translation>Rundgang in fünf Schritten</translation></message>
     <message><source>UI %1 Hz</source><translation>UI %1 Hz</translation></message>
-    <message><source>under way</source><translation>läuft noch</translation></message>
+    <message><source>in progress</source><translation>läuft noch</translation></message>
     <message><source>Undo</source><translation>Rückgängig</translation></message>
     <message><source>Undo plan %1</source><translation>Plan %1 rückgängig machen</translation></message>
-    <message><source>Undo the newest plan</source><translation>Neuesten Plan rückgängig machen</translation></message>
+    <message><source>Undo the latest plan</source><translation>Neuesten Plan rückgängig machen</translation></message>
     <message><source>Undo the plan</source><translation>Plan rückgängig machen</translation></message>
-    <message><source>Until it was there</source><translation>Bis sie da war</translation></message>
+    <message><source>Delivery latency</source><translation>Zustelllatenz</translation></message>
     <message><source> UTC</source><translation> UTC</translation></message>
     <message><source>✔ verified</source><translation>✔ geprüft</translation></message>
     <message><source>&amp;View</source><translation>&amp;Ansicht</translation></message>
     <message><source>Waiting for the first data</source><translation>Warten auf die ersten Daten</translation></message>
-    <message><source>Walk from card to card; with Shift select on the way</source><translation>Von Karte zu Karte gehen; mit Umschalt dabei auswählen</translation></message>
+    <message><source>Move between cards; Shift extends the selection</source><translation>Von Karte zu Karte gehen; mit Umschalt dabei auswählen</translation></message>
     <message><source>▲ warning</source><translation>▲ Warnung</translation></message>
     <message><source>Warnings and errors</source><translation>Warnungen und Fehler</translation></message>
     <message><source>Watch</source><translation>Beobachten</translation></message>
-    <message><source>Watch it live</source><translation>Live ansehen</translation></message>
-    <message><source>What</source><translation>Was</translation></message>
-    <message><source>What an engine has left, or is writing now. Nothing is changed.</source><translation>Was eine Engine hinterlassen hat oder gerade schreibt. Nichts wird geändert.</translation></message>
-    <message><source>What came of it</source><translation>Was daraus wurde</translation></message>
+    <message><source>Message</source><translation>Meldung</translation></message>
+    <message><source>Description</source><translation>Beschreibung</translation></message>
+    <message><source>Inspect the data of a stopped or running engine, read-only.</source><translation>Die Daten einer gestoppten oder laufenden Engine ansehen, nur lesend.</translation></message>
+    <message><source>Outcome</source><translation>Ergebnis</translation></message>
     <message><source>What changed</source><translation>Was sich geändert hat</translation></message>
-    <message><source>What do you want to see?</source><translation>Was soll zu sehen sein?</translation></message>
-    <message><source>What fits</source><translation>Was passt</translation></message>
-    <message><source>What happened</source><translation>Was geschah</translation></message>
-    <message><source>What happens here? Enter keeps it</source><translation>Was geschieht hier? Enter behält es</translation></message>
-    <message><source>What is drawn</source><translation>Was gezeichnet wird</translation></message>
-    <message><source>what its files tell</source><translation>was ihre Dateien sagen</translation></message>
-    <message><source>What the buffer boxes keep</source><translation>Was die Pufferboxen aufheben</translation></message>
-    <message><source>What the cards show</source><translation>Was die Karten zeigen</translation></message>
-    <message><source>What the gesture would do</source><translation>Was die Geste bewirken würde</translation></message>
-    <message><source>What the lowest chart shows</source><translation>Was das unterste Diagramm zeigt</translation></message>
-    <message><source>What the planner does</source><translation>Was der Planer tut</translation></message>
-    <message><source>What to do</source><translation>Was zu tun ist</translation></message>
-    <message><source>What was asked for does not exist. It may have been removed meanwhile.</source><translation>Das Gesuchte gibt es nicht. Vielleicht wurde es inzwischen entfernt.</translation></message>
-    <message><source>When to alert</source><translation>Alarmgrenzen</translation></message>
-    <message><source>When to alert…</source><translation>Alarmgrenzen…</translation></message>
-    <message><source>Where the records are</source><translation>Wo die Records sind</translation></message>
-    <message><source>Which box, segment and checkpoints hold it</source><translation>In welcher Box, welchem Segment und welchen Checkpoints er ist</translation></message>
-    <message><source>Who predicts the loads</source><translation>Wer die Last vorhersagt</translation></message>
-    <message><source>Why</source><translation>Warum</translation></message>
-    <message><source>Why %1 is so</source><translation>Warum %1 so ist</translation></message>
-    <message><source>Why %1 was so at %2</source><translation>Warum %1 so war, um %2</translation></message>
-    <message><source>Why is %1 so?</source><translation>Warum ist %1 so?</translation></message>
-    <message><source>Why is it so? (Y)</source><translation>Warum ist das so? (Y)</translation></message>
-    <message><source>Why is the selected shard so?</source><translation>Warum ist der gewählte Shard so?</translation></message>
-    <message><source>Why was the shard so then?</source><translation>Warum war der Shard damals so?</translation></message>
-    <message><source>with the checkpoint that contains it</source><translation>mit dem Checkpoint, der sie enthält</translation></message>
+    <message><source>What do you want to open?</source><translation>Was soll geöffnet werden?</translation></message>
+    <message><source>Size: auto</source><translation>Größe: automatisch</translation></message>
+    <message><source>Type a note; Enter saves it</source><translation>Notiz eingeben; Enter speichert sie</translation></message>
+    <message><source>Metric</source><translation>Kennzahl</translation></message>
+    <message><source>read from its files</source><translation>aus ihren Dateien gelesen</translation></message>
+    <message><source>Buffer box contents</source><translation>Inhalt der Pufferboxen</translation></message>
+    <message><source>Metric shown on the cards</source><translation>Kennzahl auf den Karten</translation></message>
+    <message><source>Preview of the change</source><translation>Vorschau der Änderung</translation></message>
+    <message><source>Metric of the bottom chart</source><translation>Kennzahl des untersten Diagramms</translation></message>
+    <message><source>Planner mode</source><translation>Modus des Planers</translation></message>
+    <message><source>Action</source><translation>Aktion</translation></message>
+    <message><source>The requested item does not exist. It may have been removed.</source><translation>Das Gesuchte gibt es nicht. Vielleicht wurde es inzwischen entfernt.</translation></message>
+    <message><source>Alert thresholds</source><translation>Alarmgrenzen</translation></message>
+    <message><source>Alert thresholds…</source><translation>Alarmgrenzen…</translation></message>
+    <message><source>Record locations</source><translation>Fundorte der Records</translation></message>
+    <message><source>Shows the buffer box, segment and checkpoints that contain the record</source><translation>In welcher Box, welchem Segment und welchen Checkpoints er ist</translation></message>
+    <message><source>Load predictor</source><translation>Prognoseverfahren</translation></message>
+    <message><source>Explanation of %1</source><translation>Erklärung zu %1</translation></message>
+    <message><source>Explanation of %1 at %2</source><translation>Erklärung zu %1 um %2</translation></message>
+    <message><source>Explain %1</source><translation>%1 erklären</translation></message>
+    <message><source>Explain (Y)</source><translation>Erklären (Y)</translation></message>
+    <message><source>Explain the selected shard</source><translation>Gewählten Shard erklären</translation></message>
+    <message><source>Explain the shard at that time</source><translation>Den Shard zu diesem Zeitpunkt erklären</translation></message>
+    <message><source>when its checkpoint is committed</source><translation>sobald ihr Checkpoint festgeschrieben ist</translation></message>
     <message><source>with the plan</source><translation>mit dem Plan</translation></message>
     <message><source>Words in the key, or =key</source><translation>Wörter im Schlüssel oder =Schlüssel</translation></message>
     <message><source>Rebuild the stream…</source><translation>Stream wiederherstellen…</translation></message>
     <message><source>Rebuild the stream</source><translation>Stream wiederherstellen</translation></message>
-    <message><source>Writes it into a file as it came, with a proof beside it</source><translation>Schreibt ihn in eine Datei, wie er kam, mit einem Nachweis daneben</translation></message>
+    <message><source>Writes the original stream to a file, together with a proof</source><translation>Schreibt den ursprünglichen Stream in eine Datei, zusammen mit einem Nachweis</translation></message>
     <message><source>Rebuilding: %1 % of the bytes</source><translation>Wiederherstellung: %1 % der Bytes</translation></message>
-    <message><source>looked for</source><translation>gesucht</translation></message>
-    <message><source>Recent and busy keys</source><translation>Gesuchte und aktive Schlüssel</translation></message>
-    <message><source>Another cluster answers here now: its data directory is %1.</source><translation>Hier antwortet jetzt ein anderer Cluster: Sein Datenverzeichnis ist %1.</translation></message>
-    <message><source>Nothing of this cluster has been read yet.</source><translation>Von diesem Cluster wurde noch nichts gelesen.</translation></message>
-    <message><source>The engine ended in order at %1. The console goes on when it is started again.</source><translation>Die Engine endete ordentlich um %1. Die Konsole macht weiter, sobald sie wieder gestartet wird.</translation></message>
-    <message><source>No engine ran at %1 UTC.</source><translation>Um %1 UTC lief keine Engine.</translation></message>
-    <message><source>This is the log of member 0. Those of other members are not read.</source><translation>Dies ist das Log von Mitglied 0. Die anderer Mitglieder werden nicht gelesen.</translation></message>
-    <message><source>not there</source><translation>nicht da</translation></message>
+    <message><source>recent search</source><translation>zuletzt gesucht</translation></message>
+    <message><source>Recent searches and hot keys</source><translation>Letzte Suchen und häufige Schlüssel</translation></message>
+    <message><source>Another cluster is now at this address: its data directory is %1.</source><translation>Hier antwortet jetzt ein anderer Cluster: Sein Datenverzeichnis ist %1.</translation></message>
+    <message><source>No results have been read for this cluster yet.</source><translation>Für diesen Cluster wurden noch keine Ergebnisse gelesen.</translation></message>
+    <message><source>The engine shut down cleanly at %1. The console reconnects when it restarts.</source><translation>Die Engine endete ordentlich um %1. Die Konsole macht weiter, sobald sie wieder gestartet wird.</translation></message>
+    <message><source>No engine was running at %1 UTC.</source><translation>Um %1 UTC lief keine Engine.</translation></message>
+    <message><source>This is the log of member 0. Other members' logs are not read.</source><translation>Dies ist das Log von Mitglied 0. Die anderer Mitglieder werden nicht gelesen.</translation></message>
+    <message><source>no data</source><translation>keine Daten</translation></message>
     <message><source>By class</source><translation>Nach Klasse</translation></message>
-    <message><source>%1 (%2 checkpoints/s, a death at most %3)</source><translation>%1 (%2 Checkpoints/s, ein Ausfall höchstens %3)</translation></message>
-    <message><source>; before: </source><translation>; zuvor: </translation></message>
+    <message><source>%1 (%2 checkpoints/s, worst-case recovery %3)</source><translation>%1 (%2 Checkpoints/s, längste Wiederherstellung %3)</translation></message>
+    <message><source>; previously: </source><translation>; zuvor: </translation></message>
     <message><source>Words in the key</source><translation>Wörter im Schlüssel</translation></message>
-    <message><source>working off the rest</source><translation>der Rest wird abgearbeitet</translation></message>
+    <message><source>processing the remaining records</source><translation>der Rest wird abgearbeitet</translation></message>
     <message><source>Zoom and pan; Ctrl and the wheel zoom at the pointer</source><translation>Zoomen und verschieben; Strg und Mausrad zoomen am Zeiger</translation></message>
     <message><source>No plan can be undone</source><translation>Kein Plan lässt sich rückgängig machen</translation></message>
-    <message><source>Move its shards away…</source><translation>Seine Shards wegschieben…</translation></message>
-    <message><source>Give it no more shards</source><translation>Ihm keine Shards mehr geben</translation></message>
-    <message><source>Let it have shards again</source><translation>Ihm wieder Shards geben</translation></message>
-    <message><source>It is dead: its shards are restored on the other nodes, and it is started again.</source><translation>Er ist tot: seine Shards werden auf den anderen Knoten wiederhergestellt, und er startet neu.</translation></message>
-    <message><source>It has no shards, and gets none until you let it have some.</source><translation>Er hat keine Shards und bekommt keine, bis Sie es wieder erlauben.</translation></message>
-    <message><source>It has no shards: drag one here, or balance the nodes.</source><translation>Er hat keine Shards: einen hierher ziehen oder die Knoten ausgleichen.</translation></message>
+    <message><source>Drain…</source><translation>Leeren…</translation></message>
+    <message><source>Cordon</source><translation>Sperren</translation></message>
+    <message><source>Uncordon</source><translation>Freigeben</translation></message>
+    <message><source>The node is down: its shards are restored on the other nodes, and it is restarted.</source><translation>Der Knoten ist ausgefallen: seine Shards werden auf den anderen Knoten wiederhergestellt, und er startet neu.</translation></message>
+    <message><source>The node has no shards, and gets none until you uncordon it.</source><translation>Der Knoten hat keine Shards und bekommt keine, bis er freigegeben wird.</translation></message>
+    <message><source>The node has no shards: drag one here, or balance the nodes.</source><translation>Der Knoten hat keine Shards: einen hierher ziehen oder die Knoten ausgleichen.</translation></message>
     <message><source>%1 with %2</source><translation>%1 mit %2</translation></message>
-    <message><source>Most of its work: %1.</source><translation>Die meiste Arbeit: %1.</translation></message>
-    <message><source>If it died now, its last shard would be back after %1, with %2 records replayed.</source><translation>Fiele er jetzt aus, wäre der letzte Shard nach %1 zurück, mit Replay von %2 Records.</translation></message>
-    <message><source>It gets no more shards.</source><translation>Er bekommt keine Shards mehr.</translation></message>
+    <message><source>Busiest shards: %1.</source><translation>Shards mit der höchsten Last: %1.</translation></message>
+    <message><source>If it failed now, its last shard would recover in %1, replaying %2 records.</source><translation>Fiele er jetzt aus, wäre sein letzter Shard nach %1 wiederhergestellt, mit Replay von %2 Records.</translation></message>
+    <message><source>The node is cordoned.</source><translation>Der Knoten ist gesperrt.</translation></message>
     <message><source>Stored in %1 at %2</source><translation>Gespeichert in %1 bei %2</translation></message>
-    <message><source>Move the selected node's shards away…</source><translation>Die Shards des gewählten Knotens wegschieben…</translation></message>
-    <message><source>Give the selected node no more shards, or some again</source><translation>Dem gewählten Knoten keine Shards mehr geben, oder wieder welche</translation></message>
-    <message><source>Reading every file, checksum and link: %1 % of the bytes</source><translation>Jede Datei, Prüfsumme und Verbindung wird gelesen: %1 % der Bytes</translation></message>
-    <message><source>What is stored here is damaged: %1</source><translation>Was hier gespeichert ist, ist beschädigt: %1</translation></message>
-    <message><source>Close, and stop reading %1? What was made of it is kept nowhere: `foreshard run --data DIR` keeps it.</source><translation>Schließen und %1 nicht weiter lesen? Was daraus gemacht wurde, bleibt nirgends: `foreshard run --data DIR` behält es.</translation></message>
+    <message><source>Drain the selected node…</source><translation>Gewählten Knoten leeren…</translation></message>
+    <message><source>Cordon or uncordon the selected node</source><translation>Gewählten Knoten sperren oder freigeben</translation></message>
+    <message><source>Verifying files, checksums and links: %1 % of the bytes</source><translation>Dateien, Prüfsummen und Verweise werden geprüft: %1 % der Bytes</translation></message>
+    <message><source>The stored data is damaged: %1</source><translation>Die gespeicherten Daten sind beschädigt: %1</translation></message>
+    <message><source>Close, and stop reading %1? Its results are discarded; use `foreshard run --data DIR` to keep them.</source><translation>Schließen und %1 nicht weiter lesen? Die Ergebnisse werden verworfen; `foreshard run --data DIR` behält sie.</translation></message>
     <message><source>Stop and close</source><translation>Beenden und schließen</translation></message>
     <message><source>Line</source><translation>Zeile</translation></message>
     <message><source>Rehearsing on a virtual cluster…</source><translation>Probe auf einem virtuellen Cluster…</translation></message>
     <message><source>Rehearsing on a virtual cluster: %1 %</source><translation>Probe auf einem virtuellen Cluster: %1 %</translation></message>
     <message><source>1 record late</source><translation>1 Record verspätet</translation></message>
     <message><source>%1 records late</source><translation>%1 Records verspätet</translation></message>
-    <message><source>They are missing from results that were closed when they came. Give the operator a longer lateness, in a new data directory.</source><translation>Sie fehlen in Ergebnissen, die bei ihrer Ankunft schon geschlossen waren. Dem Operator eine längere Wartezeit (lateness) geben, in einem neuen Datenverzeichnis.</translation></message>
+    <message><source>These records are missing from results that had already closed. Increase the operator's lateness, with a new data directory.</source><translation>Sie fehlen in Ergebnissen, die bei ihrer Ankunft schon geschlossen waren. Dem Operator eine längere Wartezeit (lateness) geben, in einem neuen Datenverzeichnis.</translation></message>
     <message><source>Results over event time</source><translation>Ergebnisse über der Ereigniszeit</translation></message>
-    <message><source>%1 to %2 UTC, a bar for every %3</source><translation>%1 bis %2 UTC, ein Balken je %3</translation></message>
+    <message><source>%1 to %2 UTC, one bar per %3</source><translation>%1 bis %2 UTC, ein Balken je %3</translation></message>
     <message><source>%1; hollow: still open</source><translation>%1; hohl: noch offen</translation></message>
     <message><source>%1 from %2 UTC: %3</source><translation>%1 ab %2 UTC: %3</translation></message>
     <message><source>still open</source><translation>noch offen</translation></message>
     <message><source>Number of rows</source><translation>Anzahl der Zeilen</translation></message>
-    <message><source>%1, added up</source><translation>%1, addiert</translation></message>
-    <message><source>%1, the lowest</source><translation>%1, kleinster Wert</translation></message>
-    <message><source>%1, the highest</source><translation>%1, größter Wert</translation></message>
+    <message><source>%1, sum</source><translation>%1, Summe</translation></message>
+    <message><source>%1, minimum</source><translation>%1, kleinster Wert</translation></message>
+    <message><source>%1, maximum</source><translation>%1, größter Wert</translation></message>
     <message><source>%1, mean of the rows</source><translation>%1, Mittel der Zeilen</translation></message>
     <message><source>Over event time</source><translation>Über der Ereigniszeit</translation></message>
-    <message><source>Figure of the chart</source><translation>Größe im Diagramm</translation></message>
+    <message><source>Chart value</source><translation>Wert im Diagramm</translation></message>
     <message><source>Show as chart</source><translation>Als Diagramm zeigen</translation></message>
     <message><source>Operator</source><translation>Operator</translation></message>
     <message><source>Operators</source><translation>Operatoren</translation></message>
     <message><source>Open</source><comment>windows</comment><translation>Offen</translation></message>
-    <message><source>State size</source><translation>Zustand</translation></message>
+    <message><source>State size</source><translation>Zustandsgröße</translation></message>
     <message><source>Lag in event time</source><translation>Verzug in Ereigniszeit</translation></message>
-    <message><source>Late so far</source><translation>Bisher verspätet</translation></message>
-    <message><source>its keys</source><translation>seine Schlüssel</translation></message>
-    <message><source>records that wait for a partner</source><translation>Records, die auf einen Partner warten</translation></message>
-    <message><source>records that it remembers</source><translation>Records, die er sich merkt</translation></message>
-    <message><source>slices of windows, of each key</source><translation>Abschnitte von Fenstern, je Schlüssel</translation></message>
-    <message><source>windows, of each key</source><translation>Fenster, je Schlüssel</translation></message>
-    <message><source>no work ahead</source><translation>keine Arbeit in Sicht</translation></message>
-    <message><source>%1 of a node, most in %2</source><translation>%1 eines Knotens, v. a. %2</translation></message>
+    <message><source>Late records</source><translation>Bisher verspätet</translation></message>
+    <message><source>keys</source><translation>Schlüssel</translation></message>
+    <message><source>records waiting for a match</source><translation>Records, die auf einen Partner warten</translation></message>
+    <message><source>records remembered for deduplication</source><translation>zur Deduplizierung gemerkte Records</translation></message>
+    <message><source>window slices per key</source><translation>Abschnitte von Fenstern, je Schlüssel</translation></message>
+    <message><source>windows per key</source><translation>Fenster, je Schlüssel</translation></message>
+    <message><source>no work forecast</source><translation>keine Arbeit erwartet</translation></message>
+    <message><source>%1 of a node, highest in %2</source><translation>%1 eines Knotens, v. a. %2</translation></message>
     <message><source>Watermark (UTC)</source><translation>Wassermarke (UTC)</translation></message>
     <message><source>Lag</source><translation>Verzug</translation></message>
-    <message><source>Closed</source><translation>Fertig</translation></message>
+    <message><source>Closed</source><translation>Geschlossen</translation></message>
     <message><source>Late</source><translation>Verspätet</translation></message>
     <message><source>Duplicates</source><translation>Duplikate</translation></message>
     <message><source>Show its results</source><translation>Seine Ergebnisse zeigen</translation></message>
-    <message><source>Does</source><translation>Aufgabe</translation></message>
+    <message><source>Definition</source><translation>Definition</translation></message>
     <message><source>Lateness</source><translation>Wartezeit</translation></message>
-    <message><source>Open are</source><translation>Offen sind</translation></message>
+    <message><source>Open state</source><translation>Offene Einträge</translation></message>
     <message><source>Stream</source><translation>Stream</translation></message>
     <message><source>Event time (UTC)</source><translation>Ereigniszeit (UTC)</translation></message>
-    <message><source>Left out by --where</source><translation>Von --where entfernt</translation></message>
+    <message><source>Filtered out by --where</source><translation>Von --where entfernt</translation></message>
     <message><source>Closing windows</source><translation>Fensterschluss</translation></message>
-    <message><source>These figures are worked out from the data directory. How they change is drawn here while the console is connected to an engine.</source><translation>Diese Zahlen sind aus dem Datenverzeichnis berechnet. Ihr Verlauf steht hier, solange die Konsole mit einer Engine verbunden ist.</translation></message>
-    <message><source>The figures of operators are not kept of this moment. Go to a later one on the line of time.</source><translation>Von diesem Moment sind keine Zahlen der Operatoren aufbewahrt. Auf der Zeitleiste einen späteren wählen.</translation></message>
-    <message><source>No operators yet. Their watermarks, windows and late records are shown here as soon as an engine answers.</source><translation>Noch keine Operatoren. Ihre Wassermarken, Fenster und verspäteten Records stehen hier, sobald eine Engine antwortet.</translation></message>
-    <message><source>%1 does not go by event time: no record is late for it.</source><translation>%1 richtet sich nicht nach der Ereigniszeit: kein Record kommt dafür zu spät.</translation></message>
-    <message><source>No record has come too late for %1.</source><translation>Kein Record kam für %1 zu spät.</translation></message>
-    <message><source>△ Records that came too late for %1: %2. They are missing from results that were closed by then; a longer lateness waits for them.</source><translation>△ Records, die für %1 zu spät kamen: %2. Sie fehlen in Ergebnissen, die schon geschlossen waren; eine längere Wartezeit (lateness) hilft.</translation></message>
-    <message><source>One result for each key</source><translation>Ein Ergebnis je Schlüssel</translation></message>
-    <message><source>Windows, one after the other</source><translation>Fenster, eines nach dem anderen</translation></message>
-    <message><source>Windows that overlap</source><translation>Fenster, die sich überlappen</translation></message>
-    <message><source>Windows that end with a pause</source><translation>Fenster, die mit einer Pause enden</translation></message>
-    <message><source>The highest keys</source><translation>Die höchsten Schlüssel</translation></message>
-    <message><source>The highest keys of each window</source><translation>Die höchsten Schlüssel je Fenster</translation></message>
-    <message><source>The highest records of each key</source><translation>Die höchsten Records je Schlüssel</translation></message>
-    <message><source>Count different values</source><translation>Verschiedene Werte zählen</translation></message>
+    <message><source>These values are computed from the data directory. Charts appear while the console is connected to an engine.</source><translation>Diese Zahlen sind aus dem Datenverzeichnis berechnet. Ihr Verlauf steht hier, solange die Konsole mit einer Engine verbunden ist.</translation></message>
+    <message><source>No operator metrics are stored for this moment. Select a later time on the time slider.</source><translation>Von diesem Moment sind keine Zahlen der Operatoren aufbewahrt. Auf der Zeitleiste einen späteren wählen.</translation></message>
+    <message><source>No operators yet. Their watermarks, windows and late records appear here once an engine is connected.</source><translation>Noch keine Operatoren. Ihre Wassermarken, Fenster und verspäteten Records stehen hier, sobald eine Engine antwortet.</translation></message>
+    <message><source>%1 does not use event time, so no record is late.</source><translation>%1 richtet sich nicht nach der Ereigniszeit: kein Record kommt dafür zu spät.</translation></message>
+    <message><source>%1 has no late records.</source><translation>Kein Record kam für %1 zu spät.</translation></message>
+    <message><source>△ Late records for %1: %2. They are missing from results that had already closed; a longer lateness would include them.</source><translation>△ Records, die für %1 zu spät kamen: %2. Sie fehlen in Ergebnissen, die schon geschlossen waren; eine längere Wartezeit (lateness) hilft.</translation></message>
+    <message><source>Aggregate per key</source><translation>Ein Ergebnis je Schlüssel</translation></message>
+    <message><source>Tumbling windows</source><translation>Tumbling-Fenster</translation></message>
+    <message><source>Sliding windows</source><translation>Sliding-Fenster</translation></message>
+    <message><source>Session windows</source><translation>Session-Fenster</translation></message>
+    <message><source>Top keys</source><translation>Die höchsten Schlüssel</translation></message>
+    <message><source>Top keys per window</source><translation>Die höchsten Schlüssel je Fenster</translation></message>
+    <message><source>Top records per key</source><translation>Die höchsten Records je Schlüssel</translation></message>
+    <message><source>Count distinct values</source><translation>Verschiedene Werte zählen</translation></message>
     <message><source>Drop duplicates</source><translation>Duplikate verwerfen</translation></message>
-    <message><source>One field, or several with commas between them</source><translation>Ein Feld, oder mehrere mit Kommas dazwischen</translation></message>
-    <message><source>none; windows need one</source><translation>keine; Fenster brauchen eine</translation></message>
+    <message><source>One field, or a comma-separated list</source><translation>Ein Feld, oder mehrere mit Kommas dazwischen</translation></message>
+    <message><source>none; required for windows</source><translation>keine; Fenster brauchen eine</translation></message>
     <message><source>Event time</source><translation>Ereigniszeit</translation></message>
-    <message><source>Work out</source><translation>Berechnet wird</translation></message>
-    <message><source>NAME=EXPRESSION, one a line</source><translation>NAME=AUSDRUCK, einer je Zeile</translation></message>
-    <message><source>New fields</source><translation>Neue Felder</translation></message>
-    <message><source>a condition in SQL; empty: all</source><translation>eine Bedingung in SQL; leer: alle</translation></message>
-    <message><source>Only rows where</source><translation>Nur Zeilen mit</translation></message>
-    <message><source>How many</source><translation>Wie viele</translation></message>
-    <message><source>Of the field</source><translation>Vom Feld</translation></message>
-    <message><source>Length</source><translation>Länge</translation></message>
-    <message><source>A new one every</source><translation>Ein neues alle</translation></message>
-    <message><source>Pause of</source><translation>Pause von</translation></message>
+    <message><source>Aggregates</source><translation>Aggregate</translation></message>
+    <message><source>NAME=EXPRESSION, one per line</source><translation>NAME=AUSDRUCK, einer je Zeile</translation></message>
+    <message><source>Computed fields</source><translation>Berechnete Felder</translation></message>
+    <message><source>an SQL condition; empty: all rows</source><translation>eine Bedingung in SQL; leer: alle</translation></message>
+    <message><source>Filter</source><translation>Filter</translation></message>
+    <message><source>Top k</source><translation>Top k</translation></message>
+    <message><source>Field</source><translation>Feld</translation></message>
+    <message><source>Window size</source><translation>Fenstergröße</translation></message>
+    <message><source>Slide</source><translation>Schrittweite</translation></message>
+    <message><source>Session gap</source><translation>Session-Lücke</translation></message>
     <message><source>Within</source><translation>Innerhalb von</translation></message>
-    <message><source>how long to wait for stragglers</source><translation>für Nachzügler</translation></message>
+    <message><source>how long to wait for out-of-order records</source><translation>Wartezeit auf Records außer der Reihe</translation></message>
     <message><source>Examples for %1</source><translation>Beispiele für %1</translation></message>
-    <message><source>What is wrong with %1</source><translation>Was an %1 falsch ist</translation></message>
+    <message><source>Error in %1</source><translation>Fehler in %1</translation></message>
     <message><source>Examples ▾</source><translation>Beispiele ▾</translation></message>
-    <message><source>✓ stays</source><translation>✓ bleibt</translation></message>
+    <message><source>✓ accepted</source><translation>✓ angenommen</translation></message>
     <message><source>△ late</source><translation>△ verspätet</translation></message>
     <message><source>duplicate</source><translation>Duplikat</translation></message>
-    <message><source>left out</source><translation>ausgelassen</translation></message>
-    <message><source>%1 of %2 stay</source><translation>%1 von %2 bleiben</translation></message>
-    <message><source>%1 left out</source><translation>%1 ausgelassen</translation></message>
+    <message><source>filtered out</source><translation>ausgefiltert</translation></message>
+    <message><source>%1 of %2 accepted</source><translation>%1 von %2 angenommen</translation></message>
+    <message><source>%1 filtered out</source><translation>%1 ausgefiltert</translation></message>
     <message><source>%1 late</source><translation>%1 verspätet</translation></message>
     <message><source>%1 dropped as duplicates</source><translation>%1 als Duplikate verworfen</translation></message>
     <message><source>%1 rejected (line %2: %3)</source><translation>%1 abgewiesen (Zeile %2: %3)</translation></message>
-    <message><source>none has a field %1</source><translation>keine hat ein Feld %1</translation></message>
-    <message><source>The first rows</source><translation>Die ersten Zeilen</translation></message>
-    <message><source>Their results</source><translation>Ihre Ergebnisse</translation></message>
-    <message><source>The same as a command</source><translation>Dasselbe als Befehl</translation></message>
+    <message><source>no row has the field %1</source><translation>keine Zeile hat das Feld %1</translation></message>
+    <message><source>First rows</source><translation>Die ersten Zeilen</translation></message>
+    <message><source>Results of these rows</source><translation>Ergebnisse dieser Zeilen</translation></message>
+    <message><source>Equivalent command</source><translation>Dasselbe als Befehl</translation></message>
     <message><source>Copy the command</source><translation>Befehl kopieren</translation></message>
-    <message><source>How fast the file is read</source><translation>Wie schnell die Datei gelesen wird</translation></message>
-    <message><source>Wait %1, as these rows need</source><translation>%1 warten, wie diese Zeilen es brauchen</translation></message>
-    <message><source>as they were before the fault</source><translation>wie sie vor dem Fehler waren</translation></message>
-    <message><source>none, until what is marked at the left is mended</source><translation>keine, bis der links genannte Fehler behoben ist</translation></message>
+    <message><source>Read rate</source><translation>Leserate</translation></message>
+    <message><source>Set the lateness to %1</source><translation>Wartezeit auf %1 setzen</translation></message>
+    <message><source>from before the error</source><translation>wie sie vor dem Fehler waren</translation></message>
+    <message><source>none until the error on the left is corrected</source><translation>keine, bis der links genannte Fehler behoben ist</translation></message>
     <message><source>%1 of %2 rows</source><translation>%1 von %2 Zeilen</translation></message>
-    <message><source>What happens</source><translation>Was geschieht</translation></message>
     <message><source>%1 (new)</source><translation>%1 (neu)</translation></message>
     <message><source>△ records late</source><translation>△ Nachzügler</translation></message>
     <message><source>%1, compared</source><translation>%1 im Vergleich</translation></message>
@@ -1101,197 +1088,197 @@
     <name>engine</name>
     <message><source>%1 (dry run)</source><translation>%1 (Vorschau)</translation></message>
     <message><source>%1 at %2 UTC, on %3</source><translation>%1 um %2 UTC, auf %3</translation></message>
-    <message><source>%1 cannot be read: %2: it is tried again</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
-    <message><source>%1 changes of the shard map wait for the disk already: repeat in a moment</source><translation>%1 Änderungen der Shard-Karte warten schon auf die Platte: gleich wiederholen</translation></message>
-    <message><source>%1 does not answer: it is away, or a key is not allowed: see what it prints; nothing is lost, but shards stop when their outputs have filled the room for them</source><translation>%1 antwortet nicht: die Senke ist fort, oder ein Schlüssel ist nicht erlaubt: siehe ihre Ausgabe; nichts geht verloren, doch Shards halten an, wenn ihre Ausgaben den Platz gefüllt haben</translation></message>
-    <message><source>%1 does not answer: it is not running or cannot be reached: start it; nothing is lost, but shards stop when their outputs have filled the room for them</source><translation>%1 antwortet nicht: sie läuft nicht oder ist nicht erreichbar: starten; nichts geht verloren, doch Shards halten an, wenn ihre Ausgaben den Platz gefüllt haben</translation></message>
-    <message><source>%1 does nothing for %2</source><translation>%1 tut %2 lang nichts</translation></message>
+    <message><source>%1 cannot be read: %2: retrying</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
+    <message><source>%1 shard map changes are already waiting for the disk: try again in a moment</source><translation>%1 Änderungen der Shard-Karte warten schon auf die Platte: gleich wiederholen</translation></message>
+    <message><source>%1 is not responding: it is down, or a key is not allowed: check its log; nothing is lost, but shards pause when their output buffers are full</source><translation>%1 antwortet nicht: die Senke ist ausgefallen, oder ein Schlüssel ist nicht erlaubt: ihr Log prüfen; nichts geht verloren, doch Shards halten an, wenn ihre Ausgabepuffer voll sind</translation></message>
+    <message><source>%1 is not responding: it is not running or is unreachable: start it; nothing is lost, but shards pause when their output buffers are full</source><translation>%1 antwortet nicht: sie läuft nicht oder ist nicht erreichbar: starten; nichts geht verloren, doch Shards halten an, wenn ihre Ausgabepuffer voll sind</translation></message>
+    <message><source>%1 is frozen for %2</source><translation>%1 ist für %2 eingefroren</translation></message>
     <message><source>%1 failed %2 times and stops the engine: %3</source><translation>%1 scheiterte %2 mal und stoppt die Engine: %3</translation></message>
     <message><source>%1 follows in term %2: %3</source><translation>%1 folgt in Term %2: %3</translation></message>
-    <message><source>%1 frames ARE LOST</source><translation>%1 Frames SIND VERLOREN</translation></message>
-    <message><source>%1 gets no shard unless it is named</source><translation>%1 bekommt nur Shards, wenn er genannt wird</translation></message>
+    <message><source>%1 frames WERE LOST</source><translation>%1 Frames SIND VERLOREN</translation></message>
+    <message><source>%1 is cordoned: it receives shards only by explicit moves</source><translation>%1 ist gesperrt: er bekommt Shards nur durch ausdrückliche Umzüge</translation></message>
     <message><source>%1 gives %2 of its slots to %3 on %4</source><translation>%1 gibt %2 seiner Slots an %3 auf %4</translation></message>
-    <message><source>%1 goes to the dead-letter log after %2 tries: %3</source><translation>%1 kommt nach %2 Versuchen ins Dead-Letter-Log: %3</translation></message>
-    <message><source>%1 hands over to it</source><translation>%1 übergibt</translation></message>
-    <message><source>%1 has %2 of what it can do ahead</source><translation>%1 hat %2 seiner Leistung vor sich</translation></message>
-    <message><source>%1 has ended: starting it again</source><translation>%1 ist beendet: er wird neu gestartet</translation></message>
-    <message><source>%1 has no checkpoint left that holds: it starts from nothing and needs every frame from 1 on</source><translation>%1 hat keinen heilen Checkpoint mehr: er fängt bei null an und braucht jeden Frame ab 1</translation></message>
-    <message><source>%1 has no leader: the cluster is rebalancing or has lost a broker: it is waited for</source><translation>%1 hat keinen Leader: der Cluster verteilt neu oder hat einen Broker verloren: es wird gewartet</translation></message>
-    <message><source>%1 has no slot to spare: move it to a node of its own, or deal out the records of its key with `isolate KEY --over 2`</source><translation>%1 hat keinen Slot übrig: auf einen eigenen Knoten verschieben oder die Records seines Schlüssels mit `isolate KEY --over 2` verteilen</translation></message>
-    <message><source>%1 has the state of %2</source><translation>%1 hat den Zustand von %2</translation></message>
-    <message><source>%1 holds again: it was repaired</source><translation>%1 gilt wieder: er wurde repariert</translation></message>
-    <message><source>%1 is at epoch %2 already: somebody else has moved it: look again</source><translation>%1 ist schon bei Epoche %2: jemand anderes hat ihn verschoben: neu ansehen</translation></message>
-    <message><source>%1 is back after %2 ms (%3): %4 records replayed</source><translation>%1 ist nach %2 ms zurück (%3): Replay von %4 Records</translation></message>
-    <message><source>%1 is being moved or restored already: wait until that is done</source><translation>%1 wird schon verschoben oder zurückgesetzt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 is being moved, restored, split or merged already: wait until that is done</source><translation>%1 wird schon verschoben, geladen, geteilt oder zusammengelegt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 is being split or merged: wait until that is done</source><translation>%1 wird gerade geteilt oder zusammengelegt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 is being started again already: wait until it is up</source><translation>%1 wird schon neu gestartet: warten, bis er läuft</translation></message>
-    <message><source>%1 is gone: %2, its standbys take over</source><translation>%1 ist weg: %2, seine Standbys übernehmen</translation></message>
-    <message><source>%1 is gone: %2: %3 shards go on with the nodes that followed them</source><translation>%1 ist weg: %2: %3 Shards machen bei den Knoten weiter, die ihnen folgten</translation></message>
-    <message><source>%1 is in a newer term</source><translation>%1 ist in einem neueren Term</translation></message>
-    <message><source>%1 is invalidated, the one before it counts: %2</source><translation>%1 gilt nicht mehr, es zählt der davor: %2</translation></message>
-    <message><source>%1 is killed without a farewell: %2 shards are forecast to be back within %3</source><translation>%1 wird ohne Abschied beendet: laut Prognose sind %2 Shards in %3 zurück</translation></message>
-    <message><source>%1 is live on %2 after a pause of %3 ms, committed at %4</source><translation>%1 ist aktiv auf %2 nach %3 ms Pause, festgeschrieben bei %4</translation></message>
-    <message><source>%1 is merged and gone</source><translation>%1 ist zusammengelegt und weg</translation></message>
-    <message><source>%1 is set back to %2 at epoch %3, asked by %4</source><translation>%1 ist zurückgesetzt auf %2 in Epoche %3, Auftrag von %4</translation></message>
-    <message><source>%1 is still being merged: wait until that is done</source><translation>%1 wird noch zusammengelegt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 leads</source><translation>%1 führt</translation></message>
+    <message><source>%1 is written to the dead-letter log after %2 attempts: %3</source><translation>%1 kommt nach %2 Versuchen ins Dead-Letter-Log: %3</translation></message>
+    <message><source>%1 handed over leadership</source><translation>%1 hat die Führung übergeben</translation></message>
+    <message><source>%1 is forecast to reach %2 of capacity</source><translation>%1 erreicht laut Prognose %2 seiner Kapazität</translation></message>
+    <message><source>%1 has exited: restarting it</source><translation>%1 ist beendet: er wird neu gestartet</translation></message>
+    <message><source>%1 has no valid checkpoint left: it restarts from empty state and needs every frame from 1 on</source><translation>%1 hat keinen gültigen Checkpoint mehr: er beginnt mit leerem Zustand und braucht jeden Frame ab 1</translation></message>
+    <message><source>%1 has no leader: the cluster is rebalancing or has lost a broker: waiting</source><translation>%1 hat keinen Leader: der Cluster verteilt neu oder hat einen Broker verloren: es wird gewartet</translation></message>
+    <message><source>%1 has only one slot: move it to a node of its own, or spread its key with `isolate KEY --over 2`</source><translation>%1 hat nur einen Slot: auf einen eigenen Knoten verschieben oder die Records seines Schlüssels mit `isolate KEY --over 2` verteilen</translation></message>
+    <message><source>%1 has taken over the state of %2</source><translation>%1 hat den Zustand von %2 übernommen</translation></message>
+    <message><source>%1 is valid again: it was repaired</source><translation>%1 gilt wieder: er wurde repariert</translation></message>
+    <message><source>%1 is at epoch %2: another command has moved it: check its current owner</source><translation>%1 ist bei Epoche %2: ein anderer Befehl hat ihn verschoben: den aktuellen Besitzer prüfen</translation></message>
+    <message><source>%1 recovered in %2 ms (%3): %4 records replayed</source><translation>%1 ist nach %2 ms zurück (%3): Replay von %4 Records</translation></message>
+    <message><source>%1 is already being moved or restored: wait until that finishes</source><translation>%1 wird schon verschoben oder zurückgesetzt: warten, bis das fertig ist</translation></message>
+    <message><source>%1 is already being moved, restored, split or merged: wait until that finishes</source><translation>%1 wird schon verschoben, geladen, geteilt oder zusammengelegt: warten, bis das fertig ist</translation></message>
+    <message><source>%1 is being split or merged: wait until that finishes</source><translation>%1 wird gerade geteilt oder zusammengelegt: warten, bis das fertig ist</translation></message>
+    <message><source>%1 is already restarting: wait until it is up</source><translation>%1 wird schon neu gestartet: warten, bis er läuft</translation></message>
+    <message><source>%1 is down: %2, its standbys take over</source><translation>%1 ist ausgefallen: %2, seine Standbys übernehmen</translation></message>
+    <message><source>%1 is down: %2: %3 shards fail over to their standbys</source><translation>%1 ist ausgefallen: %2: %3 Shards wechseln auf ihre Standbys</translation></message>
+    <message><source>%1 has a newer term</source><translation>%1 ist in einem neueren Term</translation></message>
+    <message><source>%1 is invalid, so the previous one is used: %2</source><translation>%1 gilt nicht mehr, es zählt der davor: %2</translation></message>
+    <message><source>%1 is killed abruptly: %2 shards are forecast to recover within %3</source><translation>%1 wird abrupt beendet: laut Prognose sind %2 Shards in %3 wiederhergestellt</translation></message>
+    <message><source>%1 is live on %2 after a pause of %3 ms, committed at index %4</source><translation>%1 ist aktiv auf %2 nach %3 ms Pause, festgeschrieben bei Index %4</translation></message>
+    <message><source>%1 is merged and removed</source><translation>%1 ist zusammengelegt und weg</translation></message>
+    <message><source>%1 is restored to %2 at epoch %3, requested by %4</source><translation>%1 ist zurückgesetzt auf %2 in Epoche %3, Auftrag von %4</translation></message>
+    <message><source>%1 is still being merged: wait until that finishes</source><translation>%1 wird noch zusammengelegt: warten, bis das fertig ist</translation></message>
+    <message><source>%1 is the leader</source><translation>%1 führt</translation></message>
     <message><source>%1 leads in term %2: %3</source><translation>%1 führt in Term %2: %3</translation></message>
-    <message><source>%1 look-ups are waiting already: repeat in a moment</source><translation>es warten schon %1 Suchen: gleich wiederholen</translation></message>
-    <message><source>%1 may get shards</source><translation>%1 darf Shards bekommen</translation></message>
+    <message><source>%1 lookups are already waiting: try again in a moment</source><translation>es warten schon %1 Suchen: gleich wiederholen</translation></message>
+    <message><source>%1 is uncordoned</source><translation>%1 ist freigegeben</translation></message>
     <message><source>1 merge</source><translation>1 Zusammenlegung</translation></message>
-    <message><source>%1 min before</source><translation>%1 min davor</translation></message>
+    <message><source>%1 min earlier</source><translation>%1 min davor</translation></message>
     <message><source>1 move and %1</source><translation>1 Umzug und %1</translation></message>
-    <message><source>%1 of %2 has just left the list: give a later one</source><translation>%1 von %2 ist eben aus der Liste gefallen: einen späteren nehmen</translation></message>
-    <message><source>%1 of %2 is from before it was split or merged: give a later one</source><translation>%1 von %2 ist älter als die letzte Teilung oder Zusammenlegung: einen späteren nehmen</translation></message>
-    <message><source>%1 of the last %2 plans helped: the busiest node had %3 % less to do</source><translation>%1 der letzten %2 Pläne halfen: der vollste Knoten hatte %3 % weniger zu tun</translation></message>
-    <message><source>%1 of the last %2 plans helped: the busiest node had %3 % more to do</source><translation>%1 der letzten %2 Pläne halfen: der vollste Knoten hatte %3 % mehr zu tun</translation></message>
-    <message><source>%1 of work waits there; %2</source><translation>dort warten %1 Arbeit; %2</translation></message>
-    <message><source>%1 plans in a row were in vain</source><translation>%1 Pläne nacheinander waren vergebens</translation></message>
-    <message><source>%1 plans in a row were refused</source><translation>%1 Pläne nacheinander wurden abgelehnt</translation></message>
+    <message><source>%1 of %2 has just expired: use a later one</source><translation>%1 von %2 ist eben abgelaufen: einen späteren nehmen</translation></message>
+    <message><source>%1 of %2 predates a split or merge: use a later one</source><translation>%1 von %2 ist älter als die letzte Teilung oder Zusammenlegung: einen späteren nehmen</translation></message>
+    <message><source>%1 of the last %2 plans helped: the busiest node's load was %3 % lower</source><translation>%1 der letzten %2 Pläne halfen: der vollste Knoten hatte %3 % weniger zu tun</translation></message>
+    <message><source>%1 of the last %2 plans helped: the busiest node's load was %3 % higher</source><translation>%1 der letzten %2 Pläne halfen: der vollste Knoten hatte %3 % mehr zu tun</translation></message>
+    <message><source>%1 of backlog; %2</source><translation>%1 Rückstand; %2</translation></message>
+    <message><source>%1 consecutive plans were ineffective</source><translation>%1 Pläne nacheinander waren unwirksam</translation></message>
+    <message><source>%1 consecutive plans were refused</source><translation>%1 Pläne nacheinander wurden abgelehnt</translation></message>
     <message><source>%1 problems, the first in %2 at %3: %4: `foreshard verify --data` lists them all</source><translation>%1 Probleme, das erste in %2 bei %3: %4: `foreshard verify --data` listet alle auf</translation></message>
-    <message><source>  %1 records behind, %2 to apply again if its node had died</source><translation>  %1 Records im Rückstand, %2 erneut anzuwenden bei einem Ausfall des Knotens</translation></message>
-    <message><source>%1 s before</source><translation>%1 s davor</translation></message>
-    <message><source>%1 says nothing: starting it again</source><translation>%1 schweigt: er wird neu gestartet</translation></message>
-    <message><source>%1 shards are not applied to their end, %2 have no checkpoint of it</source><translation>%1 Shards sind nicht bis zum Ende angewendet, %2 haben davon keinen Checkpoint</translation></message>
-    <message><source>%1 shards were back after %2 (forecast %3): found %4, loaded %5, replayed %6 with %7 records in all; %8</source><translation>%1 Shards nach %2 zurück (Prognose %3): erkannt %4, geladen %5, Replay %6 mit insgesamt %7 Records; %8</translation></message>
-    <message><source>%1 shards were back after %2 (forecast %3, but promised %4): found %5, loaded %6, replayed %7 with %8 records in all; %9</source><translation>%1 Shards erst nach %2 zurück (Prognose %3, zugesagt nur %4): erkannt %5, geladen %6, Replay %7 mit insgesamt %8 Records; %9</translation></message>
-    <message><source>%1 shards were back after %2 (forecast %3, promised %4): found %5, loaded %6, replayed %7 with %8 records in all; %9</source><translation>%1 Shards nach %2 zurück (Prognose %3, zugesagt %4): erkannt %5, geladen %6, Replay %7 mit insgesamt %8 Records; %9</translation></message>
-    <message><source>%1 shares the records of its one slot with %2 on %3</source><translation>%1 teilt die Records seines einzigen Slots mit %2 auf %3</translation></message>
+    <message><source>  lag: %1 records; %2 to replay if its node had failed</source><translation>  %1 Records im Rückstand, %2 erneut anzuwenden bei einem Ausfall des Knotens</translation></message>
+    <message><source>%1 s earlier</source><translation>%1 s davor</translation></message>
+    <message><source>%1 is not responding: restarting it</source><translation>%1 antwortet nicht: er wird neu gestartet</translation></message>
+    <message><source>%1 shards have unapplied records, %2 have no final checkpoint</source><translation>%1 Shards sind nicht bis zum Ende angewendet, %2 haben davon keinen Checkpoint</translation></message>
+    <message><source>%1 shards recovered in %2 (forecast %3): detection %4, load %5, replay %6 for %7 records; %8</source><translation>%1 Shards nach %2 zurück (Prognose %3): erkannt %4, geladen %5, Replay %6 mit insgesamt %7 Records; %8</translation></message>
+    <message><source>%1 shards recovered in %2 (forecast %3, missing the target of %4): detection %5, load %6, replay %7 for %8 records; %9</source><translation>%1 Shards erst nach %2 zurück (Prognose %3, Ziel von %4 verfehlt): erkannt %5, geladen %6, Replay %7 mit insgesamt %8 Records; %9</translation></message>
+    <message><source>%1 shards recovered in %2 (forecast %3, target %4): detection %5, load %6, replay %7 for %8 records; %9</source><translation>%1 Shards nach %2 zurück (Prognose %3, Ziel %4): erkannt %5, geladen %6, Replay %7 mit insgesamt %8 Records; %9</translation></message>
+    <message><source>%1 shares its only slot round-robin with %2 on %3</source><translation>%1 teilt die Records seines einzigen Slots mit %2 auf %3</translation></message>
     <message><source>1 split</source><translation>1 Teilung</translation></message>
     <message><source>1 split and %1</source><translation>1 Teilung und %1</translation></message>
     <message><source>%1 stands for election in term %2: %3</source><translation>%1 kandidiert in Term %2: %3</translation></message>
     <message><source>%1 stays where it is</source><translation>%1 bleibt, wo er ist</translation></message>
-    <message><source>%1 stays: %2</source><translation>%1 bleibt: %2</translation></message>
-    <message><source>%1 takes nothing: %2; nothing is lost, but shards stop when their outputs have filled the room for them</source><translation>%1 nimmt nichts an: %2; nichts geht verloren, doch Shards halten an, wenn ihre Ausgaben den Platz gefüllt haben</translation></message>
+    <message><source>%1 is not moved: %2</source><translation>%1 bleibt: %2</translation></message>
+    <message><source>%1 is not accepting rows: %2; nothing is lost, but shards pause when their output buffers are full</source><translation>%1 nimmt keine Zeilen an: %2; nichts geht verloren, doch Shards halten an, wenn ihre Ausgabepuffer voll sind</translation></message>
     <message><source>%1 takes over the slots and the state of %2</source><translation>%1 übernimmt Slots und Zustand von %2</translation></message>
-    <message><source>%1 was changed since, by a later plan or a recovery: undo the later change first, or move the shard</source><translation>%1 wurde seither geändert, durch einen späteren Plan oder eine Wiederherstellung: erst das Spätere rückgängig machen, oder den Shard verschieben</translation></message>
-    <message><source>%1 was started again (%2), %3 shards restore</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
-    <message><source>%1 was started again (%2), and has no shard to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
-    <message><source>%1 was started again: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
-    <message><source>%1 would be away for %2 if %3 died now, and %4 are promised: %5 of its work waits: move or split shards, add nodes, or give it a standby</source><translation>%1 wäre %2 weg, fiele %3 jetzt aus, und zugesagt sind %4: %5 seiner Arbeit warten: Shards verschieben oder teilen, mehr Knoten, oder ihm einen Standby geben</translation></message>
-    <message><source>%1 would be away for %2 if %3 died, and %4 are promised</source><translation>%1 wäre %2 weg, fiele %3 aus, und zugesagt sind %4</translation></message>
-    <message><source>%1 would be away for %2, %3 were forecast</source><translation>%1 wäre %2 weg, Prognose %3</translation></message>
-    <message><source>%1 would be away for %2, %3 were forecast, and without its standby it would be for %4</source><translation>%1 wäre %2 weg, Prognose %3, ohne Standby %4</translation></message>
-    <message><source>%1 would be back within %2 without its standby, for five minutes now</source><translation>%1 wäre seit fünf Minuten auch ohne Standby in %2 zurück</translation></message>
+    <message><source>%1 has since been changed by a later plan or a recovery: undo the later change first, or move the shard</source><translation>%1 wurde seither geändert, durch einen späteren Plan oder eine Wiederherstellung: erst das Spätere rückgängig machen, oder den Shard verschieben</translation></message>
+    <message><source>%1 was restarted (%2), %3 shards are restored</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
+    <message><source>%1 was restarted (%2), and has no shards to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
+    <message><source>%1 was restarted: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
+    <message><source>%1 would take %2 to recover if %3 failed now; the target is %4: its backlog is %5: move or split shards, add nodes, or add a standby</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 jetzt aus; das Ziel ist %4: sein Rückstand beträgt %5: Shards verschieben oder teilen, Knoten oder einen Standby hinzufügen</translation></message>
+    <message><source>%1 would take %2 to recover if %3 failed; the target is %4</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 aus; das Ziel ist %4</translation></message>
+    <message><source>%1 would recover in %2, %3 was forecast</source><translation>%1 wäre in %2 wiederhergestellt, Prognose %3</translation></message>
+    <message><source>%1 would recover in %2, %3 was forecast, and without its standby in %4</source><translation>%1 wäre in %2 wiederhergestellt, Prognose %3, ohne Standby in %4</translation></message>
+    <message><source>%1 would recover within %2 without its standby, and has for five minutes</source><translation>%1 wäre seit fünf Minuten auch ohne Standby in %2 zurück</translation></message>
     <message><source>%1, about %2 ms</source><translation>%1, etwa %2 ms</translation></message>
-    <message><source>%1, committed at %2</source><translation>%1, festgeschrieben bei %2</translation></message>
+    <message><source>%1, committed at index %2</source><translation>%1, festgeschrieben bei Index %2</translation></message>
     <message><source>%1, expecting version %2</source><translation>%1, erwartet Version %2</translation></message>
     <message><source>    %1-%2-%3 %4 %5: %6</source><translation>    %1-%2-%3 %4 %5: %6</translation></message>
-    <message><source>%1: %2 asks for `%3`, which brings it to %4</source><translation>%1: %2 verlangt `%3`, das bringt es auf %4</translation></message>
+    <message><source>%1: %2 requests `%3`, which reduces it to %4</source><translation>%1: %2 verlangt `%3`, das bringt es auf %4</translation></message>
     <message><source>%1: %2 to %3, %4</source><translation>%1: %2 → %3, %4</translation></message>
-    <message><source>%1: %2 to %3, asked by %4</source><translation>%1: %2 → %3, Auftrag von %4</translation></message>
+    <message><source>%1: %2 to %3, requested by %4</source><translation>%1: %2 → %3, Auftrag von %4</translation></message>
     <message><source>%1: %2 to %3, replays at most %4 records</source><translation>%1: %2 → %3, Replay von höchstens %4 Records</translation></message>
-    <message><source>%1: `%2` would bring it to %3: `accept` proposal %4, or let the planner act by itself with `balance auto`</source><translation>%1: `%2` brächte es auf %3: Vorschlag %4 annehmen oder den Planer selbst handeln lassen</translation></message>
-    <message><source>%1: a checkpoint is asked for; one with nothing new is not written</source><translation>%1: Checkpoint verlangt; ohne Neues wird keiner geschrieben</translation></message>
-    <message><source>%1: another node follows it</source><translation>%1: ein zweiter Knoten folgt ihm</translation></message>
+    <message><source>%1: `%2` would reduce it to %3: `accept` proposal %4, or apply proposals automatically with `balance auto`</source><translation>%1: `%2` brächte es auf %3: Vorschlag %4 mit `accept` annehmen oder Vorschläge mit `balance auto` automatisch anwenden</translation></message>
+    <message><source>%1: checkpoint requested; it is skipped if the state has not changed</source><translation>%1: Checkpoint verlangt; ohne Neues wird keiner geschrieben</translation></message>
+    <message><source>%1: standby on</source><translation>%1: Standby an</translation></message>
     <message><source>%1: interval automatic</source><translation>%1: Intervall automatisch</translation></message>
-    <message><source>%1: it is on %2 already</source><translation>%1: schon auf %2</translation></message>
-    <message><source>%1: no other node follows it</source><translation>%1: kein zweiter Knoten folgt ihm</translation></message>
+    <message><source>%1: it is already on %2</source><translation>%1: schon auf %2</translation></message>
+    <message><source>%1: standby off</source><translation>%1: Standby aus</translation></message>
     <message><source>%1: predicted %2 of a node</source><translation>%1: Prognose %2 eines Knotens</translation></message>
     <message><source>%1: predicted %2 of a node, close to %3</source><translation>%1: Prognose %2 eines Knotens, nahe bei %3</translation></message>
     <message><source>%1: predicted %2 of a node, %3 times the mean shard</source><translation>%1: Prognose %2 eines Knotens, %3 mal der mittlere Shard</translation></message>
     <message><source>%1: predicted %2 of a node, %3 times the mean shard, close to %4</source><translation>%1: Prognose %2 eines Knotens, %3 mal der mittlere Shard, nahe bei %4</translation></message>
-    <message><source>%1: standby as --standby says</source><translation>%1: Standby, wie --standby sagt</translation></message>
-    <message><source>%1: the planner only proposes from now on; `balance auto` lets it act again</source><translation>%1: der Planer schlägt ab jetzt nur noch vor; in der Prognose lässt er sich wieder einschalten</translation></message>
-    <message><source>%1: there is no such shard: look at `shards`</source><translation>%1: diesen Shard gibt es nicht</translation></message>
-    <message><source>%1; its shards stayed, as it was slow and not dead</source><translation>%1; seine Shards blieben, denn er war nur langsam</translation></message>
-    <message><source>JetStream is not on, or not ready</source><translation>JetStream ist nicht eingeschaltet oder nicht bereit</translation></message>
-    <message><source>Kafka at %1 does not answer: %2: it is waited for</source><translation>Kafka unter %1 antwortet nicht: %2: es wird gewartet</translation></message>
-    <message><source>NATS at %1 does not answer: %2: check the address, and that the server runs</source><translation>NATS unter %1 antwortet nicht: %2: die Adresse prüfen, und ob der Server läuft</translation></message>
-    <message><source>a Kafka broker does not answer: %1: it is waited for</source><translation>ein Kafka-Broker antwortet nicht: %1: es wird gewartet</translation></message>
-    <message><source>a field that is asked for stands twice</source><translation>ein verlangtes Feld steht zweimal da</translation></message>
-    <message><source>a longer one would keep too many bytes in the box</source><translation>ein längeres ließe zu viele Bytes in der Box</translation></message>
+    <message><source>%1: standby follows --standby</source><translation>%1: Standby, wie --standby sagt</translation></message>
+    <message><source>%1: the planner now only proposes; `balance auto` resumes automatic plans</source><translation>%1: der Planer schlägt ab jetzt nur noch vor; `balance auto` schaltet automatische Pläne wieder ein</translation></message>
+    <message><source>%1: no such shard: see `shards`</source><translation>%1: diesen Shard gibt es nicht</translation></message>
+    <message><source>%1; no shards moved, because the node was slow but alive</source><translation>%1; seine Shards blieben, denn er war nur langsam</translation></message>
+    <message><source>JetStream is disabled or not ready</source><translation>JetStream ist nicht eingeschaltet oder nicht bereit</translation></message>
+    <message><source>Kafka at %1 is not responding: %2: waiting</source><translation>Kafka unter %1 antwortet nicht: %2: es wird gewartet</translation></message>
+    <message><source>NATS at %1 is not responding: %2: check the address, and that the server is running</source><translation>NATS unter %1 antwortet nicht: %2: die Adresse prüfen, und ob der Server läuft</translation></message>
+    <message><source>a Kafka broker is not responding: %1: waiting</source><translation>ein Kafka-Broker antwortet nicht: %1: es wird gewartet</translation></message>
+    <message><source>a required field appears twice</source><translation>ein verlangtes Feld steht zweimal da</translation></message>
+    <message><source>a longer interval would retain too many bytes in the buffer box</source><translation>ein längeres ließe zu viele Bytes in der Box</translation></message>
     <message><source>a plan of one step</source><translation>ein Plan mit einem Schritt</translation></message>
     <message><source>%1 rows from offset %2 on are in %3, their proof in %4</source><translation>%1 Zeilen ab Offset %2 stehen in %3, ihr Nachweis in %4</translation></message>
     <message><source>a plan of %1 steps</source><translation>ein Plan mit %1 Schritten</translation></message>
-    <message><source>a shorter one would take too much of the node's time</source><translation>ein kürzeres nähme zu viel von der Zeit des Knotens</translation></message>
-    <message><source>a step of it was made already</source><translation>ein Schritt davon war schon getan</translation></message>
+    <message><source>a shorter interval would take too much of the node's time</source><translation>ein kürzeres nähme zu viel von der Zeit des Knotens</translation></message>
+    <message><source>one of its steps was already applied</source><translation>ein Schritt davon war schon getan</translation></message>
     <message><source>accept %1</source><translation>annehmen: %1</translation></message>
     <message><source>accepted</source><translation>angenommen</translation></message>
-    <message><source>All sound: %1 records in %2 frames, %3 checkpoints, %4 files</source><translation>Alles heil: %1 Records in %2 Frames, %3 Checkpoints, %4 Dateien</translation></message>
-    <message><source>another member led the control log after %1 ms</source><translation>nach %1 ms führte ein anderes Mitglied das Control-Log</translation></message>
-    <message><source>as of its newest checkpoint</source><translation>Stand seines neuesten Checkpoints</translation></message>
+    <message><source>No problems found: %1 records in %2 frames, %3 checkpoints, %4 files</source><translation>Keine Probleme gefunden: %1 Records in %2 Frames, %3 Checkpoints, %4 Dateien</translation></message>
+    <message><source>a new control log leader was elected after %1 ms</source><translation>nach %1 ms wurde ein neuer Leader des Control-Logs gewählt</translation></message>
+    <message><source>as of its latest checkpoint</source><translation>Stand seines neuesten Checkpoints</translation></message>
     <message><source>assignment</source><translation>Zuweisung</translation></message>
     <message><source>at its end</source><translation>am Ende</translation></message>
     <message><source>auto</source><translation>automatisch</translation></message>
     <message><source>balance the nodes: %1, about %2 ms</source><translation>Knoten ausgleichen: %1, etwa %2 ms</translation></message>
-    <message><source>begin a plan: %1 are under way already: wait, or cancel one</source><translation>es laufen schon %1 Pläne: warten oder einen abbrechen</translation></message>
+    <message><source>start a plan: %1 are already in progress: wait, or cancel one</source><translation>es laufen schon %1 Pläne: warten oder einen abbrechen</translation></message>
     <message><source>box %L1</source><translation>Box %L1</translation></message>
     <message><source>break-model</source><translation>Modell gestört</translation></message>
     <message><source>break-model: %1</source><translation>Modell gestört: %1</translation></message>
-    <message><source>break-model: under way</source><translation>Modell gestört: läuft noch</translation></message>
+    <message><source>break-model: in progress</source><translation>Modell gestört: läuft noch</translation></message>
     <message><source>cancel %1</source><translation>abbrechen: %1</translation></message>
-    <message><source>cancel the move of %1: it is not on its way, or has a new owner already: undo it instead</source><translation>Umzug von %1: nicht unterwegs oder schon beendet: stattdessen rückgängig machen</translation></message>
-    <message><source>cancel: there is no such plan under way: look at `plans`</source><translation>dieser Plan läuft nicht: die Pläne ansehen</translation></message>
+    <message><source>cancel the move of %1: it is not moving, or already has its new owner: undo the move instead</source><translation>Umzug von %1: nicht unterwegs oder schon beendet: stattdessen rückgängig machen</translation></message>
+    <message><source>cancel: no such plan is in progress: see `plans`</source><translation>dieser Plan läuft nicht: die Pläne ansehen</translation></message>
     <message><source>cancelled by %1 with %2 left</source><translation>abgebrochen von %1, mit noch %2</translation></message>
-    <message><source>cancelled by %1 with %2 left, of which %3 cannot be stopped any more</source><translation>abgebrochen von %1, mit noch %2, davon %3 nicht mehr aufzuhalten</translation></message>
+    <message><source>cancelled by %1 with %2 left, of which %3 can no longer be stopped</source><translation>abgebrochen von %1, mit noch %2, davon %3 nicht mehr aufzuhalten</translation></message>
     <message><source>cannot be read</source><translation>nicht lesbar</translation></message>
     <message><source>checkpoint</source><translation>Checkpoint</translation></message>
     <message><source>checkpoint %1 (frame %2, offset %3)</source><translation>Checkpoint %1 (Frame %2, Offset %3)</translation></message>
-    <message><source>checkpoint %1 of %2 is not listed any more, or never was: give one of %3; `run --keep-checkpoints N` keeps more</source><translation>Checkpoint %1 von %2 steht nicht mehr in der Liste: einen von diesen nehmen: %3; `run --keep-checkpoints N` behält mehr</translation></message>
+    <message><source>checkpoint %1 of %2 is not retained: use one of %3; `run --keep-checkpoints N` retains more</source><translation>Checkpoint %1 von %2 wird nicht aufbewahrt: einen von diesen nehmen: %3; `run --keep-checkpoints N` behält mehr</translation></message>
     <message><source>checkpoint of %1 at frame %2</source><translation>Checkpoint von %1 bei Frame %2</translation></message>
     <message><source>checkpoint shard %L1</source><translation>Checkpoint Shard %L1</translation></message>
-    <message><source>checkpoints do not hold, and are tried again with a growing pause: %1</source><translation>Checkpoints halten nicht und werden mit wachsender Pause neu versucht: %1</translation></message>
-    <message><source>checkpoints hold again</source><translation>Checkpoints halten wieder</translation></message>
+    <message><source>checkpoints are failing verification and are retried with backoff: %1</source><translation>Checkpoints bestehen die Prüfung nicht und werden mit wachsender Pause neu versucht: %1</translation></message>
+    <message><source>checkpoints are valid again</source><translation>Checkpoints sind wieder gültig</translation></message>
     <message><source>chunks</source><translation>Blöcke</translation></message>
     <message><source>close</source><translation>Ende</translation></message>
     <message><source>command</source><translation>Befehl</translation></message>
     <message><source>committing</source><translation>wird festgeschrieben</translation></message>
     <message><source>control</source><translation>Control</translation></message>
-    <message><source>control goes on, and shards stay with the nodes that have them</source><translation>Control macht weiter, und die Shards bleiben bei ihren Knoten</translation></message>
+    <message><source>control resumed, and shards stay on their nodes</source><translation>Control macht weiter, und die Shards bleiben bei ihren Knoten</translation></message>
     <message><source>cordon %1</source><translation>%1 sperren</translation></message>
-    <message><source>cordon: no node would be left for the shards: let another one in first</source><translation>es bliebe kein Knoten für die Shards: erst einen anderen freigeben</translation></message>
+    <message><source>cordon: no node would be left for the shards: uncordon another one first</source><translation>es bliebe kein Knoten für die Shards: erst einen anderen freigeben</translation></message>
     <message><source>damage</source><translation>Schaden</translation></message>
     <message><source>data directory %1</source><translation>Datenverzeichnis %1</translation></message>
     <message><source>data directory %1, in use by %2</source><translation>Datenverzeichnis %1, in Gebrauch von %2</translation></message>
-    <message><source>data directory %1, not read again: %2</source><translation>Datenverzeichnis %1, nicht neu gelesen: %2</translation></message>
+    <message><source>data directory %1, not reloaded: %2</source><translation>Datenverzeichnis %1, nicht neu gelesen: %2</translation></message>
     <message><source>dead</source><translation>ausgefallen</translation></message>
-    <message><source>deal the records of %1 out to %2</source><translation>Records von %1 auf %2 verteilen</translation></message>
-    <message><source>    decided from: forecast %1 % (%2 to %3), had %4 %, %5 s of work waited</source><translation>    entschieden aus: Prognose %1 % (%2 bis %3), Ist %4 %, %5 s Arbeit warteten</translation></message>
+    <message><source>spread the records of %1 over %2</source><translation>Records von %1 auf %2 verteilen</translation></message>
+    <message><source>    based on: forecast %1 % (%2 to %3), actual %4 %, backlog %5 s</source><translation>    Grundlage: Prognose %1 % (%2 bis %3), Ist %4 %, Rückstand %5 s</translation></message>
     <message><source>decision</source><translation>Entscheidung</translation></message>
     <message><source>delay-box</source><translation>Stau Pufferbox</translation></message>
     <message><source>delay-box %1: %2</source><translation>Stau Pufferbox %1: %2</translation></message>
-    <message><source>delay-box %1: under way</source><translation>Stau Pufferbox %1: läuft noch</translation></message>
+    <message><source>delay-box %1: in progress</source><translation>Stau Pufferbox %1: läuft noch</translation></message>
     <message><source>delay-box %L1</source><translation>Stau Pufferbox %L1</translation></message>
     <message><source>disk</source><translation>Platte</translation></message>
     <message><source>done</source><translation>fertig</translation></message>
     <message><source>drain %1</source><translation>%1 leeren</translation></message>
     <message><source>drain %1: %2, about %3 ms</source><translation>%1 leeren: %2, etwa %3 ms</translation></message>
-    <message><source>drain %1: no other node may take its shards: start with more --nodes, or let one in again with `cordon --lift`</source><translation>%1 leeren: kein anderer Knoten darf seine Shards nehmen: mit mehr --nodes starten oder einen wieder freigeben</translation></message>
-    <message><source>drain %1: shards are on their way to it: wait until that is done, or cancel it</source><translation>%1 leeren: Shards sind unterwegs zu ihm: warten, bis das fertig ist, oder es abbrechen</translation></message>
+    <message><source>drain %1: no other node can take its shards: start with more --nodes, or uncordon one with `cordon --lift`</source><translation>%1 leeren: kein anderer Knoten darf seine Shards nehmen: mit mehr --nodes starten oder einen wieder freigeben</translation></message>
+    <message><source>drain %1: shards are moving to it: wait until that finishes, or cancel it</source><translation>%1 leeren: Shards sind unterwegs zu ihm: warten, bis das fertig ist, oder es abbrechen</translation></message>
     <message><source>drill %1</source><translation>Übung: %1</translation></message>
-    <message><source>drill %1 %2: it has no checkpoint yet: wait for one</source><translation>Übung: %1 %2: noch kein Checkpoint: auf einen warten</translation></message>
-    <message><source>drill %1: the engine has one member of the control log: start it with --members 3; of a cluster, stop a machine</source><translation>Übung: %1: die Engine hat nur ein Mitglied des Control-Logs: mit --members 3 starten; im Cluster eine Maschine anhalten</translation></message>
+    <message><source>drill %1 %2: the shard has no checkpoint yet: wait for one</source><translation>Übung: %1 %2: noch kein Checkpoint: auf einen warten</translation></message>
+    <message><source>drill %1: the control log has only one member: start the engine with --members 3; in a cluster, stop a machine</source><translation>Übung: %1: die Engine hat nur ein Mitglied des Control-Logs: mit --members 3 starten; im Cluster eine Maschine anhalten</translation></message>
     <message><source>dry run: %1</source><translation>Vorschau: %1</translation></message>
-    <message><source>dry run: %1: back to %2, replays %3 frames</source><translation>Vorschau: %1: zurück auf %2, Replay von %3 Frames</translation></message>
+    <message><source>dry run: %1: restore to %2, replays %3 frames</source><translation>Vorschau: %1: zurück auf %2, Replay von %3 Frames</translation></message>
     <message><source>embedded engine</source><translation>eingebettete Engine</translation></message>
     <message><source>error</source><translation>Fehler</translation></message>
     <message><source>every record is applied and every shard is checkpointed</source><translation>jeder Record ist angewendet und jeder Shard gesichert</translation></message>
-    <message><source>every shard would be back within the promised time again</source><translation>jeder Shard wäre wieder in der zugesagten Zeit zurück</translation></message>
+    <message><source>every shard meets the recovery target again</source><translation>jeder Shard hält das Wiederherstellungsziel wieder ein</translation></message>
     <message><source>export to %1 failed: %2: choose another folder or free some space</source><translation>Export nach %1 gescheitert: %2: anderen Ordner wählen oder Platz schaffen</translation></message>
     <message><source>failed</source><translation>gescheitert</translation></message>
     <message><source>first start of this data directory</source><translation>erster Start dieses Datenverzeichnisses</translation></message>
     <message><source>fixed: %1</source><translation>fest: %1</translation></message>
-    <message><source>flash sale: everybody wants %1, five times as much as before, for %2</source><translation>Blitzangebot: alle wollen %1, fünfmal so viel wie vorher, %2 lang</translation></message>
+    <message><source>flash sale: demand for %1 rises fivefold, for %2</source><translation>Blitzangebot: die Nachfrage nach %1 steigt auf das Fünffache, %2 lang</translation></message>
     <message><source>following</source><translation>folgt</translation></message>
-    <message><source>frames %1..%2 of %3 are gone: retention has removed them: give a later checkpoint</source><translation>die Frames %1 bis %2 von %3 gibt es nicht mehr, sie waren zu alt: einen späteren Checkpoint nehmen</translation></message>
+    <message><source>frames %1..%2 of %3 were deleted by retention: they cannot be replayed: use a later checkpoint</source><translation>die Frames %1 bis %2 von %3 gibt es nicht mehr, sie waren zu alt: einen späteren Checkpoint nehmen</translation></message>
     <message><source>freeze-node</source><translation>Stillstand Knoten</translation></message>
     <message><source>freeze-node %1: %2</source><translation>Stillstand Knoten %1: %2</translation></message>
-    <message><source>freeze-node %1: under way</source><translation>Stillstand Knoten %1: läuft noch</translation></message>
+    <message><source>freeze-node %1: in progress</source><translation>Stillstand Knoten %1: läuft noch</translation></message>
     <message><source>freeze-node %L1</source><translation>Stillstand Knoten %L1</translation></message>
-    <message><source>goes on with a line that was counted before it was complete</source><translation>geht weiter mit einer Zeile, die vor ihrem Ende gezählt wurde</translation></message>
+    <message><source>continues a line that was processed before it was complete</source><translation>geht weiter mit einer Zeile, die vor ihrem Ende gezählt wurde</translation></message>
     <message><source>high</source><translation>hoch</translation></message>
     <message><source>history</source><translation>Verlauf</translation></message>
-    <message><source>history.sqlite cannot be read: past events and charts are missing, no record is: put a copy back, or remove it</source><translation>history.sqlite ist nicht lesbar: frühere Ereignisse und Diagramme fehlen, aber kein Record: eine Kopie zurücklegen oder die Datei entfernen</translation></message>
-    <message><source>hot key: one customer asks for %1 again and again, half of all records, for %2</source><translation>häufiger Schlüssel: ein Kunde fragt immer wieder nach %1, die Hälfte aller Records, %2 lang</translation></message>
-    <message><source>  in the minute before:</source><translation>  in der Minute davor:</translation></message>
+    <message><source>history.sqlite is unreadable: past events and charts are missing, but no records: restore the file from a backup, or delete it</source><translation>history.sqlite ist nicht lesbar: frühere Ereignisse und Diagramme fehlen, aber kein Record: eine Kopie zurücklegen oder die Datei entfernen</translation></message>
+    <message><source>hot key: one customer requests %1 repeatedly, producing half of all records, for %2</source><translation>häufiger Schlüssel: ein Kunde fragt immer wieder nach %1, die Hälfte aller Records, %2 lang</translation></message>
+    <message><source>  in the preceding minute:</source><translation>  in der Minute davor:</translation></message>
     <message><source>idle</source><translation>ruht</translation></message>
     <message><source>indented line does not match the pattern</source><translation>die eingerückte Zeile passt nicht zum Muster</translation></message>
     <message><source>info</source><translation>Info</translation></message>
-    <message><source>    instead of: %1 (%2)</source><translation>    statt: %1 (%2)</translation></message>
-    <message><source>input was gone or damaged before it was read</source><translation>Eingabe war fort oder beschädigt, bevor sie gelesen war</translation></message>
-    <message><source>integer beyond 2^53 cannot be held exactly</source><translation>ganze Zahl über 2^53 lässt sich nicht genau halten</translation></message>
+    <message><source>    previously: %1 (%2)</source><translation>    zuvor: %1 (%2)</translation></message>
+    <message><source>input was deleted or damaged before it was read</source><translation>Eingabe war fort oder beschädigt, bevor sie gelesen war</translation></message>
+    <message><source>integer above 2^53 cannot be represented exactly</source><translation>ganze Zahl über 2^53 lässt sich nicht genau halten</translation></message>
     <message><source>interval policy %1</source><translation>Intervallstrategie %1</translation></message>
     <message><source>interval policy classes</source><translation>Intervallstrategie nach Klasse</translation></message>
     <message><source>interval shard %L1 %2 ms</source><translation>Intervall von Shard %L1: %2 ms</translation></message>
@@ -1299,24 +1286,24 @@
     <message><source>  interval changed: from %1 to %2 ms (%3)</source><translation>  Intervall geändert: von %1 auf %2 ms (%3)</translation></message>
     <message><source>  interval: %1 (%2)</source><translation>  Intervall: %1 (%2)</translation></message>
     <message><source>isolate %1: %2</source><translation>%1 isolieren: %2</translation></message>
-    <message><source>it does not fit any more: the busiest node has %1 ahead, %2 were forecast without the plan</source><translation>er passt nicht mehr: der vollste Knoten hat %1 vor sich, Prognose ohne Plan %2</translation></message>
-    <message><source>it had no shard</source><translation>er hatte keinen Shard</translation></message>
-    <message><source>it has not heard %1 for %2</source><translation>%1 war %2 lang nicht zu hören</translation></message>
-    <message><source>it is no member any more</source><translation>es ist kein Mitglied mehr</translation></message>
-    <message><source>it knows no leader</source><translation>es kennt keinen Leader</translation></message>
-    <message><source>it takes rows again</source><translation>sie nimmt wieder Zeilen an</translation></message>
+    <message><source>it no longer applies: the busiest node is forecast at %1; the forecast without the plan was %2</source><translation>er passt nicht mehr: die Prognose des vollsten Knotens ist %1; ohne Plan war sie %2</translation></message>
+    <message><source>the node had no shards</source><translation>er hatte keinen Shard</translation></message>
+    <message><source>no contact with %1 for %2</source><translation>%2 lang kein Kontakt zu %1</translation></message>
+    <message><source>removed from the membership</source><translation>aus der Mitgliederliste entfernt</translation></message>
+    <message><source>no leader is known</source><translation>kein Leader bekannt</translation></message>
+    <message><source>the sink accepts rows again</source><translation>die Senke nimmt wieder Zeilen an</translation></message>
     <message><source>it was refused, or the standby has not caught up</source><translation>abgelehnt, oder der Standby hat nicht aufgeholt</translation></message>
-    <message><source>its consumer is gone</source><translation>sein Consumer ist verschwunden</translation></message>
-    <message><source>its last row has no end yet</source><translation>die letzte Zeile hat noch kein Ende</translation></message>
+    <message><source>its consumer was deleted</source><translation>sein Consumer wurde gelöscht</translation></message>
+    <message><source>its last row is incomplete</source><translation>die letzte Zeile hat noch kein Ende</translation></message>
     <message><source>key field is missing</source><translation>das Schlüsselfeld fehlt</translation></message>
-    <message><source>key is no text and no number</source><translation>der Schlüssel ist weder Text noch Zahl</translation></message>
+    <message><source>key is neither text nor a number</source><translation>der Schlüssel ist weder Text noch Zahl</translation></message>
     <message><source>key is not valid UTF-8</source><translation>der Schlüssel ist kein gültiges UTF-8</translation></message>
     <message><source>kill-leader</source><translation>Ausfall des Leaders</translation></message>
     <message><source>kill-leader: %1</source><translation>Ausfall des Leaders: %1</translation></message>
-    <message><source>kill-leader: under way</source><translation>Ausfall des Leaders: läuft noch</translation></message>
+    <message><source>kill-leader: in progress</source><translation>Ausfall des Leaders: läuft noch</translation></message>
     <message><source>kill-node</source><translation>Ausfall Knoten</translation></message>
     <message><source>kill-node %1: %2</source><translation>Ausfall Knoten %1: %2</translation></message>
-    <message><source>kill-node %1: under way</source><translation>Ausfall Knoten %1: läuft noch</translation></message>
+    <message><source>kill-node %1: in progress</source><translation>Ausfall Knoten %1: läuft noch</translation></message>
     <message><source>kill-node %L1</source><translation>Ausfall Knoten %L1</translation></message>
     <message><source>%L1 merges</source><translation>%L1 Zusammenlegungen</translation></message>
     <message><source>%L1 moves</source><translation>%L1 Umzüge</translation></message>
@@ -1326,29 +1313,29 @@
     <message><source>%L1 splits and %2</source><translation>%L1 Teilungen und %2</translation></message>
     <message><source>%L1 steps</source><translation>%L1 Schritten</translation></message>
     <message><source>  last %1: %2 (%3)</source><translation>  zuletzt %1: %2 (%3)</translation></message>
-    <message><source>  last restored: shard %L1 is back after %2 ms (%3): %4 records replayed (%5)</source><translation>  zuletzt wiederhergestellt: Shard %L1 ist nach %2 ms zurück (%3): Replay von %4 Records (%5)</translation></message>
+    <message><source>  last restored: shard %L1 recovered in %2 ms (%3): %4 records replayed (%5)</source><translation>  zuletzt wiederhergestellt: Shard %L1 ist nach %2 ms zurück (%3): Replay von %4 Records (%5)</translation></message>
     <message><source>  last saved: shard %L1: checkpoint %2, delta, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, Delta, Frame %3, %4 Bytes (%5) (%6)</translation></message>
     <message><source>  last saved: shard %L1: checkpoint %2, full, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, voll, Frame %3, %4 Bytes (%5) (%6)</translation></message>
-    <message><source>leave the records of %1 to %2</source><translation>Records von %1 bei %2 lassen</translation></message>
-    <message><source>left out: a copy of the file beside it</source><translation>ausgelassen: Kopie der Datei daneben</translation></message>
-    <message><source>left out: rotated, and nothing new</source><translation>ausgelassen: rotiert, und nichts Neues</translation></message>
-    <message><source>lift the cordon of %1</source><translation>%1 freigeben</translation></message>
+    <message><source>confine the records of %1 to %2</source><translation>Records von %1 bei %2 lassen</translation></message>
+    <message><source>skipped: a copy of another file in the folder</source><translation>übersprungen: Kopie einer anderen Datei im Ordner</translation></message>
+    <message><source>skipped: rotated, with no new rows</source><translation>übersprungen: rotiert, ohne neue Zeilen</translation></message>
+    <message><source>uncordon %1</source><translation>%1 freigeben</translation></message>
     <message><source>line does not match the pattern</source><translation>die Zeile passt nicht zum Muster</translation></message>
-    <message><source>line holds NUL bytes</source><translation>die Zeile enthält NUL-Bytes</translation></message>
+    <message><source>line contains NUL bytes</source><translation>die Zeile enthält NUL-Bytes</translation></message>
     <message><source>line is a comment</source><translation>die Zeile ist ein Kommentar</translation></message>
     <message><source>line is blank</source><translation>die Zeile ist leer</translation></message>
     <message><source>live</source><translation>aktiv</translation></message>
     <message><source>  load: %1 % of a node, forecast for the next second %2 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %</translation></message>
-    <message><source>  load: %1 % of a node, forecast for the next second %2 %; it had %3 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %; es waren %3 %</translation></message>
-    <message><source>loads are decided by %1</source><translation>über die Last entscheidet: %1</translation></message>
-    <message><source>loads are decided by %1, was %2</source><translation>über die Last entscheidet: %1, vorher %2</translation></message>
+    <message><source>  load: %1 % of a node, forecast for the next second %2 %; actual %3 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %; es waren %3 %</translation></message>
+    <message><source>load estimates come from: %1</source><translation>Lastschätzungen kommen von: %1</translation></message>
+    <message><source>load estimates come from: %1, previously %2</source><translation>Lastschätzungen kommen von: %1, vorher %2</translation></message>
     <message><source>lose-checkpoint</source><translation>Checkpoint weg, Shard</translation></message>
     <message><source>lose-checkpoint %1: %2</source><translation>Checkpoint weg, Shard %1: %2</translation></message>
-    <message><source>lose-checkpoint %1: under way</source><translation>Checkpoint weg, Shard %1: läuft noch</translation></message>
+    <message><source>lose-checkpoint %1: in progress</source><translation>Checkpoint weg, Shard %1: läuft noch</translation></message>
     <message><source>lose-checkpoint %L1</source><translation>Checkpoint weg, Shard %L1</translation></message>
     <message><source>lost in a drill</source><translation>in einer Übung verloren</translation></message>
     <message><source>low</source><translation>niedrig</translation></message>
-    <message><source>mean of the last half second 100 %</source><translation>Mittel der letzten halben Sekunde 100 %</translation></message>
+    <message><source>half-second moving average 100 %</source><translation>Mittel der letzten halben Sekunde 100 %</translation></message>
     <message><source>medium</source><translation>mittel</translation></message>
     <message><source>member %L1</source><translation>Mitglied %L1</translation></message>
     <message><source>merge %1 into %2</source><translation>%1 mit %2 zusammenlegen</translation></message>
@@ -1356,78 +1343,78 @@
     <message><source>messages</source><translation>Nachrichten</translation></message>
     <message><source>model</source><translation>Modell</translation></message>
     <message><source>more fields than columns</source><translation>mehr Felder als Spalten</translation></message>
-    <message><source>more than half of the members have been silent for %1</source><translation>mehr als die Hälfte der Mitglieder schweigt seit %1</translation></message>
-    <message><source>more than half of the members have voted for it</source><translation>mehr als die Hälfte der Mitglieder stimmte dafür</translation></message>
+    <message><source>no contact with a majority for %1</source><translation>seit %1 kein Kontakt zu einer Mehrheit</translation></message>
+    <message><source>elected by a majority</source><translation>von einer Mehrheit gewählt</translation></message>
     <message><source>move %1 to %2</source><translation>%1 auf %2 verschieben</translation></message>
     <message><source>move or split shards, or add nodes</source><translation>Shards verschieben oder teilen, oder mehr Knoten</translation></message>
     <message><source>moved</source><translation>umgezogen</translation></message>
     <message><source>moving</source><translation>zieht um</translation></message>
-    <message><source>no engine runs on this data directory</source><translation>auf diesem Datenverzeichnis läuft keine Engine</translation></message>
-    <message><source>no field is found in this way: choose another format, or name a group as in (?&lt;name&gt;...)</source><translation>so findet sich kein Feld: wählen Sie ein anderes Format, oder benennen Sie eine Gruppe wie in (?&lt;name&gt;...)</translation></message>
+    <message><source>no engine is running on this data directory</source><translation>auf diesem Datenverzeichnis läuft keine Engine</translation></message>
+    <message><source>no fields were found: choose another format, or add a named group such as (?&lt;name&gt;...)</source><translation>so findet sich kein Feld: wählen Sie ein anderes Format, oder benennen Sie eine Gruppe wie in (?&lt;name&gt;...)</translation></message>
     <message><source>no file matches %1 yet: reading begins when one does</source><translation>noch passt keine Datei auf %1: das Lesen beginnt mit der ersten</translation></message>
-    <message><source>no interval is longer</source><translation>kein Intervall ist länger</translation></message>
+    <message><source>this is the longest interval allowed</source><translation>dies ist das längste erlaubte Intervall</translation></message>
     <message><source>no loads are known yet: try again in a few seconds</source><translation>noch ist keine Last bekannt: in ein paar Sekunden wiederholen</translation></message>
-    <message><source>no node has had more than %1 to do for five minutes</source><translation>seit fünf Minuten hatte kein Knoten mehr als %1 zu tun</translation></message>
-    <message><source>nobody has answered: the busiest node has %1 ahead, %2 were forecast without the plan</source><translation>niemand hat geantwortet: der vollste Knoten hat %1 vor sich, Prognose ohne Plan %2</translation></message>
-    <message><source>nobody hears the control log's leader for two seconds</source><translation>zwei Sekunden lang hört niemand den Leader des Control-Logs</translation></message>
-    <message><source>nobody knows: another member leads the control log since</source><translation>unbekannt: seither führt ein anderes Mitglied das Control-Log</translation></message>
-    <message><source>nobody saw its end: another member led the control log after %1 ms</source><translation>das Ende sah niemand: nach %1 ms führte ein anderes Mitglied das Control-Log</translation></message>
+    <message><source>every node has been below %1 load for five minutes</source><translation>seit fünf Minuten hatte kein Knoten mehr als %1 zu tun</translation></message>
+    <message><source>no decision was made: the busiest node is forecast at %1; the forecast without the plan was %2</source><translation>keine Entscheidung getroffen: die Prognose des vollsten Knotens ist %1; ohne Plan war sie %2</translation></message>
+    <message><source>the control log's leader is partitioned for two seconds</source><translation>der Leader des Control-Logs ist zwei Sekunden lang abgetrennt</translation></message>
+    <message><source>outcome unknown: the control log's leader has changed</source><translation>Ausgang unbekannt: der Leader des Control-Logs hat gewechselt</translation></message>
+    <message><source>outcome unknown: a new control log leader was elected after %1 ms</source><translation>Ausgang unbekannt: nach %1 ms wurde ein neuer Leader des Control-Logs gewählt</translation></message>
     <message><source>node %L1</source><translation>Knoten %L1</translation></message>
     <message><source>node killed</source><translation>Knoten beendet</translation></message>
     <message><source>node silent</source><translation>Knoten stumm</translation></message>
     <message><source>not a JSON object</source><translation>kein JSON-Objekt</translation></message>
-    <message><source>not asked: this is what the files hold</source><translation>nicht gefragt: dies steht in den Dateien</translation></message>
-    <message><source>not known: no checkpoint yet</source><translation>unbekannt: noch kein Checkpoint</translation></message>
-    <message><source>not over after %1: look at `shards`</source><translation>nach %1 nicht vorbei: die Shards ansehen</translation></message>
-    <message><source>not sent: a past moment is shown: go back to live and look again</source><translation>nicht gesendet: gezeigt ist ein früherer Moment: zurück zu live und neu ansehen</translation></message>
+    <message><source>not queried: this view shows the stored files</source><translation>nicht abgefragt: diese Ansicht zeigt die gespeicherten Dateien</translation></message>
+    <message><source>unknown: no checkpoint yet</source><translation>unbekannt: noch kein Checkpoint</translation></message>
+    <message><source>not finished after %1: see `shards`</source><translation>nach %1 nicht vorbei: die Shards ansehen</translation></message>
+    <message><source>not sent: the console is showing the past: return to live first</source><translation>nicht gesendet: gezeigt ist ein früherer Moment: zurück zu live und neu ansehen</translation></message>
     <message><source>not sent: the command queue is full: try again in a moment</source><translation>nicht gesendet: die Befehlsschlange ist voll: gleich wiederholen</translation></message>
-    <message><source>not sent: the engine speaks another protocol: use a console of its version</source><translation>nicht gesendet: die Engine spricht ein anderes Protokoll: eine Konsole ihrer Version verwenden</translation></message>
-    <message><source>not sent: the engine does not answer: wait until the link is back</source><translation>nicht gesendet: die Engine antwortet nicht: warten, bis die Verbindung wieder da ist</translation></message>
-    <message><source>nothing is lost</source><translation>nichts ging verloren</translation></message>
+    <message><source>not sent: the engine uses another protocol: use a console of its version</source><translation>nicht gesendet: die Engine spricht ein anderes Protokoll: eine Konsole ihrer Version verwenden</translation></message>
+    <message><source>not sent: the engine is not responding: wait until it reconnects</source><translation>nicht gesendet: die Engine antwortet nicht: warten, bis die Verbindung wieder da ist</translation></message>
+    <message><source>nothing was lost</source><translation>nichts ging verloren</translation></message>
     <message><source>off</source><translation>aus</translation></message>
     <message><source>on</source><translation>an</translation></message>
-    <message><source>open one more cluster: the window is full: close one of them</source><translation>noch einen Cluster öffnen: das Fenster ist voll: einen davon schließen</translation></message>
+    <message><source>open another cluster: the limit of open clusters is reached: close one</source><translation>weiteren Cluster öffnen: die Höchstzahl offener Cluster ist erreicht: einen schließen</translation></message>
     <message><source>operator</source><translation>Operator</translation></message>
     <message><source>other</source><translation>anderes</translation></message>
     <message><source>outputs</source><translation>Ausgaben</translation></message>
-    <message><source>override: set by hand</source><translation>von Hand gesetzt</translation></message>
+    <message><source>override: set manually</source><translation>von Hand gesetzt</translation></message>
     <message><source>partition-leader</source><translation>Leader abgetrennt</translation></message>
     <message><source>partition-leader: %1</source><translation>Leader abgetrennt: %1</translation></message>
-    <message><source>partition-leader: under way</source><translation>Leader abgetrennt: läuft noch</translation></message>
-    <message><source>plan %1 has changed nothing: there is nothing to undo</source><translation>Plan %1 hat nichts geändert: es gibt nichts rückgängig zu machen</translation></message>
-    <message><source>plan %1 is over already</source><translation>Plan %1 ist schon zu Ende</translation></message>
-    <message><source>plan %1 was undone by plan %2 already: undo that one instead</source><translation>Plan %1 ist schon rückgängig gemacht, durch Plan %2: stattdessen diesen rückgängig machen</translation></message>
+    <message><source>partition-leader: in progress</source><translation>Leader abgetrennt: läuft noch</translation></message>
+    <message><source>plan %1 changed nothing: there is nothing to undo</source><translation>Plan %1 hat nichts geändert: es gibt nichts rückgängig zu machen</translation></message>
+    <message><source>plan %1 has already finished</source><translation>Plan %1 ist schon zu Ende</translation></message>
+    <message><source>plan %1 was already undone by plan %2: undo that one instead</source><translation>Plan %1 ist schon rückgängig gemacht, durch Plan %2: stattdessen diesen rückgängig machen</translation></message>
     <message><source>plan %L1</source><translation>Plan %L1</translation></message>
     <message><source>planner</source><translation>Planer</translation></message>
     <message><source>planner: %1</source><translation>Planer: %1</translation></message>
-    <message><source>plans go on as fast as they can</source><translation>Pläne gehen wieder so schnell es geht</translation></message>
-    <message><source>plans go on one step at a time: one record in a hundred takes more than %1 ms to be applied</source><translation>Pläne gehen Schritt für Schritt weiter: einer von hundert Records braucht mehr als %1 ms</translation></message>
+    <message><source>plans are no longer throttled</source><translation>Pläne werden nicht mehr gedrosselt</translation></message>
+    <message><source>plans are throttled to one step at a time: p99 latency exceeds %1 ms</source><translation>Pläne werden auf einen Schritt nach dem anderen gedrosselt: die p99-Latenz übersteigt %1 ms</translation></message>
     <message><source>poison</source><translation>Giftiger Record</translation></message>
     <message><source>predictor</source><translation>Prognose</translation></message>
-    <message><source>promise: %1 cannot be kept: its node has %2 ahead, and %3 of that node is this shard's: %4</source><translation>Zusage: %1 nicht zu halten: sein Knoten hat %2 vor sich, davon %3 für diesen Shard: %4</translation></message>
-    <message><source>promise: %1 cannot be kept: its node has %2 ahead, and %3 of that node is this shard's; %4 of work waits there: %5</source><translation>Zusage: %1 nicht zu halten: sein Knoten hat %2 vor sich, davon %3 für diesen Shard; dort warten %4 Arbeit: %5</translation></message>
-    <message><source>promise: %1 cannot be kept: its node has %2 ahead, and %3 of that node is this shard's; %4: %5</source><translation>Zusage: %1 nicht zu halten: sein Knoten hat %2 vor sich, davon %3 für diesen Shard; %4: %5</translation></message>
-    <message><source>promise: back within %1: its node has %2 ahead, and %3 of that node is this shard's</source><translation>Zusage: zurück in %1: sein Knoten hat %2 vor sich, davon %3 für diesen Shard</translation></message>
-    <message><source>promise: back within %1: its node has %2 ahead, and %3 of that node is this shard's; %4</source><translation>Zusage: zurück in %1: sein Knoten hat %2 vor sich, davon %3 für diesen Shard; %4</translation></message>
-    <message><source>promise: back within %1: its node has %2 ahead, and %3 of that node is this shard's; %4 of work waits there</source><translation>Zusage: zurück in %1: sein Knoten hat %2 vor sich, davon %3 für diesen Shard; dort warten %4 Arbeit</translation></message>
-    <message><source>proposal %1 was in vain: %2</source><translation>Vorschlag %1 war vergebens: %2</translation></message>
+    <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3: %4</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard: %4</translation></message>
+    <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3; %4 of backlog: %5</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard; %4 Rückstand: %5</translation></message>
+    <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3; %4: %5</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard; %4: %5</translation></message>
+    <message><source>recovery target %1: node load forecast %2, this shard %3</source><translation>Wiederherstellungsziel %1: erwartete Knotenlast %2, davon %3 für diesen Shard</translation></message>
+    <message><source>recovery target %1: node load forecast %2, this shard %3; %4</source><translation>Wiederherstellungsziel %1: erwartete Knotenlast %2, davon %3 für diesen Shard; %4</translation></message>
+    <message><source>recovery target %1: node load forecast %2, this shard %3; %4 of backlog</source><translation>Wiederherstellungsziel %1: erwartete Knotenlast %2, davon %3 für diesen Shard; %4 Rückstand</translation></message>
+    <message><source>proposal %1 was ineffective: %2</source><translation>Vorschlag %1 war unwirksam: %2</translation></message>
     <message><source>proposal %1: %2</source><translation>Vorschlag %1: %2</translation></message>
     <message><source>proposal %L1</source><translation>Vorschlag %L1</translation></message>
-    <message><source>propose</source><translation>schlägt vor</translation></message>
+    <message><source>propose</source><translation>vorschlagen</translation></message>
     <message><source>pushing</source><translation>sendet</translation></message>
     <message><source>quoted field does not close within the record limit</source><translation>ein Feld in Anführungszeichen schließt nicht innerhalb der Grenze</translation></message>
-    <message><source>quoted field holds whole rows</source><translation>ein Feld in Anführungszeichen enthält ganze Zeilen</translation></message>
+    <message><source>quoted field contains whole rows</source><translation>ein Feld in Anführungszeichen enthält ganze Zeilen</translation></message>
     <message><source>reactive (%1)</source><translation>reaktiv (%1)</translation></message>
-    <message><source>reactive (model benched: error %1x reactive)</source><translation>reaktiv (Modell ausgesetzt: Fehler %1 mal reaktiv)</translation></message>
-    <message><source>reactive (model benched: senseless forecast)</source><translation>reaktiv (Modell ausgesetzt: sinnlose Prognose)</translation></message>
+    <message><source>reactive (model in shadow mode: error %1x reactive)</source><translation>reaktiv (Modell im Schattenbetrieb: Fehler %1 mal reaktiv)</translation></message>
+    <message><source>reactive (model in shadow mode: invalid forecast)</source><translation>reaktiv (Modell im Schattenbetrieb: ungültige Prognose)</translation></message>
     <message><source>reactive (no model so far)</source><translation>reaktiv (bisher kein Modell)</translation></message>
     <message><source>reactive (model loading)</source><translation>reaktiv (Modell lädt)</translation></message>
     <message><source>reactive (model on trial)</source><translation>reaktiv (Modell auf Probe)</translation></message>
     <message><source>reactive (no answer for %1 ms)</source><translation>reaktiv (keine Antwort seit %1 ms)</translation></message>
     <message><source>reading</source><translation>wird gelesen</translation></message>
-    <message><source>reading goes on, but the group's offsets are not committed: %1: if this lasts, give the source a group=NAME that no other program is a member of</source><translation>es wird weiter gelesen, doch die Offsets der Gruppe werden nicht gespeichert: %1: bleibt es dabei, der Quelle mit group=NAME eine Gruppe ohne andere Mitglieder geben</translation></message>
-    <message><source>reading has stopped: the disk of %1 has %2 MiB left, and %3 MiB are kept for checkpoints: free some space, and it goes on by itself; --retain-bytes bounds what is kept for rebuild</source><translation>es wird nicht gelesen: auf der Platte von %1 sind noch %2 MiB, und %3 MiB bleiben für Checkpoints: Platz schaffen, dann geht es von selbst weiter; --retain-bytes begrenzt, was aufgehoben wird</translation></message>
-    <message><source>reading has stopped: the disk of %1 is full: free some space, and it goes on by itself</source><translation>es wird nicht gelesen: die Platte von %1 ist voll: Platz schaffen, dann geht es von selbst weiter</translation></message>
+    <message><source>reading continues, but the group's offsets are not committed: %1: if this persists, set a group=NAME that no other program uses</source><translation>es wird weiter gelesen, doch die Offsets der Gruppe werden nicht gespeichert: %1: bleibt es dabei, der Quelle mit group=NAME eine Gruppe ohne andere Mitglieder geben</translation></message>
+    <message><source>reading has stopped: the disk of %1 has %2 MiB left, and %3 MiB are reserved for checkpoints: free some space, and reading resumes automatically; --retain-bytes limits the retained records</source><translation>es wird nicht gelesen: auf der Platte von %1 sind noch %2 MiB, und %3 MiB bleiben für Checkpoints: Platz schaffen, dann geht es von selbst weiter; --retain-bytes begrenzt, was aufgehoben wird</translation></message>
+    <message><source>reading has stopped: the disk of %1 is full: free some space, and reading resumes automatically</source><translation>es wird nicht gelesen: die Platte von %1 ist voll: Platz schaffen, dann geht es von selbst weiter</translation></message>
     <message><source>rebalance</source><translation>Knoten ausgleichen</translation></message>
     <message><source>record at offset %1 (%2, frame %3, index %4)</source><translation>Record bei Offset %1 (%2, Frame %3, Index %4)</translation></message>
     <message><source>record is longer than the limit</source><translation>der Record ist länger als erlaubt</translation></message>
@@ -1436,30 +1423,30 @@
     <message><source>refused</source><translation>abgelehnt</translation></message>
     <message><source>reject %1</source><translation>ablehnen: %1</translation></message>
     <message><source>rejected %1 in this run: %2</source><translation>in diesem Lauf %1 abgewiesen: %2</translation></message>
-    <message><source>rejected %1 rows so far, the last one at %2</source><translation>bisher %1 Zeilen abgewiesen, die letzte bei %2</translation></message>
+    <message><source>rows rejected so far: %1, most recently at %2</source><translation>bisher %1 Zeilen abgewiesen, die letzte bei %2</translation></message>
     <message><source>rejected %1 so far: %2</source><translation>bisher %1 abgewiesen: %2</translation></message>
-    <message><source>rejected by %1: the busiest node has %2</source><translation>abgelehnt von %1: der vollste Knoten hat %2</translation></message>
-    <message><source>removed or cut</source><translation>gelöscht oder gekürzt</translation></message>
+    <message><source>rejected by %1: the busiest node is at %2</source><translation>abgelehnt von %1: der vollste Knoten hat %2</translation></message>
+    <message><source>deleted or truncated</source><translation>gelöscht oder gekürzt</translation></message>
     <message><source>replaying</source><translation>holt nach</translation></message>
     <message><source>rescale to %1</source><translation>auf %1 bringen</translation></message>
     <message><source>rescale to %1: %2, about %3 ms</source><translation>auf %1 bringen: %2, etwa %3 ms</translation></message>
     <message><source>reshard</source><translation>Neuverteilung</translation></message>
     <message><source>restore</source><translation>Zurücksetzen</translation></message>
     <message><source>restore %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
-    <message><source>restore %1: its checkpoint is not read back in time: repeat in a moment</source><translation>%1 zurücksetzen: der Checkpoint war nicht rechtzeitig gelesen: gleich wiederholen</translation></message>
-    <message><source>restore %1: the buffer boxes do not answer: repeat in a moment</source><translation>%1 zurücksetzen: die Pufferboxen antworten nicht: gleich wiederholen</translation></message>
-    <message><source>restore %1: the control log takes nothing for now: repeat in a moment</source><translation>%1 zurücksetzen: das Control-Log nimmt gerade nichts an: gleich wiederholen</translation></message>
+    <message><source>restore %1: its checkpoint was not verified in time: try again in a moment</source><translation>%1 zurücksetzen: der Checkpoint wurde nicht rechtzeitig geprüft: gleich wiederholen</translation></message>
+    <message><source>restore %1: the buffer boxes are not responding: try again in a moment</source><translation>%1 zurücksetzen: die Pufferboxen antworten nicht: gleich wiederholen</translation></message>
+    <message><source>restore %1: the control log is not accepting writes: try again in a moment</source><translation>%1 zurücksetzen: das Control-Log nimmt gerade nichts an: gleich wiederholen</translation></message>
     <message><source>restored</source><translation>wiederhergestellt</translation></message>
     <message><source>restoring</source><translation>lädt</translation></message>
-    <message><source>row was not finished when its file was given up</source><translation>die Zeile war unfertig, als ihre Datei aufgegeben wurde</translation></message>
+    <message><source>row was incomplete when its file was closed</source><translation>die Zeile war unfertig, als ihre Datei aufgegeben wurde</translation></message>
     <message><source>save %1: %2: choose another folder or free some space</source><translation>%1 speichern: %2: anderen Ordner wählen oder Platz schaffen</translation></message>
-    <message><source>save %1: the ending says as what: use .png, .svg or .csv</source><translation>%1 speichern: die Endung sagt, als was: .png, .svg oder .csv</translation></message>
+    <message><source>save %1: unknown file extension: use .png, .svg or .csv</source><translation>%1 speichern: die Endung sagt, als was: .png, .svg oder .csv</translation></message>
     <message><source>save %1: this page has no table: use .png or .svg</source><translation>%1 speichern: diese Seite hat keine Tabelle: .png oder .svg nehmen</translation></message>
     <message><source>saved</source><translation>gesichert</translation></message>
     <message><source>scenario</source><translation>Szenario</translation></message>
     <message><source>scenario: %1</source><translation>Szenario: %1</translation></message>
-    <message><source>set back to %1</source><translation>zurückgesetzt auf %1</translation></message>
-    <message><source>several shards get the records of one slot in turn: merge these with each other first</source><translation>mehrere Shards teilen sich die Records eines Slots: erst diese miteinander zusammenlegen</translation></message>
+    <message><source>restored to %1</source><translation>zurückgesetzt auf %1</translation></message>
+    <message><source>several shards share one slot round-robin: merge them with each other first</source><translation>mehrere Shards teilen sich die Records eines Slots: erst diese miteinander zusammenlegen</translation></message>
     <message><source>shard %L1</source><translation>Shard %L1</translation></message>
     <message><source>shard %L1 moves from %2 to %3</source><translation>Shard %L1 zieht um: %2 → %3</translation></message>
     <message><source>shard %L1: checkpoint %2, delta, frame %3, %4 bytes (%5)</source><translation>Shard %L1: Checkpoint %2, Delta, Frame %3, %4 Bytes (%5)</translation></message>
@@ -1472,114 +1459,116 @@
     <message><source>sink</source><translation>Senke</translation></message>
     <message><source>slow-disk</source><translation>langsame Platte, Mitglied</translation></message>
     <message><source>slow-disk %1: %2</source><translation>langsame Platte, Mitglied %1: %2</translation></message>
-    <message><source>slow-disk %1: under way</source><translation>langsame Platte, Mitglied %1: läuft noch</translation></message>
+    <message><source>slow-disk %1: in progress</source><translation>langsame Platte, Mitglied %1: läuft noch</translation></message>
     <message><source>slow-disk %L1</source><translation>langsame Platte, Mitglied %L1</translation></message>
-    <message><source>somebody has undone it</source><translation>jemand hat ihn rückgängig gemacht</translation></message>
+    <message><source>it was undone</source><translation>er wurde rückgängig gemacht</translation></message>
     <message><source>source</source><translation>Quelle</translation></message>
-    <message><source>split %1, the new one on %2</source><translation>%1 teilen, der neue auf %2</translation></message>
+    <message><source>split %1, with the new shard on %2</source><translation>%1 teilen, der neue Shard auf %2</translation></message>
     <message><source>standby %1: there is no other node: start with more --nodes</source><translation>Standby von %1: es gibt keinen zweiten Knoten: mit mehr --nodes starten</translation></message>
     <message><source>standby shard %L1 %2</source><translation>Standby von Shard %L1: %2</translation></message>
     <message><source>start</source><translation>Start</translation></message>
     <message><source>starting</source><translation>startet</translation></message>
     <message><source>stop</source><translation>Stopp</translation></message>
-    <message><source>stop: nothing got any further for %1 s: %2: nothing is lost: remove the cause and start again with the same arguments, then the rest is replayed</source><translation>Stopp: seit %1 s ging nichts voran: %2: nichts ist verloren: die Ursache beheben und mit denselben Argumenten neu starten, dann wird der Rest nachgeholt</translation></message>
+    <message><source>stop: no progress for %1 s: %2: nothing is lost: fix the cause and run the same command again to replay the rest</source><translation>Stopp: seit %1 s ging nichts voran: %2: nichts ist verloren: die Ursache beheben und mit denselben Argumenten neu starten, dann wird der Rest nachgeholt</translation></message>
     <message><source>stopped: %1</source><translation>gestoppt: %1</translation></message>
-    <message><source>stopping: no more input, then a last checkpoint of every shard</source><translation>stoppt: keine Eingabe mehr, dann ein letzter Checkpoint jedes Shards</translation></message>
-    <message><source>stream %1 cannot be read: %2: it is tried again</source><translation>Stream %1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
-    <message><source>stream %1 cannot be read: there is none: check its name, or create it</source><translation>Stream %1 ist nicht lesbar: es gibt ihn nicht: den Namen prüfen oder ihn anlegen</translation></message>
-    <message><source>text stands behind a closing quote</source><translation>Text hinter schließendem Anführungszeichen</translation></message>
-    <message><source>the buffer box of %1 hands out nothing for %2</source><translation>die Pufferbox von %1 gibt %2 lang nichts heraus</translation></message>
-    <message><source>the busiest node has %1 ahead, %2 were forecast, and without the plan it would have %3</source><translation>der vollste Knoten hat %1 vor sich, Prognose %2, ohne Plan wären es %3</translation></message>
+    <message><source>stopping: input is closed and every shard takes a final checkpoint</source><translation>stoppt: keine Eingabe mehr, dann ein letzter Checkpoint jedes Shards</translation></message>
+    <message><source>stream %1 cannot be read: %2: retrying</source><translation>Stream %1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
+    <message><source>stream %1 cannot be read: it does not exist: check its name, or create it</source><translation>Stream %1 ist nicht lesbar: es gibt ihn nicht: den Namen prüfen oder ihn anlegen</translation></message>
+    <message><source>text follows a closing quote</source><translation>Text hinter schließendem Anführungszeichen</translation></message>
+    <message><source>the buffer box of %1 delivers nothing for %2</source><translation>die Pufferbox von %1 gibt %2 lang nichts heraus</translation></message>
+    <message><source>the busiest node is at %1 (predicted: %2); without the plan it would be at %3</source><translation>der vollste Knoten liegt bei %1 (Prognose: %2); ohne Plan wären es %3</translation></message>
     <message><source>the cluster does not list it</source><translation>der Cluster führt die Partition nicht</translation></message>
     <message><source>the connection is lost</source><translation>die Verbindung ist abgerissen</translation></message>
-    <message><source>the control log's leader is killed without a farewell</source><translation>der Leader des Control-Logs wird ohne Abschied beendet</translation></message>
-    <message><source>the customer who asked for %1 has gone</source><translation>der Kunde, der nach %1 fragte, ist weg</translation></message>
-    <message><source>the disk is full: the reserve was given up, so that checkpoints can be finished</source><translation>die Platte ist voll: die Reserve wurde freigegeben, damit Checkpoints fertig werden</translation></message>
-    <message><source>the disk of member %1 takes 900 ms for ten seconds</source><translation>die Platte von Mitglied %1 braucht zehn Sekunden lang 900 ms</translation></message>
-    <message><source>the engine is still starting: wait a moment and repeat</source><translation>die Engine startet noch: gleich wiederholen</translation></message>
-    <message><source>the engine is stopping: start it again first</source><translation>die Engine stoppt gerade: erst neu starten</translation></message>
-    <message><source>the engine was started again</source><translation>die Engine wurde neu gestartet</translation></message>
+    <message><source>the control log's leader is killed abruptly</source><translation>der Leader des Control-Logs wird abrupt beendet</translation></message>
+    <message><source>the customer who requested %1 has stopped</source><translation>der Kunde, der nach %1 fragte, ist weg</translation></message>
+    <message><source>the disk is full: the reserve was released so that checkpoints can finish</source><translation>die Platte ist voll: die Reserve wurde freigegeben, damit Checkpoints fertig werden</translation></message>
+    <message><source>the disk of member %1 has a latency of 900 ms for ten seconds</source><translation>die Platte von Mitglied %1 braucht zehn Sekunden lang 900 ms</translation></message>
+    <message><source>the engine is still starting: try again in a moment</source><translation>die Engine startet noch: gleich wiederholen</translation></message>
+    <message><source>the engine is stopping: restart it first</source><translation>die Engine stoppt gerade: erst neu starten</translation></message>
+    <message><source>the engine has restarted</source><translation>die Engine wurde neu gestartet</translation></message>
     <message><source>the flash sale of %1 is over</source><translation>das Blitzangebot für %1 ist vorbei</translation></message>
-    <message><source>the forecasts erred %1 times as much as the mean of the last half second</source><translation>die Prognosen irrten %1 mal so stark wie das Mittel der letzten halben Sekunde</translation></message>
-    <message><source>the forecasts erred more than the mean of the last half second, which is in force instead</source><translation>die Prognosen irrten stärker als das Mittel der letzten halben Sekunde, das jetzt statt ihrer gilt</translation></message>
-    <message><source>the idlest node</source><translation>dem freiesten Knoten</translation></message>
-    <message><source>the last %1 plans together were in vain</source><translation>die letzten %1 Pläne waren zusammen vergebens</translation></message>
-    <message><source>The last plan did not help: the busiest node had %1 % less to do</source><translation>Der letzte Plan half nicht: der vollste Knoten hatte %1 % weniger zu tun</translation></message>
-    <message><source>The last plan did not help: the busiest node had %1 % more to do</source><translation>Der letzte Plan half nicht: der vollste Knoten hatte %1 % mehr zu tun</translation></message>
-    <message><source>The last plan helped: the busiest node had %1 % less to do</source><translation>Der letzte Plan half: der vollste Knoten hatte %1 % weniger zu tun</translation></message>
+    <message><source>the forecast error was %1 times that of a half-second moving average</source><translation>die Prognosen irrten %1 mal so stark wie das Mittel der letzten halben Sekunde</translation></message>
+    <message><source>the forecast error exceeded that of a half-second moving average, which is used instead</source><translation>die Prognosen irrten stärker als das Mittel der letzten halben Sekunde, das jetzt statt ihrer gilt</translation></message>
+    <message><source>the least loaded node</source><translation>dem freiesten Knoten</translation></message>
+    <message><source>the last %1 plans were ineffective overall</source><translation>die letzten %1 Pläne waren insgesamt unwirksam</translation></message>
+    <message><source>The last plan did not help: the busiest node's load was %1 % lower</source><translation>Der letzte Plan half nicht: der vollste Knoten hatte %1 % weniger zu tun</translation></message>
+    <message><source>The last plan did not help: the busiest node's load was %1 % higher</source><translation>Der letzte Plan half nicht: der vollste Knoten hatte %1 % mehr zu tun</translation></message>
+    <message><source>The last plan helped: the busiest node's load was %1 % lower</source><translation>Der letzte Plan half: der vollste Knoten hatte %1 % weniger zu tun</translation></message>
     <message><source>the leader</source><translation>der Leader</translation></message>
-    <message><source>the leader of %1 does not answer: %2: it is waited for</source><translation>der Leader von %1 antwortet nicht: %2: es wird gewartet</translation></message>
+    <message><source>the leader of %1 is not responding: %2: waiting</source><translation>der Leader von %1 antwortet nicht: %2: es wird gewartet</translation></message>
     <message><source>the model is %1</source><translation>das Modell ist %1</translation></message>
     <message><source>the model's forecasts are %1 for %2</source><translation>die Prognosen des Modells sind %2 lang gestört (%1)</translation></message>
-    <message><source>the newest checkpoint of %1, %2, is lost</source><translation>der neueste Checkpoint von %1, %2, ist verloren</translation></message>
-    <message><source>the newest plan</source><translation>der neueste Plan</translation></message>
-    <message><source>the next one was listed after %1; until then the buffer box had what is behind an older one</source><translation>der nächste kam nach %1; bis dahin hatte die Pufferbox, was hinter einem älteren liegt</translation></message>
-    <message><source>the nodes that may have shards have about as much to do as each other: no shard moves</source><translation>die Knoten, die Shards haben dürfen, haben etwa gleich viel zu tun: kein Shard zieht um</translation></message>
+    <message><source>the latest checkpoint of %1, %2, is lost</source><translation>der neueste Checkpoint von %1, %2, ist verloren</translation></message>
+    <message><source>the latest plan</source><translation>der neueste Plan</translation></message>
+    <message><source>the next checkpoint was committed after %1; until then the buffer box retained the records after an older one</source><translation>der nächste Checkpoint wurde nach %1 festgeschrieben; bis dahin behielt die Pufferbox die Records nach einem älteren</translation></message>
+    <message><source>the uncordoned nodes are already balanced: no shard moves</source><translation>die nicht gesperrten Knoten sind schon ausgeglichen: kein Shard zieht um</translation></message>
     <message><source>the open proposal</source><translation>der offene Vorschlag</translation></message>
-    <message><source>the open row has ended: reading goes on</source><translation>die offene Zeile ist zu Ende: es wird weitergelesen</translation></message>
-    <message><source>the plan was refused, or somebody was faster</source><translation>der Plan wurde abgelehnt, oder jemand war schneller</translation></message>
+    <message><source>the unterminated row has ended: reading resumes</source><translation>die offene Zeile ist zu Ende: es wird weitergelesen</translation></message>
+    <message><source>the plan was refused, or another change came first</source><translation>der Plan wurde abgelehnt, oder eine andere Änderung kam zuvor</translation></message>
     <message><source>the planner</source><translation>der Planer</translation></message>
     <message><source>the proposal is rejected</source><translation>der Vorschlag ist abgelehnt</translation></message>
-    <message><source>the row at line %1 of %2 has been open for %3 s: a quote without an end holds back the lines behind it: end the row in the source; else it is rejected at the source's end, or when it is longer than --record-max</source><translation>Zeile %1 von %2 ist seit %3 s offen: ein Anführungszeichen ohne Ende hält die Zeilen danach auf: die Zeile in der Quelle beenden; sonst wird sie am Ende der Quelle abgewiesen, oder wenn sie länger als --record-max ist</translation></message>
-    <message><source>the same member leads the control log</source><translation>dasselbe Mitglied führt das Control-Log</translation></message>
-    <message><source>the shard map is at version %1, not %2: it was changed meanwhile: look again and repeat</source><translation>die Shard-Karte ist bei Version %1, nicht %2: sie wurde inzwischen geändert: neu ansehen und wiederholen</translation></message>
-    <message><source>the wait for the source is over: reading goes on</source><translation>das Warten auf die Quelle ist vorbei: das Lesen geht weiter</translation></message>
-    <message><source>there are %1 already</source><translation>es sind schon %1</translation></message>
-    <message><source>there is no open proposal %1: look at `proposals`</source><translation>Vorschlag %1 ist nicht offen: die Vorschläge ansehen</translation></message>
-    <message><source>there is no open proposal: look at `proposals`</source><translation>es gibt keinen offenen Vorschlag</translation></message>
+    <message><source>the row at line %1 of %2 has been open for %3 s: an unclosed quote blocks the following lines: close the quote in the source; otherwise the row is rejected at the end of the source or at --record-max</source><translation>Zeile %1 von %2 ist seit %3 s offen: ein Anführungszeichen ohne Ende hält die Zeilen danach auf: die Zeile in der Quelle beenden; sonst wird sie am Ende der Quelle abgewiesen, oder wenn sie länger als --record-max ist</translation></message>
+    <message><source>the control log's leader did not change</source><translation>der Leader des Control-Logs hat nicht gewechselt</translation></message>
+    <message><source>the shard map is at version %1, not %2: it has changed: review the change and try again</source><translation>die Shard-Karte ist bei Version %1, nicht %2: sie wurde inzwischen geändert: neu ansehen und wiederholen</translation></message>
+    <message><source>the source is available again: reading resumes</source><translation>die Quelle ist wieder verfügbar: es wird weitergelesen</translation></message>
+    <message><source>there are already %1</source><translation>es sind schon %1</translation></message>
+    <message><source>there is no open proposal %1: see `proposals`</source><translation>Vorschlag %1 ist nicht offen: die Vorschläge ansehen</translation></message>
+    <message><source>there is no open proposal: see `proposals`</source><translation>es gibt keinen offenen Vorschlag</translation></message>
     <message><source>there is nothing to read: no topic matches the pattern: check it, or create one</source><translation>es gibt nichts zu lesen: kein Topic passt zum Muster: es prüfen oder eines anlegen</translation></message>
-    <message><source>there is room again: reading goes on</source><translation>es ist wieder Platz: es wird weitergelesen</translation></message>
-    <message><source>time is not a time</source><translation>die Zeit ist keine Zeit</translation></message>
-    <message><source>to find and load a shard takes %1</source><translation>einen Shard zu finden und zu laden dauert %1</translation></message>
+    <message><source>disk space is available again: reading resumes</source><translation>es ist wieder Platz: es wird weitergelesen</translation></message>
+    <message><source>time cannot be parsed</source><translation>die Zeit ist nicht lesbar</translation></message>
+    <message><source>failure detection and loading alone take %1</source><translation>allein Ausfallerkennung und Laden dauern %1</translation></message>
     <message><source>too few fields</source><translation>zu wenige Felder</translation></message>
-    <message><source>topic %1 cannot be read: there is none: check its name, or create it</source><translation>Topic %1 ist nicht lesbar: es gibt es nicht: den Namen prüfen oder es anlegen</translation></message>
+    <message><source>topic %1 cannot be read: it does not exist: check its name, or create it</source><translation>Topic %1 ist nicht lesbar: es gibt es nicht: den Namen prüfen oder es anlegen</translation></message>
     <message><source>undo %1</source><translation>rückgängig: %1</translation></message>
-    <message><source>undo %1: there is no such change among the newest: look at `plans`</source><translation>Änderung %1 ist nicht unter den neuesten: die Pläne ansehen</translation></message>
+    <message><source>undo %1: no such change among the recent ones: see `plans`</source><translation>Änderung %1 ist nicht unter den neuesten: die Pläne ansehen</translation></message>
     <message><source>undo plan %1</source><translation>Plan %1 rückgängig machen</translation></message>
     <message><source>undo plan %1: %2, about %3 ms</source><translation>Plan %1 rückgängig machen: %2, etwa %3 ms</translation></message>
-    <message><source>undo plan %1: it is under way: wait until it is done, or cancel it</source><translation>Plan %1 läuft noch: warten, bis er fertig ist, oder ihn abbrechen</translation></message>
-    <message><source>undo plan %1: plan %2 does that already: wait until it is done</source><translation>Plan %1 rückgängig machen: das tut schon Plan %2: warten, bis er fertig ist</translation></message>
-    <message><source>undo: there is no change that can be undone: look at `plans`</source><translation>es gibt keine Änderung, die sich rückgängig machen lässt</translation></message>
+    <message><source>undo plan %1: it is in progress: wait until it finishes, or cancel it</source><translation>Plan %1 läuft noch: warten, bis er fertig ist, oder ihn abbrechen</translation></message>
+    <message><source>undo plan %1: plan %2 is already undoing it: wait until it finishes</source><translation>Plan %1 rückgängig machen: das tut schon Plan %2: warten, bis er fertig ist</translation></message>
+    <message><source>undo: there is no change to undo: see `plans`</source><translation>es gibt keine Änderung, die sich rückgängig machen lässt</translation></message>
     <message><source>unowned</source><translation>ohne Knoten</translation></message>
     <message><source>up</source><translation>läuft</translation></message>
     <message><source>value field is missing</source><translation>das Wertfeld fehlt</translation></message>
-    <message><source>value is beyond the largest number</source><translation>der Wert ist größer als die größte Zahl</translation></message>
+    <message><source>value exceeds the largest number</source><translation>der Wert ist größer als die größte Zahl</translation></message>
     <message><source>value is not a number</source><translation>der Wert ist keine Zahl</translation></message>
     <message><source>version %1: %2</source><translation>Version %1: %2</translation></message>
     <message><source>waiting</source><translation>wartet</translation></message>
-    <message><source>waits for its turn</source><translation>wartet, bis sie dran ist</translation></message>
+    <message><source>queued</source><translation>in der Warteschlange</translation></message>
     <message><source>warning</source><translation>Warnung</translation></message>
-    <message><source>what waited was worked off %1 behind its end</source><translation>was wartete, war %1 nach seinem Ende abgearbeitet</translation></message>
-    <message><source>left out by --where</source><translation>von --where ausgelassen</translation></message>
-    <message><source>an expression reckons with a field that is no number</source><translation>ein Ausdruck rechnet mit einem Feld, das keine Zahl ist</translation></message>
-    <message><source>an expression has no value, as after a division by zero</source><translation>ein Ausdruck hat keinen Wert, etwa nach einer Division durch null</translation></message>
-    <message><source>an expression failed: an overflow, too long a text, or no JSON</source><translation>ein Ausdruck schlug fehl: ein Überlauf, ein zu langer Text oder kein JSON</translation></message>
+    <message><source>backlog cleared %1 after the fault ended</source><translation>Rückstand %1 nach dem Ende der Störung abgebaut</translation></message>
+    <message><source>filtered out by --where</source><translation>von --where ausgefiltert</translation></message>
+    <message><source>a field used in arithmetic is not numeric</source><translation>ein Ausdruck rechnet mit einem Feld, das keine Zahl ist</translation></message>
+    <message><source>an expression is null, e.g. after a division by zero</source><translation>ein Ausdruck hat keinen Wert, etwa nach einer Division durch null</translation></message>
+    <message><source>an expression failed: overflow, text too long, or invalid JSON</source><translation>ein Ausdruck schlug fehl: ein Überlauf, ein zu langer Text oder kein JSON</translation></message>
     <message><source>records need a key: choose a field</source><translation>Records brauchen einen Schlüssel: ein Feld wählen</translation></message>
     <message><source>csv column '%1' not found: the file has %2: did you mean '%3'?</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: ist '%3' gemeint?</translation></message>
-    <message><source>csv column '%1' not found: the file has %2: name one of these</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: eine davon nennen</translation></message>
+    <message><source>csv column '%1' not found: the file has %2: use one of these</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: eine davon nennen</translation></message>
     <message><source>%1: write it as in SQL, such as total &gt; 100 AND country = 'DE'</source><translation>%1: wie in SQL schreiben, etwa total &gt; 100 AND country = 'DE'</translation></message>
-    <message><source>%1: a quote never closes: add a %2</source><translation>%1: ein Anführungszeichen bleibt offen: %2 ergänzen</translation></message>
-    <message><source>%1: its brackets are no pairs: count them</source><translation>%1: die Klammern sind keine Paare: nachzählen</translation></message>
-    <message><source>%1: it is empty: give one like total &gt; 100</source><translation>%1: der Ausdruck ist leer: einen wie total &gt; 100 angeben</translation></message>
+    <message><source>%1: a quote is not closed: add a %2</source><translation>%1: ein Anführungszeichen bleibt offen: %2 ergänzen</translation></message>
+    <message><source>%1: its parentheses are unbalanced: check them</source><translation>%1: die Klammern sind keine Paare: nachzählen</translation></message>
+    <message><source>%1: it is empty: write a condition such as total &gt; 100</source><translation>%1: der Ausdruck ist leer: einen wie total &gt; 100 angeben</translation></message>
     <message><source>%1: it has no name: write NAME=EXPRESSION</source><translation>%1: der Name fehlt: NAME=AUSDRUCK schreiben</translation></message>
-    <message><source>%1 has no place in an expression: leave it out; a field of such a name stands in double quotes</source><translation>%1 gehört nicht in einen Ausdruck: weglassen; ein Feld dieses Namens steht in doppelten Anführungszeichen</translation></message>
-    <message><source>%1 is no function that may be used: a column with brackets in its name stands in double quotes; functions are%2</source><translation>%1 ist keine erlaubte Funktion: eine Spalte mit Klammern im Namen steht in doppelten Anführungszeichen; Funktionen sind%2</translation></message>
-    <message><source>%1 takes two arguments or more here, of one row: that of many rows is for --agg</source><translation>%1 nimmt hier zwei oder mehr Argumente aus einer Zeile: über viele Zeilen rechnet --agg</translation></message>
-    <message><source>--agg %1: %2: known are %3</source><translation>--agg %1: %2: bekannt sind %3</translation></message>
-    <message><source>there is no such function</source><translation>diese Funktion gibt es nicht</translation></message>
-    <message><source>count takes no field, it counts the records of the key</source><translation>count nimmt kein Feld, es zählt die Records des Schlüssels</translation></message>
-    <message><source>a column is named as its function is written, and takes no alias</source><translation>eine Spalte heißt, wie ihre Funktion geschrieben ist, und nimmt keinen Aliasnamen</translation></message>
+    <message><source>%1 is not allowed in an expression: remove it, or use double quotes if it is part of a field name</source><translation>%1 gehört nicht in einen Ausdruck: weglassen; ein Feld dieses Namens steht in doppelten Anführungszeichen</translation></message>
+    <message><source>%1 is not a supported function: put a column name that contains parentheses in double quotes; the functions are%2</source><translation>%1 ist keine erlaubte Funktion: eine Spalte mit Klammern im Namen steht in doppelten Anführungszeichen; Funktionen sind%2</translation></message>
+    <message><source>%1 needs two or more arguments here: to aggregate over rows, use --agg</source><translation>%1 nimmt hier zwei oder mehr Argumente aus einer Zeile: über viele Zeilen rechnet --agg</translation></message>
+    <message><source>--agg %1: %2: the functions are %3</source><translation>--agg %1: %2: bekannt sind %3</translation></message>
+    <message><source>unknown function</source><translation>diese Funktion gibt es nicht</translation></message>
+    <message><source>count takes no field: it counts the key's records</source><translation>count nimmt kein Feld, es zählt die Records des Schlüssels</translation></message>
+    <message><source>aliases are not supported: a column is named after its function</source><translation>eine Spalte heißt, wie ihre Funktion geschrieben ist, und nimmt keinen Aliasnamen</translation></message>
     <message><source>it needs a field</source><translation>ein Feld fehlt</translation></message>
-    <message><source>behind the field it needs a number from 0 to 1</source><translation>hinter dem Feld fehlt eine Zahl von 0 bis 1</translation></message>
-    <message><source>text stands behind the field</source><translation>hinter dem Feld steht Text</translation></message>
+    <message><source>it needs a number from 0 to 1 after the field</source><translation>hinter dem Feld fehlt eine Zahl von 0 bis 1</translation></message>
+    <message><source>unexpected text after the field</source><translation>hinter dem Feld steht Text</translation></message>
     <message><source>a function is missing</source><translation>eine Funktion fehlt</translation></message>
-    <message><source>it stands twice, and columns need different names</source><translation>es steht doppelt, und Spalten brauchen verschiedene Namen</translation></message>
-    <message><source>%1: it goes by event time, and a source has none: name its field with --time</source><translation>%1: er richtet sich nach der Ereigniszeit, und eine Quelle hat keine: ihr Feld mit --time nennen</translation></message>
-    <message><source>%1 is no length of time: give a whole number with ms, s, m, h or d, from 1ms to 36600d (a year is 365d)</source><translation>%1 ist keine Dauer: eine ganze Zahl mit ms, s, m, h oder d angeben, von 1ms bis 36600d (ein Jahr ist 365d)</translation></message>
-    <message><source>%1 is no length of a list: give 1 to 100000</source><translation>%1 ist keine Länge einer Liste: 1 bis 100000 angeben</translation></message>
-    <message><source>%1 is missing: write it like '%2', in quotes</source><translation>%1 fehlt: wie '%2' schreiben, in Anführungszeichen</translation></message>
-    <message><source>%1: every is longer than size: records between two windows would count for none: exchange them</source><translation>%1: every ist länger als size: Records zwischen zwei Fenstern zählten für keines: beide vertauschen</translation></message>
-    <message><source>%1: a record would be in %2 windows, and 10000 are the most: give a longer every</source><translation>%1: ein Record läge in %2 Fenstern, höchstens 10000 sind möglich: ein längeres every angeben</translation></message>
+    <message><source>it appears twice, but column names must be unique</source><translation>es steht doppelt, und Spalten brauchen verschiedene Namen</translation></message>
+    <message><source>%1: it needs event time, and a source has none: specify the field with --time</source><translation>%1: er richtet sich nach der Ereigniszeit, und eine Quelle hat keine: ihr Feld mit --time nennen</translation></message>
+    <message><source>%1 is not a duration: use a whole number with ms, s, m, h or d, from 1ms to 36600d (a year is 365d)</source><translation>%1 ist keine Dauer: eine ganze Zahl mit ms, s, m, h oder d angeben, von 1ms bis 36600d (ein Jahr ist 365d)</translation></message>
+    <message><source>%1 is out of range: use 1 to 100000</source><translation>%1 liegt außerhalb des Bereichs: 1 bis 100000 angeben</translation></message>
+    <message><source>%1 is missing: write it as '%2', in quotes</source><translation>%1 fehlt: wie '%2' schreiben, in Anführungszeichen</translation></message>
+    <message><source>%1: every is longer than size: records between two windows would be lost: swap the values</source><translation>%1: every ist länger als size: Records zwischen zwei Fenstern zählten für keines: beide vertauschen</translation></message>
+    <message><source>%1: a record would be in %2 windows, but the maximum is 10000: increase every</source><translation>%1: ein Record läge in %2 Fenstern, höchstens 10000 sind möglich: ein längeres every angeben</translation></message>
+    <message><source>the buffer box replica is writable again</source><translation>das Replikat der Pufferboxen ist wieder beschreibbar</translation></message>
+    <message><source>stopping after a final checkpoint of every shard</source><translation>Ende nach einem letzten Checkpoint jedes Shards</translation></message>
 </context>
 <context>
     <name>Qt</name>
@@ -1648,7 +1637,7 @@
     <message><source>&amp;Redo</source><translation>&amp;Wiederholen</translation></message>
     <message><source>&amp;Rename</source><translation>&amp;Umbenennen</translation></message>
     <message><source>Reset</source><translation>Zurücksetzen</translation></message>
-    <message><source>Restore</source><translation>Wiederherstellen</translation></message>
+    <message><source>Restore</source><translation>Zurücksetzen</translation></message>
     <message><source>Restore Defaults</source><translation>Standardwerte</translation></message>
     <message><source>Right</source><translation>Rechts</translation></message>
     <message><source>Right edge</source><translation>Rechter Rand</translation></message>

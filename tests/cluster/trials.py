@@ -188,8 +188,8 @@ class Failover(Trial):
         machine = next(one for one in self.machines if one.host is host)
         others = [one for one in self.machines if one is not machine]
         node = self.machines.index(machine)
-        signs = lambda: sum(one.said().count(f"node {node} says nothing")
-                            + one.said().count("it leads in term") for one in others)
+        signs = lambda: sum(one.said().count(f"node {node} is not responding")
+                            + one.said().count("leader in term") for one in others)
         before, noticed = signs(), None
         host.drop("output")
         began, fed = time.monotonic(), len(feed.lines)

@@ -41,7 +41,7 @@ class Cluster(ClusterTest):
         self.assertEqual(edge.end(signal.SIGTERM), 0)
         self.assertEqual(len(self.read("out.jsonl").splitlines()), len(feed.lines))
         audit = edge.call("history", "--kind", "command").stdout
-        self.assertIn(f"m2 leaves, asked by m2 (key {kept.key()[:8]})", audit)
+        self.assertIn(f"m2 leaves, requested by m2 (key {kept.key()[:8]})", audit)
         self.assertIn("joins as node", audit)
 
     def test_another_edge_goes_on_and_every_machine_answers_for_it(self):
@@ -55,7 +55,7 @@ class Cluster(ClusterTest):
         first.end()
         self.goes_on()
         refused = self.machines[2].call("cluster", "leave", check=False)
-        self.assertIn(f"not heard: {first.name}", refused.stderr)
+        self.assertIn(f"unreachable: {first.name}", refused.stderr)
         self.clients.run(PROGRAM, "ctl", "--connect", everywhere, "--keys", keys, "checkpoint", 0)
         first.start("--protocol", 2)
         self.whole()
@@ -64,7 +64,7 @@ class Cluster(ClusterTest):
         self.goes_on(without=[second])
         second.process.send_signal(signal.SIGCONT)
         self.whole()
-        self.assertIn("it leads no more", second.said())
+        self.assertIn("no longer the leader", second.said())
         if self.leader() is self.machines[0]:
             self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
             self.goes_on()
@@ -140,7 +140,7 @@ class Cluster(ClusterTest):
         self.whole()
         self.machines[0].ctl("move", 0, 1, check=False)
         self.wait_for(lambda: "(machine m1) can neither restore" in self.machines[0].said())
-        self.assertIn("waits for the repository", self.machines[1].said())
+        self.assertIn("is waiting for the repository", self.machines[1].said())
 
     def test_after_a_power_cut_the_last_leader_refills_what_jetstream_has_lost(self):
         hosts = self.hosts(3)
@@ -161,10 +161,10 @@ class Cluster(ClusterTest):
         shutil.rmtree(hosts[0].folder / "nats")
         for one in self.brokers + others:
             one.start()
-        self.wait_for(lambda: all("for the edge that led last" in one.said() for one in others))
+        self.wait_for(lambda: all("for the previous leader" in one.said() for one in others))
         others[0].end()
         leader.start()
-        self.wait_for(lambda: "JetStream had lost commit marks" in leader.said())
+        self.wait_for(lambda: "JetStream lost commit marks" in leader.said())
         time.sleep(1.5)  # longer than a node is usually waited for
         others[0].start()
         self.whole()
@@ -195,10 +195,10 @@ class Cluster(ClusterTest):
 
         address = ("--address", hosts[1].at("machines"))
         for_nodes = first.call("cluster", "token", "--roles", "node").stdout
-        self.assertIn("not all of it", refused(self.token[:-9]))
+        self.assertIn("invalid or incomplete", refused(self.token[:-9]))
         self.assertIn("m0 already", refused(self.token, "--name", "m0"))
         self.assertIn("without --replica", refused(self.token, "--roles", "edge", *address))
-        self.assertIn("give --address", refused(self.token, "--roles", "control"))
+        self.assertIn("specify --address", refused(self.token, "--roles", "control"))
         self.assertIn("for the roles node", refused(for_nodes, "--roles", "control", *address))
         self.assertIn("only edge", first.call("cluster", "leave", check=False).stderr)
         self.keys_for("operator")
@@ -208,16 +208,16 @@ class Cluster(ClusterTest):
         first.call("cluster", "leave", "operator")
         shutil.rmtree(late.data)
         first.call("cluster", "token", "--revoke")
-        self.assertRegex(refused(self.token), "not valid any more|no leader answers")
+        self.assertRegex(refused(self.token), "expired or was revoked|no leader responds")
         self.token = first.call("cluster", "token").stdout
         newer = self.add(hosts[1], "node").start("--protocol", 3)
-        self.wait_for(lambda: "only neighbouring ones" in first.said())
+        self.wait_for(lambda: "only adjacent versions" in first.said())
         newer.end()
         other = ("cluster", "settings", "--config")
         self.assertEqual(first.call(*other, self.write_settings(key="n"), check=False).returncode, 2)
         self.assertEqual(first.call(*other, self.write_settings(shards=3), check=False).returncode, 2)
         first.call(*other, self.write_settings(predictor="tcp://nobody@127.0.0.1:9"))
-        self.wait_for(lambda: "the engine does not start" in first.said())
+        self.wait_for(lambda: "the engine failed to start" in first.said())
         first.call(*other, self.write_settings(standby="all"))
         newer.start()
         self.until(lambda status: any(shard.get("standby") is not None for shard in status["shards"]))

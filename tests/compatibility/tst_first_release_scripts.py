@@ -7,7 +7,7 @@ import unittest
 from program import PROGRAM, ProgramTest
 
 STREAM = ("--source", "csv:in.csv", "--key", "k")
-WARNING = "has no keys: every user of this machine can connect"
+WARNING = "has no keys: every local user can connect"
 
 
 class FirstReleaseScripts(ProgramTest):
@@ -48,7 +48,7 @@ class FirstReleaseScripts(ProgramTest):
     def test_keyless_listen_does_not_open_the_port_for_producers(self):
         done = self.call("run", "--data", "data", "--source", f"zmq:{self.free_endpoint()}",
                          "--key", "k", "--listen", self.free_endpoint(), code=2)
-        self.assertIn("or --insecure", done.stderr)
+        self.assertIn("--insecure", done.stderr)
 
     def test_simulate_has_the_old_keys_beside_the_new(self):
         lines = self.call("simulate", "--seed", "7", "--json").stdout

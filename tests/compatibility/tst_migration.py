@@ -119,7 +119,7 @@ class Migration(ReleasedTest):
 
     def test_trimmed_directory_gives_no_results_that_lack_removed_records(self):
         self.unpack("77feb7e/trimmed")
-        self.assertIn("first offset that can be had",
+        self.assertIn("first available offset",
                       self.call("results", "--as-of", "5700", code=3).stderr)
 
     def test_sink_that_is_written_anew_continues_exactly(self):

@@ -121,7 +121,7 @@ class Dialects(CountingTest):
 
     def test_damaged_json_array_costs_one_item_and_is_named(self):
         done = self.anew("json", '[{"k":1,"v":1,\n{"k":2,"v":1},\n{"k":3,"v":1},\n')
-        self.assertIn("ends inside of its JSON array", done.stderr)
+        self.assertIn("ends inside its JSON array", done.stderr)
         self.assertEqual(self.reasons(), [(1, "not-json")])
         self.assert_once(2)
 

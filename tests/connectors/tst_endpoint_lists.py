@@ -115,7 +115,7 @@ class Lists(SinkTest):
         self.until(lambda status: len(status["shards"]) == 5)
         two = endpoints.rpartition(",")[0]
         said = self.call("ctl", "--connect", two, "status", code=1).stderr
-        self.assertIn(members[0].endpoint + " is not reached", said)
+        self.assertIn(members[0].endpoint + " is unreachable", said)
         self.assertIn(members[1].endpoint + " is frozen", said)
 
     def test_a_command_whose_member_falls_silent_is_not_repeated_and_that_is_said(self):
@@ -123,7 +123,7 @@ class Lists(SinkTest):
         for member in members:  # only a command has the name of its actor
             member.trap = lambda data, runs=member.runs: b"ctl\0" in data and runs.clear()
         said = self.call("ctl", "--connect", endpoints, "split", 0, code=1).stderr
-        self.assertIn("may be carried out or not", said)
+        self.assertIn("may or may not have been applied", said)
         self.assertEqual(sum(not member.runs.is_set() for member in members), 1)
         self.until(lambda status: len(status["shards"]) == 5)
 

@@ -68,7 +68,7 @@ class RotatedFiles(OfEveryFile, OfEverySink, SinkTest):
         mine = mine.rename(self.folder / "out.000001.txt.gz")
         self.delivered(300)
         self.stop(self.process)
-        self.assertIn("somebody else's", self.read("said"))
+        self.assertIn("does not belong", self.read("said"))
         self.assertEqual(mine.read_text(), "mine\n")
         mine.unlink()
         self.complete()
@@ -105,7 +105,7 @@ class RotatedFiles(OfEveryFile, OfEverySink, SinkTest):
         killed = self.spawn("resink", "--data", "data", "--sink", self.sink,
                             FORESHARD_CRASH_AT="rename.after:6")
         self.assertEqual(killed.wait(), -9)
-        self.assertIn("did not come to its end", self.complete(code=3).stderr)
+        self.assertIn("did not finish", self.complete(code=3).stderr)
         self.assertIn("2000 outputs", self.resink("--sink", self.sink).stdout)
         self.feed(1000)
         self.complete()

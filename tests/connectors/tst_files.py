@@ -63,7 +63,7 @@ class Files(CountingTest):
     def test_closed_files_of_the_sink_are_not_among_the_source(self):
         self.write("in/a.gz", gzip.compress(b"k,v\na,1\n"))
         done = self.count("csv:in/*.gz", "--sink", "csv:in/o.csv?rotate=1kB&compress=gzip", code=2)
-        self.assertIn("among the files of the source", done.stderr)
+        self.assertIn("among the source's files", done.stderr)
 
     def test_pattern_that_matches_nothing_or_the_sink_is_refused(self):
         self.assertIn("no file matches", self.count("csv:*.csv", code=1).stderr)
@@ -78,7 +78,7 @@ class Files(CountingTest):
         self.table("a.csv.1", "between", 9)
         self.table("a.csv", "new", 40)
         self.assertIn("--follow", self.count("csv:a.csv", code=5).stderr)
-        self.assertIn("a.csv.3 was left out", self.count("csv:a.csv", "--follow").stderr)
+        self.assertIn("a.csv.3 was skipped", self.count("csv:a.csv", "--follow").stderr)
         self.assert_once(70)
 
     def test_file_that_is_edited_or_shortened_is_not_read_twice(self):
@@ -87,7 +87,7 @@ class Files(CountingTest):
         self.count("csv:a.csv", "--follow")
         for text in (whole.replace("a9000,1", "a9000,2"), whole[:-900]):
             self.write("a.csv", text)
-            self.assertIn("edited or shortened", self.count("csv:a.csv", "--follow", code=5).stderr)
+            self.assertIn("edited or truncated", self.count("csv:a.csv", "--follow", code=5).stderr)
         self.write("a.csv", whole + "more,1\n")
         self.count("csv:a.csv", "--follow")
         self.assert_once(30_001)

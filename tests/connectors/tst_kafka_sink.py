@@ -54,7 +54,7 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
     def test_resink_fills_an_empty_topic_only(self):
         self.feed(300)
         self.complete()
-        self.assertIn("has messages already", self.resink("--force", code=2).stderr)
+        self.assertIn("already has messages", self.resink("--force", code=2).stderr)
         self.use(self.kafka)
         self.sink += "?sasl.password=sesame"
         self.resink("--sink", self.sink)
@@ -71,7 +71,7 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
         self.feed(1)
         self.assert_refused(self.process, "the brokers lack")
         self.kafka.fail(INIT_PRODUCER, ID_FORBIDDEN)
-        self.assertIn("has messages already", self.resink("--force", code=2).stderr)
+        self.assertIn("already has messages", self.resink("--force", code=2).stderr)
 
     def test_the_progress_counts_offsets_that_are_no_rows(self):
         self.feed(10)

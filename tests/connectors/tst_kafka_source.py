@@ -137,7 +137,7 @@ class KafkaSource(BrokerSourceTest):
         self.wait_for_records(11)
         self.kafka.lead("t", 1, 2)
         self.kafka.down()
-        self.wait_for_trouble("does not answer")
+        self.wait_for_trouble("is not responding")
         self.kafka.up()
         self.wait_for_status(lambda status: not status["source"]["waiting_for"])
         for _ in range(200):
@@ -154,7 +154,7 @@ class KafkaSource(BrokerSourceTest):
         self.send(rows(3))
         self.take(self.source)
         self.send(row(n) + " " * 900_000 for n in range(3, 11))
-        lost = "offsets 3 to 5 of t/0 were gone"
+        lost = "offsets 3 to 5 of t/0 were deleted"
         self.assertIn(lost, self.take(self.source, code=GAP).stderr)
         self.take(self.source + "&on-loss=skip")
         self.assertIn(lost, self.rebuilt()[3])
@@ -178,14 +178,14 @@ class KafkaSource(BrokerSourceTest):
         self.take(self.source)
         self.cluster(1, mock=True)
         self.send([row(0), *rows(2, 5)], time=1)
-        self.assertIn("t/1 is gone", self.take(self.source, code=GAP).stderr)
+        self.assertIn("t/1 is missing", self.take(self.source, code=GAP).stderr)
         self.take(self.source + "&on-loss=skip", code=None)
         self.take(self.source)
         self.assert_each_once(range(5))
 
     def test_too_many_partitions_are_refused(self):
         self.cluster(4097, mock=True)
-        self.assertIn("at most 4096 partitions", self.take(self.source, code=2).stderr)
+        self.assertIn("up to 4096 partitions", self.take(self.source, code=2).stderr)
 
     def test_settings_reach_the_library_and_nothing_else(self):
         self.cluster(mock=True)
@@ -198,11 +198,11 @@ class KafkaSource(BrokerSourceTest):
         self.assert_nowhere("hunter2", done.stdout, done.stderr, said)
 
     def test_mistakes_are_named(self):
-        for rest, words in (("", "nothing is named"), ("/t?password=hunter2", "no parameter"),
+        for rest, words in (("", "the name after the servers is missing"), ("/t?password=hunter2", "no parameter"),
                             ("/t?format=avro", "json|csv"), ("/t?format=csv", "columns"),
-                            ("/t?sasl.pasword=hunter2", "none of that name"), ("/^(", "RE2"),
+                            ("/t?sasl.pasword=hunter2", "no such setting exists"), ("/^(", "RE2"),
                             ("/t?auto.offset.reset=latest", "cannot be changed"),
-                            ("/t?keep=_nothing", "no such field")):
+                            ("/t?keep=_nothing", "unknown message field")):
             said = self.take("kafka:127.0.0.1:1" + rest, code=2).stderr
             self.assertIn(words, said)
             self.assert_nowhere("hunter2", said)

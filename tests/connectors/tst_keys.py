@@ -81,7 +81,7 @@ class Keys(SinkTest):
                    "drill kill-node 0", "rescale 8", "balance auto", "undo", "stop")
         for words in changes:
             done = self.ctl(*words.split(), who="vic")
-            self.assertEqual((done.returncode, "may only look" in done.stderr), (5, True), done)
+            self.assertEqual((done.returncode, "has read-only access" in done.stderr), (5, True), done)
         status = self.status()
         self.assertEqual(status["refused_messages"], len(changes))
         self.assertEqual([shard["epoch"] for shard in status["shards"]], [1] * 4)
@@ -99,8 +99,8 @@ class Keys(SinkTest):
         self.assertEqual([asker.wait(60) for asker in askers], [1] * 4)
         self.assertEqual(self.status()["state"], "running")
         self.assertGreaterEqual(self.status()["refused_messages"], 2)
-        self.assertIn(self.title("pia") + " is not let in: its role is producer", self.read("said"))
-        self.assertIn(self.read("eve/curve.pub")[:8] + " is not let in", self.read("said"))
+        self.assertIn(self.title("pia") + " was refused: its role is producer", self.read("said"))
+        self.assertIn(self.read("eve/curve.pub")[:8] + " was refused", self.read("said"))
 
     def test_an_operator_cannot_speak_as_a_part_of_the_engine(self):
         self.serve()
@@ -209,9 +209,9 @@ class Keys(SinkTest):
         (self.folder / "eve/curve.key").chmod(0o640)
         (self.folder / "vic/allowed").chmod(0o660)
         for name in ("eve", "vic"):
-            self.assertIn("open to others", refusal(self.endpoint, "--keys", name))
+            self.assertIn("accessible to other users", refusal(self.endpoint, "--keys", name))
         self.append("ann/allowed", "king eve " + "0" * 64)
-        self.assertIn("allowed, line 2: the role", refusal(self.endpoint, "--keys", "ann"))
+        self.assertIn("allowed, line 2: unknown role", refusal(self.endpoint, "--keys", "ann"))
         for name, file, code in (("ann", "eve/curve.pub", 5), ("two", "ann/curve.pub", 5),
                                  ("a b", "eve/curve.pub", 2), ("eve", "eve/curve.key", 2)):
             self.call("keys", "allow", "engine", "viewer", name, file, code=code)

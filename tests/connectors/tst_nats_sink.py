@@ -49,7 +49,7 @@ class NatsSink(OfEveryServer, OfEveryStore, SinkTest):
             other.publish("out.other", "x")
         self.assert_each_once()
         other.publish("out.rows", "x")
-        self.assert_refused(self.process, "something else publishes")
+        self.assert_refused(self.process, "another program publishes")
 
     def test_messages_may_expire(self):
         client = self.client()
@@ -103,13 +103,13 @@ class NatsSink(OfEveryServer, OfEveryStore, SinkTest):
         self.append("in.csv", "k0,$1")
         self.complete()
         self.server.kill()
-        self.assertIn("outputs are pending", self.retry("--sink", immediate(self.sink)).stderr)
+        self.assertIn("pending outputs", self.retry("--sink", immediate(self.sink)).stderr)
 
     def test_a_stream_that_was_purged_or_deleted_is_refused_until_resink(self):
         for damage in ("PURGE", "DELETE"):
             self.feed(300)
             self.complete()
-            self.assertIn("has messages already", self.resink("--sink", self.sink, code=2).stderr)
+            self.assertIn("already has messages", self.resink("--sink", self.sink, code=2).stderr)
             self.client().api(f"STREAM.{damage}.out_rows")
             self.assertIn("foreshard resink", self.complete(code=3).stderr)
             self.resink("--sink", self.sink)
@@ -117,8 +117,8 @@ class NatsSink(OfEveryServer, OfEveryStore, SinkTest):
 
     def test_a_stream_that_cannot_keep_the_rows_is_refused(self):
         self.feed(10)
-        for config, words in (({"retention": "workqueue"}, "removes what was read"),
-                              ({"max_msg_size": 50}, "longer than a message")):
+        for config, words in (({"retention": "workqueue"}, "deletes consumed messages"),
+                              ({"max_msg_size": 50}, "exceeds the maximum message size")):
             self.client().stream("out_rows", "out.rows", **config)
             self.assertIn(words, self.complete(code=2).stderr)
             self.client().api("STREAM.DELETE.out_rows")

@@ -73,7 +73,7 @@ class NatsSource(BrokerSourceTest):
         engine = self.follow(self.source)
         self.wait_for_records(5)
         self.server.kill()
-        self.wait_for_trouble("does not answer")
+        self.wait_for_trouble("is not responding")
         self.server.start()
         self.server.client().publish("s.a", *rows(5, 9))
         self.wait_for_records(9)
@@ -117,9 +117,9 @@ class NatsSource(BrokerSourceTest):
         self.nats.api("STREAM.PURGE.S", seq=6)
         for sequence in (9, 20):
             self.nats.api("STREAM.MSG.DELETE.S", seq=sequence)
-        self.assertIn("offsets 4 to 5 of S were gone", self.take(self.source, code=GAP).stderr)
+        self.assertIn("offsets 4 to 5 of S were deleted", self.take(self.source, code=GAP).stderr)
         self.take(self.source + "&on-loss=skip")
-        self.assertEqual([line.split(" of ")[0] for line in self.rebuilt() if "gone" in line],
+        self.assertEqual([line.split(" of ")[0] for line in self.rebuilt() if "deleted" in line],
                          ["offsets 4 to 5", "offsets 9 to 9", "offsets 20 to 20"])
         self.assert_each_once(set(range(1, 20)) - {4, 5, 9})
 
@@ -129,7 +129,7 @@ class NatsSource(BrokerSourceTest):
         engine = self.follow(self.source + "&consumer=C")
         self.wait_for_records(3)
         self.nats.api("STREAM.DELETE.S")
-        self.wait_for_trouble("there is none")
+        self.wait_for_trouble("it does not exist")
         self.nats.stream("S", "s.*")
         self.assertEqual(engine.wait(60), STALE)
         self.nats.publish("s.a", *rows(3, 9))
@@ -162,7 +162,7 @@ class NatsSource(BrokerSourceTest):
         self.nats.api("CONSUMER.DURABLE.CREATE.S.C", stream_name="S",
                       config={"durable_name": "C", "ack_policy": "explicit"})
         for rest, code, words in (("W", 2, "work queue"), ("S?consumer=C", 2, "ack policy"),
-                                  ("T", 1, "there is none"), ("s.a", 2, "?subject=")):
+                                  ("T", 1, "it does not exist"), ("s.a", 2, "?subject=")):
             self.assertIn(words, self.take(f"nats:{self.server.address}/{rest}", code=code).stderr)
 
     def test_stored_message_that_looks_like_a_status_is_a_message(self):

@@ -93,7 +93,7 @@ class OfEveryPlace:
         self.place.away()
         self.assertNotIn("sesame", self.call("verify", "--data", "data", code=1).stderr)
         engine = self.engine()
-        self.assertNotIn("sesame", json.dumps(self.said("checkpoints wait for the repository")))
+        self.assertNotIn("sesame", json.dumps(self.said("checkpoints are waiting for the repository")))
         self.place.back()
         self.assertNotIn("invalidated", json.dumps(self.saved()))
         self.stop(engine)
@@ -110,7 +110,7 @@ class OfEveryPlace:
         self.assertIn(name, self.call("verify", "--data", "data", code=4).stderr)
         shutil.rmtree(self.folder / "data/checkpoint")
         engine = self.engine()
-        self.said("is invalidated")
+        self.said("is invalid")
         self.saved()
         self.stop(engine)
         self.assert_exact()
@@ -136,10 +136,10 @@ class InAFolder(OfEveryPlace, RepositoryTest):
         self.place.away()
         self.feed()
         self.wait_applied(self.fed)
-        status = self.said("checkpoints wait for the repository")
+        status = self.said("checkpoints are waiting for the repository")
         self.assertLess(max(one["offset"] for one in self.newest(status).values()), self.fed)
         self.place.back()
-        self.said("the repository is back")
+        self.said("the repository is available again")
         self.stop(engine)
         self.assert_exact()
 
@@ -150,7 +150,7 @@ class InAFolder(OfEveryPlace, RepositoryTest):
         self.feed()
         self.engine("--checkpoints", self.place.uri)
         self.wait_applied(self.fed)
-        self.said("checkpoints wait for the repository")
+        self.said("checkpoints are waiting for the repository")
         self.assertFalse(self.place.path.exists())
 
     def test_shards_are_split_and_set_back_without_files_of_their_own(self):
@@ -179,14 +179,14 @@ class InAFolder(OfEveryPlace, RepositoryTest):
         self.assertIn("is damaged", self.call("results", "--data", "data", code=4).stderr)
         shutil.rmtree(self.folder / "data")
         self.finish(*self.words())
-        self.assertIn("of its own", self.finish(*self.words("--checkpoints", "dir:x"), code=2).stderr)
+        self.assertIn("already has local checkpoints", self.finish(*self.words("--checkpoints", "dir:x"), code=2).stderr)
 
     def test_a_uri_that_is_not_understood_is_refused_and_not_quoted(self):
         for uri in ("sesame", "dir:", "dir:a\nsesame", "jetstream:", "jetstream:nats://sesame@a/b",
                     "jetstream:a?sesame=1", "s3:ftp://a/sesame", "s3:http://a:sesame@b/c",
                     "s3:http://sesame", "s3:http://a/b/../sesame", "s3:http://a/b?key=sesame"):
             said = self.finish(*self.words("--checkpoints", uri), code=2).stderr
-            self.assertIn("not understood", said)
+            self.assertIn("invalid", said)
             self.assertNotIn("sesame", said)
 
 
@@ -243,7 +243,7 @@ class InS3(OfEveryPlace, RepositoryTest):
         peer = Peer(self, self.place.uri)
         self.place.away()
         peer.put("first", 1)
-        self.wait_for(lambda: "no answer" in peer.ask("trouble"))
+        self.wait_for(lambda: "no reply" in peer.ask("trouble"))
         for i in range(5):
             peer.put(f"small-{i}", 1)  # one for each thread, so that the large one only waits
         peer.put("large", 256 << 20)

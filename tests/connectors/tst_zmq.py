@@ -116,8 +116,8 @@ class Producers(ProgramTest):
     def test_what_is_no_chunk_is_refused_with_the_reason(self):
         self.engine()
         good = chunk(7, 1, row(0, 0))
-        cases = {repr(row(0, 0)): "no chunk", "b''": "no chunk", good + "[:-1] + b'x'": "checksum",
-                 chunk(7, 1, b"half"): "line end", chunk(7, 0, row(0, 0)): "count from 1",
+        cases = {repr(row(0, 0)): "not a valid chunk", "b''": "not a valid chunk", good + "[:-1] + b'x'": "checksum",
+                 chunk(7, 1, b"half"): "line break", chunk(7, 0, row(0, 0)): "count from 1",
                  good: "1 65536", chunk(7, 0, b""): "1 0"}
         for wanted, answer in zip(cases.values(), by_hand(self.door, *cases), strict=True):
             self.assertIn(wanted, answer)
@@ -137,7 +137,7 @@ class Producers(ProgramTest):
         self.append("slow.jsonl", *["{}"] * 10_000)
         done = self.call("produce", "--to", f"zmq:ipc://{self.folder}/nobody", "--rate", 20,
                          "--patience", 0.5, "slow.jsonl", code=1)
-        self.assertIn("some may count as well", done.stderr)
+        self.assertIn("may also have been ingested", done.stderr)
 
 
 if __name__ == "__main__":

@@ -134,10 +134,10 @@ void AnswersTest::endpoint_badlyWritten_isRefusedWhereverItIsGiven_data()
     QTest::addColumn<QString>("endpoint");
     QTest::addColumn<QByteArray>("cause");
     QTest::newRow("beyond") << QStringLiteral("tcp://127.0.0.1:22999999")
-                            << QByteArray("there is no port 22999999");
-    QTest::newRow("none") << QStringLiteral("tcp://127.0.0.1:0") << QByteArray("give a port");
-    QTest::newRow("any") << QStringLiteral("ipc://*") << QByteArray("any path");
-    QTest::newRow("no kind") << QStringLiteral("7070") << QByteArray("no endpoint");
+                            << QByteArray("invalid port 22999999");
+    QTest::newRow("none") << QStringLiteral("tcp://127.0.0.1:0") << QByteArray("specify a port");
+    QTest::newRow("any") << QStringLiteral("ipc://*") << QByteArray("a random path");
+    QTest::newRow("no kind") << QStringLiteral("7070") << QByteArray("not an endpoint");
 }
 
 void AnswersTest::endpoint_badlyWritten_isRefusedWhereverItIsGiven()
@@ -191,12 +191,12 @@ void AnswersTest::locate_offsetThatRetentionRemoved_isAGap()
         outcome = online();
     }
     QVERIFY2(outcome.exitCode == 3, qPrintable(described(outcome)));
-    QCOMPARE(missingIn(outcome.err, {"offset 10", "the first offset that is kept is"}), QString());
+    QCOMPARE(missingIn(outcome.err, {"offset 10", "the first retained offset is"}), QString());
     engine.terminate();
     QVERIFY(engine.waitForEnd(20'000));
     const Outcome offline = ask("locate", at("trimmed"), QStringLiteral("--offset 10"));
     QVERIFY2(offline.exitCode == 3, qPrintable(described(offline)));
-    const QRegularExpression kept(QStringLiteral("the first offset that is kept is (\\d+)"));
+    const QRegularExpression kept(QStringLiteral("the first retained offset is (\\d+)"));
     const QString first = kept.match(QString::fromUtf8(offline.err)).captured(1);
     QVERIFY2(first.toInt() > 10, offline.err.constData());
     QCOMPARE(ask("locate", at("trimmed"), QStringLiteral("--offset ") + first).exitCode, 0);
@@ -209,7 +209,7 @@ void AnswersTest::locate_keyThatIsNotThere_saysSo()
     QCOMPARE(outcome.exitCode, 0);
     QVERIFY2(outcome.out.contains("key 'k8': no record with this key"), outcome.out.constData());
     const Outcome known = ask("locate", at("whole"), QStringLiteral("--key k6"));
-    QVERIFY2(known.out.contains(" takes its records; its result: "), known.out.constData());
+    QVERIFY2(known.out.contains(" receives its records; its result: "), known.out.constData());
 }
 
 void AnswersTest::results_areOrderedByAColumn_andCut()
@@ -230,8 +230,7 @@ void AnswersTest::results_areOrderedByAColumn_andCut()
         all.mid(0, 3));
     const Outcome unknown = runProgram({QStringLiteral("results"), QStringLiteral("--data"),
                                         at("whole"), order, QStringLiteral("price")});
-    QVERIFY2(unknown.err.contains("give key, count, sum, min, max"),
-             qPrintable(described(unknown)));
+    QVERIFY2(unknown.err.contains("use key, count, sum, min, max"), qPrintable(described(unknown)));
 }
 
 void AnswersTest::besideRetention_nothingIsCalledDamaged()
@@ -282,7 +281,7 @@ void AnswersTest::rebuild_rangeThatIsNotThere_isRefused_data()
 {
     QTest::addColumn<int>("exitCode");
     QTest::addColumn<QByteArray>("said");
-    QTest::newRow("--from 10 --to 5") << 2 << QByteArray("ends before it begins");
+    QTest::newRow("--from 10 --to 5") << 2 << QByteArray("ends before it starts");
     QTest::newRow("--from 300000") << 3 << QByteArray("it has 20001 records");
     QTest::newRow("--from 20002") << 3 << QByteArray("it has 20001 records");
     QTest::newRow("--to 300000") << 3 << QByteArray("it has 20001 records");
@@ -317,7 +316,8 @@ void AnswersTest::rebuild_rangesWithinTheStream_areGiven()
 void AnswersTest::directory_withoutAStream_isSaidAlikeByAll_data()
 {
     QTest::addColumn<QString>("how");
-    for (const char* how : {"no folder", "empty folder", "other files", "no source", "no column"})
+    for (const char* how :
+         {"not a folder", "empty folder", "other files", "no source", "no column"})
         QTest::newRow(how) << QString::fromLatin1(how);
 }
 
@@ -326,18 +326,19 @@ void AnswersTest::directory_withoutAStream_isSaidAlikeByAll()
     QFETCH(const QString, how);
     QTemporaryDir folder;
     const QString data = folder.filePath(QStringLiteral("adir"));
-    if (how != u"no folder") QVERIFY(QDir().mkpath(data));
+    if (how != u"not a folder") QVERIFY(QDir().mkpath(data));
     if (how == u"other files") QVERIFY(QFile::copy(at("rows.csv"), data + QStringLiteral("/x")));
     QStringList failing = runWords(data);
     if (how == u"no source") failing[2] = QStringLiteral("csv:/no/such/file.csv");
     if (how == u"no column") failing += words(QStringLiteral("--type nocolumn"));
-    if (how.startsWith(u"no ") && how != u"no folder") QVERIFY(runProgram(failing).exitCode != 0);
+    if (how.startsWith(u"no ") && how != u"not a folder")
+        QVERIFY(runProgram(failing).exitCode != 0);
     for (const char* command :
          {"results", "rebuild", "verify", "history", "deadletter", "locate --offset 0"}) {
         const QStringList parts = words(QString::fromLatin1(command));
         const Outcome outcome = runProgram(parts + QStringList{QStringLiteral("--data"), data});
         QVERIFY2(outcome.exitCode == 1, qPrintable(described(outcome)));
-        QCOMPARE(missingIn(outcome.err, {data.toUtf8() + " holds no stream"}), QString());
+        QCOMPARE(missingIn(outcome.err, {data.toUtf8() + " contains no stream"}), QString());
         QCOMPARE(outcome.out, QByteArray());
     }
 }
@@ -365,7 +366,7 @@ void AnswersTest::connect_whereAnotherProgramListens_saysSo()
     const Outcome outcome =
         runProgram(words(QStringLiteral("ctl --connect %1 status").arg(endpoint)));
     QVERIFY2(outcome.exitCode == 1, qPrintable(described(outcome)));
-    QCOMPARE(missingIn(outcome.err, {"another program than foreshard"}), QString());
+    QCOMPARE(missingIn(outcome.err, {"it is not foreshard"}), QString());
 }
 
 void AnswersTest::word_thatIsUnknown_isNamedWithTheNearest_data()
@@ -376,20 +377,20 @@ void AnswersTest::word_thatIsUnknown_isNamedWithTheNearest_data()
     };
     row("rnu", {"'rnu'", "did you mean run?", "see `foreshard --help`"});
     row("resluts --data x", {"'resluts'", "did you mean results?", "see `foreshard --help`"});
-    row("frobnicate", {"'frobnicate'", "it has run, results"});
+    row("frobnicate", {"'frobnicate'", "its commands are run, results"});
     row("ctl --connect ipc:///x foo", {"`foreshard ctl` has no command 'foo'", "ctl --help`"});
     row("ctl --connect ipc:///x mvoe 1 2", {"'mvoe'", "did you mean move?"});
-    row("ctl --connect ipc:///x", {"no command is given", "`foreshard ctl` has status"});
+    row("ctl --connect ipc:///x", {"no command was given", "`foreshard ctl` has status"});
     row("run --source csv:x --data d --kye k", {"--kye", "did you mean --key?", "run --help`"});
     row("run --source csv:x --data d --untilend", {"--untilend", "did you mean --until-end?"});
     row("run --source csv:x --data d extra", {"extra", "see `foreshard run --help`"});
     row("results --data d --formt=csv", {"--formt", "did you mean --format?"});
     row("results", {"--data is required", "see `foreshard results --help`"});
-    row("rebuild --data d --from -5", {"--from", "'-5' is no whole number", "rebuild --help`"});
-    row("rebuild --data d --to 010", {"--to", "'010' is no whole number"});
-    row("results --data d --as-of 0x10", {"--as-of", "'0x10' is no whole number"});
+    row("rebuild --data d --from -5", {"--from", "'-5' is not a whole number", "rebuild --help`"});
+    row("rebuild --data d --to 010", {"--to", "'010' is not a whole number"});
+    row("results --data d --as-of 0x10", {"--as-of", "'0x10' is not a whole number"});
     row("results --data d --as-of 99999999999999999999", {"--as-of", "99999999999999999999"});
-    row("locate --data d --offset=-1", {"--offset", "'-1' is no whole number"});
+    row("locate --data d --offset=-1", {"--offset", "'-1' is not a whole number"});
     row("run --source csv:x --data d --retain-bytes -1", {"--retain-bytes", "'-1'"});
     row("run --source csv:x --data d --retain-bytes 5XB", {"--retain-bytes", "'5XB'"});
     row("run --source csv:x --data d --disk-reserve -1", {"--disk-reserve", "'-1'"});
@@ -453,12 +454,12 @@ void AnswersTest::predictor_thatDoesNotAnswer_isSaidOnce()
     QStringList arguments = runWords(at("unforeseen"), QStringLiteral("--rate 2000"));
     arguments.replaceInStrings(QRegularExpression(QStringLiteral("^off$")), nobody);
     RunningProgram engine(arguments);
-    QVERIFY(engine.waitForError("does not answer", 15'000));
+    QVERIFY(engine.waitForError("is not responding", 15'000));
     QVERIFY(engine.waitForEnd(60'000));
     const Outcome outcome = engine.outcome();
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
-    QCOMPARE(outcome.err.count("does not answer"), 1);
-    QVERIFY2(outcome.err.contains(nobody.toUtf8() + " never answered"), outcome.err.constData());
+    QCOMPARE(outcome.err.count("is not responding"), 1);
+    QVERIFY2(outcome.err.contains(nobody.toUtf8() + " never responded"), outcome.err.constData());
 }
 
 void AnswersTest::status_asText_showsTheVersionAndEventsTheirTime()
@@ -527,7 +528,7 @@ void AnswersTest::move_toWhereItIs_saysNothingElse()
     const int node = shards[3][u"node"].toInt();
     const Outcome outcome = ctl(QStringLiteral("move 3 %1").arg(node));
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
-    QCOMPARE(outcome.out, "shard 3: it is on node " + QByteArray::number(node) + " already\n");
+    QCOMPARE(outcome.out, "shard 3: it is already on node " + QByteArray::number(node) + "\n");
 }
 
 }  // namespace foreshard::e2e

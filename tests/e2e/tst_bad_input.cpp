@@ -275,7 +275,7 @@ void BadInputTest::binary_behindAHeader_isRejectedAndKept()
     for (int byte = 0; byte < 256; ++byte) {
         if (byte != '\n' && byte != '"' && byte != ',') bytes += static_cast<char>(byte);
     }
-    checkRejected(csv(bytes + "\na,2\n", "a,2,3,1,2\n"), "3", "line holds NUL bytes");
+    checkRejected(csv(bytes + "\na,2\n", "a,2,3,1,2\n"), "3", "line contains NUL bytes");
 }
 
 void BadInputTest::flags_unknownOrSenseless_areRefused_data()

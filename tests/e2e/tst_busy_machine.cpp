@@ -83,7 +83,7 @@ QJsonObject BusyMachineTest::statusOf(RunningProgram& program, const QTemporaryD
     if (!program.waitForEnd(60'000)) return {};
     const Outcome outcome = program.outcome();
     if (outcome.exitCode != 0) qWarning().noquote() << described(outcome);
-    if (outcome.err.contains("says nothing")) qWarning().noquote() << outcome.err;
+    if (outcome.err.contains("is not responding")) qWarning().noquote() << outcome.err;
     return outcome.exitCode == 0 ? readJson(folder.filePath(u"report.json"_s)) : QJsonObject{};
 }
 

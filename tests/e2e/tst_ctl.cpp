@@ -232,7 +232,7 @@ void CtlTest::interval_fixedThenAuto_isInForce()
     const Outcome automatic = ctl(QStringLiteral("interval 5 auto"));
     QVERIFY2(automatic.exitCode == 0, qPrintable(described(automatic)));
     QVERIFY(eventually([&] { return shard(5)[u"interval_reason"].toString() != reason; }));
-    QVERIFY(shard(5)[u"interval_reason"].toString().startsWith(QStringLiteral("promise")));
+    QVERIFY(shard(5)[u"interval_reason"].toString().startsWith(u"recovery target"));
 }
 
 void CtlTest::checkpoint_asked_isTakenByCommand()

@@ -65,7 +65,7 @@ void DecisionsTest::drills_tellHowTheClusterCameThrough()
     for (const char* drill : {"lose-checkpoint 2", "delay-box 0", "freeze-node 3"}) {
         const Outcome done = ctl(u"drill "_s + QString::fromLatin1(drill));
         QVERIFY2(done.exitCode == 0, qPrintable(described(done)));
-        QVERIFY(done.out.contains("after") || done.out.contains("behind its end"));
+        QVERIFY(done.out.contains("after") || done.out.contains("after the fault ended"));
     }
     QCOMPARE(ctl(u"drills"_s).out.count('\n'), 4);
 }
@@ -74,8 +74,7 @@ void DecisionsTest::why_saysWhatWasDecided_andFromWhat()
 {
     const Outcome why = ask({u"why"_s, u"--shard"_s, u"2"_s});
     QVERIFY2(why.exitCode == 0, qPrintable(described(why)));
-    for (const char* part :
-         {"shard 2 at ", "load: ", "promise: back within 1.00 s", "decided from"})
+    for (const char* part : {"shard 2 at ", "load: ", "recovery target 1.00 s", "based on"})
         QVERIFY2(why.out.contains(part), why.out.constData());
     const QJsonObject json = parseJson(ask({u"why"_s, u"--shard"_s, u"2"_s, u"--json"_s}).out);
     QVERIFY(!json[u"decisions"].toArray().isEmpty());

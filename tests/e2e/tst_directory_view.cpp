@@ -292,7 +292,7 @@ void DirectoryViewTest::directoryThatGoes_isALostLink_untilItIsBack()
     QVERIFY(link);
     QVERIFY(QDir().rename(data(), data() + QStringLiteral(".away")));
     QTRY_COMPARE_WITH_TIMEOUT(link->state(), ui::LinkState::kLost, 30'000);
-    QVERIFY(link->description().find("not read again: ") != std::string::npos);
+    QVERIFY(link->description().find("not reloaded: ") != std::string::npos);
     QCOMPARE(link->sight(), EngineSight::kEnded);  // as it was when it was last seen
     QVERIFY(QDir().rename(data() + QStringLiteral(".away"), data()));
     QTRY_COMPARE_WITH_TIMEOUT(link->state(), ui::LinkState::kConnected, 30'000);

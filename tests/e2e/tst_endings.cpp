@@ -114,7 +114,7 @@ void EndingsTest::predictor_withAModelThatNeverLoads_saysSo()
     QVERIFY(program.waitForEnd(30'000));
     const Outcome outcome = program.outcome();
     QVERIFY2(outcome.exitCode == 1 && outcome.signal == 0, qPrintable(described(outcome)));
-    QVERIFY2(outcome.err.contains("no answer in time"), outcome.err.constData());
+    QVERIFY2(outcome.err.contains("no reply in time"), outcome.err.constData());
 }
 
 void EndingsTest::predictor_withAModelThatNeverAnswers_endsWhenAsked()
@@ -124,7 +124,7 @@ void EndingsTest::predictor_withAModelThatNeverAnswers_endsWhenAsked()
     const QString endpoint = QStringLiteral("ipc://") + path(QStringLiteral("/p.sock"));
     RunningProgram predictor({QStringLiteral("predictor"), QStringLiteral("--listen"), endpoint,
                               QStringLiteral("--model"), model});
-    QVERIFY(predictor.waitForError("predictor listens at", 60'000));
+    QVERIFY(predictor.waitForError("predictor is listening on", 60'000));
     RunningProgram engine(synthRun({QStringLiteral("--predictor"), endpoint}));
     QTest::qWait(4000);
     predictor.terminate();

@@ -384,7 +384,7 @@ void HostileSendersTest::endpoint_thatOtherMachinesReach_isRefused()
     for (const QStringList& words : {arguments, sink}) {
         const Outcome outcome = runProgram(words);
         QVERIFY2(outcome.exitCode == 2, qPrintable(described(outcome)));
-        QVERIFY2(outcome.err.contains("listen at"), outcome.err.constData());
+        QVERIFY2(outcome.err.contains("listen on"), outcome.err.constData());
     }
 }
 

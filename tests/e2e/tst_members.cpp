@@ -196,7 +196,7 @@ void MembersTest::membersInProcessesOfTheirOwn_keepTheLogThroughKills()
         RunningProgram engine(arguments);
         QDir(at(u"member-1"_s)).removeRecursively();
         const Outcome forgot = runProgram(member(1));
-        QVERIFY2(forgot.exitCode == 5 && forgot.err.contains("another copy"),
+        QVERIFY2(forgot.exitCode == 5 && forgot.err.contains("a different copy"),
                  qPrintable(described(forgot)));
         QVERIFY(engine.waitForEnd(120'000));
         const Outcome ended = engine.outcome();

@@ -98,13 +98,13 @@ void ModelKeysTest::modelWithoutTheRightSignature_isRefused()
     const Outcome there = runProgram(engine(
         {u"--predictor"_s, u"ipc://"_s + at(u"p"_s), u"--model-key"_s, at(u"bob/signing.pub"_s)}));
     QCOMPARE(there.exitCode, 2);
-    QCOMPARE(missingIn(there.err, {"give the key to `foreshard predictor`"}), QString());
+    QCOMPARE(missingIn(there.err, {"pass the key to `foreshard predictor`"}), QString());
 }
 
 void ModelKeysTest::shippedModel_needsNoSignature()
 {
     RunningProgram program(predictor({u"--model-key"_s, at(u"bob/signing.pub"_s)}));
-    QVERIFY(program.waitForError("predictor listens at", 60'000));
+    QVERIFY(program.waitForError("predictor is listening on", 60'000));
     program.terminate();
     QVERIFY(program.waitForEnd(20'000));
     QCOMPARE(program.outcome().exitCode, 0);
@@ -122,7 +122,7 @@ void ModelKeysTest::trainedModel_isSignedAtOnce()
     QCOMPARE(training.outcome().exitCode, 0);
     RunningProgram program(
         predictor({u"--model"_s, at(u"own.pt"_s), u"--model-key"_s, at(u"alice/signing.pub"_s)}));
-    QVERIFY(program.waitForError("predictor listens at", 60'000));
+    QVERIFY(program.waitForError("predictor is listening on", 60'000));
     program.terminate();
     QVERIFY(program.waitForEnd(20'000));
 }

@@ -40,9 +40,9 @@ void ModelOperatorsTest::hostileModel_isRefusedByWhatItUses_data()
     QTest::newRow("prints") << u"print(x)"_s << QByteArray("prim::Print");
     QTest::newRow("rolls dice") << u"x = x + torch.rand([1])"_s << QByteArray("aten::rand");
     QTest::newRow("loops while") << u"while bool(x.sum() == 0):\n        x = x * 2"_s
-                                 << QByteArray("a loop without a known end");
+                                 << QByteArray("an unbounded loop");
     QTest::newRow("counts far") << u"for i in range(10000000000):\n        x = x * 2"_s
-                                << QByteArray("a loop without a known end");
+                                << QByteArray("an unbounded loop");
     QTest::newRow("in a branch")
         << u"if x.size(0) > 99999:\n        for i in range(3):\n            print(x)"_s
         << QByteArray("prim::Print");
@@ -76,7 +76,7 @@ void ModelOperatorsTest::modelOfUsualOperators_isTaken()
                                     "    assert best.dim() == 2, 'rows'"_s);
     QVERIFY(!model.isEmpty());
     RunningProgram program(predictor(model));
-    const bool listens = program.waitForError("predictor listens at", 60'000);
+    const bool listens = program.waitForError("predictor is listening on", 60'000);
     program.terminate();
     QVERIFY(program.waitForEnd(20'000));
     QVERIFY2(listens, qPrintable(described(program.outcome())));
@@ -89,7 +89,8 @@ void ModelOperatorsTest::engine_withAHostileModel_goesByTheMeasuredLoad()
     RunningProgram program({u"run"_s, u"--source"_s, u"synth:mixed?rate=2000"_s, u"--data"_s,
                             folder_.filePath(u"data"_s), u"--model"_s, model, u"--verbose"_s,
                             u"--report"_s, folder_.filePath(u"report.json"_s)});
-    QVERIFY(program.waitForError("it uses prim::Print, which no forecast needs", 60'000));
+    QVERIFY(program.waitForError("it uses prim::Print, which is not allowed in a forecast model",
+                                 60'000));
     QTest::qWait(500);
     program.terminate();
     QVERIFY(program.waitForEnd(20'000));

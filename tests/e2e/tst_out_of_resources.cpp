@@ -120,8 +120,9 @@ void OutOfResourcesTest::ctl_towardsAFrozenEngine_saysThatItIsThere()
     engine.send(SIGSTOP);
     const Outcome outcome = runProgram(ask);
     engine.send(SIGCONT);
-    QVERIFY2(outcome.exitCode == 1 && outcome.err.contains("does not answer: it is frozen or busy")
-                 && !outcome.err.contains("no engine listens"),
+    QVERIFY2(outcome.exitCode == 1
+                 && outcome.err.contains("is not responding: it is frozen or busy")
+                 && !outcome.err.contains("no engine is listening"),
              qPrintable(described(outcome)));
     engine.terminate();
     QVERIFY(engine.waitForEnd(30'000));
@@ -132,7 +133,7 @@ void OutOfResourcesTest::ctl_towardsNobody_saysThatNoEngineListens()
     const Outcome outcome = runProgram({QStringLiteral("ctl"), QStringLiteral("--connect"),
                                         QStringLiteral("ipc://") + path(QStringLiteral("/none")),
                                         QStringLiteral("status")});
-    QVERIFY2(outcome.exitCode == 1 && outcome.err.contains("no engine listens there"),
+    QVERIFY2(outcome.exitCode == 1 && outcome.err.contains("no engine is listening there"),
              qPrintable(described(outcome)));
 }
 

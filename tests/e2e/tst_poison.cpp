@@ -169,7 +169,7 @@ void PoisonTest::operatorThatCrashes_isStartedAgain_andLosesThatRecordOnly()
     const StreamFile stream = makeStream(folder_->path(), 6'000, poisons);
     const Outcome outcome = runProgram(arguments(stream, QStringLiteral("poison=crash:bad")));
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
-    QCOMPARE(outcome.err.count("starting again by itself"), 2 * 3);
+    QCOMPARE(outcome.err.count("restarting automatically"), 2 * 3);
     checkExact(stream, poisons);
 }
 
@@ -181,7 +181,7 @@ void PoisonTest::operatorThatHangs_isStartedAgain_andLosesThatRecordOnly()
         runProgram(arguments(stream, QStringLiteral("poison=hang:bad"),
                              {QStringLiteral("--operator-timeout"), QStringLiteral("0.5")}));
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
-    QCOMPARE(outcome.err.count("hangs on a record: starting again by itself"), 3);
+    QCOMPARE(outcome.err.count("hangs on a record: restarting automatically"), 3);
     checkExact(stream, poisons);
 }
 

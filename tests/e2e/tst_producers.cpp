@@ -88,7 +88,7 @@ void ProducersTest::records_ofTwoProducers_areAllThereOnce()
     RunningProgram other(produce("in.jsonl"));
     const Outcome pushed = runProgram(produce("in.jsonl"));
     QVERIFY2(pushed.exitCode == 0, qPrintable(described(pushed)));
-    QVERIFY(pushed.err.contains("30000 of 30000 records that were sent are durable"));
+    QVERIFY(pushed.err.contains("30000 of 30000 sent records are durable"));
     QVERIFY(other.waitForEnd(30'000));
     QCOMPARE(other.outcome().exitCode, 0);
     running->terminate();
@@ -143,7 +143,7 @@ void ProducersTest::producerWithoutAnEngine_givesUpAndSaysSo()
         produce("in.jsonl") + QStringList{QStringLiteral("--patience"), QStringLiteral("1")});
     QVERIFY2(outcome.exitCode == 1, qPrintable(described(outcome)));
     QCOMPARE(missingIn(outcome.err, {"30000 records are not acknowledged"}), QString());
-    QVERIFY(outcome.err.contains("0 of 30000 records that were sent are durable"));
+    QVERIFY(outcome.err.contains("0 of 30000 sent records are durable"));
 }
 
 void ProducersTest::placeThatTakesNothing_isRefused()

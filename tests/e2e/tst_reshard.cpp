@@ -234,7 +234,7 @@ void ReshardTest::oneKey_dealtOutToSeveralShards_hasOneResult()
             QVERIFY2(dealt.exitCode == 0, qPrintable(described(dealt)));
             QTRY_COMPARE_WITH_TIMEOUT(shardsNow(), 6, 20'000);
             const Outcome again = ctl(isolate + QStringList{u"3"_s});
-            QVERIFY2(again.err.contains("another number"), qPrintable(described(again)));
+            QVERIFY2(again.err.contains("a different --over"), qPrintable(described(again)));
         } else {
             QCOMPARE(shardsNow(), 6);
             QCOMPARE(ctl({u"undo"_s}).exitCode, 0);

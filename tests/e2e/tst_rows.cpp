@@ -120,17 +120,17 @@ void RowsTest::rows_thatDoNotFit_areNamedAndTheOthersCount_data()
                                  << QByteArray("0 rejected");
     QTest::newRow("NUL bytes") << kCsv << QByteArray("k,v\n\0\0\0a,1\nb\0x,2\nc,3\nd,4\n", 25)
                                << QByteArray("c,1,3,3,3\nd,1,4,4,4\n")
-                               << QByteArray("2 \"line holds NUL bytes\"");
+                               << QByteArray("2 \"line contains NUL bytes\"");
     QTest::newRow("integers too large")
         << kCsv << QByteArray("k,v\na,9007199254740993\nb,1e-400\n") << QByteArray("b,1,0,0,0\n")
-        << QByteArray("cannot be held exactly");
+        << QByteArray("cannot be represented exactly");
     QTest::newRow("a field that nobody asked for")
         << kJsonl
         << QByteArray(
                "{\"k\":\"a\",\"v\":1,\"x\":1e400}\n{\"k\":\"b\",\"v\":1,\"x\":\"\\ud83d\"}\n"
                "{\"k\":\"c\",\"v\":1,\"x\":\"\xE9\"}\n{\"k\":true,\"v\":1}\n")
         << QByteArray("a,1,1,1,1\nb,1,1,1,1\nc,1,1,1,1\n")
-        << QByteArray("line 4: key is no text and no number");
+        << QByteArray("line 4: key is neither text nor a number");
 }
 
 void RowsTest::rows_thatDoNotFit_areNamedAndTheOthersCount()
@@ -221,7 +221,7 @@ void RowsTest::column_thatStandsTwice_isRefused()
 {
     const Outcome outcome = run(kCsv, "k,v,v\na,1,100\n", kFields);
     QVERIFY2(outcome.exitCode == 2, qPrintable(described(outcome)));
-    QCOMPARE(missingIn(outcome.err, {"column 'v'", "stands twice", "columns 2 and 3"}), QString());
+    QCOMPARE(missingIn(outcome.err, {"column 'v'", "appears twice", "columns 2 and 3"}), QString());
 }
 
 void RowsTest::message_aboutARawHeader_isEscaped()
@@ -281,8 +281,7 @@ void RowsTest::sums_thatADoubleRounds_areSaid()
     const Outcome outcome = run(kCsv, rows, kFields);
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
     const Outcome results = ask("results");
-    QCOMPARE(missingIn(results.err, {"1 keys, the first one a, have a sum beyond 2^53"}),
-             QString());
+    QCOMPARE(missingIn(results.err, {"1 keys, the first one a, have a sum above 2^53"}), QString());
 }
 
 }  // namespace foreshard::e2e

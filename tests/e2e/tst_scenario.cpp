@@ -82,10 +82,10 @@ void ScenarioTest::wrongNameOrSource_isRefused_data()
                           << QByteArray("did you mean 'flash-sale'?");
     QTest::newRow("source") << QStringList{u"--scenario"_s, u"kill"_s, u"--source"_s,
                                            u"synth:mixed"_s}
-                            << QByteArray("leave --source out");
+                            << QByteArray("remove --source");
     QTest::newRow("pace") << QStringList{u"--scenario"_s, u"kill"_s, u"--source"_s,
                                          u"synth:shop?rate=0"_s}
-                          << QByteArray("give it a rate");
+                          << QByteArray("add a rate");
     QTest::newRow("neither") << QStringList{u"--nodes"_s, u"2"_s} << QByteArray("--source");
 }
 

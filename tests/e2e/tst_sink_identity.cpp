@@ -46,7 +46,7 @@ private:
             QStringList{QStringLiteral("sink"), QStringLiteral("--listen"), endpoint(),
                         QStringLiteral("--out"), QStringLiteral("jsonl:") + path(file)}
             + more);
-        return program->waitForError("sink listens", 10'000) ? std::move(program) : nullptr;
+        return program->waitForError("sink is listening", 10'000) ? std::move(program) : nullptr;
     }
     QStringList engine(const char* data, int rate = 0) const;
     Outcome verify(const char* file) const
@@ -101,7 +101,7 @@ void SinkIdentityTest::secrets_areTheirOwnersAlone()
     QVERIFY(running);
     const Outcome run = runProgram(engine("data"));
     QVERIFY2(run.exitCode == 0, qPrintable(described(run)));
-    QVERIFY(running->waitForError("first contact", 1000));
+    QVERIFY(running->waitForError("first connection", 1000));
     running->terminate();
     QVERIFY(running->waitForEnd(10'000));
     QVERIFY(!running->outcome().err.contains("another sink"));
@@ -151,7 +151,7 @@ void SinkIdentityTest::otherSinkAtTheEndpoint_getsNothing_andIsNotBelieved()
     {
         const auto impostor = sink("impostor");
         QVERIFY(impostor);
-        QVERIFY(impostor->waitForError("knows another sink already", 20'000));
+        QVERIFY(impostor->waitForError("is bound to another sink", 20'000));
         QTest::qWait(1000);
         QCOMPARE(rowsOf("impostor"), 0);
         QVERIFY(!QFile::exists(path("impostor.identity")));
@@ -180,7 +180,7 @@ void SinkIdentityTest::sinkWithAnIdentity_takesThatEngineAlone()
                                QStringLiteral("--out"), QStringLiteral("jsonl:") + path("out")}
                    + other);
     QVERIFY2(wrong.exitCode == 2, qPrintable(described(wrong)));
-    QVERIFY(wrong.err.contains("belongs to another data directory"));
+    QVERIFY(wrong.err.contains("belongs to a different data directory"));
     const auto running = sink("fresh", other);
     QVERIFY(running);
     const Outcome run = runProgram(engine("other"));
@@ -226,12 +226,12 @@ void SinkIdentityTest::verify_namesAnEditedRowAHalfRowAndALostProgress()
     write(sound + sound.left(20));
     outcome = verify("out");
     QVERIFY2(outcome.exitCode == 3, qPrintable(described(outcome)));
-    QVERIFY(outcome.err.contains("line 6001") && outcome.err.contains("has no end"));
+    QVERIFY(outcome.err.contains("line 6001") && outcome.err.contains("is incomplete"));
     write(sound);
     QVERIFY(QFile::remove(path("out.progress")));
     outcome = verify("out");
     QVERIFY2(outcome.exitCode == 3, qPrintable(described(outcome)));
-    QVERIFY(outcome.err.contains("out.progress is lost"));
+    QVERIFY(outcome.err.contains("out.progress is missing"));
 }
 
 void SinkIdentityTest::sinkWithoutWords_isRefused()

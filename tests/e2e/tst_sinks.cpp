@@ -266,19 +266,19 @@ void SinksTest::sinkOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce()
                                   + QStringList{QStringLiteral("--verbose")};
     {
         RunningProgram engine(arguments);
-        QVERIFY(engine.waitForError("takes nothing: the disk of", 20'000));
+        QVERIFY(engine.waitForError("is not accepting rows: the disk of", 20'000));
         QVERIFY(!engine.waitForEnd(1500));
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
     }
     // Still full.
     RunningProgram engine(arguments);
-    QVERIFY(engine.waitForError("takes nothing: the disk of", 20'000));
+    QVERIFY(engine.waitForError("is not accepting rows: the disk of", 20'000));
     QVERIFY(mount.change("size=64m"));
     QVERIFY2(engine.waitForEnd(60'000), "the engine waits for something");
     const Outcome last = engine.outcome();
     QVERIFY2(last.exitCode == 0, qPrintable(described(last)));
-    QVERIFY(last.err.contains("it takes rows again"));
+    QVERIFY(last.err.contains("the sink accepts rows again"));
     if (format == u"jsonl") QCOMPARE(wrong("small/out"), QString());
     QFile rows(file);
     QVERIFY(rows.open(QIODevice::ReadOnly));
@@ -295,10 +295,11 @@ void SinksTest::sinkProcessOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce()
     RunningProgram sink({QStringLiteral("sink"), QStringLiteral("--listen"), endpoint,
                          QStringLiteral("--out"), QStringLiteral("jsonl:") + file});
     RunningProgram engine(runWith(QStringLiteral("zmq:") + endpoint));
-    QVERIFY(sink.waitForError("is full: free some space, and it goes on by itself", 20'000));
+    QVERIFY(
+        sink.waitForError("is full: free some space, and writing resumes automatically", 20'000));
     QVERIFY(!engine.waitForEnd(4000));
     QVERIFY(mount.change("size=64m"));
-    QVERIFY(sink.waitForError("there is room again", 20'000));
+    QVERIFY(sink.waitForError("disk space is available again", 20'000));
     QVERIFY2(engine.waitForEnd(60'000), "the engine waits for something");
     const Outcome last = engine.outcome();
     QVERIFY2(last.exitCode == 0, qPrintable(described(last)));
@@ -315,13 +316,13 @@ void SinksTest::sinkFile_cutOrRenamedWhileItIsWritten_isNamed_data()
     const auto row = [](const char* name, const char* command, const char* said) {
         QTest::newRow(name) << QString::fromLatin1(command) << QString::fromLatin1(said);
     };
-    row("emptied", ": > rows", "was cut or overwritten");
-    row("cut to 100 bytes", "truncate -s 100 rows", "was cut or overwritten");
-    row("cut by a few bytes", "truncate -s -5 rows", "was cut or overwritten");
-    row("renamed", "mv rows rows.1", "removed or renamed");
+    row("emptied", ": > rows", "was truncated or overwritten");
+    row("cut to 100 bytes", "truncate -s 100 rows", "was truncated or overwritten");
+    row("cut by a few bytes", "truncate -s -5 rows", "was truncated or overwritten");
+    row("renamed", "mv rows rows.1", "deleted or renamed");
     // At no moment is there none.
     row("renamed, and a new one there", "ln rows rows.1; : > new; mv new rows",
-        "was cut or overwritten");
+        "was truncated or overwritten");
 }
 
 void SinksTest::sinkFile_cutOrRenamedWhileItIsWritten_isNamed()
@@ -357,7 +358,7 @@ void SinksTest::sinkThatIsTheSource_isRefused()
     for (const QString& sink : {input_, linked}) {
         const Outcome outcome = runProgram(runWith(QStringLiteral("csv:") + sink));
         QVERIFY2(outcome.exitCode == 2, qPrintable(described(outcome)));
-        QCOMPARE(missingIn(outcome.err, {"is the source, too"}), QString());
+        QCOMPARE(missingIn(outcome.err, {"is also the source"}), QString());
     }
     QVERIFY(source.seek(0));
     QCOMPARE(source.readAll(), before);
@@ -370,7 +371,7 @@ void SinksTest::sinkThatIsNoFile_isRefused()
     for (const QString& sink : {pipe, QStringLiteral("/dev/null")}) {
         const Outcome outcome = runProgram(runWith(QStringLiteral("jsonl:") + sink));
         QVERIFY2(outcome.exitCode == 2, qPrintable(described(outcome)));
-        QCOMPARE(missingIn(outcome.err, {"name a file"}), QString());
+        QCOMPARE(missingIn(outcome.err, {"use a regular file"}), QString());
         QVERIFY(!QFile::exists(sink + QStringLiteral(".lock")));
     }
 }
@@ -394,7 +395,7 @@ void SinksTest::foreignFile_isRefused()
     file.close();
     const Outcome outcome = runProgram(runWith(QStringLiteral("jsonl:") + path("diary")));
     QCOMPARE(outcome.exitCode, 2);
-    QCOMPARE(missingIn(outcome.err, {"never overwritten"}), QString());
+    QCOMPARE(missingIn(outcome.err, {"is not overwritten"}), QString());
     QVERIFY(file.open(QIODevice::ReadOnly));
     QCOMPARE(file.readAll(), QByteArray("mine\n"));
 }

@@ -227,7 +227,7 @@ void SourceIdentityTest::source_editedBehindAKill_isRefused()
     editAt(source(), QFileInfo(source()).size() / 100 * percent, "#");
     const Outcome second = run();
     QVERIFY2(second.exitCode == 5, qPrintable(described(second)));
-    QVERIFY2(second.err.contains("is not what was read any more"), second.err.constData());
+    QVERIFY2(second.err.contains("has changed since it was read"), second.err.constData());
 }
 
 void SourceIdentityTest::source_thatIsACopyOrGrew_goesOn_data()
@@ -318,7 +318,7 @@ void SourceIdentityTest::standardInput_thatGoesOn_isTakenAndSaid()
     write("c,3\nd,4\n");
     const Outcome more = pipe();
     QVERIFY2(more.exitCode == 0, qPrintable(described(more)));
-    QVERIFY2(more.err.contains("does not begin with what was taken of it before"),
+    QVERIFY2(more.err.contains("does not start with the previously read data"),
              more.err.constData());
     QCOMPARE(results().count('\n'), 5);
 }
@@ -358,7 +358,7 @@ void SourceIdentityTest::lastLine_thatGrows_isRejectedByName()
     QCOMPARE(run().exitCode, 0);
     append("5\nc,3\ne,6\nf,7\n");
     const Outcome grown = run();
-    QVERIFY2(grown.err.contains("goes on with a line that was counted"), grown.err.constData());
+    QVERIFY2(grown.err.contains("continues a line that was processed"), grown.err.constData());
     QCOMPARE(results(),
              "key,count,sum,min,max\na,1,1,1,1\nb,1,2,2,2\nc,1,3,3,3\nd,1,4,4,4\n"
              "e,1,6,6,6\nf,1,7,7,7\n");

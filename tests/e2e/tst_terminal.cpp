@@ -190,7 +190,7 @@ void TerminalTest::error_onATerminal_isColoured_unlessNobodyWantsThat()
     const QString able = QStringLiteral("TERM=xterm");
     const QByteArray coloured = onTerminal(missing, {able});
     QVERIFY2(coloured.startsWith("\x1b[1;31mforeshard:\x1b[0m "), coloured.constData());
-    QVERIFY2(coloured.contains("\x1b[2mgive the directory"), coloured.constData());
+    QVERIFY2(coloured.contains("\x1b[2muse the directory"), coloured.constData());
     const QByteArray plain = runProgram(missing).err;
     QVERIFY2(plain.startsWith("foreshard: "), plain.constData());
     for (const QStringList& unable :
@@ -223,7 +223,8 @@ void TerminalTest::sumBeyondADouble_isNullInJson_andSaid()
     const Outcome json =
         runProgram({QStringLiteral("results"), QStringLiteral("--data"), path("inf"),
                     QStringLiteral("--format"), QStringLiteral("jsonl")});
-    QVERIFY2(json.err.contains("1 keys, the first one a, have a sum beyond"), json.err.constData());
+    QVERIFY2(json.err.contains("1 keys, the first one a, have a sum that overflows"),
+             json.err.constData());
     QVERIFY2(json.out.startsWith("{\"key\":\"a\",\"count\":2,\"sum\":null,\"min\":1e+308,"),
              json.out.constData());
     QFile rows(path("rows"));

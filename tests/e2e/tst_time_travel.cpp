@@ -179,7 +179,7 @@ void TimeTravelTest::retention_whatIsGone_isNamedWithTheFirstThatCanBeHad()
     QVERIFY2(run.exitCode == 0, qPrintable(described(run)));
     const Outcome early = ask(QStringLiteral("results"), QStringLiteral("--as-of 100"));
     QCOMPARE(early.exitCode, 3);
-    const QRegularExpression had(QStringLiteral("first offset that can be had is (\\d+)"));
+    const QRegularExpression had(QStringLiteral("first available offset is (\\d+)"));
     const int first = had.match(QString::fromUtf8(early.err)).captured(1).toInt();
     QVERIFY2(first > 100 && first <= rows_.end(), early.err.constData());
     QCOMPARE(ask(QStringLiteral("results"), QStringLiteral("--as-of %1").arg(first - 1)).exitCode,
@@ -213,7 +213,7 @@ void TimeTravelTest::retainAge_senseless_isRefused()
 
 int TimeTravelTest::oldestListed(int shard) const
 {
-    const QRegularExpression list(QStringLiteral("give one of (\\d+)"));
+    const QRegularExpression list(QStringLiteral("use one of (\\d+)"));
     for (int i = 0; i < 100; ++i) {
         const Outcome refused = ctl(QStringLiteral("restore %1 999999").arg(shard));
         const auto found = list.match(QString::fromUtf8(refused.err));
@@ -228,7 +228,7 @@ Outcome TimeTravelTest::restoreOldest(int shard, const QString& more) const
     Outcome outcome;
     for (int i = 0; i < 20 && outcome.exitCode != 0; ++i) {
         outcome = ctl(QStringLiteral("restore %1 %2").arg(shard).arg(oldestListed(shard)) + more);
-        if (!outcome.err.contains("list")) break;
+        if (!outcome.err.contains("is not retained")) break;
     }
     return outcome;
 }
@@ -248,13 +248,13 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
             QVERIFY2(dry.exitCode == 0 && dry.out.contains("replays"), qPrintable(described(dry)));
             const Outcome done = restoreOldest(shard);
             QVERIFY2(done.exitCode == 0, qPrintable(described(done)));
-            QVERIFY2(done.out.contains("is set back to checkpoint"), done.out.constData());
+            QVERIFY2(done.out.contains("is restored to checkpoint"), done.out.constData());
         }
         const Outcome stale =
             ctl(QStringLiteral("restore 1 %1 --expect-version 1").arg(oldestListed(1)));
         QCOMPARE(stale.exitCode, 5);
-        QVERIFY(ctl(QStringLiteral("events")).out.contains("is set back to checkpoint"));
-        QVERIFY(ctl(QStringLiteral("raft")).out.contains("set back to checkpoint"));
+        QVERIFY(ctl(QStringLiteral("events")).out.contains("is restored to checkpoint"));
+        QVERIFY(ctl(QStringLiteral("raft")).out.contains("restored to checkpoint"));
         program.kill();
         QVERIFY(program.waitForEnd(10'000));
     }
@@ -280,7 +280,7 @@ void TimeTravelTest::restore_toWhatIsNotThere_isRefused()
     QTRY_COMPARE_WITH_TIMEOUT(restoreOldest(0, QStringLiteral(" --dry-run")).exitCode, 3, 20'000);
     const Outcome gone = ctl(QStringLiteral("restore 0 %1").arg(oldestListed(0)));
     QCOMPARE(gone.exitCode, 3);
-    QCOMPARE(missingIn(gone.err, {"frames ", " of shard 0 are gone"}), QString());
+    QCOMPARE(missingIn(gone.err, {"frames ", " of shard 0 were deleted by retention"}), QString());
     const Outcome nowhere = ctl(QStringLiteral("restore 77 1"));
     QCOMPARE(nowhere.exitCode, 1);
     QVERIFY(program.waitForEnd(30'000));
@@ -326,12 +326,14 @@ void TimeTravelTest::proof_aDifferentStream_isNamedByOffset_data()
 {
     QTest::addColumn<QString>("how");
     QTest::addColumn<QByteArray>("named");
-    QTest::newRow("changed") << QStringLiteral("changed") << QByteArray("offset 5000 is changed");
+    QTest::newRow("changed") << QStringLiteral("changed") << QByteArray("offset 5000 was modified");
     QTest::newRow("missing") << QStringLiteral("missing") << QByteArray("offset 5000 is missing");
-    QTest::newRow("doubled") << QStringLiteral("doubled") << QByteArray("offset 5000 is doubled");
+    QTest::newRow("doubled") << QStringLiteral("doubled")
+                             << QByteArray("offset 5000 is duplicated");
     QTest::newRow("swapped") << QStringLiteral("swapped")
                              << QByteArray("offset 5000 and the one at 5001 are swapped");
-    QTest::newRow("short") << QStringLiteral("short") << QByteArray("offset 5000 is missing, and");
+    QTest::newRow("short") << QStringLiteral("short")
+                           << QByteArray("offset 5000 and all later records are missing");
     QTest::newRow("long") << QStringLiteral("long") << QByteArray("offset 20000");
 }
 

@@ -213,7 +213,7 @@ void UserOperatorsTest::badCode_losesThatRecordOnly()
     const Outcome outcome =
         runProgram(run(keyed) << u"--operator-timeout"_s << (restarts > 0 ? u"0.5"_s : u"10"_s));
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
-    QCOMPARE(outcome.err.count("starting again by itself"), restarts);
+    QCOMPARE(outcome.err.count("restarting automatically"), restarts);
     const Expected expected = risesIn(csv, "bad");
     QCOMPARE(ask(u"results --format csv"_s), expected.results);
     QCOMPARE(sinkRows(), expected.rows);

@@ -23,32 +23,32 @@ class OperatorAnswers(ProgramTest):
     def test_what_makes_no_sense_is_refused_with_its_cause(self):
         for flag, value, said in [
                 ("--where", "v >", "something is missing"),
-                ("--where", "v > 'a", "never closes"),
-                ("--where", "1) OR (1", "brackets"),
+                ("--where", "v > 'a", "is not closed"),
+                ("--where", "1) OR (1", "parentheses"),
                 ("--where", "zap = 1", "did you mean 'zip'"),
-                ("--where", "random() > 0", "no function that may be used"),
-                ("--where", "load_extension('x')", "no function that may be used"),
-                ("--where", "v IN (SELECT 1)", "has no place"),
-                ("--where", "1; DROP TABLE x", "has no place"),
-                ("--where", "max(v) > 1", "two arguments"),
+                ("--where", "random() > 0", "not a supported function"),
+                ("--where", "load_extension('x')", "not a supported function"),
+                ("--where", "v IN (SELECT 1)", "is not allowed"),
+                ("--where", "1; DROP TABLE x", "is not allowed"),
+                ("--where", "max(v) > 1", "two or more arguments"),
                 ("--where", "t < date('now')", "clock"),
-                ("--where", "substr(zip, 1, 2) > 10", "gives a text"),
-                ("--where", "substr(zip, 1, 2) IN (9, 10)", "gives a text"),
-                ("--where", "10 = substr(zip, 1, 2)", "gives a text"),
-                ("--where", "(substr(zip, 1, 2)) > -1", "gives a text"),
-                ("--where", "substr(zip, 1, 2) NOT BETWEEN 9 AND 17", "gives a text"),
-                ("--let", "w=v + 'a'", "is a text"),
+                ("--where", "substr(zip, 1, 2) > 10", "returns text"),
+                ("--where", "substr(zip, 1, 2) IN (9, 10)", "returns text"),
+                ("--where", "10 = substr(zip, 1, 2)", "returns text"),
+                ("--where", "(substr(zip, 1, 2)) > -1", "returns text"),
+                ("--where", "substr(zip, 1, 2) NOT BETWEEN 9 AND 17", "returns text"),
+                ("--let", "w=v + 'a'", "is text"),
                 ("--let", "v * 2", "NAME=EXPRESSION"),
-                ("--agg", "avg(v) as mean", "takes no alias"),
-                ("--max-late", "many", "not understood"),
+                ("--agg", "avg(v) as mean", "aliases are not supported"),
+                ("--max-late", "many", "invalid value"),
                 ("--set", "b.key=k", "NAME.OPTION=VALUE"),
-                ("--source", "csv:a.csv", "a name of its own"),
+                ("--source", "csv:a.csv", "a unique name"),
                 ("--operator", "window:tumbling", "size is missing"),
-                ("--operator", "window:tumbling?size=0s", "no length of time"),
+                ("--operator", "window:tumbling?size=0s", "not a duration"),
                 ("--operator", "window:session?gap=1y", "a year is 365d"),
-                ("--operator", "window:session?size=1s", "known are gap"),
+                ("--operator", "window:session?size=1s", "its parameters are gap"),
                 ("--operator", "window:sliding?size=1d&every=1ms", "86400000 windows"),
-                ("--operator", "topk?by=sum", "none of its columns"),
+                ("--operator", "topk?by=sum", "not one of its columns"),
                 ("--operator", "dedup?within=1s&select=v,v", "two of its columns"),
                 ("--operator", "join?within=1s", "two sources")]:
             with self.subTest(value):
@@ -59,8 +59,8 @@ class OperatorAnswers(ProgramTest):
 
     def test_division_by_zero_and_mixed_types_reject_their_rows_by_name(self):
         said = self.finish(*FLAGS, "--let", "w=8 / v", "--agg", "sum(w)").stderr
-        self.assertIn("line 3: an expression has no value, as after a division by zero", said)
-        self.assertIn("line 4: an expression reckons with a field that is no number", said)
+        self.assertIn("line 3: an expression is null, e.g. after a division by zero", said)
+        self.assertIn("line 4: a field used in arithmetic is not numeric", said)
         self.assertEqual(self.results()[1:], [["x", "6"]])
 
     def test_field_is_text_or_number_as_it_is_used(self):
@@ -120,13 +120,13 @@ class OperatorAnswers(ProgramTest):
     def test_late_records_are_said_with_the_lateness_that_takes_them(self):
         self.append("a.csv", "x,600,1,", "x,30,1,")
         self.assertIn("&lateness=10m", self.finish(*FLAGS, *MINUTES).stderr)
-        self.assertIn("1 records came late", self.call("results", "--data", "data").stderr)
+        self.assertIn("1 records were late", self.call("results", "--data", "data").stderr)
 
     def test_more_late_records_than_allowed_fail_the_run(self):
         self.append("a.csv", "x,600,1,", "x,30,1,")
         for most, code in ("1", 0), ("0", 1), ("20%", 0), ("10%", 1):
             said = self.finish(*FLAGS, *MINUTES, "--max-late", most, code=code).stderr
-        self.assertIn("1 of 6 records came late, more than --max-late 10%", said)
+        self.assertIn("1 of 6 records were late, more than --max-late 10%", said)
 
     def test_script_that_fails_on_most_records_fails_the_run(self):
         self.append("a.csv", *(f"k{i},5,1," for i in range(20)))
@@ -151,7 +151,7 @@ class OperatorAnswers(ProgramTest):
     def test_window_of_a_silent_shard_closes_and_a_stop_closes_none(self):
         engine = self.start(*FLAGS, *MINUTES, "--sink", "csv:out.csv")
         self.wait_for(lambda: self.figures()["open"] == 3)
-        self.assertIn("leave --over out", self.ctl("isolate", "x", "--over", "2").stderr)
+        self.assertIn("omit --over", self.ctl("isolate", "x", "--over", "2").stderr)
         self.append("a.csv", "x,60,1,")
         self.wait_for(lambda: self.read("out.csv").count(",final,") == 3)
         self.wait_for(lambda: self.figures()["watermark_ms"] == 60_000)
@@ -163,10 +163,10 @@ class OperatorAnswers(ProgramTest):
         for _ in range(3):
             self.finish(*FLAGS, *MINUTES)
         self.append("a.csv", "x,5,1,", "x,61,1,")
-        self.assertIn("1 records came late", self.finish(*FLAGS, *MINUTES).stderr)
+        self.assertIn("1 records were late", self.finish(*FLAGS, *MINUTES).stderr)
         self.assertEqual([row[-1] for row in self.results("--key", "x")[1:]], ["2", "1"])
         self.call("verify", "--data", "data")
-        self.assertIn("was made with", self.finish(*FLAGS, code=2).stderr)
+        self.assertIn("was created with", self.finish(*FLAGS, code=2).stderr)
 
     def test_keep_bounds_the_state(self):
         self.append("a.csv", *(f"k{i},{i},1," for i in range(5, 50_000)))
@@ -213,7 +213,7 @@ class OperatorAnswers(ProgramTest):
 
     def test_sixteen_sources_are_one_stream(self):
         sources = [f"--source=s{i}=csv:a.csv" for i in range(17)]
-        self.assertIn("at most 16", self.finish(*sources, *FLAGS[2:], code=2).stderr)
+        self.assertIn("up to 16", self.finish(*sources, *FLAGS[2:], code=2).stderr)
         self.finish(*sources[1:], *FLAGS[2:], *MINUTES)
         self.assertEqual([row[-1] for row in self.results()[1:]], ["32", "16", "16"])
 

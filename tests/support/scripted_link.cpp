@@ -213,7 +213,7 @@ void ScriptedLink::stepLoad(Shard& shard)
     now.intervalMs = shard.overrideMs != 0 ? shard.overrideMs : intervalOf(now.loadClass);
     now.intervalCode = shard.overrideMs != 0 ? IntervalCode::kOverride : IntervalCode::kLoadClass;
     now.intervalReason = shard.overrideMs != 0
-                             ? "override: set by hand"
+                             ? "override: set manually"
                              : std::string(nameOf(now.loadClass)) + ": predicted "
                                    + std::to_string(now.predicted / 10'000) + " % of a node";
     if (before != now.loadClass && nowMs_ > kStepMs) {
@@ -341,19 +341,18 @@ void ScriptedLink::addDecisions(ClusterSnapshot& snapshot)
     ProposalSnapshot made{1,
                           start,
                           ProposalState::kGood,
-                          "node 2 has 91 % of what it can do ahead",
+                          "node 2 is forecast to reach 91 % of capacity",
                           "rebalance",
                           910'000,
                           620'000};
     made.has = 600'000;
     made.without = 930'000;
     made.verdict =
-        "the busiest node has 60 % ahead, 62 % were forecast, and without the plan it "
-        "would have 93 %";
+        "the busiest node is at 60 % (predicted: 62 %); without the plan it would be at 93 %";
     ProposalSnapshot open{2,
                           start + 60'000,
                           ProposalState::kOpen,
-                          "node 1 has 84 % of what it can do ahead",
+                          "node 1 is forecast to reach 84 % of capacity",
                           "split 5",
                           840'000,
                           510'000};
@@ -364,7 +363,7 @@ void ScriptedLink::addDecisions(ClusterSnapshot& snapshot)
                          204, 4210};
     DrillSnapshot frozen{2, start + 30'000, DrillKind::kFreezeNode, 0, true};
     frozen.totalMs = 2337;
-    frozen.outcome = "what waited was worked off 337 ms behind its end";
+    frozen.outcome = "backlog cleared 337 ms after the fault ended";
     snapshot.drills = {killed, frozen};
 }
 

@@ -135,7 +135,7 @@ private:
             bridge.moveShards({{3}}, {1});
         });
         shot(QStringLiteral("lost"), [](MainWindow&, ScriptedLink& link, EngineBridge&) {
-            link.setState(LinkState::kLost, "tcp://engine:7310 does not answer");
+            link.setState(LinkState::kLost, "tcp://engine:7310 is not responding");
         });
         shot(QStringLiteral("palette"),
              [](MainWindow& window, ScriptedLink&, EngineBridge&) { window.openPalette(); });
@@ -173,7 +173,7 @@ private:
         shot(QStringLiteral("forecast-lost"),
              [&](MainWindow& window, ScriptedLink& link, EngineBridge&) {
                  window.showView(forecast);
-                 link.setState(LinkState::kLost, "tcp://engine:7310 does not answer");
+                 link.setState(LinkState::kLost, "tcp://engine:7310 is not responding");
              });
     }
 
@@ -355,7 +355,7 @@ private:
         add(benches[2], "orders-next", ClusterColour::kStaging);
         window.resize(size_);
         window.show();
-        benches[1].link.setState(LinkState::kLost, "tcp://laptop:7310 does not answer");
+        benches[1].link.setState(LinkState::kLost, "tcp://laptop:7310 is not responding");
         for (int i = 0; i < 5; ++i) {
             benches[0].run(1);
             benches[2].run(1);

@@ -22,6 +22,18 @@ void addLowerParts(FolderTable& table)
     }
 }
 
+void addAssemblyAndSimulation(FolderTable& table, const Names& belowArchive)
+{
+    table["assembly"] = belowArchive;
+    table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
+    table["simulation"] = table["assembly"];
+    table["simulation"].insert(
+        {"sink", "assembly", "env/sim", "simulation/checkers", "simulation/raft"});
+    table["simulation/raft"] = {"base", "model", "consensus"};
+    table["simulation/checkers"] = table["simulation"];
+    table["simulation/checkers"].insert("simulation");
+}
+
 // folder -> what it may see beside itself. See docs/internals/modules.md.
 const FolderTable& allowedFolders()
 {
@@ -85,14 +97,7 @@ const FolderTable& allowedFolders()
         table["directory"] = table["migration"];
         table["directory"].insert({"migration", "env/real", "env/zmq", "broker", "consensus",
                                    "node", "repository", "sink", "sink/real"});
-        table["assembly"] = kBelowArchive;
-        table["assembly"].insert({"predict", "edge", "node", "control", "archive", "consensus"});
-        table["simulation"] = table["assembly"];
-        table["simulation"].insert(
-            {"sink", "assembly", "env/sim", "simulation/checkers", "simulation/raft"});
-        table["simulation/raft"] = {"base", "model", "consensus"};
-        table["simulation/checkers"] = table["simulation"];
-        table["simulation/checkers"].insert("simulation");
+        addAssemblyAndSimulation(table, kBelowArchive);
         addLowerParts(table);
         return table;
     }();

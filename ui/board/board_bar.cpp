@@ -30,13 +30,13 @@ BoardBar::BoardBar(const Theme& theme, QWidget* parent) : QWidget(parent)
     QStringList metrics;
     for (const ShardMetric metric : kShardMetrics)
         metrics.append(metricTitle(metric));
-    metric_ = box(tr("What the cards show"), metrics);
+    metric_ = box(tr("Metric shown on the cards"), metrics);
     order_ = box(tr("Order of the shards"), {tr("By number"), tr("Highest first"), tr("By class")});
-    density_ = box(tr("Size of the cards"), {tr("What fits"), tr("Cards"), tr("Rows")});
+    density_ = box(tr("Size of the cards"), {tr("Size: auto"), tr("Cards"), tr("Rows")});
     filter_ = new QLineEdit(this);
     filter_->setPlaceholderText(tr("Filter (/)"));
     filter_->setAccessibleName(tr("Filter the shards"));
-    filter_->setToolTip(tr("17, high, node 2, moving, pinned, a key: all words must fit"));
+    filter_->setToolTip(tr("17, high, node 2, moving, pinned or a key; all words must match"));
     filter_->setClearButtonEnabled(true);
     filter_->setFixedWidth(kFilterWidth);
     filter_->installEventFilter(this);
@@ -69,7 +69,7 @@ BoardChoice BoardBar::choice() const
 
 void BoardBar::setScale(const QString& scale)
 {
-    const QString text = tr("lines up to %1").arg(scale);
+    const QString text = tr("Scale 0\u2013%1").arg(scale);
     if (scale_->text() != text) scale_->setText(text);
 }
 

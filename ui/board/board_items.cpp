@@ -423,7 +423,7 @@ void ShardCardItem::drawFrame(QPainter& painter) const
 QString ShardCardItem::stateText() const
 {
     if (look_.moving) return tr("moving \u2192 %1").arg(nodeName(*look_.moving));
-    if (look_.staged) return tr("asked \u2192 %1").arg(nodeName(*look_.staged));
+    if (look_.staged) return tr("requested \u2192 %1").arg(nodeName(*look_.staged));
     if (!style_.live()) return sightShardText(style_.sight);
     return shard_.state == ShardState::kLive ? QString() : shardStateText(shard_.state);
 }

@@ -39,7 +39,7 @@ QMenu* makeMoveMenu(EngineBridge& bridge, const std::vector<ShardId>& shards, QW
 QMenu* makeSplitMenu(const EngineBridge& bridge, PlanDraft& draft,
                      const std::vector<ShardId>& shards, QWidget* parent)
 {
-    auto* menu = new QMenu(QObject::tr("Split, the new half on"), parent);
+    auto* menu = new QMenu(QObject::tr("Split onto"), parent);
     const SnapshotPtr snapshot = bridge.snapshot();
     if (!snapshot) return menu;
     for (const auto& node : snapshot->nodes) {
@@ -49,8 +49,9 @@ QMenu* makeSplitMenu(const EngineBridge& bridge, PlanDraft& draft,
                 steps.push_back({PlanStepKind::kSplit, shard, to});
             const QString what = steps.size() == 1 ? shardName(steps.front().shard)
                                                    : QObject::tr("%1 shards").arg(steps.size());
-            draft.propose(PlanCommand{std::move(steps)},
-                          QObject::tr("split %1, the new half on %2").arg(what, nodeName(to)));
+            draft.propose(
+                PlanCommand{std::move(steps)},
+                QObject::tr("split %1, with the new shard on %2").arg(what, nodeName(to)));
         });
     }
     return menu;
@@ -82,9 +83,9 @@ QMenu* makeStandbyMenu(EngineBridge& bridge, const std::vector<ShardId>& shards,
                 setStandby(bridge, shard, standby);
         });
     };
-    add(QObject::tr("Keep one: another node follows, and takes over at once"), StandbyWish::kOn);
-    add(QObject::tr("Keep none"), StandbyWish::kOff);
-    add(QObject::tr("As the engine was started"), StandbyWish::kAuto);
+    add(QObject::tr("On: keep a live copy on another node"), StandbyWish::kOn);
+    add(QObject::tr("Off"), StandbyWish::kOff);
+    add(QObject::tr("Engine default"), StandbyWish::kAuto);
     return menu;
 }
 

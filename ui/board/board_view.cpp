@@ -37,7 +37,8 @@ QMenu* makeDraftMenu(const ClusterSnapshot& snapshot, PlanDraft& draft,
     auto* menu = new QMenu(parent);
     menu->setAttribute(Qt::WA_DeleteOnClose);
     if (shards.empty()) {
-        menu->addAction(QObject::tr("Select a shard first: a click on its card, or the arrows."));
+        menu->addAction(
+            QObject::tr("Select a shard first: click its card, or use the arrow keys."));
         return menu;
     }
     for (const NodeSnapshot& node : snapshot.nodes) {
@@ -177,7 +178,7 @@ void BoardView::buildHint()
     hint_->setTextFormat(Qt::PlainText);
     hint_->setMinimumHeight(space::kRowHeight);
     hint_->setIndent(space::kAroundPanel);
-    hint_->setAccessibleName(tr("What the gesture would do"));
+    hint_->setAccessibleName(tr("Preview of the change"));
     hint_->setMinimumWidth(1);  // long forecasts are cut, never widen the window
     layout()->addWidget(hint_);
 }
@@ -224,7 +225,7 @@ void BoardView::buildActions()
     actions_.split = make(QStringLiteral("boardSplit"), tr("Split\u2026"), Qt::Key_S);
     connect(actions_.split, &QAction::triggered, this,
             [this] { showSplitMenu(mapToGlobal(rect().center())); });
-    actions_.merge = make(QStringLiteral("boardMerge"), tr("Merge the chosen shards"), Qt::Key_J);
+    actions_.merge = make(QStringLiteral("boardMerge"), tr("Merge the selected shards"), Qt::Key_J);
     connect(actions_.merge, &QAction::triggered, this, &BoardView::mergeChosen);
     actions_.balance =
         make(QStringLiteral("boardBalance"), tr("Balance the nodes\u2026"), Qt::Key_B);
@@ -341,7 +342,7 @@ void BoardView::showShardMenu(QPoint global)
         menu->addAction(actions_.checkpoint);
         menu->addSeparator();
     }
-    menu->addAction(tr("Why is %1 so?").arg(shardName(shards.front())), this,
+    menu->addAction(tr("Explain %1").arg(shardName(shards.front())), this,
                     [this, shard = shards.front()] { Q_EMIT whyRequested(shard); });
     menu->addAction(actions_.table);
     menu->popup(global);
@@ -355,8 +356,8 @@ void BoardView::showNodeMenu(NodeId node, QPoint global)
     menu->addAction(tr("Drain %1: move its shards to the others\u2026").arg(nodeName(node)), this,
                     [this, node] { draft_->drain(node); });
     const SnapshotPtr now = bridge_.snapshot();
-    menu->addAction(isCordoned(bridge_, node) ? tr("Let %1 have shards again").arg(nodeName(node))
-                                              : tr("Give %1 no more shards").arg(nodeName(node)),
+    menu->addAction(isCordoned(bridge_, node) ? tr("Uncordon %1").arg(nodeName(node))
+                                              : tr("Cordon %1").arg(nodeName(node)),
                     this, [this, node] { toggleCordon(bridge_, node); });
     menu->addAction(actions_.balance);
     const std::size_t shardsNow = now ? now->shards.size() : 0;
@@ -372,14 +373,16 @@ void BoardView::showPreview(const QString& text, bool possible)
 {
     QString line = text;
     if (board_->gestureUnderWay()) {
-        line += tr("   Enter: move   Space: gather   Esc: leave");
+        line += tr("   Enter: move   Space: add to draft   Esc: cancel");
     } else if (showsTable()) {
         line = tr("T: back to the board");
     } else if (bridge_.readOnly() || (bridge_.newest() && isSkewed(bridge_.newest()->protocol))) {
-        line = tr("Read-only. Arrows: walk   T: table");
+        line = tr("Read-only. Arrows: select   T: table");
+    } else if (bridge_.newest() && bridge_.newest()->state == EngineState::kFailed) {
+        line = tr("Changes are disabled: the engine has failed.");
     } else if (!bridge_.takesCommands()) {
-        line = bridge_.rewound() ? tr("A past moment: nothing can be changed in it.   Arrows: walk")
-                                 : tr("Nothing can be changed while the link is lost.");
+        line = bridge_.rewound() ? tr("Showing the past: changes are disabled.   Arrows: select")
+                                 : tr("Changes are disabled: no running engine is connected.");
     } else {
         line =
             tr("Drag a card to a node, or press M.   D: draft   S: split   J: merge   "

@@ -72,7 +72,7 @@ MovePlan planMove(const ClusterSnapshot& snapshot, const std::vector<ShardId>& s
     if (target == nullptr) {
         plan.obstacle = tr("%1 does not exist").arg(nodeName(to));
     } else if (target->state == NodeState::kDead) {
-        plan.obstacle = tr("%1 is dead: choose another node").arg(nodeName(to));
+        plan.obstacle = tr("%1 is down: choose another node").arg(nodeName(to));
     } else if (plan.shards.empty()) {
         plan.obstacle = tr("already on %1").arg(nodeName(to));
     }

@@ -62,7 +62,7 @@ QString stateText(const PlanForecast& forecast)
         forecast.steps == 1 ? QObject::tr("1 step") : QObject::tr("%1 steps").arg(forecast.steps);
     return QObject::tr(
                "%1 in about %2 ms, each shard pauses about %3 ms, %4 of state to load, %5 records "
-               "to apply again")
+               "to replay")
         .arg(steps)
         .arg(forecast.durationMs)
         .arg(forecast.pauseMs)
@@ -102,8 +102,8 @@ PlanDraft::PlanDraft(EngineBridge& bridge, QWidget* parent) : QFrame(parent), br
     lines->addWidget(rehearsal_);
     row->addLayout(lines, 1);
     rehearse_ = new QPushButton(tr("Rehearse"), this);
-    rehearse_->setToolTip(tr("Plays the steps on the loads of the last minute (R)"));
-    carryOut_ = new QPushButton(tr("Carry out"), this);
+    rehearse_->setToolTip(tr("Simulates the steps on the last minute's load (R)"));
+    carryOut_ = new QPushButton(tr("Apply"), this);
     carryOut_->setProperty("role", QStringLiteral("primary"));
     carryOut_->setAutoDefault(true);
     discard_ = new QPushButton(tr("Discard"), this);
@@ -143,7 +143,7 @@ void PlanDraft::draw(CommandBody body, const QString& text)
     what_ = text;
     title_->setText(tr("Draft: %1").arg(text));
     setAccessibleName(title_->text());
-    forecast_->setText(tr("asking the engine\u2026"));
+    forecast_->setText(tr("waiting for the engine\u2026"));
     nodes_->clear();
     carryOut_->setEnabled(false);
     rehearsal_->forget();
@@ -195,8 +195,8 @@ void PlanDraft::showSteps()
     for (std::size_t i = 0; i < named; ++i) {
         const QString text = stepText(all[i]);
         auto* button = new QPushButton(tr("%1  \u2715").arg(text), this);
-        button->setAccessibleName(tr("Leave out: %1").arg(text));
-        button->setToolTip(tr("Leaves this step out; Shift+drop on the board adds one"));
+        button->setAccessibleName(tr("Remove: %1").arg(text));
+        button->setToolTip(tr("Removes this step; Shift+drop on the board adds one"));
         connect(button, &QPushButton::clicked, this, [this, i] { leaveOut(i); });
         const int place = static_cast<int>(i);
         stepButtons_->addWidget(button, place / kStepsAbreast, place % kStepsAbreast);
@@ -232,7 +232,7 @@ void PlanDraft::ask()
     asked_ = bridge_.send(body_, {}, {.preview = true});
     if (asked_ != 0) return;
     carryOut_->setEnabled(false);
-    forecast_->setText(tr("The engine does not answer: the draft waits until it does."));
+    forecast_->setText(tr("The engine is not responding: the draft is kept until it does."));
 }
 
 void PlanDraft::take(const CommandReply& reply)
@@ -241,7 +241,7 @@ void PlanDraft::take(const CommandReply& reply)
         carriedOut_ = 0;
         if (reply.ok)
             bridge_.send(DecideCommand{replaced_, false},
-                         tr("Another plan in the place of proposal %1").arg(replaced_));
+                         tr("Alternative to proposal %1").arg(replaced_));
         return;
     }
     if (reply.id != asked_ || asked_ == 0 || !open()) return;

@@ -21,15 +21,15 @@ QString phaseText(const MoveSnapshot& move)
 {
     switch (move.phase) {
         case MovePhase::kFollowing:
-            return QObject::tr("%1 catches up").arg(nodeName(move.to));
+            return QObject::tr("%1 is catching up").arg(nodeName(move.to));
         case MovePhase::kCommitting:
-            return QObject::tr("being committed");
+            return QObject::tr("committing");
         case MovePhase::kRestoring:
-            return QObject::tr("%1 takes over").arg(nodeName(move.to));
+            return QObject::tr("%1 is taking over").arg(nodeName(move.to));
         case MovePhase::kDone:
             return QObject::tr("done, paused %1 ms").arg(move.pauseMs);
         case MovePhase::kFailed:
-            return QObject::tr("not done, the shard stays");
+            return QObject::tr("failed; the shard was not moved");
     }
     return {};
 }
@@ -91,7 +91,7 @@ void PlanTableModel::show(const ClusterSnapshot& snapshot)
                        .arg(shardName(move.shard), nodeName(move.from), nodeName(move.to));
         row.state = phaseText(move);
         row.wallMs = move.startedWallMs;
-        row.obstacle = tr("it is not done yet");
+        row.obstacle = tr("it has not finished yet");
         rows.push_back(std::move(row));
     }
     std::reverse(rows.begin(), rows.end());
@@ -142,7 +142,8 @@ QVariant PlanTableModel::headerData(int section, Qt::Orientation orientation, in
 {
     if (role != Qt::DisplayRole || orientation != Qt::Horizontal) return {};
     static const std::array<const char*, kColumns> kTitles = {
-        QT_TR_NOOP("Plan"), QT_TR_NOOP("State"), QT_TR_NOOP("Asked by"), QT_TR_NOOP("Time (UTC)")};
+        QT_TR_NOOP("Plan"), QT_TR_NOOP("State"), QT_TR_NOOP("Requested by"),
+        QT_TR_NOOP("Time (UTC)")};
     return tr(kTitles[static_cast<std::size_t>(section)]);
 }
 

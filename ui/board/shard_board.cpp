@@ -113,7 +113,7 @@ QString ShardBoard::textOf(ShardId shard) const
         if (!style_.live())
             return QStringLiteral("%1, %2, %3")
                 .arg(shardName(shard), nodeName(one.node), sightShardText(style_.sight));
-        return tr("%1 on %2, %3, load %4, a checkpoint every %5, %6")
+        return tr("%1 on %2, %3, load %4, checkpoint every %5, %6")
             .arg(shardName(shard), nodeName(one.node), tr(nameOf(one.loadClass)),
                  formatPercent(one.actual), formatInterval(one.intervalMs),
                  shardStateText(one.state));

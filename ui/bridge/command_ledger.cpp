@@ -92,7 +92,7 @@ QString outcomeText(const SentCommand& command)
 {
     switch (command.outcome) {
         case CommandOutcome::kWaiting:
-            return tr("asked, no answer yet");
+            return tr("sent, no reply yet");
         case CommandOutcome::kApplied: {
             if (command.index == 0) return command.answer.isEmpty() ? tr("done") : command.answer;
             const QString index = tr("applied at index %1").arg(formatCount(command.index));
@@ -101,7 +101,7 @@ QString outcomeText(const SentCommand& command)
         case CommandOutcome::kRefused:
             return tr("refused: %1").arg(command.answer);
         case CommandOutcome::kUnknown:
-            return tr("not known whether it was applied: look before trying again");
+            return tr("outcome unknown: check before trying again");
     }
     return {};
 }

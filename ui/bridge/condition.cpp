@@ -89,17 +89,17 @@ QString conditionText(Condition condition)
         case Condition::kFailed:
             return tr("\u2715 failed");
         case Condition::kLate:
-            return tr("\u25CC late");
+            return tr("\u25CC delayed");
         case Condition::kLost:
-            return tr("\u2715 link lost");
+            return tr("\u2715 disconnected");
         case Condition::kStopped:
             return tr("\u25A0 stopped");
         case Condition::kDead:
-            return tr("\u2715 died");
+            return tr("\u2715 crashed");
         case Condition::kRecorded:
             return tr("\u25A0 recording");
         case Condition::kElsewhere:
-            return tr("\u25CF running, not watched");
+            return tr("\u25CF running, not connected");
     }
     return {};
 }
@@ -108,23 +108,23 @@ QString conditionHint(Condition condition)
 {
     switch (condition) {
         case Condition::kIdle:
-            return tr("all that has come is applied");
+            return tr("caught up");
         case Condition::kSourceEnded:
-            return tr("working off the rest");
+            return tr("processing the remaining records");
         case Condition::kStopping:
-            return tr("last checkpoints are written");
+            return tr("writing final checkpoints");
         case Condition::kFinished:
             return tr("all records are applied");
         case Condition::kLate:
-            return tr("the engine should have spoken again");
+            return tr("an update from the engine is overdue");
         case Condition::kStopped:
-            return tr("a start goes on from here");
+            return tr("can be resumed");
         case Condition::kDead:
-            return tr("a start recovers");
+            return tr("recovers at the next start");
         case Condition::kRecorded:
-            return tr("as it was then");
+            return tr("as recorded");
         case Condition::kElsewhere:
-            return tr("what its files tell");
+            return tr("read from its files");
         case Condition::kConnecting:
         case Condition::kStarting:
         case Condition::kRunning:

@@ -201,19 +201,18 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, Sending 
     if (how.preview && lost) return 0;
     if (lost)
         return refuse(Errc::kUnavailable,
-                      "not sent: the engine does not answer: wait until the link is back");
+                      "not sent: the engine is not responding: wait until it reconnects");
     const bool failed = newest_ && newest_->state == EngineState::kFailed;
     if (failed && !asks)
-        return refuse(Errc::kUnavailable,
-                      "not sent: the engine has failed: start it again, and it goes on");
+        return refuse(Errc::kUnavailable, "not sent: the engine has failed: restart it to resume");
     if (newest_ && isSkewed(newest_->protocol) && !asks) {
         if (how.preview) return 0;
         return refuse(Errc::kReadOnly,
-                      "not sent: the engine speaks another protocol: use a console of its version");
+                      "not sent: the engine uses another protocol: use a console of its version");
     }
     if (rewound_ && !how.preview && !asks)
         return refuse(Errc::kStale,
-                      "not sent: a past moment is shown: go back to live and look again");
+                      "not sent: the console is showing the past: return to live first");
     if (!how.preview && !asks) setPaused(false);
     Command command;
     command.dryRun = how.preview;

@@ -64,7 +64,7 @@ void addRecoveries(const SnapshotHistory& history, std::vector<Happening>& all)
         told = at;
         all.push_back({at,
                        HappeningKind::kFailure,
-                       tr("a node fell out; %1 was back after %2")
+                       tr("a node failed; %1 recovered in %2")
                            .arg(shardName(recovery.shard),
                                 formatMillis(static_cast<double>(recovery.totalMs))),
                        {.shard = recovery.shard}});
@@ -82,7 +82,7 @@ void addFailures(const SnapshotHistory& history, const ClusterSnapshot& newest,
             if (now && !dead)
                 all.push_back({sample.wallMs,
                                HappeningKind::kFailure,
-                               tr("%1 fell out").arg(nodeName(node.id)),
+                               tr("%1 failed").arg(nodeName(node.id)),
                                {.node = node.id}});
             dead = now;
         }
@@ -103,7 +103,7 @@ void addOutcome(const SnapshotHistory& history, const ClusterSnapshot& newest, H
         tookMs = std::max<std::int64_t>(tookMs, recovery.totalMs);
     }
     if (target.node && tookMs > 0)
-        failure.text = tr("%1 fell out; shards were back after %2")
+        failure.text = tr("%1 failed; its shards recovered in %2")
                            .arg(nodeName(*target.node), formatMillis(static_cast<double>(tookMs)));
     for (const DrillSnapshot& drill : newest.drills) {
         const bool same =
@@ -132,7 +132,7 @@ void addSilences(const SnapshotHistory& history, std::vector<Happening>& all)
         }
         if (last != nullptr && sample.wallMs - last->wallMs >= kSilenceMs) {
             const QString text =
-                none ? tr("no engine ran for %1") : tr("nothing was heard of the engine for %1");
+                none ? tr("no engine ran for %1") : tr("no contact with the engine for %1");
             all.push_back({last->wallMs,
                            HappeningKind::kAlert,
                            text.arg(formatAge(sample.wallMs - last->wallMs)),

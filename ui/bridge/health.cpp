@@ -38,19 +38,20 @@ void addFailures(const ClusterSnapshot& snapshot, const HealthLimits& limits,
 {
     if (snapshot.state == EngineState::kFailed)
         parts.push_back(failure(engineText(snapshot.failure, 60), {.page = eventsPage()},
-                                {"engine", tr("The engine has stopped. What it has read is safe: "
-                                              "the next start goes on from there.")}));
+                                {"engine", tr("The engine has stopped. All ingested records are "
+                                              "safe, and the next start resumes from there.")}));
     if (!snapshot.source.problem.empty() && !snapshot.source.end)
         parts.push_back(failure(tr("the source cannot be read"), {.page = streamsPage()},
                                 {"source", engineText(snapshot.source.problem)}));
     if (!snapshot.sink.problem.empty())
-        parts.push_back(failure(tr("the sink does not take its rows"), {.page = streamsPage()},
+        parts.push_back(failure(tr("the sink is not accepting rows"), {.page = streamsPage()},
                                 {"sink", engineText(snapshot.sink.problem)}));
     if (snapshot.diskFreeBytes > 0 && snapshot.diskFreeBytes < limits.diskFreeMb * kMegabyte)
         parts.push_back(failure(
-            tr("%1 of disk left").arg(formatBytes(snapshot.diskFreeBytes)), {.page = eventsPage()},
-            {"disk", tr("Buffer boxes and checkpoints need room; the engine stops before "
-                        "the disk is full. Free some space, or keep less with --retain.")}));
+            tr("%1 of disk space left").arg(formatBytes(snapshot.diskFreeBytes)),
+            {.page = eventsPage()},
+            {"disk", tr("Buffer boxes and checkpoints need disk space; the engine pauses before "
+                        "the disk is full. Free some space, or retain less with --retain.")}));
 }
 
 void addMachines(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
@@ -63,13 +64,12 @@ void addMachines(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts
     if (count == 0) return;
     const QString first =
         plainText(std::ranges::find_if(snapshot.machines, silent)->name, kNameMax);
-    parts.push_back(
-        failure(count == 1 ? tr("machine %1 is not heard").arg(first)
-                           : tr("%1 machines are not heard").arg(count),
-                {.page = QStringLiteral("raft")},
-                {"machine", tr("It is down or cut off from the leader. The cluster goes "
-                               "on while most members of its log are there: look at "
-                               "the machine and its network.")}));
+    parts.push_back(failure(
+        count == 1 ? tr("machine %1 is unreachable").arg(first)
+                   : tr("%1 machines are unreachable").arg(count),
+        {.page = QStringLiteral("raft")},
+        {"machine", tr("The machine is down or cut off from the leader. The cluster continues "
+                       "while its control log has a quorum. Check the machine and its network.")}));
 }
 
 // Those that are down, and up.
@@ -85,21 +85,21 @@ void addNodes(const ClusterSnapshot& snapshot, const HealthLimits& limits,
         if (busiest == nullptr || node.load > busiest->load) busiest = &node;
     }
     if (!dead.empty()) {
-        const QString which = dead.size() == 1 ? tr("%1 is dead").arg(nodeName(dead.front()))
-                                               : tr("%1 nodes are dead").arg(dead.size());
-        parts.push_back(failure(which, {.node = dead.front(), .page = boardPage()},
-                                {"dead", tr("Its shards are restored from their checkpoints, and "
-                                            "it is started again.")}));
+        const QString which = dead.size() == 1 ? tr("%1 is down").arg(nodeName(dead.front()))
+                                               : tr("%1 nodes are down").arg(dead.size());
+        parts.push_back(failure(
+            which, {.node = dead.front(), .page = boardPage()},
+            {"dead",
+             tr("Its shards are restored from their checkpoints, and the node is restarted.")}));
     }
     if (busiest != nullptr && busiest->load >= limits.nodeLoad)
-        parts.push_back(
-            {tr("%1 is at %2").arg(nodeName(busiest->id), formatPercent(busiest->load)),
-             HealthTone::kHigh,
-             true,
-             {.node = busiest->id, .page = boardPage()},
-             QStringLiteral("full"),
-             tr("A node without room lets records wait at the next burst. Move or split "
-                "one of its shards.")});
+        parts.push_back({tr("%1 is at %2").arg(nodeName(busiest->id), formatPercent(busiest->load)),
+                         HealthTone::kHigh,
+                         true,
+                         {.node = busiest->id, .page = boardPage()},
+                         QStringLiteral("full"),
+                         tr("The next burst will overload this node and delay records. Move or "
+                            "split one of its shards.")});
     const QString count = up == snapshot.nodes.size()
                               ? QString::number(up)
                               : tr("%1 of %2").arg(up).arg(snapshot.nodes.size());
@@ -134,21 +134,21 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
             {"shards", tr("Their records wait in the buffer boxes until they are "
                           "restored. Nothing is lost.")}));
     if (broken != nullptr)
-        parts.push_back(failure(brokens == 1
-                                    ? tr("%1 would be away too long").arg(shardName(broken->id))
-                                    : tr("%1 shards would be away too long").arg(brokens),
-                                {.shard = broken->id, .page = boardPage()},
-                                {"promise", tr("If its node died now, the promised time would not "
-                                               "be kept: split or move the shard, or keep a "
-                                               "standby.")}));
+        parts.push_back(failure(
+            brokens == 1 ? tr("%1 would miss the recovery target").arg(shardName(broken->id))
+                         : tr("%1 shards would miss the recovery target").arg(brokens),
+            {.shard = broken->id, .page = boardPage()},
+            {"promise", tr("If its node failed now, recovery would take longer than the target. "
+                           "Split or move the shard, or add a standby.")}));
     if (hottest == nullptr) return;
     // A shard is also high when it only has more to do than the others, however little that is.
     const bool calm = hottest->predicted < kLittleLoad
                       && std::ranges::all_of(snapshot.nodes, [](const NodeSnapshot& node) {
                              return node.load < kLittleLoad;
                          });
-    const QString high = highs == 1 ? tr("1 shard high") : tr("%1 shards high").arg(highs);
-    parts.push_back({calm ? tr("load light, but uneven") : high,
+    const QString high =
+        highs == 1 ? tr("1 high-load shard") : tr("%1 high-load shards").arg(highs);
+    parts.push_back({calm ? tr("low but uneven load") : high,
                      calm ? HealthTone::kPlain : HealthTone::kHigh,
                      false,
                      {.shard = hottest->id, .page = boardPage()}});
@@ -164,8 +164,8 @@ void addLatency(const ClusterSnapshot& snapshot, const HealthLimits& limits,
                      slow,
                      {.page = QStringLiteral("charts")},
                      QStringLiteral("latency"),
-                     tr("One record in a hundred takes longer than that until it is applied. Look "
-                        "for a node near its limit, or a shard that is being restored.")});
+                     tr("1 % of the records take longer than this to be applied. Look for a node "
+                        "near its capacity, or a shard that is being restored.")});
 }
 
 // Of the operator that misses the most: a record may be late for several. Most streams have a few
@@ -182,8 +182,8 @@ void addLate(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
                      many,
                      {.page = QStringLiteral("operators")},
                      QStringLiteral("late"),
-                     tr("They are missing from results that were closed when they came. Give the "
-                        "operator a longer lateness, in a new data directory.")});
+                     tr("These records are missing from results that had already closed. Increase "
+                        "the operator's lateness, with a new data directory.")});
 }
 
 // Its shards restore beside each other: the slowest one counts.
@@ -196,13 +196,13 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
             slowest = &shard;
     }
     if (slowest == nullptr || slowest->recoveryEstimateMs <= 0) return;
-    parts.push_back({tr("if the worst node died now: %1")
+    parts.push_back({tr("worst-case recovery: %1")
                          .arg(formatMillis(static_cast<double>(slowest->recoveryEstimateMs))),
                      HealthTone::kPlain,
                      limits.recoveryMs > 0 && slowest->recoveryEstimateMs > limits.recoveryMs,
                      {.node = slowest->node, .page = boardPage()},
                      QStringLiteral("recovery"),
-                     tr("Shorter checkpoint intervals, or a standby, bring that down.")});
+                     tr("Shorter checkpoint intervals or a standby reduce this time.")});
 }
 
 }  // namespace

@@ -40,16 +40,17 @@ std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& polic
 
 std::uint64_t setStandby(EngineBridge& bridge, ShardId shard, StandbyWish standby)
 {
-    const QString text = standby == StandbyWish::kOn    ? QObject::tr("Keep a standby of %1")
-                         : standby == StandbyWish::kOff ? QObject::tr("Keep no standby of %1")
-                                                        : QObject::tr("Standby of %1 as started");
+    const QString text = standby == StandbyWish::kOn ? QObject::tr("Add a standby for %1")
+                         : standby == StandbyWish::kOff
+                             ? QObject::tr("Remove the standby of %1")
+                             : QObject::tr("Use the default standby setting for %1");
     return bridge.send(StandbyCommand{shard, standby}, text.arg(shardName(shard)));
 }
 
 std::uint64_t restoreShard(EngineBridge& bridge, ShardId shard, CheckpointId checkpoint)
 {
     return bridge.send(RestoreCommand{shard, checkpoint},
-                       QObject::tr("Set %1 back to checkpoint %2")
+                       QObject::tr("Restore %1 to checkpoint %2")
                            .arg(shardName(shard), QString::number(checkpoint.value)));
 }
 
@@ -64,7 +65,7 @@ bool isCordoned(const EngineBridge& bridge, NodeId node)
 std::uint64_t cordonNode(EngineBridge& bridge, NodeId node, bool lift)
 {
     return bridge.send(CordonCommand{node, lift},
-                       lift ? QObject::tr("Let %1 in").arg(nodeName(node))
+                       lift ? QObject::tr("Uncordon %1").arg(nodeName(node))
                             : QObject::tr("Cordon %1").arg(nodeName(node)));
 }
 
@@ -92,7 +93,7 @@ std::uint64_t killNode(EngineBridge& bridge, NodeId node)
 
 std::uint64_t undoPlan(EngineBridge& bridge, LogIndex plan)
 {
-    return bridge.send(UndoCommand{plan}, plan == 0 ? QObject::tr("Undo the newest plan")
+    return bridge.send(UndoCommand{plan}, plan == 0 ? QObject::tr("Undo the latest plan")
                                                     : QObject::tr("Undo plan %1").arg(plan));
 }
 

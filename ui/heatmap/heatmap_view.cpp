@@ -77,12 +77,12 @@ void HeatmapView::buildHeader()
     QStringList metrics;
     for (const ShardMetric metric : kShardMetrics)
         metrics.append(metricTitle(metric));
-    metric_ = box(tr("What is drawn"), metrics);
+    metric_ = box(tr("Metric"), metrics);
     order_ = box(tr("Order of the shards"), {tr("By node"), tr("Highest first")});
     span_ = box(tr("Time shown"), {tr("Last minute"), tr("Last 2 minutes"), tr("Last 10 minutes")});
     span_->setCurrentIndex(1);
     all_ = new QToolButton(header_);
-    all_->setText(tr("Show all again"));
+    all_->setText(tr("Reset zoom"));
     all_->setVisible(false);
     connect(all_, &QToolButton::clicked, this, &HeatmapView::showAll);
     asTable_ = new QToolButton(header_);
@@ -111,7 +111,7 @@ void HeatmapView::buildPages()
     pages_ = new QStackedWidget(this);
     empty_ = makeEmptyLabel({}, this);
     map_ = new HeatmapWidget(theme_, this);
-    map_->setToolTip(tr("Drag to look closer, double-click to see everything at that moment"));
+    map_->setToolTip(tr("Drag to zoom; double-click to rewind all pages to that moment"));
     model_ = new TextRowsModel({tr("Shard"), tr("Node"), tr("Highest"), tr("At (UTC)"), tr("Last")},
                                this);
     table_ = makePlainTable(model_, tr("The highest value of each shard"), this);
@@ -184,10 +184,10 @@ void HeatmapView::refresh()
     const SnapshotPtr& snapshot = bridge_.snapshot();
     const bool waits = snapshot == nullptr;
     const bool empty = waits || bridge_.history().cluster().empty();
-    empty_->setText(waits ? tr("No load yet. Every shard is a row here as soon as an engine "
-                               "answers.")
-                          : tr("No samples here: this data directory keeps no history of them, or "
-                               "its history cannot be read."));
+    empty_->setText(
+        waits
+            ? tr("No load data yet. Each shard gets a row here once an engine is connected.")
+            : tr("No samples: this data directory has no history, or its history cannot be read."));
     header_->setVisible(!empty);
     pages_->setCurrentIndex(empty ? kEmptyPage : asTable_->isChecked() ? kTablePage : kMapPage);
     if (empty || !isVisible()) return;

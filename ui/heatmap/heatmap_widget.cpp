@@ -78,7 +78,7 @@ void HeatmapWidget::show(const HeatmapGrid& grid, const QStringList& names)
     draw();
     setAccessibleDescription(
         cell_ ? textOf(*cell_)
-              : tr("%1 shards from %2 UTC on. The arrows walk through the cells.")
+              : tr("%1 shards since %2 UTC. Use the arrow keys to select a cell.")
                     .arg(rows())
                     .arg(formatTime(grid.shown().fromMs).left(8)));
     viewport()->update();
@@ -140,7 +140,7 @@ QString HeatmapWidget::textOf(Cell cell) const
     return tr("%1 at %2 UTC: %3")
         .arg(names_.value(static_cast<int>(cell.row)),
              formatTime(grid_->timeOf(cell.column)).left(8),
-             value ? metricText(grid_->shown().metric, *value) : tr("not known"));
+             value ? metricText(grid_->shown().metric, *value) : tr("unknown"));
 }
 
 void HeatmapWidget::selectRow(std::optional<std::size_t> row)

@@ -21,8 +21,8 @@ QString severityText(EventSeverity severity)
 
 EventTableModel::EventTableModel(const Theme& theme, QObject* parent)
     : EventFeedModel(
-        {{tr("Time (UTC)"), false, true}, {tr("Severity")}, {tr("Kind")}, {tr("What")}}, kRowsMax,
-        parent),
+        {{tr("Time (UTC)"), false, true}, {tr("Severity")}, {tr("Kind")}, {tr("Message")}},
+        kRowsMax, parent),
       theme_(theme)
 {
 }

@@ -20,7 +20,7 @@ QString roleText(RaftRole role)
         case RaftRole::kNotRunning:
             return QObject::tr("not running");
         case RaftRole::kNotAsked:
-            return QObject::tr("not asked");
+            return QObject::tr("not queried");
     }
     return unknownText();
 }
@@ -68,7 +68,7 @@ QVariant RaftMemberModel::headerData(int section, Qt::Orientation orientation, i
         case kMatch:
             return tr("Match");
         case kHeard:
-            return tr("Last heard");
+            return tr("Last contact");
         default:
             return {};
     }
@@ -99,7 +99,7 @@ QString RaftMemberModel::cell(const RaftMemberSnapshot& member, int column) cons
             if (member.role == RaftRole::kNotRunning || member.role == RaftRole::kNotAsked)
                 return unknownText();
             // The leader reports these numbers itself.
-            if (member.id == leader_) return tr("reports");
+            if (member.id == leader_) return tr("self");
             return tr("%1 ago").arg(formatMillis(static_cast<double>(member.lastHeardMs)));
         default:
             return {};

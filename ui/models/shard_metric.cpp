@@ -26,7 +26,7 @@ QString metricTitle(ShardMetric metric)
         case ShardMetric::kBuffered:
             return QObject::tr("Buffered bytes");
         case ShardMetric::kRecovery:
-            return QObject::tr("Away if its node died");
+            return QObject::tr("Estimated recovery time");
     }
     return {};
 }

@@ -181,7 +181,7 @@ QVariant ShardTableModel::headerData(int section, Qt::Orientation orientation, i
         case kBufferedRecords:
             return tr("To replay");
         case kRecovery:
-            return tr("Back in");
+            return tr("Recovery");
         case kCheckpoint:
             return tr("Checkpoint (UTC)");
         case kEpoch:
@@ -189,7 +189,7 @@ QVariant ShardTableModel::headerData(int section, Qt::Orientation orientation, i
         case kRate:
             return tr("Rate");
         case kCost:
-            return tr("Cost of a record");
+            return tr("Cost per record");
         default:
             return {};
     }

@@ -21,18 +21,18 @@ DialectPanel::DialectPanel(const Theme& theme, const StreamPreview& preview, QWi
     add("escape", tr("Escape"), "\n\\", "csv");
     QComboBox* const header = add("no-header", tr("First line"), "", "csv");
     header->setEditable(false);
-    header->setItemText(0, tr("names"));
-    header->addItem(tr("a row"));
+    header->setItemText(0, tr("column names"));
+    header->addItem(tr("data"));
     add("pattern", tr("Pattern"), "", "lines", 7)
         ->setCurrentText(QString::fromStdString(preview.pattern));
-    add("record-start", tr("Record begins"), "\n^\\S\n^\\d{4}-", "lines", 3);
+    add("record-start", tr("Record start"), "\n^\\S\n^\\d{4}-", "lines", 3);
     add("comment", tr("Comment"), "\n#\n//");
     add("encoding", tr("Encoding"), "UTF-8\nwindows-1252\nlatin1\nSHIFT_JIS", "", 3);
-    add("null", tr("No value"), "\nNULL\nN/A\n\\N");
+    add("null", tr("Null values"), "\nNULL\nN/A\n\\N");
     add("decimal", tr("Decimal"), ".\n,", "csv lines");
     add("thousands", tr("Thousands"), "\n,\n.\n'\nspace", "csv lines");
-    add("time-format", tr("Times"), "auto\n%d.%m.%Y %T\n%m/%d/%Y %T\n%d/%m/%Y %T\ns\nms\nus\nns",
-        "", 3);
+    add("time-format", tr("Time format"),
+        "auto\n%d.%m.%Y %T\n%m/%d/%Y %T\n%d/%m/%Y %T\ns\nms\nus\nns", "", 3);
     add("time-zone", tr("Time zone"), "UTC\nEurope/Berlin\nAmerica/New_York\n+05:30", "", 3);
     for (const Choice& choice : choices_) {
         for (const std::string& word : preview.dialect) {

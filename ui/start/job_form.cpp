@@ -24,14 +24,14 @@ struct Kind {
 
 std::vector<Kind> kinds()
 {
-    return {{QObject::tr("One result for each key"), "", ""},
-            {QObject::tr("Windows, one after the other"), "window:tumbling", "size lateness"},
-            {QObject::tr("Windows that overlap"), "window:sliding", "size every lateness"},
-            {QObject::tr("Windows that end with a pause"), "window:session", "gap lateness"},
-            {QObject::tr("The highest keys"), "topk", "k"},
-            {QObject::tr("The highest keys of each window"), "topk", "k size lateness"},
-            {QObject::tr("The highest records of each key"), "topk", "k of", false},
-            {QObject::tr("Count different values"), "distinct", "of", false},
+    return {{QObject::tr("Aggregate per key"), "", ""},
+            {QObject::tr("Tumbling windows"), "window:tumbling", "size lateness"},
+            {QObject::tr("Sliding windows"), "window:sliding", "size every lateness"},
+            {QObject::tr("Session windows"), "window:session", "gap lateness"},
+            {QObject::tr("Top keys"), "topk", "k"},
+            {QObject::tr("Top keys per window"), "topk", "k size lateness"},
+            {QObject::tr("Top records per key"), "topk", "k of", false},
+            {QObject::tr("Count distinct values"), "distinct", "of", false},
             {QObject::tr("Drop duplicates"), "dedup", "within lateness", false}};
 }
 
@@ -73,16 +73,16 @@ JobForm::JobForm(const Theme& theme, const StreamPreview& preview, QWidget* pare
     }
     buildExpressions(theme);
     key_ = makeChoice(keys, keys.value(static_cast<qsizetype>(likelyKey(preview))));
-    key_->setToolTip(tr("One field, or several with commas between them"));
-    addPart(JobPart::kKey, tr("Records belong together by"), "--key", key_);
+    key_->setToolTip(tr("One field, or a comma-separated list"));
+    addPart(JobPart::kKey, tr("Group by"), "--key", key_);
     time_ = makeChoice(fields, QString::fromStdString(preview.timeField));
-    time_->lineEdit()->setPlaceholderText(tr("none; windows need one"));
+    time_->lineEdit()->setPlaceholderText(tr("none; required for windows"));
     addPart(JobPart::kTime, tr("Event time"), "--time", time_);
     buildOperator(fields);
     aggregates_ = new QLineEdit(QStringLiteral("count"), this);
     aggregates_->setFont(theme.mono());
     connect(aggregates_, &QLineEdit::textChanged, this, &JobForm::changed);
-    addPart(JobPart::kAggregates, tr("Work out"), "--agg", aggregates_,
+    addPart(JobPart::kAggregates, tr("Aggregates"), "--agg", aggregates_,
             makeExamples(&FieldExamples::aggregates,
                          [this](const QString& text) { append(*aggregates_, ",", text); }));
     column_->addStretch(1);
@@ -94,18 +94,18 @@ void JobForm::buildExpressions(const Theme& theme)
     lets_ = new QPlainTextEdit(this);
     lets_->setFont(theme.mono());
     lets_->setTabChangesFocus(true);
-    lets_->setPlaceholderText(tr("NAME=EXPRESSION, one a line"));
+    lets_->setPlaceholderText(tr("NAME=EXPRESSION, one per line"));
     lets_->setFixedHeight(3 * QFontMetrics(theme.mono()).lineSpacing() + space::kAroundPanel
                           + space::kUnit);
     connect(lets_, &QPlainTextEdit::textChanged, this, &JobForm::changed);
-    addPart(JobPart::kLets, tr("New fields"), "--let", lets_,
+    addPart(JobPart::kLets, tr("Computed fields"), "--let", lets_,
             makeExamples(&FieldExamples::lets,
                          [this](const QString& text) { lets_->appendPlainText(text); }));
     where_ = new QLineEdit(this);
     where_->setFont(theme.mono());
-    where_->setPlaceholderText(tr("a condition in SQL; empty: all"));
+    where_->setPlaceholderText(tr("an SQL condition; empty: all rows"));
     connect(where_, &QLineEdit::textChanged, this, &JobForm::changed);
-    addPart(JobPart::kWhere, tr("Only rows where"), "--where", where_,
+    addPart(JobPart::kWhere, tr("Filter"), "--where", where_,
             makeExamples(&FieldExamples::conditions,
                          [this](const QString& text) { append(*where_, " AND ", text); }));
 }
@@ -129,14 +129,14 @@ void JobForm::buildOperator(const QStringList& fields)
         parameterRows_->addRow(title, choice);
     };
     const QStringList spans = listOf("1s 10s 1m 10m 30m 1h 1d 7d 30d");
-    add("k", tr("How many"), makeChoice(listOf("3 10 100"), QStringLiteral("10")));
-    add("of", tr("Of the field"), makeChoice(fields, fields.value(0)));
-    add("size", tr("Length"), makeChoice(spans, QStringLiteral("1h")));
-    add("every", tr("A new one every"), makeChoice(spans, QStringLiteral("10m")));
-    add("gap", tr("Pause of"), makeChoice(spans, QStringLiteral("30m")));
+    add("k", tr("Top k"), makeChoice(listOf("3 10 100"), QStringLiteral("10")));
+    add("of", tr("Field"), makeChoice(fields, fields.value(0)));
+    add("size", tr("Window size"), makeChoice(spans, QStringLiteral("1h")));
+    add("every", tr("Slide"), makeChoice(spans, QStringLiteral("10m")));
+    add("gap", tr("Session gap"), makeChoice(spans, QStringLiteral("30m")));
     add("within", tr("Within"), makeChoice(spans, QStringLiteral("10m")));
     QComboBox* lateness = makeChoice(spans, {});
-    lateness->lineEdit()->setPlaceholderText(tr("how long to wait for stragglers"));
+    lateness->lineEdit()->setPlaceholderText(tr("how long to wait for out-of-order records"));
     add("lateness", tr("Lateness"), lateness);
     addPart(JobPart::kOperation, tr("Operator"), "--operator", all);
 }
@@ -159,7 +159,7 @@ void JobForm::addPart(JobPart part, const QString& title, const char* flag, QWid
         head->addWidget(examples);
     }
     QLabel* fault = faults_[part] = new QLabel(box);
-    fault->setAccessibleName(tr("What is wrong with %1").arg(QLatin1String(flag)));
+    fault->setAccessibleName(tr("Error in %1").arg(QLatin1String(flag)));
     fault->setProperty("role", QStringLiteral("failed"));
     fault->setTextFormat(Qt::PlainText);
     fault->setWordWrap(true);

@@ -28,7 +28,7 @@ StartPage::StartPage(const Theme& theme, StreamPreviewer preview, QWidget* paren
     column->setContentsMargins(2 * space::kAroundPanel, 2 * space::kAroundPanel,
                                2 * space::kAroundPanel, 2 * space::kAroundPanel);
     column->setSpacing(space::kAroundPanel);
-    auto* title = new QLabel(tr("What do you want to see?"), this);
+    auto* title = new QLabel(tr("What do you want to open?"), this);
     title->setFont(theme_.title());
     column->addWidget(title);
     problem_ = new QLabel(this);
@@ -68,17 +68,15 @@ void StartPage::buildWays(QLayout* column)
         return button;
     };
     way(tr("Start the demo"),
-        tr("A cluster inside this program, on a stream that is made up. It is gone when you "
-           "leave."),
+        tr("An embedded cluster on a synthetic stream. Its data is deleted when you quit."),
         [this] { choose({}); })
         ->setDefault(true);
     way(tr("Read a file\u2026"),
-        tr("CSV, JSON lines or a log, as a stream for an engine inside this program; or a "
-           "recording."),
+        tr("Process a CSV, JSON Lines or log file with an embedded engine, or open a recording."),
         [this] { openStream(); })
         ->setEnabled(static_cast<bool>(preview_));
     way(tr("Open a data directory\u2026"),
-        tr("What an engine has left, or is writing now. Nothing is changed."),
+        tr("Inspect the data of a stopped or running engine, read-only."),
         [this] { openDirectory(); });
     static_cast<QVBoxLayout*>(column)->addLayout(row);
 }
@@ -89,21 +87,20 @@ void StartPage::buildForm(QLayout* column)
     where_ = new QLineEdit(this);
     where_->setPlaceholderText(tr("ipc:///tmp/orders.sock or tcp://127.0.0.1:7000"));
     where_->setToolTip(
-        tr("Of a cluster several members, with commas between them: "
-           "tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400"));
+        tr("For a cluster, a comma-separated list: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400"));
     name_ = new QLineEdit(this);
-    name_->setPlaceholderText(tr("as you call it"));
+    name_->setPlaceholderText(tr("display name"));
     mode_ = new QComboBox(this);
-    mode_->addItems({tr("Free: a dropped card moves at once"),
-                     tr("Guarded: every change is a draft first"), tr("Read-only")});
+    mode_->addItems({tr("Direct: a dropped card moves immediately"),
+                     tr("Guarded: a dropped card becomes a draft first"), tr("Read-only")});
     colour_ = new QComboBox(this);
     colour_->addItems({tr("None"), tr("Production"), tr("Staging"), tr("Test")});
     connect_ = new QPushButton(tr("Connect"), this);
     connect_->setEnabled(false);
-    form->addRow(tr("Engine, as `run --listen` names it"), where_);
+    form->addRow(tr("Engine address"), where_);
     form->addRow(tr("Name"), name_);
     form->addRow(tr("Changes"), mode_);
-    form->addRow(tr("Mark"), colour_);
+    form->addRow(tr("Environment"), colour_);
     form->addRow(QString(), connect_);
     connect(where_, &QLineEdit::textChanged, this,
             [this](const QString& text) { connect_->setEnabled(!text.trimmed().isEmpty()); });
@@ -114,8 +111,8 @@ void StartPage::buildForm(QLayout* column)
 void StartPage::buildRecent(QLayout* column)
 {
     list_ = new QListWidget(this);
-    list_->setAccessibleName(tr("Seen before"));
-    list_->setToolTip(tr("Enter or a double click opens it, Del forgets it"));
+    list_->setAccessibleName(tr("Recent"));
+    list_->setToolTip(tr("Enter or double-click opens an entry; Del removes it from the list"));
     column->addWidget(list_);
     fillRecent();
     const auto current = [this]() -> const SavedCluster* {

@@ -34,10 +34,10 @@ bool stays(const TriedRow& row)
 
 QString fateOf(const TriedRow& row)
 {
-    if (stays(row)) return QObject::tr("\u2713 stays");
+    if (stays(row)) return QObject::tr("\u2713 accepted");
     if (row.late) return QObject::tr("\u25B3 late");
     if (row.duplicate) return QObject::tr("duplicate");
-    if (row.reason == RejectReason::kFiltered) return QObject::tr("left out");
+    if (row.reason == RejectReason::kFiltered) return QObject::tr("filtered out");
     return engineText(rejectReasonText(row.reason));
 }
 
@@ -47,14 +47,14 @@ QString summaryOf(const StreamTrial& trial)
         return static_cast<std::uint64_t>(
             std::count_if(trial.rows.begin(), trial.rows.end(), which));
     };
-    QStringList parts{QObject::tr("%1 of %2 stay")
+    QStringList parts{QObject::tr("%1 of %2 accepted")
                           .arg(formatCount(count(stays)), formatCount(trial.rows.size()))};
     const auto add = [&](const QString& words, bool (*which)(const TriedRow&)) {
         if (const std::uint64_t rows = count(which); rows > 0)
             parts << words.arg(formatCount(rows));
     };
     const auto faulty = [](const TriedRow& row) { return isFault(row.reason); };
-    add(QObject::tr("%1 left out"),
+    add(QObject::tr("%1 filtered out"),
         [](const TriedRow& row) { return row.reason == RejectReason::kFiltered; });
     add(QObject::tr("%1 late"), [](const TriedRow& row) { return row.late; });
     add(QObject::tr("%1 dropped as duplicates"), [](const TriedRow& row) { return row.duplicate; });
@@ -63,7 +63,7 @@ QString summaryOf(const StreamTrial& trial)
         parts << QObject::tr("%1 rejected (line %2: %3)")
                      .arg(formatCount(count(faulty)), formatCount(first->line), fateOf(*first));
     if (!trial.absentField.empty())
-        parts << QObject::tr("none has a field %1").arg(plainText(trial.absentField, 40));
+        parts << QObject::tr("no row has the field %1").arg(plainText(trial.absentField, 40));
     return parts.join(QStringLiteral(", "));
 }
 
@@ -93,14 +93,14 @@ StreamDialog::StreamDialog(const Theme& theme, StreamPreview preview, QWidget* p
     wait_->setAutoDefault(false);
     connect(wait_, &QPushButton::clicked, this, [this] { form_->setLateness(lateness_); });
     auto* sheets = new QVBoxLayout;
-    sheets->addWidget(buildSheet(rows_, tr("The first rows"), wait_), 5);
-    sheets->addWidget(buildSheet(results_, tr("Their results")), 4);
+    sheets->addWidget(buildSheet(rows_, tr("First rows"), wait_), 5);
+    sheets->addWidget(buildSheet(results_, tr("Results of these rows")), 4);
     wait_->hide();
     auto* sides = new QHBoxLayout;
     sides->addWidget(formArea_);
     sides->addLayout(sheets, 1);
     command_ = new QPlainTextEdit(this);
-    command_->setAccessibleName(tr("The same as a command"));
+    command_->setAccessibleName(tr("Equivalent command"));
     command_->setReadOnly(true);
     command_->setFont(theme.mono());
     command_->setFixedHeight(3 * QFontMetrics(theme.mono()).lineSpacing() + space::kAroundPanel
@@ -179,11 +179,12 @@ QLayout* StreamDialog::buildEnd()
     connect(copy, &QPushButton::clicked, this,
             [this] { QGuiApplication::clipboard()->setText(commandLineOf(words())); });
     rate_ = new QComboBox(this);
-    rate_->setAccessibleName(tr("How fast the file is read"));
+    rate_->setAccessibleName(tr("Read rate"));
     for (const int rate : {100, 1000, 10'000})
-        rate_->addItem(tr("%1 records a second").arg(formatCount(static_cast<std::uint64_t>(rate))),
-                       QString::number(rate));
-    rate_->addItem(tr("As fast as it goes"), QStringLiteral("max"));
+        rate_->addItem(
+            tr("%1 records per second").arg(formatCount(static_cast<std::uint64_t>(rate))),
+            QString::number(rate));
+    rate_->addItem(tr("Unlimited"), QStringLiteral("max"));
     rate_->setCurrentIndex(1);
     connect(rate_, &QComboBox::currentIndexChanged, this, &StreamDialog::followWords);
     auto* buttons = new QDialogButtonBox(QDialogButtonBox::Cancel, this);
@@ -229,7 +230,7 @@ void StreamDialog::showTrial(const StreamTrial& trial)
 {
     start_->setEnabled(!trial.fault);
     lateness_ = spanAbove(trial.disorderMs);
-    wait_->setText(tr("Wait %1, as these rows need").arg(lateness_));
+    wait_->setText(tr("Set the lateness to %1").arg(lateness_));
     wait_->setVisible(std::any_of(trial.rows.begin(), trial.rows.end(),
                                   [](const TriedRow& row) { return row.late; }));
     ResultTexts texts = textsOf(trial.results);
@@ -238,8 +239,8 @@ void StreamDialog::showTrial(const StreamTrial& trial)
     fitColumns(*results_.table);
     if (QWidget* said = form_->showFault(trial.fault)) {
         // The rows stay: they show which fields there are.
-        rows_.words->setText(tr("as they were before the fault"));
-        results_.words->setText(tr("none, until what is marked at the left is mended"));
+        rows_.words->setText(tr("from before the error"));
+        results_.words->setText(tr("none until the error on the left is corrected"));
         QTimer::singleShot(0, said, [this, said] { formArea_->ensureWidgetVisible(said); });
         return;
     }
@@ -252,7 +253,7 @@ void StreamDialog::showTrial(const StreamTrial& trial)
 void StreamDialog::showRows(const StreamTrial& trial)
 {
     const Tokens& t = theme_.tokens();
-    QStringList headers{tr("Line"), tr("What happens")};
+    QStringList headers{tr("Line"), tr("Outcome")};
     const std::size_t made = trial.fields.size() - preview_.fields.size();
     for (std::size_t i = 0; i < trial.fields.size(); ++i) {
         const QString name = plainText(trial.fields[i], 80);

@@ -212,13 +212,13 @@ QString nodeStateText(NodeState state) { return tr(nameOf(state)); }
 QString sightNodeText(EngineSight sight)
 {
     if (sight == EngineSight::kRecorded) return tr("recorded");
-    return sight == EngineSight::kElsewhere ? tr("not watched") : tr("not running");
+    return sight == EngineSight::kElsewhere ? tr("not connected") : tr("not running");
 }
 
 QString sightShardText(EngineSight sight)
 {
     if (sight == EngineSight::kRecorded) return tr("recorded");
-    return sight == EngineSight::kElsewhere ? tr("not watched") : tr("at rest");
+    return sight == EngineSight::kElsewhere ? tr("not connected") : tr("stopped");
 }
 
 QString policyText(const IntervalPolicySetting& policy)
@@ -227,7 +227,7 @@ QString policyText(const IntervalPolicySetting& policy)
         case PolicyKind::kClasses:
             return tr("by class");
         case PolicyKind::kPromise:
-            return tr("by promise: back within %1").arg(formatInterval(policy.backWithinMs));
+            return tr("by recovery target: %1").arg(formatInterval(policy.backWithinMs));
         case PolicyKind::kFixed:
             return tr("fixed at %1").arg(formatInterval(policy.fixedMs));
     }
@@ -238,29 +238,30 @@ QString errcSentence(Errc code)
 {
     switch (code) {
         case Errc::kInvalid:
-            return tr("The engine could not make sense of the request. Check the values given.");
+            return tr("The request is invalid. Check its values.");
         case Errc::kNotFound:
-            return tr("What was asked for does not exist. It may have been removed meanwhile.");
+            return tr("The requested item does not exist. It may have been removed.");
         case Errc::kIo:
             return tr("The operating system refused a read or a write. See the engine's log.");
         case Errc::kNoSpace:
-            return tr("The disk is full. Free some space; the engine goes on by itself.");
+            return tr("The disk is full. Free some space; the engine resumes automatically.");
         case Errc::kReadOnly:
             return tr("The data directory cannot be written. Check its permissions.");
         case Errc::kCorrupt:
-            return tr("Stored data are damaged. Verify the data directory before going on.");
+            return tr("Stored data is damaged. Verify the data directory before you continue.");
         case Errc::kGap:
-            return tr("Data that should be there are missing. Verify the data directory.");
+            return tr("Stored data is missing. Verify the data directory.");
         case Errc::kBusy:
-            return tr("The engine is busy with something else. Try again in a moment.");
+            return tr("The engine is busy. Try again in a moment.");
         case Errc::kStale:
-            return tr("The assignment has changed meanwhile. Look at the new state and try again.");
+            return tr("The shard map has changed. Review the new state and try again.");
         case Errc::kUnavailable:
-            return tr("The other side does not answer. Check that it is running and reachable.");
+            return tr("The peer is not responding. Check that it is running and reachable.");
         case Errc::kUnsupported:
-            return tr("The engine does not know this request. Its version may differ.");
+            return tr("The engine does not support this request. Its version may differ.");
         case Errc::kTimeout:
-            return tr("No answer came in time. It may still happen: look before trying again.");
+            return tr(
+                "No reply in time. The command may still be applied: check before trying again.");
     }
     return {};
 }

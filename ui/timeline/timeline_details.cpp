@@ -20,7 +20,7 @@ QString change(double now, double before)
 {
     if (before <= 0) return unknownText();
     const double percent = (now / before - 1) * 100;
-    if (std::abs(percent) < 0.5) return QObject::tr("as before");
+    if (std::abs(percent) < 0.5) return QObject::tr("unchanged");
     return QStringLiteral("%1%2 %")
         .arg(percent > 0 ? QStringLiteral("+") : QString())
         .arg(QString::number(percent, 'f', 0));
@@ -51,17 +51,19 @@ TimelineDetails::TimelineDetails(const Theme& theme, QWidget* parent)
     auto* acts = new QVBoxLayout{acts_};
     acts->setContentsMargins(0, 0, 0, 0);
     acts->setSpacing(space::kUnit);
-    acts->addWidget(addAct(tr("Show this moment"), tr("All views go back to when it was made"),
+    acts->addWidget(addAct(tr("Show this moment"),
+                           tr("Rewinds all pages to the time of this checkpoint"),
                            &TimelineDetails::momentWanted));
-    acts->addWidget(addAct(tr("Find its last record"),
-                           tr("Which box, segment and checkpoints hold it"),
-                           &TimelineDetails::recordsWanted));
-    restore_ = addAct(tr("Set the shard back to it\u2026"),
-                      tr("Its state is loaded and the records behind it are applied again"),
-                      &TimelineDetails::restoreWanted);
+    acts->addWidget(
+        addAct(tr("Find its last record"),
+               tr("Shows the buffer box, segment and checkpoints that contain the record"),
+               &TimelineDetails::recordsWanted));
+    restore_ =
+        addAct(tr("Restore\u2026"), tr("Loads this checkpoint and replays the records after it"),
+               &TimelineDetails::restoreWanted);
     acts->addWidget(restore_);
     column->addWidget(acts_);
-    zoom_ = addAct(tr("Show only this time"), tr("The marked time fills the strip (F)"),
+    zoom_ = addAct(tr("Zoom to selection"), tr("Fits the selected time range to the timeline (F)"),
                    &TimelineDetails::areaWanted);
     column->addWidget(zoom_);
     auto* copy = new QPushButton{tr("Copy details"), this};
@@ -93,7 +95,7 @@ void TimelineDetails::show(const CheckpointInfo& info, const CheckpointInfo* bef
 {
     Facts facts = checkpointFacts(info);
     if (before != nullptr) {
-        const QString against = tr("Against %1").arg(before->id.value);
+        const QString against = tr("Compared with %1").arg(before->id.value);
         facts.append({against, tr("%1 in size, %2 in time")
                                    .arg(change(static_cast<double>(info.bytes),
                                                static_cast<double>(before->bytes)),
@@ -109,18 +111,18 @@ void TimelineDetails::show(const TimelineArea& area, const AreaSummary& sum)
     acts_->setVisible(false);
     zoom_->setVisible(true);
     const bool some = sum.checkpoints > 0;
-    showFacts(tr("Marked area"),
+    showFacts(tr("Selection"),
               {{tr("From (UTC)"), formatTime(static_cast<WallMillis>(area.fromMs))},
                {tr("To (UTC)"), formatTime(static_cast<WallMillis>(area.toMs))},
-               {tr("Long"), formatMillis(area.toMs - area.fromMs)},
+               {tr("Duration"), formatMillis(area.toMs - area.fromMs)},
                {tr("Shards"), formatCount(sum.shards)},
                {tr("Checkpoints"),
                 tr("%1, %2 of them full").arg(formatCount(sum.checkpoints), formatCount(sum.full))},
                {tr("Size"), formatBytes(sum.bytes)},
                {tr("Keys"), formatCount(sum.keys)},
-               {tr("Took, p50"), some ? formatMillis(sum.p50Ms) : unknownText()},
-               {tr("Took, p95"), some ? formatMillis(sum.p95Ms) : unknownText()},
-               {tr("Took, longest"),
+               {tr("Duration, p50"), some ? formatMillis(sum.p50Ms) : unknownText()},
+               {tr("Duration, p95"), some ? formatMillis(sum.p95Ms) : unknownText()},
+               {tr("Duration, max"),
                 some ? tr("%1, %2").arg(formatMillis(sum.mostMs), shardName(sum.slowest))
                      : unknownText()}});
 }

@@ -67,7 +67,7 @@ std::vector<Item> items()
                        painter.setRenderHint(QPainter::Antialiasing, false);
                    }});
     all.push_back(
-        {QObject::tr("recovery: noticed, loaded, replayed"),
+        {QObject::tr("recovery: detect, load, replay"),
          [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
              painter.fillRect(QRectF{left, bottom - 14, 4, 14}, pale(tokens.failed));
              painter.fillRect(QRectF{left + 4, bottom - 14, 4, 14}, pale(tokens.predicted));
@@ -83,8 +83,8 @@ TimelineLegend::TimelineLegend(const Theme& theme, QWidget* parent) : QWidget(pa
     setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Fixed);
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
     setAccessibleName(
-        tr("Key: colour is the class that the shard had, tall bars are full checkpoints, "
-           "low bars are deltas, the dark part is the snapshot, the pale part the store"));
+        tr("Legend: colour is the shard's load class, tall bars are full checkpoints, short bars "
+           "are deltas, the dark part is the snapshot time and the pale part is the store time"));
 }
 
 QSize TimelineLegend::sizeHint() const

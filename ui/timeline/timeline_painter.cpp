@@ -159,7 +159,7 @@ void TimelinePainter::paintLabel(QPainter& painter, const TimelineLane& lane, co
         painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter, sightShardText(state_.sight));
     } else if (!lane.state) {
         painter.setPen(tokens_.textSoft);
-        painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter, QObject::tr("not there"));
+        painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter, QObject::tr("no data"));
         return;
     } else {
         const bool live = lane.state == ShardState::kLive;

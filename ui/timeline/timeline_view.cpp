@@ -85,16 +85,15 @@ void TimelineView::buildHeader()
     order_->addItems({tr("By shard"), tr("By node"), tr("Slowest first")});
     order_->setAccessibleName(tr("Order of the shards"));
     order_->setToolTip(
-        tr("By node: a click on a node's name folds its shards. Slowest first: by "
-           "the longest of the last 20 checkpoints."));
+        tr("By node: click a node's name to collapse its shards. Slowest first: sorted by the "
+           "longest of the last 20 checkpoints."));
     connect(order_, &QComboBox::currentIndexChanged, timeline_,
             [this](int order) { timeline_->setOrder(static_cast<TimelineOrder>(order)); });
     row->addWidget(order_);
-    auto* fit = headerButton(
-        tr("Fit"),
-        tr("Show everything that is known (F). Step through a lane with comma and dot, zoom "
-           "with W and S, pan with A and D. Shift and drag mark an area to sum up."),
-        header_);
+    auto* fit = headerButton(tr("Fit"),
+                             tr("Fit all data (F). Comma and period step through a lane, W and S "
+                                "zoom, A and D pan. Shift-drag selects an area to summarise."),
+                             header_);
     connect(fit, &QToolButton::clicked, timeline_, [this] { timeline_->fit(); });
     row->addWidget(fit);
     tableButton_ =
@@ -130,9 +129,8 @@ void TimelineView::buildPages()
                 timeline_->selectCheckpoint(info);
                 bridge_.selectShard(info.shard);
             });
-    empty_ = makeEmptyLabel(tr("No shards yet. Every shard gets a lane here as soon as an engine "
-                               "answers; start one or connect to one."),
-                            this);
+    empty_ = makeEmptyLabel(
+        tr("No shards yet. Each shard gets a lane here once an engine is connected."), this);
     pages_ = new QStackedWidget{this};
     pages_->insertWidget(kTimelinePage, timeline_);
     pages_->insertWidget(kTablePage, table_);

@@ -62,15 +62,14 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
       boxes_(new TextRowsModel(
           {tr("Box"), tr("Shard"), tr("To replay"), tr("Size"), tr("Checkpoint")}, this))
 {
-    auto* text = new QLabel(tr("Find where a record is: which shard, buffer box, frame and "
-                               "checkpoint hold it. Enter a key or a stream offset above, or take "
-                               "a key that is busy now."),
+    auto* text = new QLabel(tr("Find the shard, buffer box, frame and checkpoint of a record. "
+                               "Enter a key or a stream offset above, or select a hot key."),
                             this);
     text->setWordWrap(true);
     text->setProperty("role", QStringLiteral("soft"));
     tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
-    tables_->addWidget(buildPanel(tr("Recent and busy keys"), keys_, {110, 96}), 1);
-    tables_->addWidget(buildPanel(tr("What the buffer boxes keep"), boxes_, {52, 84, 92, 80}), 1);
+    tables_->addWidget(buildPanel(tr("Recent searches and hot keys"), keys_, {110, 96}), 1);
+    tables_->addWidget(buildPanel(tr("Buffer box contents"), boxes_, {52, 84, 92, 80}), 1);
     lanes_ = new ShardLanes(ShardLanes::Kind::kReplay, bridge_, theme_, this);
     auto* panels = new QHBoxLayout;
     panels->setSpacing(space::kBetweenCards);
@@ -103,7 +102,7 @@ QWidget* CorrelationStart::buildPanel(const QString& title, TextRowsModel* rows,
             if (at < busy_.size()) Q_EMIT keyPicked(Bytes(busy_[at]));
         };
         connect(table, &QTableView::activated, this, pick);
-        table->setToolTip(tr("Enter or a double click finds the records of the key"));
+        table->setToolTip(tr("Enter or double-click finds the key's records"));
     }
     auto* column = new QVBoxLayout(panel);
     column->setContentsMargins(space::kInCard, space::kInCard, space::kInCard, space::kInCard);
@@ -115,9 +114,9 @@ QWidget* CorrelationStart::buildPanel(const QString& title, TextRowsModel* rows,
 QWidget* CorrelationStart::buildCheck()
 {
     auto* row = new QWidget(this);
-    check_ = new QPushButton(tr("Check all that is stored"), row);
+    check_ = new QPushButton(tr("Verify stored data"), row);
     rebuild_ = new QPushButton(tr("Rebuild the stream\u2026"), row);
-    rebuild_->setToolTip(tr("Writes it into a file as it came, with a proof beside it"));
+    rebuild_->setToolTip(tr("Writes the original stream to a file, together with a proof"));
     checked_ = new QLabel(row);
     checked_->setTextFormat(Qt::PlainText);
     checked_->setWordWrap(true);
@@ -125,7 +124,7 @@ QWidget* CorrelationStart::buildCheck()
     connect(check_, &QPushButton::clicked, this, [this] {
         if (bridge_.insight().verify)
             work(bridge_.insight().verify(),
-                 tr("Reading every file, checksum and link: %1 % of the bytes"));
+                 tr("Verifying files, checksums and links: %1 % of the bytes"));
     });
     connect(rebuild_, &QPushButton::clicked, this, [this] {
         const QString path = QFileDialog::getSaveFileName(
@@ -169,7 +168,7 @@ void CorrelationStart::refresh()
     std::vector<QStringList> rows;
     busy_ = recent_;
     for (const Bytes& key : recent_)
-        rows.push_back({plainText(key), {}, tr("looked for")});
+        rows.push_back({plainText(key), {}, tr("recent search")});
     for (const ShardSnapshot* shard : busiest(*snapshot)) {
         rows.push_back(busyRow(*shard));
         busy_.push_back(shard->hottestKey);

@@ -67,13 +67,13 @@ CorrelationView::CorrelationView(EngineBridge& bridge, const Theme& theme, QWidg
     patience_.setSingleShot(true);
     patience_.setInterval(kAnswerMsMax);
     connect(&patience_, &QTimer::timeout, this, [this] {
-        fail(tr("%1: no answer in %2 s: the engine may be busy reading segments: try again.")
+        fail(tr("%1: no reply in %2 s: the engine may be busy reading segments: try again.")
                  .arg(what_, QString::number(kAnswerMsMax / 1000)));
     });
     connect(&bridge_, &EngineBridge::replyArrived, this, &CorrelationView::take);
     connect(&bridge_, &EngineBridge::linkChanged, this, [this] {
         if (bridge_.linkState() == LinkState::kLost && pending_ != 0)
-            fail(tr("%1: the link to the engine was lost: search again once it is back.")
+            fail(tr("%1: the connection to the engine was lost: search again once it reconnects.")
                      .arg(what_));
     });
     connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
@@ -164,7 +164,7 @@ QWidget* CorrelationView::buildResult()
     scroll->setWidgetResizable(true);
     scroll->setMaximumHeight(kLanesHeightMax);
     scroll->setFrameShape(QFrame::NoFrame);
-    table_ = makePlainTable(model_, tr("Where the records are"), page);
+    table_ = makePlainTable(model_, tr("Record locations"), page);
     table_->setObjectName(QStringLiteral("hits"));
     table_->horizontalHeader()->setDefaultSectionSize(84);
     table_->horizontalHeader()->setSectionResizeMode(LocateHitsModel::kLine, QHeaderView::Stretch);
@@ -239,7 +239,7 @@ void CorrelationView::checkInput()
     if (input_->text().isEmpty() && pending_ == 0) pages_->setCurrentIndex(kIdle);
     const bool byKey = mode_->currentIndex() == kKeyMode;
     const bool wrong = !byKey && !input_->text().isEmpty() && !offsetOf(input_->text());
-    hint_->setText(wrong ? tr("An offset is a whole number from 0 on") : QString{});
+    hint_->setText(wrong ? tr("An offset is a whole number, starting at 0") : QString{});
     find_->setEnabled(!wrong && !input_->text().isEmpty());
 }
 
@@ -279,7 +279,7 @@ void CorrelationView::started(std::uint64_t id, const QString& what)
     sending_ = false;
     if (id == 0) return;  // refused, and take() has said why
     pending_ = id;
-    told_.loading->setText(tr("%1: asking the filters and reading what they name\u2026").arg(what));
+    told_.loading->setText(tr("%1: searching\u2026").arg(what));
     pages_->setCurrentIndex(kLoading);
     patience_.start();
 }
@@ -303,12 +303,12 @@ void CorrelationView::take(const CommandReply& reply)
         return;
     }
     const QString asked =
-        tr("%1 segments asked, %2 said maybe")
+        tr("%1 segments checked, %2 candidates")
             .arg(formatCount(reply.segmentsAsked), formatCount(reply.segmentsMaybe));
     if (reply.hits.empty()) {
-        told_.nothing->setText(tr("%1 was not found: %2. It may be older than what the boxes still "
-                                  "keep.")
-                                   .arg(what_, asked));
+        told_.nothing->setText(
+            tr("%1 was not found: %2. It may be older than the retained records.")
+                .arg(what_, asked));
         pages_->setCurrentIndex(kNothing);
         return;
     }

@@ -76,10 +76,10 @@ QTableView* EventsView::buildTable(QAbstractItemModel* model, const QString& nam
     auto* table = makePlainTable(model, name, this);
     table->setColumnWidth(0, 212);
     table->viewport()->installEventFilter(this);
-    table->setToolTip(tr("Enter or a double click: why the shard was so then"));
+    table->setToolTip(tr("Enter or double-click explains the shard's state at that time"));
     connect(table, &QTableView::activated, this,
             [this, table](const QModelIndex& row) { askWhy(*table, row); });
-    auto* why = new QAction{tr("Why was the shard so then?"), table};
+    auto* why = new QAction{tr("Explain the shard at that time"), table};
     connect(why, &QAction::triggered, this,
             [this, table] { askWhy(*table, table->currentIndex()); });
     table->addAction(why);
@@ -96,7 +96,7 @@ QWidget* EventsView::buildEvents()
     search_->setClearButtonEnabled(true);
     search_->setMaximumWidth(360);
     severity_ = new QComboBox{page};
-    severity_->setAccessibleName(tr("Least severity shown"));
+    severity_->setAccessibleName(tr("Minimum severity"));
     severity_->addItems({tr("All severities"), tr("Warnings and errors"), tr("Errors only")});
     counts_ = new QLabel{page};
     counts_->setProperty("role", QStringLiteral("soft"));
@@ -220,11 +220,12 @@ void EventsView::showCounts()
     fresh_->setText(tr("%1 new").arg(events_->waiting()));
     fresh_->setVisible(events_->waiting() > 0);
     eventEmpty_->setText(
-        all == 0 ? (bridge_.live() ? tr("No events yet. Moves, recoveries and anything that goes "
-                                        "wrong are listed here as they happen.")
-                                   : tr("No events here: this data directory keeps no history of "
-                                        "them, or its history cannot be read."))
-                 : tr("No event matches the filter. Clear it to see all %1.").arg(total));
+        all == 0
+            ? (bridge_.live() ? tr(
+                   "No events yet. Moves, recoveries and problems are listed here as they happen.")
+                              : tr("No events: this data directory has no history, or its history "
+                                   "cannot be read."))
+            : tr("No event matches the filter. Clear it to see all %1.").arg(total));
     eventPages_->setCurrentIndex(shown == 0 ? 1 : 0);
     recoveryPages_->setCurrentIndex(recoveries_->rowCount() == 0 ? 1 : 0);
     // The engine's own count; it lists its newest ones only.

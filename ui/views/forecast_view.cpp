@@ -68,15 +68,15 @@ QString stateText(ProposalState state)
         case ProposalState::kOpen:
             return QObject::tr("\u25CF open");
         case ProposalState::kMade:
-            return QObject::tr("\u25D4 being made");
+            return QObject::tr("\u25D4 in progress");
         case ProposalState::kGood:
-            return QObject::tr("\u2714 has helped");
+            return QObject::tr("\u2714 effective");
         case ProposalState::kVain:
-            return QObject::tr("\u2716 in vain");
+            return QObject::tr("\u2716 ineffective");
         case ProposalState::kRejected:
             return QObject::tr("\u2013 rejected");
         case ProposalState::kPassed:
-            return QObject::tr("\u2013 not answered");
+            return QObject::tr("\u2013 expired");
     }
     return {};
 }
@@ -93,16 +93,16 @@ QString drillText(const DrillSnapshot& drill)
 // What became of it, without the figures that have columns of their own.
 QString drillOutcome(const DrillSnapshot& drill)
 {
-    if (!drill.over) return QObject::tr("under way");
+    if (!drill.over) return QObject::tr("in progress");
     QString text = engineText(drill.outcome);
     if (drill.kind != DrillKind::kKillNode || drill.shards == 0) return text;
     const QString lost = drill.framesLost == 0
                              ? QObject::tr("nothing lost")
                              : QObject::tr("%1 frames LOST").arg(drill.framesLost);
     const bool broken = drill.promisedMs > 0 && drill.totalMs > drill.promisedMs;
-    return QObject::tr("%1 shards back, %2%3")
+    return QObject::tr("%1 shards recovered, %2%3")
         .arg(drill.shards)
-        .arg(lost, broken ? QObject::tr(", later than promised") : QString());
+        .arg(lost, broken ? QObject::tr(", target missed") : QString());
 }
 
 // The one in force, and the one before it to compare.
@@ -116,11 +116,11 @@ QString policiesText(const ClusterSnapshot& snapshot, const SnapshotHistory& his
     for (auto one = scores.begin(); one != scores.end() && said.size() < kNamed; ++one) {
         const double rate =
             1000 * static_cast<double>(one->checkpoints) / static_cast<double>(one->spanMs);
-        said << QObject::tr("%1 (%2 checkpoints/s, a death at most %3)")
+        said << QObject::tr("%1 (%2 checkpoints/s, worst-case recovery %3)")
                     .arg(policyText(one->policy), formatNumber(std::round(10 * rate) / 10),
                          formatMillis(static_cast<double>(one->awayMs)));
     }
-    return said.join(QObject::tr("; before: "));
+    return said.join(QObject::tr("; previously: "));
 }
 
 }  // namespace
@@ -130,11 +130,11 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       bridge_(bridge),
       theme_(theme),
       band_(new ForecastBand{theme, this}),
-      proposals_(new TextRowsModel{{tr("Time (UTC)"), tr("State"), tr("Need"), tr("What to do"),
-                                    tr("Busiest node"), tr("What came of it")},
+      proposals_(new TextRowsModel{{tr("Time (UTC)"), tr("State"), tr("Reason"), tr("Action"),
+                                    tr("Busiest node"), tr("Outcome")},
                                    this}),
-      drills_(new TextRowsModel{{tr("Time (UTC)"), tr("Drill"), tr("Promised"), tr("Forecast"),
-                                 tr("Took"), tr("Replay"), tr("Records"), tr("What came of it")},
+      drills_(new TextRowsModel{{tr("Time (UTC)"), tr("Drill"), tr("Target"), tr("Forecast"),
+                                 tr("Measured"), tr("Replay"), tr("Records"), tr("Outcome")},
                                 this})
 {
     auto* column = new QVBoxLayout{this};
@@ -185,8 +185,8 @@ QWidget* ForecastView::buildHead()
     auto* label = new QLabel{tr("Planner"), head};
     label->setProperty("role", QStringLiteral("soft"));
     planner_ = new QComboBox{head};
-    planner_->setAccessibleName(tr("What the planner does"));
-    planner_->addItems({tr("does nothing"), tr("proposes"), tr("acts by itself")});
+    planner_->setAccessibleName(tr("Planner mode"));
+    planner_->addItems({tr("off"), tr("propose"), tr("automatic")});
     row->addSpacing(2 * space::kAroundPanel);
     row->addWidget(label);
     row->addWidget(planner_);
@@ -210,7 +210,7 @@ QWidget* ForecastView::buildProposals()
     open_->setProperty("role", QStringLiteral("soft"));
     row->addWidget(open_, 1);
     rehearseAction_ = new QAction{tr("Rehearse the open proposal"), this};
-    rehearseAction_->setToolTip(tr("Plays its steps on the loads of the last minute (R)"));
+    rehearseAction_->setToolTip(tr("Simulates its steps on the last minute's load (R)"));
     rehearseAction_->setShortcut(Qt::Key_R);
     connect(rehearseAction_, &QAction::triggered, this, [this] { rehearse(); });
     row->addWidget(makeButton(rehearseAction_, tr("Rehearse")));
@@ -255,15 +255,15 @@ QWidget* ForecastView::buildDrills()
         const std::pair<DrillKind, QString> kinds[] = {
             {DrillKind::kKillNode, tr("Kill a node\u2026")},
             {DrillKind::kFreezeNode, tr("Freeze a node for 2 s")},
-            {DrillKind::kDelayBox, tr("Hold back a buffer box for 2 s")},
-            {DrillKind::kLoseCheckpoint, tr("Lose a shard's newest checkpoint")},
+            {DrillKind::kDelayBox, tr("Delay a buffer box for 2 s")},
+            {DrillKind::kLoseCheckpoint, tr("Lose a shard's latest checkpoint")},
             {DrillKind::kBreakModel, tr("Break the model for 30 s")}};
         for (const auto& [kind, text] : kinds)
             connect(menu->addAction(text), &QAction::triggered, this,
                     [this, kind = kind] { drill(kind); });
         menu->setToolTipsVisible(true);
         begin->setMenu(menu);
-        begin->setToolTip(tr("Of the selected node or shard, else the busiest"));
+        begin->setToolTip(tr("Targets the selected node or shard, otherwise the busiest"));
         row->addWidget(begin);
     }
     column->addLayout(row);
@@ -346,7 +346,8 @@ void ForecastView::showBand(const ClusterSnapshot& snapshot)
     const bool chosen = bridge_.selectedShard() == shown->id;
     QString title = tr(chosen ? "Load of %1" : "Load of %1, the busiest").arg(shardName(shown->id));
     for (const NodeSnapshot& node : snapshot.nodes)
-        if (node.id == shown->node) title += tr("; its node has %1").arg(formatPercent(node.load));
+        if (node.id == shown->node)
+            title += tr("; its node is at %1").arg(formatPercent(node.load));
     band_->show(title, bridge_.history().samples(shown->id), bridge_.snapshot()->wallMs);
 }
 
@@ -359,10 +360,9 @@ void ForecastView::refresh()
     const QString policies = policiesText(*snapshot, bridge_.history());
     const QString text =
         predictor.errorRatio <= 0
-            ? tr("No forecast was scored yet. Intervals: %1.").arg(policies)
-            : tr("The error of the forecasts is %1 of that of a simple mean, and %2 of the loads "
-                 "came "
-                 "below p90. Experts: %3. Intervals: %4.")
+            ? tr("No forecast has been scored yet. Intervals: %1.").arg(policies)
+            : tr("Forecast error is %1 times that of a moving average, and %2 of the loads were "
+                 "below p90. Forecaster weights: %3. Intervals: %4.")
                   .arg(formatRatio(predictor.errorRatio),
                        formatPercent(clampPpm(predictor.coverageP90 * kOneNode)),
                        engineText(predictor.experts), policies);
@@ -387,10 +387,10 @@ void ForecastView::showProposals(const ClusterSnapshot& snapshot)
     const ProposalSnapshot* open = openProposal();
     const bool planRuns = std::any_of(snapshot.plans.begin(), snapshot.plans.end(),
                                       [](const PlanSnapshot& plan) { return plan.left > 0; });
-    open_->setText(open != nullptr ? tr("one waits for an answer")
-                   : planRuns      ? tr("the planner waits for the end of a plan")
+    open_->setText(open != nullptr ? tr("one is waiting for a decision")
+                   : planRuns      ? tr("the planner is waiting for a plan to finish")
                    : snapshot.proposals.empty()
-                       ? tr("none yet: one comes when a node has 80 % or more ahead")
+                       ? tr("none yet: one is made when a node is forecast to reach 80 %")
                        : QString());
 }
 

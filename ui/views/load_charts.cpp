@@ -88,10 +88,10 @@ void LoadChartsView::buildHeader()
     choice_.figure->addItem(tr("Latency"));
     for (const ShardMetric metric : kShardMetrics)
         choice_.figure->addItem(metricTitle(metric));
-    choice_.figure->setAccessibleName(tr("What the lowest chart shows"));
+    choice_.figure->setAccessibleName(tr("Metric of the bottom chart"));
     choice_.figure->setToolTip(choice_.figure->accessibleName());
     all_ = new QToolButton{header_};
-    all_->setText(tr("Show all again"));
+    all_->setText(tr("Reset zoom"));
     all_->hide();
     pinnedText_ = new QLabel{header_};
     pinnedText_->setTextFormat(Qt::PlainText);
@@ -163,7 +163,8 @@ std::vector<LoadChartsPanel*> LoadChartsView::panels() const
 
 void LoadChartsView::buildTable()
 {
-    table_ = makePlainTable(model_, tr("Load of the shard, a row per second, newest first"), this);
+    table_ =
+        makePlainTable(model_, tr("Load of the shard, one row per second, newest first"), this);
     table_->horizontalHeader()->setDefaultSectionSize(104);
     table_->setColumnWidth(LoadChartsTable::kTime, 212);
     table_->viewport()->installEventFilter(this);
@@ -243,10 +244,11 @@ void LoadChartsView::showPage()
 {
     const bool waits = bridge_.snapshot() == nullptr;
     const bool empty = waits || (!bridge_.live() && bridge_.history().cluster().empty());
-    empty_->setText(waits ? tr("No load yet. The predicted and actual load of every shard is drawn "
-                               "here as soon as an engine answers.")
-                          : tr("No samples here: this data directory keeps no history of them, or "
-                               "its history cannot be read."));
+    empty_->setText(
+        waits
+            ? tr("No load data yet. Each shard's predicted and actual load appears here once an "
+                 "engine is connected.")
+            : tr("No samples: this data directory has no history, or its history cannot be read."));
     header_->setVisible(!empty);
     const bool table = tableButton_->isChecked() && !showsNode();
     tableButton_->setEnabled(!showsNode());
@@ -365,7 +367,7 @@ void LoadChartsView::drawMetric(WallMillis nowMs, ShardMetric metric)
         highest = std::max(highest, highestOf(other));
         panels_.chosen->setLine(line++, other);
     }
-    const QString beside = line > 2 ? tr(", beside %1 others").arg(line - 2) : QString();
+    const QString beside = line > 2 ? tr(", compared with %1 others").arg(line - 2) : QString();
     panels_.chosen->setTitle(tr("%1 of %2%3").arg(metricTitle(metric), shardName(shard_), beside));
     const double least = percent ? kPercentLeast : metricLeast(metric);
     panels_.chosen->setHighest(axisEnd(highest, least));

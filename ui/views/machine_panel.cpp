@@ -21,11 +21,11 @@ QString cell(const std::string& text) { return text.empty() ? unknownText() : pl
 
 QString stateOf(const MachineSnapshot& machine, bool silent)
 {
-    if (machine.leads) return QObject::tr("leads");
+    if (machine.leads) return QObject::tr("leader");
     if (machine.lastHeardMs < 0)
-        return silent ? QObject::tr("\u2715 not heard") : QObject::tr("not heard yet");
-    if (silent) return QObject::tr("\u2715 not heard for %1").arg(formatAge(machine.lastHeardMs));
-    return QObject::tr("is heard");
+        return silent ? QObject::tr("\u2715 unreachable") : QObject::tr("no contact yet");
+    if (silent) return QObject::tr("\u2715 unreachable for %1").arg(formatAge(machine.lastHeardMs));
+    return QObject::tr("reachable");
 }
 
 QString versionOf(const MachineSnapshot& machine)

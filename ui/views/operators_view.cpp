@@ -56,7 +56,7 @@ std::array<Course, 4> courses(bool timed)
               [](const OperatorSample& one) { return one.figures.bytes; }, formatBytes},
              {QObject::tr("Lag in event time"), kSpans, lagOf,
               [](std::uint64_t ms) { return formatSpan(static_cast<std::int64_t>(ms)); }},
-             {QObject::tr("Late so far"), kCounts,
+             {QObject::tr("Late records"), kCounts,
               [](const OperatorSample& one) { return one.figures.late; }, formatCount}}};
 }
 
@@ -92,12 +92,11 @@ QStringList rowOf(const OperatorSnapshot& one, bool measured)
 
 QString whatIsOpen(const OperatorSnapshot& one)
 {
-    if (!one.timed) return QObject::tr("its keys");
-    if (one.text.starts_with("join")) return QObject::tr("records that wait for a partner");
-    if (one.text.starts_with("dedup")) return QObject::tr("records that it remembers");
-    if (one.text.starts_with("window:sliding"))
-        return QObject::tr("slices of windows, of each key");
-    return QObject::tr("windows, of each key");
+    if (!one.timed) return QObject::tr("keys");
+    if (one.text.starts_with("join")) return QObject::tr("records waiting for a match");
+    if (one.text.starts_with("dedup")) return QObject::tr("records remembered for deduplication");
+    if (one.text.starts_with("window:sliding")) return QObject::tr("window slices per key");
+    return QObject::tr("windows per key");
 }
 
 QString closingOf(const ClusterSnapshot& snapshot)
@@ -108,8 +107,8 @@ QString closingOf(const ClusterSnapshot& snapshot)
         all += shard.closing;
         if (shard.closing > (most == nullptr ? 0 : most->closing)) most = &shard;
     }
-    if (most == nullptr) return QObject::tr("no work ahead");
-    return QObject::tr("%1 of a node, most in %2")
+    if (most == nullptr) return QObject::tr("no work forecast");
+    return QObject::tr("%1 of a node, highest in %2")
         .arg(formatPercent(clampPpm(all)), shardName(most->id));
 }
 
@@ -157,11 +156,11 @@ QWidget* OperatorsView::buildPage(const Theme& theme)
     auto* verdict = new QHBoxLayout;
     verdict->addWidget(late_, 1);
     verdict->addWidget(results);
-    operator_ =
-        new FigureList(theme, tr("Operator"), {tr("Does"), tr("Lateness"), tr("Open are")}, page);
+    operator_ = new FigureList(theme, tr("Operator"),
+                               {tr("Definition"), tr("Lateness"), tr("Open state")}, page);
     stream_ = new FigureList(
         theme, tr("Stream"),
-        {tr("Event time (UTC)"), tr("Left out by --where"), tr("Closing windows")}, page);
+        {tr("Event time (UTC)"), tr("Filtered out by --where"), tr("Closing windows")}, page);
     auto* lists = new QHBoxLayout;
     for (FigureList* list : {operator_, stream_}) {
         list->setMinimumWidth(space::kCardWidth);  // however long a word in it is
@@ -171,10 +170,9 @@ QWidget* OperatorsView::buildPage(const Theme& theme)
     below_->addWidget(buildCharts(theme, page));
     results_ = new ResultChartPanel(theme, page);
     below_->addWidget(results_);
-    below_->addWidget(
-        makeEmptyLabel(tr("These figures are worked out from the data directory. How they change "
-                          "is drawn here while the console is connected to an engine."),
-                       page));
+    below_->addWidget(makeEmptyLabel(tr("These values are computed from the data directory. Charts "
+                                        "appear while the console is connected to an engine."),
+                                     page));
     // The charts take what room there is, and never make the window larger.
     below_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
     auto* column = new QVBoxLayout(page);
@@ -225,15 +223,15 @@ QString OperatorsView::whyNone() const
 {
     if (fromFiles())
         return files_.problem.isEmpty()
-                   ? tr("Reading the checkpoints and what lies behind them\u2026")
+                   ? tr("Reading the checkpoints and the records after them\u2026")
                    : files_.problem;
     if (bridge_.rewound())
         return tr(
-            "The figures of operators are not kept of this moment. Go to a later one on the line "
-            "of time.");
+            "No operator metrics are stored for this moment. Select a later time on the time "
+            "slider.");
     return tr(
-        "No operators yet. Their watermarks, windows and late records are shown here as soon as an "
-        "engine answers.");
+        "No operators yet. Their watermarks, windows and late records appear here once an engine "
+        "is connected.");
 }
 
 void OperatorsView::choose(int row)
@@ -301,12 +299,12 @@ void OperatorsView::showChosen(const ClusterSnapshot& snapshot)
     const OperatorSnapshot& one = operators_[chosen_];
     const QString name = plainText(one.name, 24);
     if (!one.timed)
-        late_->setText(tr("%1 does not go by event time: no record is late for it.").arg(name));
+        late_->setText(tr("%1 does not use event time, so no record is late.").arg(name));
     else if (one.figures.late == 0)
-        late_->setText(tr("No record has come too late for %1.").arg(name));
+        late_->setText(tr("%1 has no late records.").arg(name));
     else
-        late_->setText(tr("\u25B3 Records that came too late for %1: %2. They are missing from "
-                          "results that were closed by then; a longer lateness waits for them.")
+        late_->setText(tr("\u25B3 Late records for %1: %2. They are missing from results that had "
+                          "already closed; a longer lateness would include them.")
                            .arg(name, formatCount(one.figures.late)));
     operator_->setFigures({plainText(one.text, 160).replace(u'&', QStringLiteral(" &")),
                            one.timed ? formatSpan(one.latenessMs) : unknownText(),

@@ -46,20 +46,20 @@ QString membershipText(const RaftSnapshot& raft)
 {
     const auto members = raft.members.size();
     if (members == 0)
-        return QObject::tr("The engine has not named the members of its assignment log.");
+        return QObject::tr("The engine has not reported the members of its control log.");
     const RaftRole first = raft.members.front().role;
     if (members == 1 && (first == RaftRole::kNotRunning || first == RaftRole::kNotAsked))
-        return QObject::tr("This is the log of member 0. Those of other members are not read.");
+        return QObject::tr("This is the log of member 0. Other members' logs are not read.");
     if (members == 1)
         return QObject::tr(
-            "1 member: every commit is durable on this machine, and lost with it. "
-            "Start the engine with --members 3 for more copies.");
+            "1 member: commits are durable on this machine only. For replication, start the engine "
+            "with --members 3.");
     const auto voters = std::count_if(
         raft.members.begin(), raft.members.end(),
         [](const RaftMemberSnapshot& member) { return member.role != RaftRole::kLearner; });
     const auto majority = voters / 2 + 1;
     return QObject::tr(
-               "%1 members, %2 vote: an entry is committed when %3 of them hold it, so %4 "
+               "%1 members, %2 voting: an entry is committed when %3 of them have stored it, so %4 "
                "may fail.")
         .arg(members)
         .arg(voters)
@@ -100,8 +100,8 @@ RaftView::RaftView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     column->addLayout(below, 1);
     pages_ = new QStackedWidget{this};
     pages_->addWidget(
-        makeEmptyLabel(tr("No assignment log yet. Term, leader, members and every change of an "
-                          "owner show here as soon as an engine answers."),
+        makeEmptyLabel(tr("No control log yet. The term, leader, members and ownership changes "
+                          "appear here once an engine is connected."),
                        this));
     pages_->addWidget(content);
     auto* all = new QVBoxLayout{this};
@@ -153,7 +153,7 @@ QWidget* RaftView::buildMembers()
     column->setContentsMargins(space::kInCard, space::kInCard, space::kInCard, space::kInCard);
     membersTitle_ = new QLabel{tr("Members"), panel};
     membersTitle_->setContentsMargins(space::kInCard, 0, 0, 0);
-    memberTable_ = makePlainTable(members_, tr("Members of the assignment log"), panel);
+    memberTable_ = makePlainTable(members_, tr("Members of the control log"), panel);
     memberTable_->horizontalHeader()->setSectionResizeMode(QHeaderView::ResizeToContents);
     memberTable_->horizontalHeader()->setStretchLastSection(true);
     // The four short columns always fit; a scroll bar would keep the range of a wider table.
@@ -172,7 +172,7 @@ QWidget* RaftView::buildLog()
     column->setContentsMargins(space::kInCard, space::kInCard, space::kInCard, space::kInCard);
     logTitle_ = new QLabel{panel};
     logTitle_->setContentsMargins(space::kInCard, 0, 0, 0);
-    logTable_ = makePlainTable(log_, tr("Assignment log, newest first"), panel);
+    logTable_ = makePlainTable(log_, tr("Control log, newest first"), panel);
     logTable_->setColumnWidth(RaftLogModel::kIndex, 64);
     logTable_->setColumnWidth(RaftLogModel::kTerm, 64);
     logTable_->setColumnWidth(RaftLogModel::kKind, 140);
@@ -207,7 +207,7 @@ QWidget* RaftView::buildMap()
     column->setContentsMargins(space::kInCard, space::kInCard, space::kInCard, space::kInCard);
     mapTitle_ = new QLabel{tr("Shard map"), mapPanel_};
     mapTitle_->setContentsMargins(space::kInCard, 0, 0, 0);
-    auto* table = makePlainTable(map_, tr("Shard map, as the log makes it"), mapPanel_);
+    auto* table = makePlainTable(map_, tr("Shard map, according to the log"), mapPanel_);
     table->horizontalHeader()->setSectionResizeMode(QHeaderView::Stretch);
     column->addWidget(mapTitle_);
     column->addWidget(table, 1);
@@ -268,8 +268,8 @@ void RaftView::refresh()
     showMap(*snapshot);
     const int waiting = log_->waiting();
     logTitle_->setText(waiting == 0
-                           ? tr("Assignment log")
-                           : tr("Assignment log, %1 new when the pointer leaves").arg(waiting));
+                           ? tr("Control log")
+                           : tr("Control log, %1 new (paused while hovering)").arg(waiting));
 }
 
 void RaftView::resizeEvent(QResizeEvent* event)

@@ -23,11 +23,11 @@ QString titleOf(const ResultSeries& series)
         case Fold::kRows:
             return QObject::tr("Number of rows");
         case Fold::kSum:
-            return QObject::tr("%1, added up").arg(name);
+            return QObject::tr("%1, sum").arg(name);
         case Fold::kLowest:
-            return QObject::tr("%1, the lowest").arg(name);
+            return QObject::tr("%1, minimum").arg(name);
         case Fold::kHighest:
-            return QObject::tr("%1, the highest").arg(name);
+            return QObject::tr("%1, maximum").arg(name);
         case Fold::kMean:
             return QObject::tr("%1, mean of the rows").arg(name);
     }
@@ -47,7 +47,7 @@ ResultChartPanel::ResultChartPanel(const Theme& theme, QWidget* parent)
     auto* title = new QLabel(tr("Over event time"), this);
     title->setFont(theme.title());
     connect(&theme, &Theme::changed, title, [title, &theme] { title->setFont(theme.title()); });
-    series_->setAccessibleName(tr("Figure of the chart"));
+    series_->setAccessibleName(tr("Chart value"));
     series_->setSizeAdjustPolicy(QComboBox::AdjustToContents);
     connect(series_, &QComboBox::activated, this, &ResultChartPanel::showChosen);
     auto* twins = new QStackedWidget(this);

@@ -68,7 +68,7 @@ ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
         ++asked_;
         by_ = 0;
         showRows({});
-        say(tr("Nothing of this cluster has been read yet."));
+        say(tr("No results have been read for this cluster yet."));
     });
 }
 
@@ -152,18 +152,17 @@ void ResultsView::read()
     if (by_ > 0) question.by = static_cast<std::size_t>(by_);
     question.name = operator_;
     const QString at = formatTime(QDateTime::currentMSecsSinceEpoch()).left(8);
-    say(tr("Reading the checkpoints and what lies behind them\u2026"));
+    say(tr("Reading the checkpoints and the records after them\u2026"));
     workAside(this, bridge_.insight().results(question),
               [this, asked = ++asked_, asOf = question.asOf, at](const Result<ResultRows>& answer) {
                   if (asked != asked_) return;
                   if (!answer.ok()) return say(engineText(answer.error().message));
                   showRows(*answer);
                   const QString moment =
-                      asOf
-                          ? tr("as of offset %1, the moment that is shown").arg(formatOffset(*asOf))
-                          : tr("read at %1 UTC").arg(at);
-                  say(tr("%1 of %2 rows, %3. The first %4 are shown. A click on a column's "
-                         "name puts its highest first; Enter on a row finds the key's records.")
+                      asOf ? tr("as of offset %1, the displayed moment").arg(formatOffset(*asOf))
+                           : tr("read at %1 UTC").arg(at);
+                  say(tr("%1 of %2 rows, %3. The first %4 are shown. Click a column header to sort "
+                         "in descending order; press Enter on a row to find the key's records.")
                           .arg(formatCount(answer->fitting), formatCount(answer->all), moment,
                                formatCount(answer->rows.size())));
               });

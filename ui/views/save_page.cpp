@@ -91,7 +91,7 @@ Status savePage(QWidget& page, const QString& path)
     if (ends(".svg")) return write(path, svgOf(page));
     if (!ends(".csv"))
         return Error{Errc::kInvalid, "save " + path.toStdString()
-                                         + ": the ending says as what: use .png, .svg or .csv"};
+                                         + ": unknown file extension: use .png, .svg or .csv"};
     if (auto* heatmap = qobject_cast<HeatmapView*>(&page)) heatmap->fillTable();
     const QTableView* table = tableOf(page);
     if (table == nullptr)

@@ -24,8 +24,8 @@ QString stateOf(const ClusterSnapshot& snapshot, bool live)
 {
     const SourceSnapshot& source = snapshot.source;
     if (!source.problem.empty()) return engineText(source.problem);
-    if (source.end) return QObject::tr("it has ended");
-    return live ? QObject::tr("an engine reads it") : QObject::tr("no engine reads it");
+    if (source.end) return QObject::tr("ended");
+    return live ? QObject::tr("being read") : QObject::tr("no engine is running");
 }
 
 QString amountOf(const SourceSight& sight, std::uint64_t amount)
@@ -39,7 +39,7 @@ QString lagOf(const SourceSight& sight)
     const QString lag = amountOf(sight, sight.lag)
                         + (sight.unit == "bytes" ? QString() : u' ' + engineText(sight.unit));
     if (sight.partCount <= sight.parts.size()) return lag;
-    return QObject::tr("%1; below, the %2 of %3 parts that lag most")
+    return QObject::tr("%1; the table shows the %2 of %3 parts with the highest lag")
         .arg(lag, formatCount(sight.parts.size()), formatCount(sight.partCount));
 }
 
@@ -71,14 +71,13 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     : QWidget(parent), bridge_(bridge)
 {
     auto* page = new QWidget(this);
-    source_ =
-        new FigureList(theme, tr("Source"),
-                       {tr("Comes from"), tr("State"), tr("Still to read"), tr("Records/s"),
-                        tr("Read"), tr("Records"), tr("Offsets"), tr("Remark"), tr("Dead letters")},
-                       page);
+    source_ = new FigureList(theme, tr("Source"),
+                             {tr("Input"), tr("State"), tr("Unread"), tr("Records/s"), tr("Read"),
+                              tr("Records"), tr("Offsets"), tr("Note"), tr("Dead letters")},
+                             page);
     sink_ = new FigureList(theme, tr("Sink"),
-                           {tr("Goes to"), tr("State"), tr("Rows taken"), tr("Bytes taken"),
-                            tr("Not confirmed"), tr("An output leaves"), tr("Until it was there")},
+                           {tr("Destination"), tr("State"), tr("Rows written"), tr("Bytes written"),
+                            tr("Not confirmed"), tr("Delivery"), tr("Delivery latency")},
                            page);
     auto* streams = new QHBoxLayout;
     streams->setSpacing(space::kBetweenCards);
@@ -87,9 +86,10 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     acknowledgement_ = makeSentence(page);
     acknowledgement_->hide();
     rejectsHead_ = makeSentence(page);
-    rejects_ = new TextRowsModel({tr("Why"), tr("Rows"), tr("First and newest"), tr("Text")}, this);
+    rejects_ =
+        new TextRowsModel({tr("Reason"), tr("Rows"), tr("First and latest"), tr("Text")}, this);
     rejects_->setNumberColumns({1});
-    table_ = makePlainTable(rejects_, tr("Lines that are no records"), page);
+    table_ = makePlainTable(rejects_, tr("Rejected lines"), page);
     table_->setColumnWidth(0, 300);
     table_->setColumnWidth(2, 180);
     table_->horizontalHeader()->setStretchLastSection(true);
@@ -114,8 +114,7 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     column->addWidget(table_, 2);
     pages_ = new QStackedWidget(this);
     pages_->addWidget(makeEmptyLabel(
-        tr("No source yet. Where records come from and where results go is shown here as soon as "
-           "an engine answers."),
+        tr("No source yet. The source and the sink appear here once an engine is connected."),
         this));
     pages_->addWidget(page);
     auto* all = new QVBoxLayout(this);
@@ -168,7 +167,7 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
         {plainText(source.uri), stateOf(snapshot, live), lagOf(source.sight),
          live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
          tr("%1 since this start").arg(formatCount(source.recordsIn)),
-         tr("began at %1, next %2")
+         tr("started at %1, next %2")
              .arg(formatOffset(source.startOffset), formatOffset(source.nextOffset)),
          source.note.empty() ? unknownText() : engineText(source.note),
          formatCount(snapshot.deadLetters)});
@@ -182,16 +181,17 @@ void StreamsView::showSink(const ClusterSnapshot& snapshot)
 {
     const SinkSnapshot& sink = snapshot.sink;
     if (sink.uri.empty()) {
-        sink_->setFigures({tr("nowhere: `run --sink` says where results are to go"), unknownText(),
+        sink_->setFigures({tr("none: set a destination with `run --sink`"), unknownText(),
                            unknownText(), unknownText(), unknownText(), unknownText(),
                            unknownText()});
         return;
     }
     sink_->setFigures(
-        {plainText(sink.uri), sink.problem.empty() ? tr("it takes rows") : engineText(sink.problem),
+        {plainText(sink.uri),
+         sink.problem.empty() ? tr("accepting rows") : engineText(sink.problem),
          formatCount(sink.rows), formatBytes(sink.bytes), formatBytes(sink.pendingBytes),
-         sink.mode == SinkMode::kCommitted ? tr("with the checkpoint that contains it")
-                                           : tr("as soon as it is made"),
+         sink.mode == SinkMode::kCommitted ? tr("when its checkpoint is committed")
+                                           : tr("immediately"),
          tr("p50 %1, p99 %2")
              .arg(formatMicros(snapshot.outputLatency.p50), formatP99(snapshot.outputLatency))});
 }
@@ -231,11 +231,11 @@ void StreamsView::showRejects(const SourceSnapshot& source)
         if (count > 0) rows.push_back({what, formatCount(count), {}, {}});
     };
     add(tr("blank line, or comment"), source.blankLines);
-    add(tr("counts, but its time cannot be read"), source.timesUnreadable);
-    add(tr("counts, with bytes that are no UTF-8"), source.bytesInvalidUtf8);
+    add(tr("applied, with an unreadable time"), source.timesUnreadable);
+    add(tr("applied, with invalid UTF-8"), source.bytesInvalidUtf8);
     rejectsHead_->setText(source.recordsRejected == 0
-                              ? tr("Every line was a record.")
-                              : tr("%1 lines were no records. The first: %2. The newest: %3.")
+                              ? tr("No lines were rejected.")
+                              : tr("%1 lines were rejected. First: %2. Latest: %3.")
                                     .arg(formatCount(source.rejectedLines),
                                          lineOf(source.firstReject), lineOf(source.newestReject)));
     table_->setVisible(!rows.empty());

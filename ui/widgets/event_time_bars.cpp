@@ -100,7 +100,7 @@ void EventTimeBars::point(int bar)
     pointed_ = bar >= 0 && bar < count() ? bar : -1;
     QString words;
     if (pointed_ < 0) {
-        words = tr("%1 to %2 UTC, a bar for every %3")
+        words = tr("%1 to %2 UTC, one bar per %3")
                     .arg(formatEventTime(fromMs_), formatEventTime(timeOf(count())),
                          formatSpan(stepMs_));
         if (isOpen(count() - 1)) words = tr("%1; hollow: still open").arg(words);

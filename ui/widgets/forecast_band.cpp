@@ -73,7 +73,7 @@ void ForecastBand::take(const QString& title, const std::deque<Sample>& samples,
     }
     setAccessibleName(title);
     if (!samples_.empty())
-        setAccessibleDescription(tr("forecast %1, came %2")
+        setAccessibleDescription(tr("forecast %1, actual %2")
                                      .arg(formatPercent(samples_.back().predicted),
                                           formatPercent(samples_.back().actual)));
     update();
@@ -108,8 +108,8 @@ void ForecastBand::paintEvent(QPaintEvent*)
     };
     words({kLeft, 0, plot.width() / 2, kTop - 4.0}, Qt::AlignLeft | Qt::AlignVCenter, title_,
           t.text);
-    const QString all = tr("\u2501 came   \u2505 forecast, with p10 to p90");
-    const QString few = tr("\u2501 came   \u2505 forecast");
+    const QString all = tr("\u2501 actual   \u2505 forecast, with p10 to p90");
+    const QString few = tr("\u2501 actual   \u2505 forecast");
     const int room =
         static_cast<int>(plot.width()) - painter.fontMetrics().horizontalAdvance(title_);
     const bool fits = painter.fontMetrics().horizontalAdvance(all) + kRight < room;

@@ -114,7 +114,7 @@ void HitLanes::paintEvent(QPaintEvent*)
     } else {
         painter.drawText(scale, Qt::AlignCenter,
                          any ? tr("offset %1").arg(formatOffset(first_))
-                             : tr("no record was read: only the filters answered"));
+                             : tr("no records were read: these are index filter results only"));
     }
     double top = kHeader;
     for (const Lane& lane : lanes_) {

@@ -85,10 +85,10 @@ void RehearsalCard::showNote(const QString& text)
 void RehearsalCard::show(const Rehearsal& result)
 {
     showNote(tr("Rehearsed on the loads of the last %1 s").arg(result.seconds));
-    const std::array<QString, kRows> names = {
-        QString(), tr("Busiest node, mean"), tr("Highest load of a second"),
-        tr("99 % of the work waited at most"), tr("Longest wait")};
-    const auto idle = columnOf(tr("doing nothing"), result.idle);
+    const std::array<QString, kRows> names = {QString(), tr("Busiest node, mean"),
+                                              tr("Peak load over one second"), tr("Wait, p99"),
+                                              tr("Longest wait")};
+    const auto idle = columnOf(tr("without the plan"), result.idle);
     const auto plan = columnOf(tr("with the plan"), result.plan);
     for (std::size_t row = 0; row < kRows; ++row) {
         cells_[row][0]->setText(names[row]);

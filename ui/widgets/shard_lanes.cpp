@@ -53,7 +53,7 @@ ShardLanes::ShardLanes(Kind kind, EngineBridge& bridge, const Theme& theme, QWid
     : QFrame(parent), kind_(kind), bridge_(bridge), theme_(theme)
 {
     setProperty("role", QStringLiteral("panel"));
-    setAccessibleName(kind == Kind::kOwner ? tr("Which node had each shard")
+    setAccessibleName(kind == Kind::kOwner ? tr("Owner of each shard over time")
                                            : tr("Records since each shard's checkpoint"));
     connect(&bridge_, &EngineBridge::figuresChanged, this, &ShardLanes::refresh);
     connect(&bridge_, &EngineBridge::selectionChanged, this, &ShardLanes::refresh);
@@ -159,10 +159,10 @@ void ShardLanes::paintWords(QPainter& painter, std::uint64_t most) const
     painter.setFont(theme_.label());
     painter.setPen(theme_.tokens().textSoft);
     if (shards().empty())
-        return painter.drawText(rect(), Qt::AlignCenter, tr("No figures are known of this time."));
+        return painter.drawText(rect(), Qt::AlignCenter, tr("No data for this time."));
     painter.drawText(head, Qt::AlignVCenter | Qt::AlignRight,
                      kind_ == Kind::kOwner
-                         ? tr("a mark is a change of owner")
+                         ? tr("each mark is a change of owner")
                          : tr("a full lane is %1 records").arg(formatCount(most)));
     const QRect foot(plot().left(), plot().bottom(), plot().width(), space::kRowHeight);
     painter.drawText(foot, Qt::AlignVCenter, formatTime(range().fromMs).left(8));

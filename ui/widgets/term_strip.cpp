@@ -169,10 +169,11 @@ void TermStrip::paintEvent(QPaintEvent*)
     painter.setPen(tokens.textFaint);
     const QRectF times{kLabel, kTop + kHeight, double(width()) - kLabel, kTimes};
     painter.drawText(times, Qt::AlignLeft | Qt::AlignVCenter, timeText(startMs_));
-    painter.drawText(times, Qt::AlignCenter,
-                     members_.empty() ? tr("small ticks are commits")
-                                      : tr("small ticks are commits; a member's lane is filled "
-                                           "while it leads"));
+    painter.drawText(
+        times, Qt::AlignCenter,
+        members_.empty()
+            ? tr("small ticks are commits")
+            : tr("small ticks are commits; a member's lane is filled while it is the leader"));
     painter.drawText(times, Qt::AlignRight | Qt::AlignVCenter, tr("%1 UTC").arg(timeText(nowMs_)));
     paintMembers(painter);
 }

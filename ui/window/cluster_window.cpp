@@ -43,8 +43,8 @@ QString wordFor(const EngineBridge& bridge, const HealthLimits& limits)
     if (condition != Condition::kRunning) return conditionText(condition);
     for (const HealthPart& part : healthOf(*bridge.newest(), limits)) {
         if (!part.wrong) break;
-        if (part.tone == HealthTone::kFailed) return ClusterWindow::tr("\u25B2 in trouble");
-        if (part.tone == HealthTone::kHigh) return ClusterWindow::tr("\u25B3 near its limit");
+        if (part.tone == HealthTone::kFailed) return ClusterWindow::tr("\u25B2 unhealthy");
+        if (part.tone == HealthTone::kHigh) return ClusterWindow::tr("\u25B3 near capacity");
     }
     return conditionText(condition);
 }

@@ -98,7 +98,7 @@ void CommandPalette::filter(const QString& words)
     // Who looks for a command learns that it exists, also in a past moment.
     for (const QString& title : barred) {
         auto* item =
-            new QListWidgetItem(QIcon(blank), tr("%1   (not possible now)").arg(title), list_);
+            new QListWidgetItem(QIcon(blank), tr("%1   (currently unavailable)").arg(title), list_);
         item->setFlags(Qt::NoItemFlags);
         item->setSizeHint(QSize(0, space::kRowHeight + 4));
     }

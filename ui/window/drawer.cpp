@@ -32,18 +32,18 @@ Drawer::Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWi
     tabs_->setExpanding(false);
     tabs_->setFont(theme.label());
     tabs_->setAccessibleName(tr("Alerts, tasks, audit, events"));
-    tabs_->setToolTip(tr("A click opens the list, another one closes it"));
+    tabs_->setToolTip(tr("Click to open or close the list"));
     for (int i = 0; i < kTabs; ++i)
         tabs_->addTab(QString());
     tabs_->installEventFilter(this);
-    model_ = new TextRowsModel({tr("Time (UTC)"), tr("What"), tr("State")}, this);
+    model_ = new TextRowsModel({tr("Time (UTC)"), tr("Description"), tr("State")}, this);
     table_ = makePlainTable(model_, tr("Rows of the drawer"), this);
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     table_->horizontalHeader()->hide();
     table_->horizontalHeader()->setSectionResizeMode(1, QHeaderView::Stretch);
     table_->setColumnWidth(0, kTimeWidth);
     table_->setFixedHeight(kRowsShown * space::kRowHeight + 4);
-    table_->setToolTip(tr("Enter or a click goes to the moment and the object"));
+    table_->setToolTip(tr("Enter or click jumps to that time and object"));
     auto* bar = new QHBoxLayout;
     bar->addWidget(tabs_, 1);
     acts_ = new QWidget(this);
@@ -76,14 +76,14 @@ void Drawer::buildActs(QWidget* bar)
         row->addWidget(button);
         connect(button, &QToolButton::clicked, this, act);
     };
-    add(tr("Acknowledge"), tr("The chosen alert, or all: they are counted no longer"),
+    add(tr("Acknowledge"), tr("Stops counting the selected alert, or all alerts"),
         [this] { forAlerts([this](const QString& id) { alerts_.book().acknowledge(id); }); });
-    add(tr("Silence for an hour"), tr("The chosen alert, or all: also when they come again"),
-        [this] {
+    add(tr("Silence for an hour"),
+        tr("Silences the selected alert, or all alerts, even if they recur"), [this] {
             const WallMillis until = alerts_.nowMs() + AlertBook::kSilenceMs;
             forAlerts([this, until](const QString& id) { alerts_.book().silence(id, until); });
         });
-    add(tr("When to alert\u2026"), tr("The limits from which on something is an alert"),
+    add(tr("Alert thresholds\u2026"), tr("Set the thresholds that raise alerts"),
         [this] { Q_EMIT limitsWanted(); });
 }
 
@@ -201,7 +201,7 @@ void Drawer::showRows()
     for (const DrawerRow& row : rows_)
         cells.push_back(
             {row.wallMs == 0 ? tr("now") : formatTime(row.wallMs).left(8), row.text, row.state});
-    if (cells.empty()) cells.push_back({QString(), tr("Nothing here."), QString()});
+    if (cells.empty()) cells.push_back({QString(), tr("No entries."), QString()});
     model_->setRows(std::move(cells));
     // The text has all the room that the state does not need.
     int state = 0;

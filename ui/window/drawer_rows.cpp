@@ -49,7 +49,7 @@ std::vector<DrawerRow> alertRows(const std::vector<Alert>& active, WallMillis no
         QString state = tr("since %1").arg(formatTime(alert.sinceMs).left(8));
         if (alert.acknowledged) state += tr(", acknowledged");
         if (alert.silentUntilMs > nowMs)
-            state += tr(", silent until %1").arg(formatTime(alert.silentUntilMs).left(5));
+            state += tr(", silenced until %1").arg(formatTime(alert.silentUntilMs).left(5));
         rows.push_back(
             {0, alert.text + QStringLiteral(". ") + alert.why, state, alert.target, alert.id});
     }
@@ -61,7 +61,7 @@ std::vector<DrawerRow> alertRowsOf(const ClusterSnapshot& past, const SnapshotHi
 {
     std::vector<DrawerRow> rows;
     for (HealthPart& part : healthOf(past)) {
-        if (part.wrong) rows.push_back({0, part.text, tr("then"), part.target});
+        if (part.wrong) rows.push_back({0, part.text, tr("at that time"), part.target});
     }
     addEvents(history, EventSeverity::kWarning, rows);
     return rows;
@@ -90,7 +90,7 @@ std::vector<DrawerRow> taskRows(const ClusterSnapshot& snapshot, const CommandLe
     }
     for (const DrillSnapshot& drill : snapshot.drills) {
         if (!drill.over)
-            rows.push_back(rowOf(drill.wallMs, engineText(describe(drill)), tr("under way")));
+            rows.push_back(rowOf(drill.wallMs, engineText(describe(drill)), tr("in progress")));
     }
     finish(rows);
     return rows;

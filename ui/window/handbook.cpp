@@ -7,6 +7,7 @@
 #include <QLocale>
 #include <QTextBlock>
 #include <QTextBrowser>
+#include <QTextTable>
 
 #include <algorithm>
 
@@ -68,6 +69,25 @@ void setOffCode(QTextDocument& document, const Theme& theme)
         letters.setFont(theme.mono());
         cursor.movePosition(QTextCursor::EndOfBlock, QTextCursor::KeepAnchor);
         cursor.setCharFormat(letters);
+    }
+}
+
+// Qt's Markdown import leaves no space above headings or inside table cells.
+void addSpacing(QTextDocument& document)
+{
+    for (QTextBlock block = document.begin().next(); block.isValid(); block = block.next()) {
+        QTextBlockFormat format = block.blockFormat();
+        if (format.headingLevel() == 0) continue;
+        format.setTopMargin(14);
+        QTextCursor(block).setBlockFormat(format);
+    }
+    for (QTextFrame* frame : document.rootFrame()->childFrames()) {
+        auto* table = qobject_cast<QTextTable*>(frame);
+        if (table == nullptr) continue;
+        QTextTableFormat format = table->format();
+        format.setCellPadding(4);
+        format.setBorderCollapse(true);
+        table->setFormat(format);
     }
 }
 
@@ -134,10 +154,11 @@ void Handbook::filter(const QString& words)
 void Handbook::showChosen()
 {
     const QListWidgetItem* item = list_->currentItem();
-    if (item == nullptr) return text_->setPlainText(tr("No chapter has this word."));
+    if (item == nullptr) return text_->setPlainText(tr("No chapter contains this word."));
     const auto chapter = static_cast<std::size_t>(item->data(Qt::UserRole).toInt());
     text_->setMarkdown(chapters_[chapter].markdown);
     setOffCode(*text_->document(), theme_);
+    addSpacing(*text_->document());
     if (!words_.isEmpty()) text_->find(words_);
 }
 

@@ -96,7 +96,7 @@ HealthHeader::HealthHeader(EngineBridge& bridge, const AlertWatch& alerts, const
         });
         buttons_.push_back(button);
     }
-    figures_ = plainLabel(this, tr("Figures"), QStringLiteral("soft"));
+    figures_ = plainLabel(this, tr("Metrics"), QStringLiteral("soft"));
     figures_->setMinimumWidth(1);
     figures_->setIndent(space::kInCard);
     health->addWidget(line_, 1);
@@ -173,9 +173,9 @@ void HealthHeader::showState()
     const bool full = runs && !burns && any(HealthTone::kHigh);
     // Late records come last of what is wrong, and say nothing of load.
     const bool late = full && parts_.front().id == QStringLiteral("late");
-    state_->setText(burns   ? tr("\u25B2 in trouble")
+    state_->setText(burns   ? tr("\u25B2 unhealthy")
                     : late  ? tr("\u25B3 records late")
-                    : full  ? tr("\u25B3 near its limit")
+                    : full  ? tr("\u25B3 near capacity")
                     : stood ? conditionText(Condition::kStopped)
                             : conditionText(past ? Condition::kRunning : condition));
     setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")
@@ -190,7 +190,7 @@ QString HealthHeader::timeText() const
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!snapshot) return tr("no data yet");
     const QString time = formatTime(snapshot->wallMs).left(8);
-    if (bridge_.rewound()) return tr("as it was at %1 UTC").arg(time);
+    if (bridge_.rewound()) return tr("as of %1 UTC").arg(time);
     if (bridge_.paused()) return tr("paused at %1 UTC").arg(time);
     return bridge_.live() ? tr("%1 UTC").arg(time)
                           : formatDateTime(snapshot->wallMs).section(u'.', 0, 0) + tr(" UTC");
@@ -208,7 +208,7 @@ QString HealthHeader::figures() const
               << tr("%1 checkpoints").arg(formatCount(snapshot->checkpointCount));
     else
         words << tr("%1 records applied").arg(formatCount(snapshot->recordsApplied))
-              << tr("%1 checkpoints kept").arg(formatCount(snapshot->checkpointCount));
+              << tr("%1 checkpoints retained").arg(formatCount(snapshot->checkpointCount));
     // Without a history nobody tells of moves.
     if (bridge_.live() || !snapshot->events.empty())
         words << (snapshot->movesDone == 1

@@ -57,7 +57,7 @@ std::span<const Kept> before(const std::vector<Kept>& kept,
 QString leftOut(std::size_t count)
 {
     if (count <= kRowsMax) return {};
-    return u'\n' + tr("Later rows are left out: choose a shorter time.") + u'\n';
+    return u'\n' + tr("Later rows are omitted: choose a shorter time range.") + u'\n';
 }
 
 // Samples are of different density: each counts for the time since the one before.
@@ -81,11 +81,11 @@ QString figures(const SnapshotHistory& history, const KeptHistory& kept, WallRan
     };
     std::ranges::for_each(before(kept.samples, history.cluster()), take);
     std::ranges::for_each(history.cluster(), take);
-    if (!known) return tr("No figures are known of this time.") + u'\n';
-    return tr("Figures are known from %1 to %2.")
+    if (!known) return tr("No data for this time.") + u'\n';
+    return tr("Metrics are available from %1 to %2.")
                .arg(formatDateTime(known->fromMs), formatDateTime(known->toMs))
            + u'\n'
-           + tr("Records: %1 on average, %2 at most. The slowest p99 was %3.")
+           + tr("Records: %1 on average, %2 at most. The highest p99 was %3.")
                  .arg(formatRate(sum / weights), formatRate(most), formatMicros(p99))
            + u'\n';
 }
@@ -108,7 +108,7 @@ QString recoveries(const SnapshotHistory& history, const KeptHistory& kept, Wall
     if (rows.isEmpty()) return {};
     return QStringLiteral("\n## %1\n\n").arg(tr("Recoveries"))
            + head({tr("Time (UTC)"), tr("Shard"), tr("Cause"), tr("Detected"), tr("Loaded"),
-                   tr("Replayed"), tr("In all"), tr("Records")})
+                   tr("Replayed"), tr("Total"), tr("Records")})
            + rows + leftOut(count);
 }
 
@@ -125,9 +125,9 @@ QString happenings(const SnapshotHistory& history, const KeptHistory& kept,
         if (!range.has(one.wallMs) || ++count > kRowsMax) continue;
         rows += row({moment(one.wallMs), glyphOf(one.kind) + u' ' + cell(one.text)});
     }
-    if (rows.isEmpty()) rows = row({unknownText(), tr("Nothing out of the ordinary is known.")});
-    return QStringLiteral("\n## %1\n\n").arg(tr("What happened"))
-           + head({tr("Time (UTC)"), tr("What")}) + rows + leftOut(count);
+    if (rows.isEmpty()) rows = row({unknownText(), tr("No incidents were recorded.")});
+    return QStringLiteral("\n## %1\n\n").arg(tr("Events"))
+           + head({tr("Time (UTC)"), tr("Description")}) + rows + leftOut(count);
 }
 
 QString intervals(const SnapshotHistory& history, WallRange range)
@@ -141,7 +141,7 @@ QString intervals(const SnapshotHistory& history, WallRange range)
     }
     if (rows.isEmpty()) return {};
     return QStringLiteral("\n## %1\n\n").arg(tr("Checkpoint intervals"))
-           + head({tr("Time (UTC)"), tr("Shard"), tr("From"), tr("To"), tr("Because")}) + rows
+           + head({tr("Time (UTC)"), tr("Shard"), tr("From"), tr("To"), tr("Reason")}) + rows
            + leftOut(count);
 }
 

@@ -100,8 +100,8 @@ InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget
 
 void InspectorPanel::buildEmpty()
 {
-    empty_ = new QLabel(tr("Nothing selected.\n\nClick a card or the head of a node on the board "
-                           "to see its loads, interval and recovery here."),
+    empty_ = new QLabel(tr("Nothing selected.\n\nClick a card or a node header on the board to see "
+                           "its load, interval and recovery time."),
                         pages_);
     empty_->setWordWrap(true);
     empty_->setAlignment(Qt::AlignTop | Qt::AlignLeft);
@@ -162,7 +162,7 @@ InspectorPanel::Page InspectorPanel::makePage(const QStringList& names)
     page.bigNote = label(QStringLiteral("soft"));
     page.bigNote->setWordWrap(true);
     column->addWidget(page.bigNote);
-    page.answer = makeFigureLabel(tr("Answer"), body);
+    page.answer = makeFigureLabel(tr("Summary"), body);
     page.answer->hide();
     column->addWidget(page.answer);
     column->addSpacing(space::kInCard);
@@ -198,10 +198,10 @@ void InspectorPanel::buildShardPage()
 {
     shardPage_ =
         makePage({tr("Actual load"), tr("Expected range"), tr("Closing windows"), tr("Records"),
-                  tr("Bytes"), tr("A record costs"), tr("Node"), tr("State"), tr("Checkpoint"),
+                  tr("Bytes"), tr("Cost per record"), tr("Node"), tr("State"), tr("Checkpoint"),
                   tr("At (UTC)"), tr("Buffered"), tr("Applied"), tr("Slots"), tr("Epoch")});
     band_ = addBand(shardPage_);
-    auto* why = addButton(shardPage_, tr("Why is it so? (Y)"));
+    auto* why = addButton(shardPage_, tr("Explain (Y)"));
     connect(why, &QPushButton::clicked, this, &InspectorPanel::whyRequested);
     addActs(shardPage_);
 }
@@ -217,8 +217,8 @@ ForecastBand* InspectorPanel::addBand(Page& page)
 
 void InspectorPanel::buildSeveralPage()
 {
-    severalPage_ = makePage({tr("Predicted load"), tr("Arrive"), tr("On nodes"), tr("Buffered"),
-                             tr("To replay"), tr("Slowest back in")});
+    severalPage_ = makePage({tr("Predicted load"), tr("Input rate"), tr("On nodes"), tr("Buffered"),
+                             tr("To replay"), tr("Slowest recovery")});
     addActs(severalPage_);
 }
 
@@ -238,8 +238,8 @@ void InspectorPanel::addActs(Page& page)
 
 void InspectorPanel::buildNodePage()
 {
-    nodePage_ = makePage({tr("Predicted load"), tr("Processor"), tr("Memory"), tr("Received"),
-                          tr("Shards"), tr("To replay"), tr("Incarnation"), tr("Last heard")});
+    nodePage_ = makePage({tr("Predicted load"), tr("CPU"), tr("Memory"), tr("Received"),
+                          tr("Shards"), tr("To replay"), tr("Incarnation"), tr("Last contact")});
     nodeBand_ = addBand(nodePage_);
     if (bridge_.readOnly()) return;
     const auto add = [this](const QString& text, auto asked) {
@@ -250,8 +250,8 @@ void InspectorPanel::buildNodePage()
         });
         return button;
     };
-    add(tr("Move its shards away\u2026"), &InspectorPanel::drainRequested);
-    cordon_ = add(tr("Give it no more shards"), &InspectorPanel::cordonRequested);
+    add(tr("Drain\u2026"), &InspectorPanel::drainRequested);
+    cordon_ = add(tr("Cordon"), &InspectorPanel::cordonRequested);
     kill_ = add(tr("Kill node (drill)\u2026"), &InspectorPanel::killRequested);
     kill_->setProperty("role", QStringLiteral("danger"));
 }
@@ -340,10 +340,10 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
                                    [](const OperatorSnapshot& one) { return one.timed; });
     if (shardPage_.form->isRowVisible(kClosingRow) != timed)
         shardPage_.form->setRowVisible(kClosingRow, timed);
-    setText(shardPage_.answer, live ? answerOf(shard, *bridge_.snapshot())
-                                    : tr("No engine runs on it: at the next start about %1 records "
-                                         "are applied again.")
-                                          .arg(formatCount(shard.bufferedRecords)));
+    setText(shardPage_.answer,
+            live ? answerOf(shard, *bridge_.snapshot())
+                 : tr("No engine is running: the next start replays about %1 records.")
+                       .arg(formatCount(shard.bufferedRecords)));
     band_->setVisible(live);
     if (live)
         band_->show(tr("Load"), bridge_.history().samples(shard.id), bridge_.snapshot()->wallMs);
@@ -356,7 +356,7 @@ void InspectorPanel::showSeveral(const ClusterSnapshot& snapshot)
     const auto measured = [live](const QString& text) { return live ? text : unknownText(); };
     setText(severalPage_.title, tr("%1 shards").arg(sums.shards));
     setText(severalPage_.big, measured(formatPercent(sums.load)));
-    setText(severalPage_.bigNote, tr("of a node, together"));
+    setText(severalPage_.bigNote, tr("of a node, in total"));
     const QStringList values = {
         measured(formatPercent(sums.predicted)),
         measured(tr("%1, %2").arg(formatRate(sums.recordsPerSecond),
@@ -382,7 +382,7 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
     setLead(nodePage_, live ? nodeStateText(node.state) : sightNodeText(bridge_.sight()),
             live && node.state == NodeState::kDead ? t.failed : t.textSoft);
     setText(nodePage_.big, live ? formatPercent(node.load) : unknownText());
-    setText(nodePage_.bigNote, tr("load now"));
+    setText(nodePage_.bigNote, tr("current load"));
     const auto measured = [live](const QString& text) { return live ? text : unknownText(); };
     // The console does not remember everything.
     const auto ofNow = [&](const QString& text) {
@@ -395,8 +395,8 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
         ofNow(formatBytes(node.netBytes)),
         formatCount(node.shards),
         live && node.state != NodeState::kDead
-            ? tr("%1 records, if it died now").arg(formatCount(records))
-            : tr("%1 records at a start").arg(formatCount(records)),
+            ? tr("%1 records if it failed now").arg(formatCount(records))
+            : tr("%1 records at the next start").arg(formatCount(records)),
         ofNow(formatCount(node.incarnation)),
         ofNow(formatMillis(static_cast<double>(node.lastHeardMs))),
     };
@@ -407,7 +407,7 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
     if (live)
         nodeBand_->show(tr("Load"), bridge_.history().samples(node.id), bridge_.snapshot()->wallMs);
     if (kill_ == nullptr) return;
-    cordon_->setText(node.cordoned ? tr("Let it have shards again") : tr("Give it no more shards"));
+    cordon_->setText(node.cordoned ? tr("Uncordon") : tr("Cordon"));
     kill_->setEnabled(node.state != NodeState::kDead && bridge_.takesCommands());
     kill_->setText(tr("Kill %1 (drill)\u2026").arg(nodeName(node.id)));
 }

@@ -52,8 +52,8 @@ KeepingActs::KeepingActs(Parts parts, bool persists)
     : QObject(&parts.window), parts_(std::move(parts)), persists_(persists)
 {
     field_ = new NoteField(&parts_.window);
-    field_->setPlaceholderText(tr("What happens here? Enter keeps it"));
-    field_->setAccessibleName(tr("Note at the moment shown"));
+    field_->setPlaceholderText(tr("Type a note; Enter saves it"));
+    field_->setAccessibleName(tr("Note for the displayed moment"));
     field_->setMaxLength(kNoteLengthMax);
     field_->hide();
     connect(field_, &QLineEdit::returnPressed, this, [this] {
@@ -159,7 +159,7 @@ void KeepingActs::askWhereToRecord()
 void KeepingActs::askWhereToSave()
 {
     const QString path =
-        QFileDialog::getSaveFileName(&parts_.window, tr("Save what this page shows"),
+        QFileDialog::getSaveFileName(&parts_.window, tr("Save this page"),
                                      QDir::home().filePath(QStringLiteral("foreshard.png")),
                                      tr("Picture (*.png);;Drawing (*.svg);;Table (*.csv)"));
     if (!path.isEmpty()) savePageAs(path);

@@ -72,7 +72,7 @@ void Layouts::fill(QMenu& menu)
     for (const Layout& layout : all())
         menu.addAction(layout.name, this, [this, layout] { arrange(layout); });
     menu.addSeparator();
-    menu.addAction(tr("Save this one as\u2026"), this, &Layouts::askName);
+    menu.addAction(tr("Save current layout as\u2026"), this, &Layouts::askName);
 }
 
 void Layouts::arrange(const Layout& layout)
@@ -89,7 +89,7 @@ void Layouts::arrange(const Layout& layout)
 void Layouts::askName()
 {
     const QString name = QInputDialog::getText(&parts_.window, tr("Save the layout"),
-                                               tr("Its name; one of the same name is replaced:"));
+                                               tr("Name (replaces a layout with the same name):"));
     if (!name.trimmed().isEmpty()) save(name.trimmed());
 }
 

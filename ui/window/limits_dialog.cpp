@@ -16,7 +16,7 @@ constexpr Ppm kPercent = kOneNode / 100;
 LimitsDialog::LimitsDialog(const HealthLimits& limits, QWidget* parent) : QDialog(parent)
 {
     setAttribute(Qt::WA_DeleteOnClose);
-    setWindowTitle(tr("When to alert"));
+    setWindowTitle(tr("Alert thresholds"));
     auto* column = new QVBoxLayout(this);
     auto* form = new QFormLayout;
     const auto field = [this, form](const QString& name, int most, const QString& unit) {
@@ -27,11 +27,11 @@ LimitsDialog::LimitsDialog(const HealthLimits& limits, QWidget* parent) : QDialo
         form->addRow(name, made);
         return made;
     };
-    load_ = field(tr("A node has to do more than"), 1000, tr("%"));
-    latency_ = field(tr("One record in a hundred waits longer than"), 3'600'000, tr("ms"));
-    disk_ = field(tr("The disk has less room than"), 1'000'000'000, tr("MB"));
-    recovery_ = field(tr("The worst node's death would last longer than"), 3'600'000, tr("ms"));
-    recovery_->setSpecialValueText(tr("any time is fine"));
+    load_ = field(tr("A node's load exceeds"), 1000, tr("%"));
+    latency_ = field(tr("p99 latency exceeds"), 3'600'000, tr("ms"));
+    disk_ = field(tr("Free disk space is below"), 1'000'000'000, tr("MB"));
+    recovery_ = field(tr("Worst-case recovery exceeds"), 3'600'000, tr("ms"));
+    recovery_->setSpecialValueText(tr("no limit"));
     column->addLayout(form);
     auto* buttons = new QDialogButtonBox(
         QDialogButtonBox::Save | QDialogButtonBox::Cancel | QDialogButtonBox::RestoreDefaults,

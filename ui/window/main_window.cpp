@@ -71,8 +71,8 @@ QString killQuestion(const ClusterSnapshot& snapshot, NodeId node)
         records += shard.bufferedRecords;
     }
     return QObject::tr(
-               "Kill %1 as a drill? It stops at once and is started again; its %2 shards "
-               "restore and replay about %3 records. No record is lost.")
+               "Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are "
+               "restored and replay about %3 records. No records are lost.")
         .arg(nodeName(node))
         .arg(shards)
         .arg(formatCount(records));
@@ -284,11 +284,11 @@ void MainWindow::connectPages()
     connect(timeline, &TimelineView::restoreWanted, this,
             [this](ShardId shard, CheckpointId checkpoint) {
                 const QString question =
-                    tr("Set %1 back to checkpoint %2? It stands still until the records behind it "
-                       "are applied again. No record is lost; newer checkpoints are given up.")
+                    tr("Restore %1 to checkpoint %2? Processing pauses until the records after it "
+                       "are replayed. No records are lost; newer checkpoints are discarded.")
                         .arg(shardName(shard), QString::number(checkpoint.value));
                 messages_->ask(
-                    [question] { return question; }, tr("Set it back"),
+                    [question] { return question; }, tr("Restore"),
                     [this, shard, checkpoint] { restoreShard(bridge_, shard, checkpoint); });
             });
     connect(views_->findChild<OperatorsView*>(), &OperatorsView::resultsWanted, this,
@@ -305,7 +305,7 @@ void MainWindow::connectBridge()
     connect(&bridge_, &EngineBridge::replyArrived, this, &MainWindow::handleReply);
     connect(&bridge_, &EngineBridge::linkChanged, this, &MainWindow::handleLink);
     connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
-        const QString text = tr("Another cluster answers here now: its data directory is %1.")
+        const QString text = tr("Another cluster is now at this address: its data directory is %1.")
                                  .arg(plainText(bridge_.newest()->dataDirectory));
         messages_->forget();
         messages_->showError(text, text);
@@ -451,7 +451,7 @@ void MainWindow::checkStored()
     workAside(this, bridge_.insight().verify(), [this](const Result<std::string>& answer) {
         if (answer.ok()) return;
         const QString why = engineText(answer.error().message);
-        messages_->showError(tr("What is stored here is damaged: %1").arg(why), why);
+        messages_->showError(tr("The stored data is damaged: %1").arg(why), why);
     });
 }
 
@@ -535,8 +535,8 @@ bool MainWindow::endsSomebodysStream(const QString& verb, std::function<void()> 
     const QString source = plainText(newest->source.uri);
     messages_->ask(
         [source] {
-            return tr("Close, and stop reading %1? What was made of it is kept nowhere: "
-                      "`foreshard run --data DIR` keeps it.")
+            return tr("Close, and stop reading %1? Its results are discarded; use `foreshard run "
+                      "--data DIR` to keep them.")
                 .arg(source);
         },
         verb, std::move(act));

@@ -84,18 +84,17 @@ void MainWindow::buildFileMenu()
         actions_.append(action);
         connect(action, &QAction::triggered, keeping_, act);
     };
-    auto* other = addTo(file, tr("Another cluster, or a file\u2026"), QKeySequence::Open);
+    auto* other = addTo(file, tr("Open a cluster or file\u2026"), QKeySequence::Open);
     connect(other, &QAction::triggered, this, &MainWindow::startRequested);
     connect(empty_, &StatusEmptyPage::startRequested, other, &QAction::trigger);
     file->insertAction(quit, other);
     file->insertSeparator(quit);
     add(tr("Save this page\u2026"), QKeySequence::Save, &KeepingActs::askWhereToSave);
-    add(tr("Report of a time range\u2026"), QKeySequence(QStringLiteral("Ctrl+R")),
+    add(tr("Create a report\u2026"), QKeySequence(QStringLiteral("Ctrl+R")),
         &KeepingActs::askForReport);
-    add(tr("Recording of the last ten minutes\u2026"), {}, &KeepingActs::askWhereToRecord);
-    add(tr("Note this moment\u2026"), QKeySequence(QStringLiteral("Ctrl+N")),
-        &KeepingActs::askForNote);
-    add(tr("When to alert\u2026"), {}, &KeepingActs::askForLimits);
+    add(tr("Save the last ten minutes\u2026"), {}, &KeepingActs::askWhereToRecord);
+    add(tr("Add a note\u2026"), QKeySequence(QStringLiteral("Ctrl+N")), &KeepingActs::askForNote);
+    add(tr("Alert thresholds\u2026"), {}, &KeepingActs::askForLimits);
     file->insertSeparator(quit);
 }
 
@@ -120,14 +119,14 @@ void MainWindow::buildViewMenu()
         addTo(menu, tr("Alerts, tasks, audit, events"), QKeySequence(QStringLiteral("Ctrl+J")));
     connect(drawer, &QAction::triggered, this,
             [this] { drawer_->isOpen() ? drawer_->close() : drawer_->open(Drawer::kAlerts); });
-    auto* time = addTo(menu, tr("Go back in time"), QKeySequence(QStringLiteral("Ctrl+T")));
-    time->setToolTip(tr("Then the arrows, , and . walk in time, End is live"));
+    auto* time = addTo(menu, tr("Rewind"), QKeySequence(QStringLiteral("Ctrl+T")));
+    time->setToolTip(tr("Arrow keys, comma and period move in time; End returns to live"));
     connect(time, &QAction::triggered, time_, [this] { time_->setFocus(); });
     menu->addSeparator();
     QMenu* themes = menu->addMenu(tr("Theme"));
     themeActions_ = new QActionGroup(this);
     const std::pair<ThemeKind, QString> kinds[] = {
-        {ThemeKind::kSystem, tr("Theme as the desktop")},
+        {ThemeKind::kSystem, tr("System theme")},
         {ThemeKind::kDark, tr("Dark theme")},
         {ThemeKind::kLight, tr("Light theme")},
         {ThemeKind::kHighContrast, tr("High contrast theme")},
@@ -165,7 +164,7 @@ void MainWindow::buildLanguageMenu(QMenu* menu)
             messages_->showNews(tr("The language changes at the next start."));
         });
     };
-    add({}, tr("Language of the desktop"));
+    add({}, tr("System language"));
     for (const Language& language : kLanguages)
         add(QLatin1String(language.code), QString::fromUtf8(language.name));
 }
@@ -178,10 +177,10 @@ void MainWindow::buildEngineMenu()
             [this] { bridge_.setPaused(!bridge_.paused()); });
     pauseButton_->setDefaultAction(pauseAction_);
     refreshPauseAction();
-    auto* why = addTo(menu, tr("Why is the selected shard so?"), QKeySequence(Qt::Key_Y));
+    auto* why = addTo(menu, tr("Explain the selected shard"), QKeySequence(Qt::Key_Y));
     connect(why, &QAction::triggered, this, [this] {
         if (const auto shard = bridge_.selectedShard()) return askWhy(*shard);
-        messages_->showNews(tr("Select a shard first: a click on its card, or the arrows."));
+        messages_->showNews(tr("Select a shard first: click its card, or use the arrow keys."));
     });
     connect(inspector_, &InspectorPanel::whyRequested, why, &QAction::trigger);
     // Their own page has the keys.
@@ -207,7 +206,8 @@ void MainWindow::buildEngineMenu()
         connect(action, &QAction::triggered, this, [this, setting] {
             if (!bridge_.takesCommands() || !bridge_.snapshot()) return;
             const auto question = [this, setting] {
-                return tr("Checkpoint all %1 shards at intervals %2? Now they are %3.")
+                return tr("Change the interval policy of all %1 shards to %2? The current policy "
+                          "is %3.")
                     .arg(bridge_.snapshot()->shards.size())
                     .arg(policyText(setting), policyText(bridge_.snapshot()->policy));
             };
@@ -234,8 +234,8 @@ void MainWindow::buildShardMenus()
         });
         return action;
     };
-    add(tr("Move the selected node's shards away\u2026"), [this](NodeId one) { drainNode(one); });
-    add(tr("Give the selected node no more shards, or some again"),
+    add(tr("Drain the selected node\u2026"), [this](NodeId one) { drainNode(one); });
+    add(tr("Cordon or uncordon the selected node"),
         [this](NodeId one) { toggleCordon(bridge_, one); });
     killAction_ =
         add(tr("Kill the selected node (drill)\u2026"), [this](NodeId one) { killNode(one); });

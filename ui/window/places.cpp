@@ -48,7 +48,7 @@ void addMoment(const ClusterSnapshot& snapshot, const QString& words, std::vecto
     if (!time.isValid()) return;
     const QDate day = QDateTime::fromMSecsSinceEpoch(snapshot.wallMs, Qt::UTC).date();
     const WallMillis at = QDateTime(day, time, Qt::UTC).toMSecsSinceEpoch();
-    places.push_back({tr("Go back to %1 UTC").arg(formatTime(at).left(8)), {.atMs = at}});
+    places.push_back({tr("Rewind to %1 UTC").arg(formatTime(at).left(8)), {.atMs = at}});
 }
 
 void addKeys(const ClusterSnapshot& snapshot, const QString& words, std::vector<Place>& places)

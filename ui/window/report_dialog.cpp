@@ -32,7 +32,7 @@ ReportDialog::ReportDialog(WallMillis shownMs, QWidget* parent)
     setWindowTitle(tr("Report of a time range"));
     auto* span = new QComboBox(this);
     span->setAccessibleName(tr("Time range"));
-    span->setPlaceholderText(tr("As entered below"));
+    span->setPlaceholderText(tr("Custom"));
     span->addItem(tr("Last minute"), kMinuteMs);
     span->addItem(tr("Last 10 minutes"), 10 * kMinuteMs);
     span->addItem(tr("Last hour"), 60 * kMinuteMs);
@@ -50,7 +50,7 @@ ReportDialog::ReportDialog(WallMillis shownMs, QWidget* parent)
         connect(edit, &QDateTimeEdit::dateTimeChanged, this, [this, span, save, problem] {
             span->setCurrentIndex(-1);
             save->setEnabled(range().fromMs <= range().toMs);
-            problem->setText(save->isEnabled() ? QString() : tr("It ends before it begins."));
+            problem->setText(save->isEnabled() ? QString() : tr("The end is before the start."));
         });
     }
     form->addRow(problem);

@@ -11,7 +11,7 @@ namespace foreshard::ui {
 
 QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
 {
-    QString text = QObject::tr("A checkpoint every %1: %2.")
+    QString text = QObject::tr("Checkpoint every %1: %2.")
                        .arg(formatInterval(shard.intervalMs), engineText(shard.intervalReason));
     const QString node = nodeName(shard.node);
     const bool dead = std::ranges::any_of(snapshot.nodes, [&shard](const NodeSnapshot& one) {
@@ -19,27 +19,27 @@ QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
     });
     if (dead)
         return QObject::tr(
-                   "It was on %1, which is dead. Its records wait in the buffer box until it is "
-                   "restored; none is lost.")
+                   "Its node, %1, is down. Its records wait in the buffer box until the shard is "
+                   "restored; none are lost.")
                    .arg(node)
                + u'\n' + text;
     const QString away = formatMillis(static_cast<double>(shard.recoveryEstimateMs));
     if (shard.hasStandby && shard.standbyReady)
         text += u'\n'
-                + QObject::tr("If %1 died now, %2 would go on at once: it follows the shard.")
+                + QObject::tr("If %1 failed now, the standby on %2 would take over immediately.")
                       .arg(node, nodeName(shard.standby));
     else
-        text += u'\n'
-                + QObject::tr(
-                      "If %1 died now, the shard would be back after %2, with %3 records "
-                      "replayed.")
-                      .arg(node, away, formatCount(shard.bufferedRecords));
+        text +=
+            u'\n'
+            + QObject::tr("If %1 failed now, the shard would recover in %2, replaying %3 records.")
+                  .arg(node, away, formatCount(shard.bufferedRecords));
     if (!shard.promiseKept)
         text += u'\n'
-                + QObject::tr("That is longer than promised: split or move it, or keep a standby.");
+                + QObject::tr(
+                    "This misses the recovery target: split or move the shard, or add a standby.");
     if (!shard.hottestKey.empty())
         text += u'\n'
-                + QObject::tr("Its busiest key is %1, with %2 of its records.")
+                + QObject::tr("Its hottest key is %1, with %2 of its records.")
                       .arg(plainText(shard.hottestKey, 40), formatPercent(shard.hottestShare));
     return text;
 }
@@ -48,7 +48,7 @@ QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot)
 {
     if (node.state == NodeState::kDead)
         return QObject::tr(
-            "It is dead: its shards are restored on the other nodes, and it is started again.");
+            "The node is down: its shards are restored on the other nodes, and it is restarted.");
     std::vector<const ShardSnapshot*> shards;
     std::uint64_t records = 0;
     std::int64_t awayMs = 0;
@@ -60,8 +60,8 @@ QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot)
     }
     if (shards.empty())
         return node.cordoned
-                   ? QObject::tr("It has no shards, and gets none until you let it have some.")
-                   : QObject::tr("It has no shards: drag one here, or balance the nodes.");
+                   ? QObject::tr("The node has no shards, and gets none until you uncordon it.")
+                   : QObject::tr("The node has no shards: drag one here, or balance the nodes.");
     constexpr std::size_t kNamed = 2;
     const std::size_t named = std::min(kNamed, shards.size());
     std::partial_sort(
@@ -71,13 +71,12 @@ QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot)
     for (std::size_t i = 0; i < named; ++i)
         busiest << QObject::tr("%1 with %2")
                        .arg(shardName(shards[i]->id), formatPercent(shards[i]->actual));
-    QString text = QObject::tr("Most of its work: %1.").arg(busiest.join(QStringLiteral(", ")));
-    text += u'\n'
-            + QObject::tr(
-                  "If it died now, its last shard would be back after %1, with %2 records "
-                  "replayed.")
-                  .arg(formatMillis(static_cast<double>(awayMs)), formatCount(records));
-    if (node.cordoned) text += u'\n' + QObject::tr("It gets no more shards.");
+    QString text = QObject::tr("Busiest shards: %1.").arg(busiest.join(QStringLiteral(", ")));
+    text +=
+        u'\n'
+        + QObject::tr("If it failed now, its last shard would recover in %1, replaying %2 records.")
+              .arg(formatMillis(static_cast<double>(awayMs)), formatCount(records));
+    if (node.cordoned) text += u'\n' + QObject::tr("The node is cordoned.");
     return text;
 }
 

@@ -32,17 +32,17 @@ std::vector<ShortcutGroup> shortcutGroups(const QList<QAction*>& actions)
         const bool isPage = portable.section(u'+', 1).size() == 1 && portable.back().isDigit();
         (isPage ? pages : everywhere).keys.emplace_back(key, plainTitle(*action));
     }
-    everywhere.keys.emplace_back(tr("Ctrl+Tab"), tr("The next cluster; with Shift the one before"));
+    everywhere.keys.emplace_back(tr("Ctrl+Tab"), tr("Next cluster; with Shift, the previous one"));
     everywhere.keys.emplace_back(tr("Ctrl+W"), tr("Close one of several clusters"));
     return {
         std::move(everywhere),
         std::move(pages),
         {tr("On the board"),
-         {{tr("Arrows"), tr("Walk from card to card; with Shift select on the way")},
+         {{tr("Arrows"), tr("Move between cards; Shift extends the selection")},
           {tr("M, then \u2190 \u2192"),
-           tr("Choose a node; Enter moves, Space gathers, Esc leaves")},
+           tr("Choose a node; Enter moves, Space adds to a draft, Esc cancels")},
           {tr("Ctrl or Shift and click"), tr("Select several shards")},
-          {tr("Drag"), tr("Move the selected shards to a node; with Shift gather moves")},
+          {tr("Drag"), tr("Move the selected shards to a node; with Shift, add to a draft")},
           {QStringLiteral("/"), tr("Filter the shards")}}},
         {tr("On the timeline"),
          {{QStringLiteral("W S A D"), tr("Zoom and pan; Ctrl and the wheel zoom at the pointer")},
@@ -50,10 +50,10 @@ std::vector<ShortcutGroup> shortcutGroups(const QList<QAction*>& actions)
           {QStringLiteral(". ,"), tr("Next and previous checkpoint")},
           {tr("Space, L"), tr("Pause, live")}}},
         {tr("On the heatmap"),
-         {{tr("Arrows, Enter"), tr("Choose a cell, and see everything at its moment")},
-          {tr("Drag, Esc"), tr("Look closer, and see all again")}}},
-        {tr("On the line of time"),
-         {{tr("\u2190 \u2192, Shift"), tr("A second or ten back and on")},
+         {{tr("Arrows, Enter"), tr("Select a cell; rewind all pages to its time")},
+          {tr("Drag, Esc"), tr("Zoom in; reset the zoom")}}},
+        {tr("On the time slider"),
+         {{tr("\u2190 \u2192, Shift"), tr("Step one or ten seconds back or forward")},
           {QStringLiteral(". ,"), tr("Next and previous event")},
           {tr("End"), tr("Live")}}},
     };

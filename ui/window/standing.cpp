@@ -15,8 +15,7 @@ QString pastText(WallMillis at, const std::vector<Happening>& marks)
         if (during && mark.kind == HappeningKind::kFailure)
             return QObject::tr("All views show %1 UTC: %2").arg(time, mark.text);
     }
-    return QObject::tr(
-               "All views show %1 UTC, as far as it is remembered. Nothing can be changed there.")
+    return QObject::tr("All views show the recorded state at %1 UTC. Changes are disabled.")
         .arg(time);
 }
 
@@ -28,7 +27,7 @@ StatusMessageBar::Standing proposalOf(const ClusterSnapshot& snapshot)
     const QString after = newest.awayMs == 0
                               ? formatPercent(newest.after)
                               : formatMillis(static_cast<double>(newest.awayAfterMs));
-    return {QObject::tr("Proposal %1: %2; a plan would bring it to %3.")
+    return {QObject::tr("Proposal %1: %2; a plan would reduce it to %3.")
                 .arg(QString::number(newest.id), engineText(newest.need), after),
             false, QObject::tr("Show the proposal")};
 }
@@ -39,7 +38,7 @@ QString skewSentence(std::uint32_t engine)
         kProtocol < engine
             ? QObject::tr("Upgrade the console.")
             : QObject::tr("Use a console of the engine's version until it is upgraded.");
-    return QObject::tr("Read-only: this console speaks protocol %1, the engine protocol %2. %3")
+    return QObject::tr("Read-only: this console uses protocol %1, the engine protocol %2. %3")
         .arg(QString::number(kProtocol), QString::number(engine), step);
 }
 
@@ -53,24 +52,24 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
     if (lost && hasSaidFarewell(bridge.newestSight(), bridge.newest().get())) {
         if (bridge.newest()->state == EngineState::kFailed)
             return {engineText(bridge.newest()->failure), true};
-        return {QObject::tr("The engine ended in order at %1. The console goes on when it is "
-                            "started again.")
+        return {QObject::tr(
+                    "The engine shut down cleanly at %1. The console reconnects when it restarts.")
                     .arg(formatDateTime(bridge.newest()->wallMs))};
     }
     if (lost)
-        return {
-            QObject::tr("\u2715 Link lost since %1: %2. The last state is shown, and no command "
-                        "is taken; the console goes on trying.")
-                .arg(formatDateTime(bridge.newest()->wallMs), bridge.linkDescription()),
-            true};
+        return {QObject::tr("\u2715 Disconnected since %1: %2. The last known state is shown and "
+                            "commands are disabled; the console keeps retrying.")
+                    .arg(formatDateTime(bridge.newest()->wallMs), bridge.linkDescription()),
+                true};
     if (bridge.rewound() && bridge.snapshot()->shards.empty())
-        return {QObject::tr("No engine ran at %1 UTC.")
+        return {QObject::tr("No engine was running at %1 UTC.")
                     .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
                 false, QObject::tr("Back to live")};
     if (bridge.rewound())
         return {pastText(bridge.snapshot()->wallMs, marks), false, QObject::tr("Back to live")};
     if (bridge.paused())
-        return {QObject::tr("Paused at %1 UTC. The engine goes on; what happens meanwhile is kept.")
+        return {QObject::tr(
+                    "View paused at %1 UTC. The engine keeps running, and its history is recorded.")
                     .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
                 false, QObject::tr("Back to live")};
     const QString shown =
@@ -87,18 +86,19 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
         case EngineSight::kRecorded:
             return {};
         case EngineSight::kKilled:
-            return {QObject::tr("The last engine here was killed, crashed or failed: the next "
-                                "`foreshard run` recovers. This is the state at %1.")
+            return {QObject::tr("The last engine did not shut down cleanly: the next `foreshard "
+                                "run` recovers. This is the state at %1.")
                         .arg(shown)};
         case EngineSight::kElsewhere:
             break;
     }
     if (bridge.liveEndpoint().isEmpty())
-        return {QObject::tr("An engine runs on this directory, without --listen: it cannot be "
-                            "watched live. These are its files at %1.")
+        return {QObject::tr("An engine is running on this directory without --listen, so the "
+                            "console cannot connect. These are its files at %1.")
                     .arg(shown)};
-    return {QObject::tr("An engine runs on this directory. These are its files at %1.").arg(shown),
-            false, QObject::tr("Watch it live")};
+    return {QObject::tr("An engine is running on this directory. These are its files at %1.")
+                .arg(shown),
+            false, QObject::tr("Connect")};
 }
 
 QString quietTextOf(const SnapshotHistory& history)
@@ -109,7 +109,7 @@ QString quietTextOf(const SnapshotHistory& history)
         return one.code != EventCode::kProposalOpened;
     });
     if (history.cluster().empty() && events.empty()) return {};
-    if (newest == events.rend()) return QObject::tr("No move, failure or warning so far.");
+    if (newest == events.rend()) return QObject::tr("No moves, failures or warnings so far.");
     return QObject::tr("%1 UTC  %2")
         .arg(formatTime(newest->wallMs).left(8), engineText(newest->text));
 }

@@ -40,7 +40,7 @@ StatusMessageBar::StatusMessageBar(const Theme& theme, QWidget* parent)
     text_->setMinimumWidth(1);
     row->addWidget(text_, 1);
     verb_ = new QPushButton(this);
-    keep_ = new QPushButton(tr("Leave as it is"), this);
+    keep_ = new QPushButton(tr("Cancel"), this);
     keep_->setToolTip(tr("Esc"));
     copy_ = new QPushButton(tr("Copy details"), this);
     close_ = new QToolButton(this);

@@ -56,15 +56,17 @@ bool old(const EngineBridge& bridge) { return bridge.live() && bridge.dataAgeMs(
 QString scoreText(const PredictorStatus& predictor)
 {
     if (predictor.errorRatio <= 0) return {};
-    return QObject::tr(", error %1 of a mean's").arg(formatRatio(predictor.errorRatio));
+    return QObject::tr(", error %1 times a moving average's")
+        .arg(formatRatio(predictor.errorRatio));
 }
 
 QString gateText(const EngineBridge& bridge, const PredictorStatus& predictor)
 {
     if (bridge.live())
         return QObject::tr("predictor: %1").arg(engineText(predictor.gate)) + scoreText(predictor);
-    return bridge.sight() == EngineSight::kElsewhere ? QObject::tr("an engine runs, not watched")
-                                                     : QObject::tr("no engine runs");
+    return bridge.sight() == EngineSight::kElsewhere
+               ? QObject::tr("an engine is running, not connected")
+               : QObject::tr("no engine is running");
 }
 
 QString raftText(const EngineBridge& bridge, const RaftSnapshot& raft)
@@ -95,9 +97,9 @@ StatusStrip::StatusStrip(EngineBridge& bridge, const Theme& theme, QStatusBar* b
     gate_->setMinimumWidth(60);  // its tip has the whole of it
     rate_ = plainLabel(bar);
     age_ = plainLabel(bar);
-    link_->setAccessibleName(tr("Link"));
-    raft_->setAccessibleName(tr("Assignment log"));
-    gate_->setAccessibleName(tr("Who predicts the loads"));
+    link_->setAccessibleName(tr("Connection"));
+    raft_->setAccessibleName(tr("Control log"));
+    gate_->setAccessibleName(tr("Load predictor"));
     bar->setSizeGripEnabled(false);
     bar->addWidget(link_);
     bar->addWidget(raft_);
@@ -128,7 +130,7 @@ void StatusStrip::refresh()
             link_->setText(tr("\u25CF %1").arg(shown));
             break;
         case LinkState::kLost:
-            link_->setText(lost ? tr("\u2715 link lost")
+            link_->setText(lost ? tr("\u2715 disconnected")
                                 : tr("\u25CC connecting to %1").arg(shown));
             break;
     }
@@ -168,7 +170,7 @@ StatusEmptyPage::StatusEmptyPage(EngineBridge& bridge, const Theme& theme, QWidg
     column->addSpacing(space::kInCard);
     column->addWidget(text_);
     column->addSpacing(space::kAroundPanel);
-    auto* other = new QPushButton(tr("The demo, or another cluster\u2026"), this);
+    auto* other = new QPushButton(tr("Open the demo or another cluster\u2026"), this);
     connect(other, &QPushButton::clicked, this, &StatusEmptyPage::startRequested);
     column->addWidget(other, 0, Qt::AlignHCenter);
     column->addStretch(3);
@@ -183,14 +185,14 @@ void StatusEmptyPage::refresh()
     const QString where = whereText(bridge_, text_, kPageWidthMax);
     text_->setToolTip(tipCell(bridge_.linkDescription()));
     if (bridge_.linkState() == LinkState::kLost) {
-        title_->setText(tr("No engine answers"));
-        text_->setText(tr("%1\nCheck that it is running and reachable; the console goes on trying.")
-                           .arg(where));
+        title_->setText(tr("No engine is responding"));
+        text_->setText(
+            tr("%1\nCheck that the engine is running and reachable; the console keeps retrying.")
+                .arg(where));
     } else {
         title_->setText(tr("Waiting for the first data"));
-        text_->setText(tr("From %1. Nodes, shards and their loads appear here as soon as it "
-                          "answers.")
-                           .arg(where));
+        text_->setText(
+            tr("From %1. Nodes, shards and their loads appear here once it responds.").arg(where));
     }
 }
 

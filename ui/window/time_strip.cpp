@@ -61,7 +61,7 @@ TimeStrip::TimeStrip(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     setFocusPolicy(Qt::StrongFocus);
     setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Fixed);
     setAccessibleName(tr("Time"));
-    setToolTip(tr("Press or drag to go back to a moment"));
+    setToolTip(tr("Click or drag to rewind"));
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
     connect(&bridge_, &EngineBridge::pausedChanged, this, &TimeStrip::refresh);
 }
@@ -86,7 +86,7 @@ void TimeStrip::refresh()
     marks_ = happeningsOf(bridge_.history(), *bridge_.newest(), notes_);
     std::erase_if(marks_, [this](const Happening& one) { return one.wallMs < fromMs_; });
     const QString time = formatTime(shownMs()).left(8);
-    setAccessibleDescription(bridge_.rewound()  ? tr("Everything as it was at %1 UTC").arg(time)
+    setAccessibleDescription(bridge_.rewound()  ? tr("State as of %1 UTC").arg(time)
                              : bridge_.paused() ? tr("Paused at %1 UTC").arg(time)
                                                 : tr("Live"));
     update();
@@ -308,7 +308,7 @@ void TimeStrip::paintTimes(QPainter& painter, const QRectF& box) const
     const QFontMetricsF metrics(theme_.label());
     const bool live =
         bridge_.live() && !bridge_.paused() && bridge_.linkState() == LinkState::kConnected;
-    const QString end = live ? tr("live", "the newest moment") : formatTime(toMs_).left(8);
+    const QString end = live ? tr("live", "the latest moment") : formatTime(toMs_).left(8);
     const double endWidth = metrics.horizontalAdvance(end);
     painter.drawText(box, Qt::AlignRight | Qt::AlignVCenter, end);
     const WallMillis step = labelStep(static_cast<double>(toMs_ - fromMs_) / box.width());

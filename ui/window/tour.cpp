@@ -35,21 +35,21 @@ Tour::Tour(EngineBridge& bridge, const Theme& theme, QWidget* parent)
 {
     const auto selected = [this] { return bridge_.selectedShard().has_value(); };
     steps_ = {
-        {tr("Each card is a shard, in the column of its node; the fuller its line, the more it has "
-            "to do. Click the busiest one."),
+        {tr("Each card is a shard, shown in its node's column. The higher its line, the higher its "
+            "load. Click the busiest one."),
          QStringLiteral("board"), selected},
-        {tr("The inspector on the right says why it is busy and what its node's death would cost. "
-            "Press Y for the whole story."),
+        {tr("The inspector on the right shows why the shard is busy and how long it would take to "
+            "recover. Press Y for a full explanation."),
          QStringLiteral("board"), [this] { return saysWhy(*window()); }},
-        {tr("Drag the card to another node, or press M, choose one with the arrows, and Enter. "
-            "Ctrl+Z takes it back."),
+        {tr("Drag the card to another node, or press M, choose a node with the arrow keys and "
+            "press Enter. Ctrl+Z undoes the move."),
          QStringLiteral("board"), [this] { return newestPlan(bridge_) != plansBefore_; }},
-        {tr("Each bar is a checkpoint. Busy shards have them closer together, so that less is "
-            "replayed after a failure."),
+        {tr("Each bar is a checkpoint. Busy shards checkpoint more often, so less is replayed "
+            "after a failure."),
          QStringLiteral("timeline"),
          {}},
-        {tr("The strip below is the last ten minutes. Click into it: every page shows that moment. "
-            "End brings you back."),
+        {tr("The time slider below covers the last ten minutes. Click it to rewind every page; End "
+            "returns to live."),
          QStringLiteral("board"), [this] { return bridge_.rewound(); }},
     };
     setProperty("role", QStringLiteral("message"));

@@ -61,10 +61,10 @@ void WhySheet::ask(ShardId shard, std::optional<WallMillis> at)
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!bridge_.insight().why || !snapshot) return;
     if (!at && bridge_.paused()) at = snapshot->wallMs;
-    setWindowTitle(at ? tr("Why %1 was so at %2").arg(shardName(shard), formatDateTime(*at))
-                      : tr("Why %1 is so").arg(shardName(shard)));
+    setWindowTitle(at ? tr("Explanation of %1 at %2").arg(shardName(shard), formatDateTime(*at))
+                      : tr("Explanation of %1").arg(shardName(shard)));
     answer_->setAccessibleName(windowTitle());
-    answer_->setPlainText(tr("Looking it up\u2026"));
+    answer_->setPlainText(tr("Loading\u2026"));
     workAside(this, bridge_.insight().why(bridge_.history(), shard, at),
               [this, shard, asked = ++asked_](const Result<std::string>& answer) {
                   if (asked != asked_) return;

@@ -14,18 +14,16 @@ Status checkOwner(const AssignmentState& state, const ShardAssignment& change, s
 {
     const auto it = state.shards.find(change.shard);
     if (it == state.shards.end()) {
-        return Error{Errc::kNotFound,
-                     nameOf(change.shard) + ": there is no such shard: look at `shards`"};
+        return Error{Errc::kNotFound, nameOf(change.shard) + ": no such shard: see `shards`"};
     }
     if (change.epoch <= it->second.epoch) {
         return Error{Errc::kStale, nameOf(change.shard) + " is at epoch "
                                        + std::to_string(it->second.epoch.value)
-                                       + " already: somebody else has moved it: look again"};
+                                       + ": another command has moved it: check its current owner"};
     }
     if (change.node.value >= nodes) {
-        return Error{Errc::kNotFound, nameOf(change.node)
-                                          + ": there is no such node: give one of 0 to "
-                                          + std::to_string(nodes - 1)};
+        return Error{Errc::kNotFound,
+                     nameOf(change.node) + ": no such node: use 0 to " + std::to_string(nodes - 1)};
     }
     return {};
 }
@@ -33,12 +31,13 @@ Status checkOwner(const AssignmentState& state, const ShardAssignment& change, s
 Status checkBegins(const AssignmentState& state, const ShardAssignment& begins)
 {
     if (begins.shard != nextShard(state) || !state.shards.contains(begins.parent.shard)) {
-        return Error{Errc::kStale, nameOf(begins.shard)
-                                       + " cannot begin: the shard map was changed meanwhile: "
-                                         "look again"};
+        return Error{
+            Errc::kStale,
+            nameOf(begins.shard)
+                + " cannot be created: the shard map has changed: review the change and try again"};
     }
     if (begins.node.value < state.nodes) return {};
-    return Error{Errc::kNotFound, nameOf(begins.node) + ": there is no such node: give one of 0 to "
+    return Error{Errc::kNotFound, nameOf(begins.node) + ": no such node: use 0 to "
                                       + std::to_string(state.nodes - 1)};
 }
 
@@ -52,24 +51,24 @@ Status checkSlots(const AssignmentState& state, const AssignmentEntry& entry)
         shards.push_back(&change);
         for (const SlotRange& range : change.slots)
             if (range.last > kSlotCount)
-                return Error{Errc::kInvalid, nameOf(change.shard) + " would have more slots than "
-                                                                    "there are"};
+                return Error{Errc::kInvalid,
+                             nameOf(change.shard) + " would have more slots than exist"};
     }
     for (const auto& [id, shard] : state.shards)
         if (!changed.contains(id)) shards.push_back(&shard);
     const std::optional<SlotFault> fault = slotFault(shards);
     if (!fault) return {};
-    return Error{Errc::kInvalid,
-                 fault->first == nullptr
-                     ? std::string("the shard map would have a slot with no shard")
-                     : "several shards get the records of one slot in turn: merge these with "
-                       "each other first"};
+    return Error{
+        Errc::kInvalid,
+        fault->first == nullptr
+            ? std::string("the shard map would have a slot with no shard")
+            : "several shards share one slot round-robin: merge them with each other first"};
 }
 
 Error tooManyOpen()
 {
-    return {Errc::kBusy, "begin a plan: " + std::to_string(kOpenPlansMax)
-                             + " are under way already: wait, or cancel one"};
+    return {Errc::kBusy, "start a plan: " + std::to_string(kOpenPlansMax)
+                             + " are already in progress: wait, or cancel one"};
 }
 
 // A change that stands alone, and has more steps behind it: a plan of its own.
@@ -93,7 +92,7 @@ Status checkEnded(const AssignmentState& state, const ShardAssignment& ended)
 {
     const auto it = state.shards.find(ended.shard);
     if (it != state.shards.end() && it->second.into.there()) return {};
-    return Error{Errc::kStale, nameOf(ended.shard) + " is no shard that others take over"};
+    return Error{Errc::kStale, nameOf(ended.shard) + " is not being merged into another shard"};
 }
 
 Status checkCordons(const AssignmentState& state, const AssignmentEntry& entry)
@@ -103,27 +102,27 @@ Status checkCordons(const AssignmentState& state, const AssignmentEntry& entry)
         cordoned.erase(node);
     for (const NodeId node : entry.cordons) {
         if (node.value >= state.nodes) {
-            return Error{Errc::kNotFound, nameOf(node)
-                                              + ": there is no such node: give one of 0 to "
+            return Error{Errc::kNotFound, nameOf(node) + ": no such node: use 0 to "
                                               + std::to_string(state.nodes - 1)};
         }
         cordoned.insert(node);
     }
     if (entry.cordons.empty() || cordoned.size() < state.nodes) return {};
     return Error{Errc::kInvalid,
-                 "cordon: no node would be left for the shards: let another one in first"};
+                 "cordon: no node would be left for the shards: uncordon another one first"};
 }
 
 Status checkPlan(const AssignmentState& state, const AssignmentEntry& entry)
 {
     if (entry.kind == AssignmentEntryKind::kPlanChanged) {
         if (state.open.contains(entry.group)) return {};
-        return Error{Errc::kStale, "plan " + std::to_string(entry.group) + " is over already"};
+        return Error{Errc::kStale, "plan " + std::to_string(entry.group) + " has already finished"};
     }
     if (entry.steps.empty() || entry.steps.size() > kPlanStepsMax) {
-        return Error{Errc::kInvalid, "begin a plan: it has 1 to " + std::to_string(kPlanStepsMax)
-                                         + " steps, not " + std::to_string(entry.steps.size())
-                                         + ": ask for less at a time"};
+        return Error{Errc::kInvalid, "start a plan: it must have 1 to "
+                                         + std::to_string(kPlanStepsMax) + " steps, not "
+                                         + std::to_string(entry.steps.size())
+                                         + ": divide it into smaller plans"};
     }
     if (state.open.size() < kOpenPlansMax) return checkCordons(state, entry);
     return tooManyOpen();
@@ -300,7 +299,7 @@ Status checkEntry(const AssignmentState& state, const AssignmentEntry& entry)
                                        + std::to_string(state.version)};
     }
     if (entry.kind == AssignmentEntryKind::kBootstrap && !state.shards.empty()) {
-        return Error{Errc::kInvalid, "the shard map exists already"};
+        return Error{Errc::kInvalid, "the shard map already exists"};
     }
     if (entry.kind == AssignmentEntryKind::kAssign) {
         const std::uint32_t nodes = entry.nodes == 0 ? state.nodes : entry.nodes;
@@ -321,7 +320,7 @@ Status checkEntry(const AssignmentState& state, const AssignmentEntry& entry)
         for (const ShardAssignment& change : entry.shards) {
             if (!state.shards.contains(change.shard)) {
                 return Error{Errc::kNotFound,
-                             nameOf(change.shard) + ": there is no such shard: look at `shards`"};
+                             nameOf(change.shard) + ": no such shard: see `shards`"};
             }
         }
     }

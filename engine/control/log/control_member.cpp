@@ -17,7 +17,7 @@ Result<std::unique_ptr<ControlMember>> ControlMember::open(Env& env, Options opt
     made->journal_->replicateBy(
         [member = made.get()](const SharedBytes& entries) -> Status {
             // It may lead without what was committed before; a proposal then has no place yet.
-            if (!member->leads_) return Error{Errc::kBusy, "this member does not lead"};
+            if (!member->leads_) return Error{Errc::kBusy, "this member is not the leader"};
             return member->raft_->propose(entries);
         },
         [raft = made->raft_.get()] { return raft->core().term(); });

@@ -36,7 +36,7 @@ Status readOnce(Disk& disk, const std::string& directory, const std::vector<Segm
     const bool alone = segments.size() == 1;
     if (!alone || !reader.unfinished()) return {};
     return damagedSegment(segmentPath(directory, segments.front().number), segments.front().bytes,
-                          "the snapshot that it begins with is cut short");
+                          "its initial snapshot is truncated");
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ Status ControlReader::take(JournalPosition at, BytesView envelope)
     const Error& error = taken.error();
     return Error{error.code, "control log: " + segmentPath(directory_, at.segment) + " at offset "
                                  + std::to_string(at.position) + ": " + error.message
-                                 + ": the log is damaged: restore it from a copy"};
+                                 + ": the log is damaged: restore it from a backup"};
 }
 
 Status ControlReader::takeSnapshot(BytesView envelope)
@@ -84,7 +84,7 @@ Status ControlReader::takeSnapshot(BytesView envelope)
 
 Status ControlReader::takePart(JournalPosition at, BytesView envelope)
 {
-    if (partsLeft_ == 0) return cannotFollow("a part of no snapshot");
+    if (partsLeft_ == 0) return cannotFollow("a snapshot part without a snapshot");
     FS_TRY(const EnvelopeHead head, peekEnvelope(envelope));
     const auto type = static_cast<WireType>(head.type);
     if (type == WireType::kAssignmentEntry) {
@@ -109,7 +109,7 @@ Status ControlReader::finishSnapshot()
     if (std::exchange(repeats_, false)) return {};
     takeHead(state_, *snapshot_);
     if (state_.checkpoints.restore(checkpoints_, snapshot_->lastCheckpoint)) return {};
-    return cannotFollow("the snapshot lists checkpoints that no log can list");
+    return cannotFollow("the snapshot lists invalid checkpoints");
 }
 
 Status ControlReader::takeEntry(JournalPosition at, BytesView envelope)
@@ -117,7 +117,7 @@ Status ControlReader::takeEntry(JournalPosition at, BytesView envelope)
     FS_TRY(const ControlEntry entry, decodeControlEntry(envelope));
     if (partsLeft_ > 0) {
         return cannotFollow("entry " + std::to_string(entry.index)
-                            + " follows a snapshot that is cut short");
+                            + " follows a truncated snapshot");
     }
     if (entry.index != state_.index + 1) {
         return cannotFollow("entry " + std::to_string(entry.index) + " follows entry "
@@ -140,7 +140,7 @@ Status ControlReader::take(const DeadLetter& letter, const Found& found)
     const Offset offset = letter.place.offset;
     const bool inSnapshot = partsLeft_ > 0;
     const bool fresh = !letters_.contains(offset) && !copies_.contains(offset);
-    if (repeats_ && fresh) return cannotFollow("a snapshot has a dead letter more than the log");
+    if (repeats_ && fresh) return cannotFollow("a snapshot has more dead letters than the log");
     (inSnapshot ? copies_ : letters_)[offset] = found;
     if (fresh && onLetter_) onLetter_(letter);
     if (inSnapshot && !repeats_) state_.letters.add(letter);

@@ -18,7 +18,7 @@ std::string nameOf(const CheckpointInfo& info)
 Status checkShard(const ControlState& state, ShardId shard)
 {
     if (state.assignment.shards.contains(shard)) return {};
-    return Error{Errc::kNotFound, nameOf(shard) + ": there is no such shard: look at `shards`"};
+    return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
 }
 
 // May this checkpoint be listed? Its owner must be the present one, and what it is built on listed.
@@ -32,20 +32,21 @@ Status checkListed(const ControlState& state, const CheckpointInfo& info)
     const bool over =
         !first && (info.epoch != owner.epoch || (info.node != owner.node && !info.setsBack));
     if (over && !mutant(Mutant::kIgnoreEpoch)) {
-        return Error{Errc::kStale, nameOf(info) + " is of epoch " + std::to_string(info.epoch.value)
-                                       + " on node " + std::to_string(info.node.value)
-                                       + ", which owns the shard no more: its owner has another"};
+        return Error{Errc::kStale, nameOf(info) + " is from epoch "
+                                       + std::to_string(info.epoch.value) + " on node "
+                                       + std::to_string(info.node.value)
+                                       + ", which no longer owns the shard"};
     }
     if (state.checkpoints.follows(info)) return {};
     return Error{Errc::kStale,
-                 nameOf(info) + " does not follow what is listed: a newer one exists, or what it "
-                                "is built on does not hold"};
+                 nameOf(info) + " does not follow the committed checkpoints: a newer one "
+"exists, or its base is invalid"};
 }
 
 Status checkJudged(const ControlState& state, const CheckpointsJudged& change)
 {
     if (change.state == CheckpointState::kListed)
-        return Error{Errc::kInvalid, "nothing makes a checkpoint one that was never looked at"};
+        return Error{Errc::kInvalid, "a checkpoint cannot return to the unverified state"};
     return checkShard(state, change.shard);
 }
 
@@ -56,7 +57,7 @@ Status checkReinstated(const ControlState& state, const CheckpointsReinstated& c
         if (state.checkpoints.find(change.shard, id) != nullptr) continue;
         return Error{Errc::kStale, "checkpoint " + std::to_string(id.value) + " of "
                                        + nameOf(change.shard)
-                                       + " has left the list: there is nothing to reinstate"};
+                                       + " is no longer retained: it cannot be reinstated"};
     }
     return {};
 }
@@ -65,9 +66,9 @@ Status checkLetter(const ControlState& state, const DeadLetter& letter)
 {
     FS_TRY_STATUS(checkShard(state, letter.place.shard));
     if (!state.letters.full() || state.letters.has(letter.place.offset)) return {};
-    return Error{Errc::kUnavailable,
-                 describe(letter.place) + ": there are as many dead letters as there may be: "
-                                          "correct the operator and start again"};
+    return Error{
+        Errc::kUnavailable,
+        describe(letter.place) + ": the dead-letter log is full: correct the operator and restart"};
 }
 
 bool judgesNothing(const ControlState& state, const CheckpointsJudged& change)
@@ -90,9 +91,9 @@ Status checkAssignment(const ControlState& state, const AssignmentEntry& entry)
         const bool early =
             entry.kind == AssignmentEntryKind::kEnded && !isTakenOver(state, known->second);
         if (busy || early)
-            return Error{Errc::kBusy, nameOf(change.shard)
-                                          + " is being split or merged already: wait until that "
-                                            "is done"};
+            return Error{Errc::kBusy,
+                         nameOf(change.shard)
+                             + " is already being split or merged: wait until that finishes"};
     }
     return {};
 }
@@ -212,8 +213,8 @@ Status checkReaches(const ControlState& state, const FrameEntry& frame, const st
     return Error{Errc::kCorrupt,
                  "the control log in " + log + " ends before epoch "
                      + std::to_string(frame.epoch.value) + " of " + nameOf(frame.shard)
-                     + ", which frame " + std::to_string(frame.n)
-                     + " is of: its end is damaged or lost: restore the log from a copy"};
+                     + ", to which frame " + std::to_string(frame.n)
+                     + " belongs: the log's end is damaged or lost: restore it from a backup"};
 }
 
 bool changesNothing(const ControlState& state, const ControlChange& change)

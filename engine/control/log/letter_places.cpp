@@ -26,7 +26,7 @@ Result<DeadLetter> readLetter(Journal& journal, const LetterPlace& place)
     FS_TRY(ControlEntry entry, decodeControlEntry(envelope));
     auto* letter = std::get_if<DeadLetter>(&entry.change);
     if (letter != nullptr) return std::move(*letter);
-    return Error{Errc::kCorrupt, "the control log holds something else than a dead letter at "
+    return Error{Errc::kCorrupt, "the control log has no dead letter at "
                                      + std::to_string(place.at.position)
                                      + ": run `foreshard verify`"};
 }

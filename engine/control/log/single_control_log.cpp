@@ -73,8 +73,8 @@ Status checkSlots(const ControlState& state, const DataDirectory& dataDirectory)
     if (last == 0 || last == kSlotCount) return {};
     return Error{Errc::kUnsupported,
                  dataDirectory.path()
-                     + " was made by an earlier version, which dealt the keys out to other "
-                       "shards: run the stream through again with a new --data"};
+                     + " was created by a pre-release version that assigned keys to shards "
+"differently: reprocess the stream with a new --data"};
 }
 
 }  // namespace
@@ -115,7 +115,7 @@ Status SingleControlLog::cutUnfinishedSnapshot(bool unfinished, std::uint64_t ne
     if (segments.size() == 1) {
         if (!unfinished) return {};
         return damagedSegment(journal_->pathOf(current), segments.at(current),
-                              "the snapshot that it begins with is cut short");
+                              "its initial snapshot is truncated");
     }
     if (newest == current && !unfinished) return {};
     const auto before = std::prev(segments.find(current));
@@ -174,7 +174,7 @@ Status SingleControlLog::prepare(ControlChange& change, LogIndex expectVersion) 
     if (expectVersion != 0 && expectVersion != version) {
         return Error{Errc::kStale, "the shard map is at version " + std::to_string(version)
                                        + ", not " + std::to_string(expectVersion)
-                                       + ": it was changed meanwhile: look again and repeat"};
+                                       + ": it has changed: review the change and try again"};
     }
     if (auto* entry = std::get_if<AssignmentEntry>(&change)) {
         entry->index = version + 1;
@@ -274,11 +274,11 @@ void SingleControlLog::takeCommitted(const SharedBytes& entries, File::Done done
     Bytes fresh;
     for (const Proposal& one : batch) {
         if (one.entry->index != ahead_.index + 1 || !check(ahead_, one.entry->change).ok())
-            return done(
-                Error{Errc::kCorrupt, "control log: entry " + std::to_string(one.entry->index)
-                                          + " of the other members cannot follow entry "
-                                          + std::to_string(ahead_.index)
-                                          + ": this member's files are damaged: replace it"});
+            return done(Error{Errc::kCorrupt,
+                              "control log: entry " + std::to_string(one.entry->index)
+                                  + " of the other members cannot follow entry "
+                                  + std::to_string(ahead_.index)
+                                  + ": this member's files are damaged: replace the member"});
         apply(ahead_, *one.entry);
         fresh += encodeControlEntry(*one.entry);
     }
@@ -288,8 +288,8 @@ void SingleControlLog::takeCommitted(const SharedBytes& entries, File::Done done
 void SingleControlLog::giveUpProposals()
 {
     const Error unknown{Errc::kTimeout,
-                        "another member leads the control log now: whether the change was made is "
-                        "not known here: look, and repeat it if it was not"};
+                        "the control log's leader has changed: the command may or may not have "
+                        "been applied: check, and repeat it if needed"};
     std::deque<Proposal> lost = std::exchange(sent_, {});
     for (Proposal& proposal : std::exchange(waiting_, {}))
         lost.push_back(std::move(proposal));
@@ -396,8 +396,7 @@ Result<Bytes> SingleControlLog::snapshot() const
 {
     if (!storing_.empty())
         return Error{Errc::kBusy,
-                     "make a snapshot of the control log: some of it is being "
-                     "written: try again in a moment"};
+                     "snapshot the control log: a write is in progress: try again in a moment"};
     LetterPlaces letters;
     return encodeState(letters, true);
 }
@@ -417,9 +416,9 @@ void SingleControlLog::install(const Bytes& snapshot, File::Done done)
         position += envelope->size;
     }
     if (reader.unfinished())
-        return done(Error{Errc::kCorrupt,
-                          "the control log's snapshot of another member is cut "
-                          "short: it comes again"});
+        return done(Error{
+            Errc::kCorrupt,
+            "the control log snapshot from another member is truncated: it will be sent again"});
     auto stored = lifetime_.guard([this, done = std::move(done)](const Status& status) {
         if (status.ok())  // a removal that fails is tried again with the next snapshot
             static_cast<void>(journal_->removeBefore(journal_->currentSegment()));
@@ -508,8 +507,8 @@ Status checkMadeByThisVersion(Disk& disk, const DataDirectory& dataDirectory)
         if (segments.empty()) continue;
         return Error{Errc::kUnsupported,
                      dataDirectory.path()
-                         + " was made by an earlier version, which kept what it knew in " + folder
-                         + ": this one keeps it in control/ and does not read that: run "
+                         + " was created by a pre-release version that stored its metadata in "
+                         + folder + ": this version cannot read that: run "
                          + "the stream through again with a new --data"};
     }
     return {};

@@ -18,8 +18,9 @@ Result<std::unique_ptr<SuspectStore>> SuspectStore::open(Env& env,
     if (!bytes.ok()) return bytes.error();
     Result<SuspectList> suspects = decodeSuspects(*bytes);
     if (!suspects.ok()) {
-        return Error{Errc::kCorrupt, path + " is damaged at offset 0: " + suspects.error().message
-                                         + ": remove it: suspected records get their tries anew"};
+        return Error{Errc::kCorrupt,
+                     path + " is damaged at offset 0: " + suspects.error().message
+                         + ": delete it, which resets the attempt counts of failing records"};
     }
     std::erase_if(suspects->suspects,
                   [&letters](const Suspect& suspect) { return letters.has(suspect.place.offset); });

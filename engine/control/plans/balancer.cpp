@@ -94,8 +94,8 @@ std::string needOf(std::pair<NodeId, std::size_t> has, const ControlView& view,
                    const std::map<NodeId, double>& nodes)
 {
     return nameOf(has.first) + " has " + std::to_string(has.second) + " of "
-           + std::to_string(view.assignment.shards.size()) + " shards, and the busiest node "
-           + percent(busiest(nodes)->second) + " to do";
+           + std::to_string(view.assignment.shards.size()) + " shards, and the busiest node is at "
+           + percent(busiest(nodes)->second) + " load";
 }
 
 // What the best node for a standby of the shard would have with it.
@@ -187,7 +187,7 @@ std::optional<Balancer::Draft> Balancer::shrink(Instant now, const std::map<Node
     const Ppm after = busiestBehind(merge, nodes);
     return Draft{PlanCommand{std::move(merge)}, after,
                  "merge " + std::to_string(stays.value) + " " + std::to_string(ends.value),
-                 "no node has had more than " + percent(kIdle) + " to do for five minutes"};
+                 "every node has been below " + percent(kIdle) + " load for five minutes"};
 }
 
 std::optional<Balancer::Draft> Balancer::refill(Instant now, const std::map<NodeId, double>& nodes)
@@ -259,9 +259,9 @@ void Balancer::watchOpen(Instant now, const std::map<NodeId, double>& nodes, Eff
     const bool near = open_->shown.awayMs > 0 || busiest(nodes)->second >= kFull - kWorth;
     const Nanos age = now - open_->at;
     if (age >= (near ? kProposedAgain : kThoughtOver)) {
-        passOver(nodes, "nobody has answered", effects);
+        passOver(nodes, "no decision was made", effects);
     } else if (age >= kLasts && !fits(nodes) && !renew(nodes, effects)) {
-        passOver(nodes, "it does not fit any more", effects);
+        passOver(nodes, "it no longer applies", effects);
         proposed_.reset();  // another one may come at once
     } else {
         return;
@@ -272,10 +272,9 @@ void Balancer::watchOpen(Instant now, const std::map<NodeId, double>& nodes, Eff
 void Balancer::show(const std::map<NodeId, double>& nodes, Draft draft, Proposal& made) const
 {
     ProposalSnapshot& shown = made.shown;
-    shown.need = !draft.need.empty()
-                     ? draft.need
-                     : nameOf(busiest(nodes)->first) + " has " + percent(busiest(nodes)->second)
-                           + " of what it can do ahead";
+    shown.need = !draft.need.empty() ? draft.need
+                                     : nameOf(busiest(nodes)->first) + " is forecast to reach "
+                                           + percent(busiest(nodes)->second) + " of capacity";
     shown.command = draft.help;
     shown.idle = clampPpm(busiest(nodes)->second);
     shown.after = draft.after;
@@ -302,9 +301,9 @@ void Balancer::propose(Instant now, const std::map<NodeId, double>& nodes, Draft
     if (mode_ != BalanceMode::kPropose) return;
     proposed_ = now;
     effects.say(EventSeverity::kWarning, EventCode::kProposalOpened,
-                shown.need + ": `" + shown.command + "` would bring it to " + outcomeOf(shown)
+                shown.need + ": `" + shown.command + "` would reduce it to " + outcomeOf(shown)
                     + ": `accept` proposal " + std::to_string(shown.id)
-                    + ", or let the planner act by itself with `balance auto`");
+                    + ", or apply proposals automatically with `balance auto`");
 }
 
 Result<CommandBody> Balancer::open(std::uint64_t id) const
@@ -312,7 +311,7 @@ Result<CommandBody> Balancer::open(std::uint64_t id) const
     if (open_ && (id == 0 || id == open_->shown.id)) return open_->body;
     return Error{Errc::kNotFound, "there is no open proposal"
                                       + (id == 0 ? std::string() : " " + std::to_string(id))
-                                      + ": look at `proposals`"};
+                                      + ": see `proposals`"};
 }
 
 void Balancer::answered(Instant now, bool accepts, const std::string& actor, Effects& effects)
@@ -321,7 +320,7 @@ void Balancer::answered(Instant now, bool accepts, const std::string& actor, Eff
     ProposalSnapshot shown = std::exchange(open_, std::nullopt)->shown;
     shown.state = ProposalState::kRejected;
     shown.has = clampPpm(busiest(loadsWith({}))->second);
-    shown.verdict = "rejected by " + actor + ": the busiest node has " + percent(shown.has);
+    shown.verdict = "rejected by " + actor + ": the busiest node is at " + percent(shown.has);
     effects.add(NoteProposal{std::move(shown)});
 }
 
@@ -347,8 +346,8 @@ void Balancer::make(Instant now, const std::string& actor, Effects& effects)
     since_.reset();
     effects.add(NoteProposal{made.shown});
     effects.say(EventSeverity::kInfo, EventCode::kProposalAccepted,
-                made.shown.need + ": " + (actor == kActor ? "the planner" : actor) + " asks for `"
-                    + made.shown.command + "`, which brings it to " + outcomeOf(made.shown));
+                made.shown.need + ": " + (actor == kActor ? "the planner" : actor) + " requests `"
+                    + made.shown.command + "`, which reduces it to " + outcomeOf(made.shown));
 }
 
 void Balancer::passOver(const std::map<NodeId, double>& nodes, const std::string& why,
@@ -357,8 +356,8 @@ void Balancer::passOver(const std::map<NodeId, double>& nodes, const std::string
     ProposalSnapshot shown = std::exchange(open_, std::nullopt)->shown;
     shown.state = ProposalState::kPassed;
     shown.has = clampPpm(busiest(nodes)->second);
-    shown.verdict = why + ": the busiest node has " + percent(shown.has) + " ahead, "
-                    + percent(shown.idle) + " were forecast without the plan";
+    shown.verdict = why + ": the busiest node is forecast at " + percent(shown.has)
+                    + "; the forecast without the plan was " + percent(shown.idle);
     effects.add(NoteProposal{std::move(shown)});
 }
 
@@ -473,10 +472,10 @@ void Balancer::judgeLoads(const Proposal& made, ProposalSnapshot& shown) const
     shown.state = vain ? ProposalState::kVain : ProposalState::kGood;
     shown.has = clampPpm(has);
     shown.without = clampPpm(without);
-    shown.verdict =
-        real ? "the busiest node has " + percent(has) + " ahead, " + percent(shown.after)
-                   + " were forecast, and without the plan it would have " + percent(without)
-             : "the plan was refused, or somebody was faster";
+    shown.verdict = real ? "the busiest node is at " + percent(has)
+                               + " (predicted: " + percent(shown.after)
+                               + "); without the plan it would be at " + percent(without)
+                         : "the plan was refused, or another change came first";
 }
 
 void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
@@ -491,7 +490,7 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
         judgeLoads(made, shown);
     if (standby == nullptr && wasUndone(view_.assignment.plans, made.version, made.actor)) {
         shown.state = ProposalState::kRejected;
-        shown.verdict = "somebody has undone it";
+        shown.verdict = "it was undone";
         effects.add(NoteProposal{std::move(shown)});
         return;
     }
@@ -499,7 +498,7 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
     if (real)
         effects.say(vain ? EventSeverity::kWarning : EventSeverity::kInfo,
                     EventCode::kProposalEvaluated,
-                    "proposal " + std::to_string(shown.id) + (vain ? " was in vain: " : ": ")
+                    "proposal " + std::to_string(shown.id) + (vain ? " was ineffective: " : ": ")
                         + shown.verdict);
     const double gain = static_cast<double>(shown.without) - shown.has;
     effects.add(NoteProposal{std::move(shown)});
@@ -514,7 +513,7 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
     if (!why) return;
     set(BalanceMode::kPropose);
     effects.say(EventSeverity::kWarning, EventCode::kPlannerSuspended,
-                *why + ": the planner only proposes from now on; `balance auto` lets it act again");
+                *why + ": the planner now only proposes; `balance auto` resumes automatic plans");
 }
 
 }  // namespace foreshard

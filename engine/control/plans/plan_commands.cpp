@@ -42,7 +42,7 @@ std::string namesOf(const std::vector<PlanStep>& steps)
             return "merge " + nameOf(step.ends) + " into " + nameOf(step.shard);
         if (step.kind == PlanStepKind::kMove)
             return "move " + nameOf(step.shard) + " to " + nameOf(step.to);
-        return "split " + nameOf(step.shard) + ", the new one on " + nameOf(step.to);
+        return "split " + nameOf(step.shard) + ", with the new shard on " + nameOf(step.to);
     }
     std::string text;
     for (const PlanStepKind kind :
@@ -94,7 +94,7 @@ std::optional<Result<PlanCommands::Outcome>> PlanCommands::take(Instant now, con
 Status PlanCommands::knownNode(NodeId node) const
 {
     if (node.value < view_.assignment.nodes) return {};
-    return Error{Errc::kNotFound, nameOf(node) + ": there is no such node: give one of 0 to "
+    return Error{Errc::kNotFound, nameOf(node) + ": no such node: use 0 to "
                                       + std::to_string(view_.assignment.nodes - 1)};
 }
 
@@ -103,8 +103,8 @@ Status PlanCommands::mayGet(NodeId node) const
     FS_TRY_STATUS(knownNode(node));
     if (!ownership_.placement().isGone(node)) return {};
     return Error{Errc::kUnavailable, nameOf(node)
-                                         + " is dead: its machine is down or cannot be reached: "
-                                           "wait until it is back, or name another node"};
+                                         + " is down: its machine is stopped or unreachable: "
+"wait until it recovers, or choose another node"};
 }
 
 Status PlanCommands::movable(const MoveCommand& move) const
@@ -113,14 +113,14 @@ Status PlanCommands::movable(const MoveCommand& move) const
     for (const ShardId id : move.shards) {
         const ShardAssignment* owner = view_.owner(id);
         if (owner == nullptr)
-            return Error{Errc::kNotFound,
-                         nameOf(id) + ": there is no such shard: look at `shards`"};
+            return Error{Errc::kNotFound, nameOf(id) + ": no such shard: see `shards`"};
         const bool free = ownership_.activeMove(id) == nullptr && !view_.settingBack.contains(id)
                           && isSettled(view_.state, *owner);
         if (free) continue;
-        return Error{Errc::kBusy, nameOf(id)
-                                      + " is being moved, restored, split or merged already: wait "
-                                        "until that is done"};
+        return Error{
+            Errc::kBusy,
+            nameOf(id)
+                + " is already being moved, restored, split or merged: wait until that finishes"};
     }
     return {};
 }
@@ -135,7 +135,7 @@ Result<PlanCommands::Outcome> PlanCommands::move(const MoveCommand& move) const
         const ShardAssignment& owner = *view_.owner(id);
         outcome.text += (outcome.text.empty() ? "" : "; ") + nameOf(id) + ": ";
         if (owner.node == move.to) {
-            outcome.text += "it is on " + nameOf(move.to) + " already";
+            outcome.text += "it is already on " + nameOf(move.to);
             continue;
         }
         outcome.text += nameOf(owner.node) + " to " + nameOf(move.to) + ", replays at most "
@@ -174,8 +174,8 @@ Result<PlanCommands::Outcome> PlanCommands::split(SplitCommand split) const
                              {PlanStepKind::kSplit, split.shard, split.to, std::move(split.slots)});
     if (hot) {
         outcome.text += "; " + std::to_string(hottest / 10'000)
-                        + " % of its load is one key, or a few, and stays together: `isolate KEY "
-                          "--over 2` deals it out";
+                        + " % of its load comes from one or a few keys and cannot be split: "
+"`isolate KEY --over 2` spreads a key over shards";
     }
     return outcome;
 }
@@ -193,7 +193,7 @@ Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolat
     constexpr std::uint32_t kOverMax = 64;
     if (isolate.over > kOverMax)
         return Error{Errc::kInvalid, "isolate: " + std::to_string(isolate.over)
-                                         + " shards are too many for one key: give 1 to "
+                                         + " shards are too many for one key: use 1 to "
                                          + std::to_string(kOverMax)};
     const std::uint32_t slot = slotOfHash(keyHash(isolate.key));
     const std::vector<SlotRange> slots = {{slot, slot + 1}};
@@ -201,7 +201,7 @@ Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolat
     for (const auto& [id, shard] : view_.assignment.shards)
         if (inSlots(shard, slot)) owners.push_back(&shard);
     if (owners.empty())
-        return Error{Errc::kBusy, "isolate: the shard map is not known yet: repeat in a moment"};
+        return Error{Errc::kBusy, "isolate: the shard map is not known yet: try again in a moment"};
     const ShardId owner = owners.front()->shard;
     const std::size_t has = countOf(owners.front()->slots) > 1 ? 0 : owners.size();
     const std::string key = inQuotes(isolate.key);
@@ -220,26 +220,26 @@ Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolat
     });
     if (underWay)
         return Error{Errc::kBusy,
-                     "isolate: the key's records are being dealt out already: wait until that is "
-                     "done, or cancel it"};
+                     "isolate: the key is already being spread over shards: wait until that "
+                     "finishes, or cancel it"};
     if (has == isolate.over) {
-        return Error{Errc::kInvalid, "isolate: the key has " + count(has, "shard")
-                                         + " to itself already, but for the few keys of the same "
-                                           "slot: give --over with another number to deal its "
-                                           "records out to more or fewer"};
+        return Error{
+            Errc::kInvalid,
+            "isolate: the key's slot already has " + count(has, "shard")
+                + " to itself: use a different --over to spread it over more or fewer shards"};
     }
     if (has > isolate.over) {
         std::vector<PlanStep> merges;
         for (std::size_t i = isolate.over; i < has; ++i)
             merges.push_back({PlanStepKind::kMerge, owner, {}, {}, owners[i]->shard});
         return opened(std::move(merges),
-                      "leave the records of " + key + " to " + count(isolate.over, "shard"));
+                      "confine the records of " + key + " to " + count(isolate.over, "shard"));
     }
     if (wholeKeys_) {
-        return Error{Errc::kUnsupported,
-                     "isolate --over: each of its shards knows a part of the key's result, and a "
-                     "sink wants all of it, as does every operator but aggregate: leave --over "
-                     "out, or aggregate without --sink"};
+        return Error{
+            Errc::kUnsupported,
+            "isolate --over: each shard would have only part of the key's result, which works only "
+            "for aggregate without a sink: omit --over, or use aggregate without --sink"};
     }
     FS_TRY(NodeId to, nodeFor(isolate.to));
     FS_TRY_STATUS(mayReslot(view_.assignment));
@@ -249,7 +249,7 @@ Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolat
         to = nodeBehind(to);
     }
     return opened(std::move(steps),
-                  "deal the records of " + key + " out to " + count(isolate.over, "shard"));
+                  "spread the records of " + key + " over " + count(isolate.over, "shard"));
 }
 
 Result<NodeId> PlanCommands::nodeFor(NodeId wanted) const
@@ -307,9 +307,9 @@ Status PlanCommands::nothingComesTo(NodeId node) const
         });
     });
     if (!moves && !planned) return {};
-    return Error{Errc::kBusy, "drain " + nameOf(node)
-                                  + ": shards are on their way to it: wait until that is done, or "
-                                    "cancel it"};
+    return Error{Errc::kBusy,
+                 "drain " + nameOf(node)
+                     + ": shards are moving to it: wait until that finishes, or cancel it"};
 }
 
 Result<PlanCommands::Outcome> PlanCommands::drain(NodeId node) const
@@ -329,7 +329,8 @@ Result<PlanCommands::Outcome> PlanCommands::cordon(const CordonCommand& cordon) 
     const bool is = view_.assignment.cordoned.contains(cordon.node);
     Outcome outcome;
     outcome.text = nameOf(cordon.node)
-                   + (cordon.lift ? " may get shards" : " gets no shard unless it is named");
+                   + (cordon.lift ? " is uncordoned"
+                                  : " is cordoned: it receives shards only by explicit moves");
     if (is != cordon.lift) return outcome;  // so already
     AssignmentEntry entry;
     entry.kind = AssignmentEntryKind::kCordoned;
@@ -345,16 +346,15 @@ Result<PlanCommands::Outcome> PlanCommands::standby(const StandbyCommand& standb
 {
     const ShardAssignment* owner = view_.owner(standby.shard);
     if (owner == nullptr)
-        return Error{Errc::kNotFound,
-                     nameOf(standby.shard) + ": there is no such shard: look at `shards`"};
+        return Error{Errc::kNotFound, nameOf(standby.shard) + ": no such shard: see `shards`"};
     if (standby.standby == StandbyWish::kOn && view_.assignment.nodes < 2)
         return Error{Errc::kInvalid, "standby " + nameOf(standby.shard)
                                          + ": there is no other node: start with more --nodes"};
     Outcome outcome;
     outcome.text = nameOf(standby.shard)
-                   + (standby.standby == StandbyWish::kOn    ? ": another node follows it"
-                      : standby.standby == StandbyWish::kOff ? ": no other node follows it"
-                                                             : ": standby as --standby says");
+                   + (standby.standby == StandbyWish::kOn    ? ": standby on"
+                      : standby.standby == StandbyWish::kOff ? ": standby off"
+                                                             : ": standby follows --standby");
     if (owner->standby == standby.standby) return outcome;  // so already
     AssignmentEntry entry;
     entry.kind = AssignmentEntryKind::kStandby;
@@ -368,23 +368,19 @@ Result<PlanCommands::Outcome> PlanCommands::standby(const StandbyCommand& standb
 Result<PlanCommands::Outcome> PlanCommands::rebalance() const
 {
     std::vector<PlanStep> steps = planner_.rebalance();
-    if (steps.empty())
-        return Outcome{
-            "the nodes that may have shards have about as much to do as each other: no shard "
-            "moves"};
+    if (steps.empty()) return Outcome{"the uncordoned nodes are already balanced: no shard moves"};
     return opened(std::move(steps), "balance the nodes");
 }
 
 Result<PlanCommands::Outcome> PlanCommands::rescale(std::uint32_t shards) const
 {
     if (!view_.assignment.open.empty()) {
-        return Error{Errc::kBusy, "rescale: plan "
-                                      + std::to_string(view_.assignment.open.rbegin()->first)
-                                      + " still changes shards: wait until it is done, or cancel "
-                                        "it"};
+        return Error{Errc::kBusy,
+                     "rescale: plan " + std::to_string(view_.assignment.open.rbegin()->first)
+                         + " is still changing shards: wait until it finishes, or cancel it"};
     }
     FS_TRY(std::vector<PlanStep> steps, planner_.rescale(shards));
-    if (steps.empty()) return Outcome{"there are " + count(shards, "shard") + " already"};
+    if (steps.empty()) return Outcome{"there are already " + count(shards, "shard")};
     FS_TRY_STATUS(mayReslot(view_.assignment));  // or the first step would end the plan
     return opened(std::move(steps), "rescale to " + count(shards, "shard"));
 }
@@ -395,16 +391,17 @@ Result<PlanCommands::Outcome> PlanCommands::plan(const PlanCommand& plan) const
         if (step.kind != PlanStepKind::kMerge) FS_TRY_STATUS(mayGet(step.to));
         if (step.kind != PlanStepKind::kMove) FS_TRY_STATUS(mayReslot(view_.assignment));
         if (step.kind == PlanStepKind::kMerge && step.shard == step.ends)
-            return Error{Errc::kInvalid,
-                         nameOf(step.shard) + ": a shard cannot be merged with itself: name two"};
+            return Error{
+                Errc::kInvalid,
+                nameOf(step.shard)
+                    + ": a shard cannot be merged with itself: specify two different shards"};
         for (const ShardId id : {step.shard, step.ends}) {
             const bool named = id != kNoShard || step.kind == PlanStepKind::kMerge;
             if (named && view_.owner(id) == nullptr)
-                return Error{Errc::kNotFound,
-                             nameOf(id) + ": there is no such shard: look at `shards`"};
+                return Error{Errc::kNotFound, nameOf(id) + ": no such shard: see `shards`"};
         }
     }
-    if (plan.steps.empty()) return Error{Errc::kInvalid, "the plan has no step: name some"};
+    if (plan.steps.empty()) return Error{Errc::kInvalid, "the plan has no steps: add at least one"};
     return opened(plan.steps, namesOf(plan.steps));
 }
 
@@ -416,15 +413,16 @@ Result<PlanCommands::Outcome> PlanCommands::cancel(Instant now, const Command& c
         const bool early = move != nullptr && move->phase() == MovePhase::kFollowing;
         if (early && !command.dryRun) ownership_.cancelMoves(now, 0, cancel.shard, effects);
         if (early) return Outcome{nameOf(cancel.shard) + " stays where it is"};
-        return Error{Errc::kNotFound,
-                     "cancel the move of " + nameOf(cancel.shard)
-                         + ": it is not on its way, or has a new owner already: undo it instead"};
+        return Error{
+            Errc::kNotFound,
+            "cancel the move of " + nameOf(cancel.shard)
+                + ": it is not moving, or already has its new owner: undo the move instead"};
     }
     const auto& open = view_.assignment.open;
     const auto found =
         cancel.plan == 0 && !open.empty() ? std::prev(open.end()) : open.find(cancel.plan);
     if (found == open.end()) {
-        return Error{Errc::kNotFound, "cancel: there is no such plan under way: look at `plans`"};
+        return Error{Errc::kNotFound, "cancel: no such plan is in progress: see `plans`"};
     }
     if (!command.dryRun) ownership_.cancelMoves(now, found->first, kNoShard, effects);
     const std::vector<PlanStep>& left = found->second.left;
@@ -437,7 +435,7 @@ Result<PlanCommands::Outcome> PlanCommands::cancel(Instant now, const Command& c
     outcome.text =
         "cancelled by " + command.actor + " with " + count(left.size(), "step") + " left";
     if (late > 0)
-        outcome.text += ", of which " + std::to_string(late) + " cannot be stopped any more";
+        outcome.text += ", of which " + std::to_string(late) + " can no longer be stopped";
     AssignmentEntry entry;
     entry.kind = AssignmentEntryKind::kPlanChanged;
     entry.group = found->first;

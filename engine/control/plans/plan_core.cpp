@@ -31,11 +31,10 @@ void PlanCore::step(Instant now, Nanos latency, Effects& effects)
     if (slow != slow_) {
         effects.say(slow ? EventSeverity::kWarning : EventSeverity::kInfo,
                     slow ? EventCode::kPlanThrottled : EventCode::kPlanUnthrottled,
-                    slow ? "plans go on one step at a time: one record in a hundred takes more "
-                           "than "
-                               + std::to_string(static_cast<std::int64_t>(toMillis(latency)))
-                               + " ms to be applied"
-                         : std::string("plans go on as fast as they can"));
+                    slow
+                        ? "plans are throttled to one step at a time: p99 latency exceeds "
+                              + std::to_string(static_cast<std::int64_t>(toMillis(latency))) + " ms"
+                        : std::string("plans are no longer throttled"));
     }
     slow_ = slow;
     const std::set<ShardId> unsettled = unsettledShards(view_.state);
@@ -80,10 +79,10 @@ bool PlanCore::avoidAbsent(const OpenPlan& plan, Effects& effects)
         else if (homes.contains(step.shard))
             steps.push_back({PlanStepKind::kMove, step.shard, homes.at(step.shard)});
     }
-    const std::string why = nameOf(first->to) + " stays away";
+    const std::string why = nameOf(first->to) + " is still unavailable";
     effects.say(EventSeverity::kWarning, EventCode::kPlanRerouted,
                 "plan " + std::to_string(plan.index) + ": " + why + ": "
-                    + std::to_string(plan.left.size() - steps.size()) + " moves are left out, "
+                    + std::to_string(plan.left.size() - steps.size()) + " moves are skipped, "
                     + std::to_string(homes.size()) + " go to other nodes");
     const std::string reason = steps.empty() ? "stopped: " + why : why;
     change(plan, std::move(steps), reason, effects);
@@ -117,7 +116,7 @@ void PlanCore::carryOut(Instant now, const OpenPlan& plan, const std::set<ShardI
         if (begun == Begun::kPointless) {
             std::vector<PlanStep> rest = plan.left;
             rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(i));
-            return change(plan, std::move(rest), "a step of it was made already", effects);
+            return change(plan, std::move(rest), "one of its steps was already applied", effects);
         }
         ++running;
         // One entry at a time: the next look finds the plan without it.

@@ -154,8 +154,8 @@ Result<std::vector<PlanStep>> Planner::drain(NodeId node) const
     if (others.empty()) {
         return Error{Errc::kInvalid,
                      "drain " + nameOf(node)
-                         + ": no other node may take its shards: start with more --nodes, or let "
-                           "one in again with `cordon --lift`"};
+                         + ": no other node can take its shards: start with more --nodes, or "
+"uncordon one with `cordon --lift`"};
     }
     std::vector<std::pair<double, ShardId>> leaving;
     for (const auto& [id, shard] : view_.assignment.shards)
@@ -213,7 +213,7 @@ Result<std::vector<PlanStep>> Planner::rescale(std::uint32_t shards) const
 {
     if (shards == 0 || shards > kSlotCount) {
         return Error{Errc::kInvalid, "rescale to " + std::to_string(shards)
-                                         + " shards: each needs a slot of its own: give 1 to "
+                                         + " shards: each shard needs at least one slot: use 1 to "
                                          + std::to_string(kSlotCount)};
     }
     const auto& all = view_.assignment.shards;

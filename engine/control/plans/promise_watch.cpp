@@ -33,7 +33,7 @@ void PromiseWatch::step(Instant now, Effects& effects)
     if (!broken) {
         if (std::exchange(told_, false))
             effects.say(EventSeverity::kInfo, EventCode::kRecoveryTargetMet,
-                        "every shard would be back within the promised time again");
+                        "every shard meets the recovery target again");
         return;
     }
     if (told_ && now - said_ < kSaidAgain) return;
@@ -41,10 +41,11 @@ void PromiseWatch::step(Instant now, Effects& effects)
     said_ = now;
     const ShardId shard = longest->first;
     effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
-                nameOf(shard) + " would be away for " + seconds(longest->second.time) + " if "
-                    + nameOf(view_.owner(shard)->node) + " died now, and " + seconds(promised)
-                    + " are promised: " + seconds(Nanos{loads_.of(shard).tick.backlog * 1000LL})
-                    + " of its work waits: move or split shards, add nodes, or give it a standby");
+                nameOf(shard) + " would take " + seconds(longest->second.time) + " to recover if "
+                    + nameOf(view_.owner(shard)->node) + " failed now; the target is "
+                    + seconds(promised) + ": its backlog is "
+                    + seconds(Nanos{loads_.of(shard).tick.backlog * 1000LL})
+                    + ": move or split shards, add nodes, or add a standby");
 }
 
 }  // namespace foreshard

@@ -54,9 +54,9 @@ std::optional<StandbyAdvice::Advice> StandbyAdvice::guard(const std::map<ShardId
     if (most == nullptr) return std::nullopt;
     const auto& [shard, is] = *most;
     return Advice{{shard, StandbyWish::kOn},
-                  nameOf(shard) + " would be away for " + seconds(is.time) + " if "
-                      + nameOf(view_.owner(shard)->node) + " died, and " + seconds(promised)
-                      + " are promised",
+                  nameOf(shard) + " would take " + seconds(is.time) + " to recover if "
+                      + nameOf(view_.owner(shard)->node) + " failed; the target is "
+                      + seconds(promised),
                   is.time,
                   ownership_.usualPause()};
 }
@@ -82,8 +82,8 @@ std::optional<StandbyAdvice::Advice> StandbyAdvice::release(Instant now,
     idle_ = now;
     const Away& is = away.at(*free);
     return Advice{{*free, StandbyWish::kAuto},
-                  nameOf(*free) + " would be back within " + seconds(is.restored)
-                      + " without its standby, for five minutes now",
+                  nameOf(*free) + " would recover within " + seconds(is.restored)
+                      + " without its standby, and has for five minutes",
                   is.time,
                   is.restored};
 }
@@ -109,10 +109,10 @@ void StandbyAdvice::judge(Instant now, const StandbyCommand& command, ProposalSn
         return;
     }
     const Away is = forecast_.all(now).at(command.shard);
-    shown.verdict = nameOf(command.shard) + " would be away for " + seconds(is.time) + ", "
-                    + seconds(std::chrono::milliseconds(shown.awayAfterMs)) + " were forecast";
+    shown.verdict = nameOf(command.shard) + " would recover in " + seconds(is.time) + ", "
+                    + seconds(std::chrono::milliseconds(shown.awayAfterMs)) + " was forecast";
     if (command.standby == StandbyWish::kOn)
-        shown.verdict += ", and without its standby it would be for " + seconds(is.restored);
+        shown.verdict += ", and without its standby in " + seconds(is.restored);
 }
 
 }  // namespace foreshard

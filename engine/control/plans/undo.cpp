@@ -10,8 +10,8 @@ namespace {
 Error changedSince(const ShardAssignment& shard)
 {
     return {Errc::kStale, nameOf(shard.shard)
-                              + " was changed since, by a later plan or a recovery: undo the later "
-                                "change first, or move the shard"};
+                              + " has since been changed by a later plan or a recovery: undo "
+"the later change first, or move the shard"};
 }
 
 bool isAs(const ControlView& view, const ShardAssignment& after)
@@ -29,7 +29,7 @@ Status mayUndo(const ControlView& view, const PlanRecord& record, std::set<Shard
         if (!ended && !isAs(view, after)) return changedSince(after);
         if (ended && view.owner(after.shard) != nullptr) {
             return Error{Errc::kBusy,
-                         nameOf(after.shard) + " is still being merged: wait until that is done"};
+                         nameOf(after.shard) + " is still being merged: wait until that finishes"};
         }
     }
     return {};
@@ -99,19 +99,21 @@ LogIndex undoneBy(const std::vector<PlanRecord>& plans, LogIndex plan)
 Result<std::vector<PlanStep>> inverseOf(const ControlView& view, const PlanRecord& plan)
 {
     if (view.assignment.open.contains(plan.index)) {
-        return Error{Errc::kBusy, "undo plan " + std::to_string(plan.index)
-                                      + ": it is under way: wait until it is done, or cancel it"};
+        return Error{Errc::kBusy,
+                     "undo plan " + std::to_string(plan.index)
+                         + ": it is in progress: wait until it finishes, or cancel it"};
     }
     const std::vector<PlanRecord>& all = view.assignment.plans;
     for (const PlanRecord& one : all) {
         if (one.undoes != plan.index || !view.assignment.open.contains(one.index)) continue;
         return Error{Errc::kBusy, "undo plan " + std::to_string(plan.index) + ": plan "
                                       + std::to_string(one.index)
-                                      + " does that already: wait until it is done"};
+                                      + " is already undoing it: wait until it finishes"};
     }
     if (const LogIndex by = undoneBy(all, plan.index); by != 0) {
-        return Error{Errc::kStale, "plan " + std::to_string(plan.index) + " was undone by plan "
-                                       + std::to_string(by) + " already: undo that one instead"};
+        return Error{Errc::kStale, "plan " + std::to_string(plan.index)
+                                       + " was already undone by plan " + std::to_string(by)
+                                       + ": undo that one instead"};
     }
     std::vector<const PlanRecord*> made;  // newest first
     for (auto record = all.rbegin(); record != all.rend(); ++record) {
@@ -130,9 +132,8 @@ Result<std::vector<PlanStep>> inverseOf(const ControlView& view, const PlanRecor
             steps.back().to = homeOf(made, record->before.back());
     }
     if (!steps.empty()) return steps;
-    return Error{Errc::kNotFound,
-                 "plan " + std::to_string(plan.index) + " has changed nothing: there is nothing to "
-                                                        "undo"};
+    return Error{Errc::kNotFound, "plan " + std::to_string(plan.index)
+                                      + " changed nothing: there is nothing to undo"};
 }
 
 Result<Undoing> undoingOf(const ControlView& view, LogIndex plan)
@@ -148,10 +149,9 @@ Result<Undoing> undoingOf(const ControlView& view, LogIndex plan)
         if (plan != 0 || inverse.error().code == Errc::kBusy) return inverse.error();
     }
     return Error{Errc::kNotFound,
-                 plan == 0
-                     ? std::string("undo: there is no change that can be undone: look at `plans`")
-                     : "undo " + std::to_string(plan)
-                           + ": there is no such change among the newest: look at `plans`"};
+                 plan == 0 ? std::string("undo: there is no change to undo: see `plans`")
+                           : "undo " + std::to_string(plan)
+                                 + ": no such change among the recent ones: see `plans`"};
 }
 
 CommandBody commandOf(const PlanStep& step)

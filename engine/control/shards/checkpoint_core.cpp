@@ -141,7 +141,7 @@ void CheckpointCore::listed(Instant now, std::uint64_t number, const Result<Chec
     const bool ended = view_.owner(done.info.shard) == nullptr;
     if (!info.ok() && (info.error().code == Errc::kStale || ended)) return;
     if (!info.ok())
-        return effects.fail(info.error().during("list a checkpoint in the control log"));
+        return effects.fail(info.error().during("commit a checkpoint to the control log"));
     ++count_;
     bytes_ += info->bytes;
     effects.add(NoteCheckpoint{*info});
@@ -195,9 +195,9 @@ void CheckpointCore::invalidate(ShardId shard, CheckpointId id, const std::strin
     const CheckpointInfo* info = view_.checkpoints.find(shard, id);
     if (info == nullptr || info->state == CheckpointState::kInvalidated) return;
     effects.say(EventSeverity::kError, EventCode::kCheckpointInvalid,
-                nameOf(*info) + " is invalidated, the one before it counts: " + text);
+                nameOf(*info) + " is invalid, so the previous one is used: " + text);
     unsound_.insert(shard);
-    problem_ = "checkpoints do not hold, and are tried again with a growing pause: " + text;
+    problem_ = "checkpoints are failing verification and are retried with backoff: " + text;
     effects.add(JudgeCheckpoints{
         shard, {id}, CheckpointState::kInvalidated, ticketFor({shard, Judgement::kInvalidated})});
 }
@@ -219,7 +219,7 @@ void CheckpointCore::reinstate(const std::vector<CheckpointInfo>& chain, Effects
 {
     const ShardId shard = chain.back().shard;
     effects.say(EventSeverity::kWarning, EventCode::kCheckpointRepaired,
-                nameOf(chain.back()) + " holds again: it was repaired");
+                nameOf(chain.back()) + " is valid again: it was repaired");
     std::vector<CheckpointId> ids;
     for (const CheckpointInfo& part : chain)
         ids.push_back(part.id);
@@ -243,10 +243,10 @@ void CheckpointCore::judged(Instant now, std::uint64_t number, const Status& sta
     // A merge has ended the shard meanwhile.
     if (!status.ok() && view_.owner(judging.shard) == nullptr) return;
     if (!status.ok()) {
-        const char* what = verified ? "note that a checkpoint holds"
+        const char* what = verified ? "mark a checkpoint as verified"
                            : judging.judgement == Judgement::kInvalidated
                                ? "invalidate a checkpoint"
-                               : "take an invalidation back";
+                               : "reinstate a checkpoint";
         return effects.fail(status.error().during(what));
     }
     if (!verified) return;
@@ -283,8 +283,8 @@ void CheckpointCore::askForFull(Instant now, Effects& effects)
         if (hasLostState(view_.state, owner) && !view_.pending.any(id)) {
             return effects.fail(withInvalidated(
                 {Errc::kGap, nameOf(id)
-                                 + " has lost what it took over from another shard: restore the "
-                                   "data directory from a copy"}));
+                                 + " has lost the state that it took over from another shard: "
+                                   "restore the data directory from a backup"}));
         }
         if (!view_.checkpoints.wantsFull(id) || view_.pending.any(id)) continue;
         // Only once the boxes have given the shard what it lacks. Before that it may never go on
@@ -398,7 +398,8 @@ void CheckpointCore::noteSound(ShardId shard, Effects& effects)
 {
     if (unsound_.erase(shard) == 0 || !unsound_.empty()) return;
     problem_.clear();
-    effects.say(EventSeverity::kInfo, EventCode::kCheckpointsRecovered, "checkpoints hold again");
+    effects.say(EventSeverity::kInfo, EventCode::kCheckpointsRecovered,
+                "checkpoints are valid again");
 }
 
 }  // namespace foreshard

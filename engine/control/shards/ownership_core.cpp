@@ -21,8 +21,8 @@ void noteRestoreFromNothing(const ControlView& view, ShardId shard, Effects& eff
     if (manifest.newest(shard) != nullptr || manifest.of(shard).empty()) return;
     effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
                 nameOf(shard)
-                    + " has no checkpoint left that holds: it starts from nothing and needs every "
-                      "frame from 1 on");
+                    + " has no valid checkpoint left: it restarts from empty state and needs "
+"every frame from 1 on");
 }
 
 void noteMove(Instant now, const MoveCore& move, Effects& effects)
@@ -144,7 +144,7 @@ void sayLive(Instant now, const MoveCore& move, Effects& effects)
 {
     effects.say(EventSeverity::kInfo, EventCode::kMoveFinished,
                 nameOf(move.shard()) + " is live on " + nameOf(move.to()) + " after a pause of "
-                    + std::to_string(millis(move.pause(now))) + " ms, committed at "
+                    + std::to_string(millis(move.pause(now))) + " ms, committed at index "
                     + std::to_string(move.committedAt()));
 }
 
@@ -160,11 +160,11 @@ std::pair<RestoreCause, std::string> whySpread(const ControlView& view, const Pl
     }
     const RestoreCause cause = placement.absenceOf(*from.begin()).cause;
     const std::string stay =
-        from.size() == 1 ? " stays" : " and " + std::to_string(from.size() - 1) + " more stay";
+        from.size() == 1 ? " remains" : " and " + std::to_string(from.size() - 1) + " more remain";
     const std::string where =
         to.size() == 1 ? nameOf(*to.begin()) : std::to_string(to.size()) + " other nodes";
-    return {cause, nameOf(*from.begin()) + stay + " away (" + nameOf(cause)
-                       + "): " + std::to_string(homes.size()) + " shards restore on " + where};
+    return {cause, nameOf(*from.begin()) + stay + " unavailable (" + nameOf(cause)
+                       + "): " + std::to_string(homes.size()) + " shards are restored on " + where};
 }
 
 }  // namespace
@@ -222,7 +222,7 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
         if (entry == nullptr || entry->epoch < owner.epoch || waits) assign(now, id, effects);
     }
     takeOver(std::move(unowned), RestoreCause::kStart,
-             "control goes on, and " + nameOf(report.node) + " did not have them", effects);
+             "control resumed, and " + nameOf(report.node) + " did not have these shards", effects);
     revokeUnwanted(view_, *this, report, effects);
     standbys_.reconcile(
         now, report, [this](ShardId shard) { return activeMove(shard) != nullptr; }, effects);
@@ -246,10 +246,10 @@ void OwnershipCore::letStandbysOwn(Instant now, const NodeTable::Return& gone, E
         shards_[id].detectMs = millis(now - gone.downSince);
     }
     if (followed.empty()) return;
-    const std::string what = nameOf(gone.node) + " is gone: " + nameOf(gone.cause);
-    effects.say(EventSeverity::kWarning, EventCode::kFailover,
-                what + ": " + std::to_string(followed.size())
-                    + " shards go on with the nodes that followed them");
+    const std::string what = nameOf(gone.node) + " is down: " + nameOf(gone.cause);
+    effects.say(
+        EventSeverity::kWarning, EventCode::kFailover,
+        what + ": " + std::to_string(followed.size()) + " shards fail over to their standbys");
     takeOver(std::move(followed), gone.cause, what + ", its standbys take over", effects);
 }
 
@@ -308,11 +308,11 @@ void OwnershipCore::nodeReturned(Instant now, const NodeTable::Return& back, Eff
         shards_[id].downSince = back.downSince;
         shards_[id].detectMs = millis(now - back.downSince);
     }
-    const std::string again = nameOf(back.node) + " was started again";
+    const std::string again = nameOf(back.node) + " was restarted";
     effects.say(EventSeverity::kWarning, EventCode::kNodeRestarted,
                 again + " (" + nameOf(back.cause) + "), "
-                    + (lost.empty() ? "and has no shard to restore"
-                                    : std::to_string(lost.size()) + " shards restore"));
+                    + (lost.empty() ? "and has no shards to restore"
+                                    : std::to_string(lost.size()) + " shards are restored"));
     takeOver(std::move(lost), back.cause, again + ": " + nameOf(back.cause), effects);
 }
 
@@ -455,7 +455,7 @@ void OwnershipCore::startMove(Instant now, PlanId plan, ShardId id, NodeId to,
     noteMove(now, moves_.back(), effects);
     effects.say(
         EventSeverity::kInfo, EventCode::kMoveStarted,
-        nameOf(id) + ": " + nameOf(owner.node) + " to " + nameOf(to) + ", asked by " + actor);
+        nameOf(id) + ": " + nameOf(owner.node) + " to " + nameOf(to) + ", requested by " + actor);
     if (standbys_.movesFollow())
         return letFollow(view_, loads_, now, moves_.back(), shards_[id].lastFollow, effects);
     moves_.back().sourceGone(now);
@@ -491,7 +491,7 @@ void OwnershipCore::step(Instant now, Effects& effects)
         if (placement_.isGone(move.to()) && move.cancel(now)) {
             noteMove(now, move, effects);
             const std::string why =
-                nameOf(move.shard()) + " stays: " + nameOf(move.to()) + " is gone";
+                nameOf(move.shard()) + " is not moved: " + nameOf(move.to()) + " is down";
             effects.say(EventSeverity::kWarning, EventCode::kMoveCancelled, why);
             // A source that came back was given no new epoch: the shard was about to leave.
             if (move.hasLostSource()) takeOver({*owner}, RestoreCause::kNodeSilent, why, effects);
@@ -527,7 +527,7 @@ void OwnershipCore::moveCommitted(Instant now, ShardId id, const Result<LogIndex
     } else {
         move->failed(now);
         effects.say(EventSeverity::kError, EventCode::kMoveCancelled,
-                    nameOf(id) + " stays: " + index.error().message);
+                    nameOf(id) + " is not moved: " + index.error().message);
     }
     noteMove(now, *move, effects);
     // A log that takes no more could not say who owns a shard after the next crash either.

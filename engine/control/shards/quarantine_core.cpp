@@ -16,8 +16,8 @@ void QuarantineCore::poisoned(const Poisoned& poisoned, Effects& effects)
     }
     if (onPoison_ == OnPoison::kStop) {
         return stopAt(letter,
-                      "--on-poison stop asks for it: correct the operator and start again, or use "
-                      "--on-poison skip to leave the record out",
+                      "--on-poison stop is set: correct the operator and restart, or use "
+                      "--on-poison skip to skip the record",
                       effects);
     }
     if (view_.letters.full()) return stopFull(letter, effects);
@@ -35,8 +35,8 @@ void QuarantineCore::written(std::uint64_t number, const Status& status, Effects
     if (!status.ok() && status.error().code == Errc::kUnavailable) return stopFull(letter, effects);
     if (!status.ok()) return effects.fail(status.error().during("write a dead letter"));
     effects.say(EventSeverity::kError, EventCode::kDeadLetter,
-                describe(letter.place) + " goes to the dead-letter log after "
-                    + std::to_string(letter.tries) + " tries: " + letter.reason);
+                describe(letter.place) + " is written to the dead-letter log after "
+                    + std::to_string(letter.tries) + " attempts: " + letter.reason);
     effects.send(nodeAddress(poisoned.node),
                  Quarantined{{letter.place.shard, poisoned.epoch}, letter.place.offset});
 }
@@ -44,8 +44,8 @@ void QuarantineCore::written(std::uint64_t number, const Status& status, Effects
 void QuarantineCore::stopFull(const DeadLetter& letter, Effects& effects)
 {
     stopAt(letter,
-           "the dead-letter log holds as many records as it may: correct the operator and start "
-           "again, a changed script or plug-in with another --data",
+           "the dead-letter log is full: correct the operator and restart; a changed script or "
+           "plug-in needs a new --data",
            effects);
 }
 

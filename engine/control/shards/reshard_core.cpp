@@ -79,13 +79,14 @@ Status ReshardCore::mayChange(ShardId shard) const
 {
     const ShardAssignment* owner = view_.owner(shard);
     if (owner == nullptr)
-        return Error{Errc::kNotFound, nameOf(shard) + ": there is no such shard: look at `shards`"};
+        return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
     const bool busy = !isSettled(view_.state, *owner) || ownership_.activeMove(shard) != nullptr
                       || view_.settingBack.contains(shard) || mayReturn(*owner);
     if (!busy) return {};
-    return Error{Errc::kBusy, nameOf(shard)
-                                  + " is being moved, restored, split or merged already: wait "
-                                    "until that is done"};
+    return Error{
+        Errc::kBusy,
+        nameOf(shard)
+            + " is already being moved, restored, split or merged: wait until that finishes"};
 }
 
 // What a new shard has got of a slot that both have now is told from the rest at that seam alone:
@@ -121,21 +122,20 @@ Result<AssignmentEntry> ReshardCore::split(const SplitCommand& split) const
     FS_TRY_STATUS(mayChange(split.shard));
     if (split.to.value >= view_.assignment.nodes)
         return Error{Errc::kNotFound, "split " + nameOf(split.shard) + ": there is no "
-                                          + nameOf(split.to) + ": give one of 0 to "
+                                          + nameOf(split.to) + ": use 0 to "
                                           + std::to_string(view_.assignment.nodes - 1)};
     ShardAssignment stays = *view_.owner(split.shard);
     const std::optional<std::vector<SlotRange>> left = without(stays.slots, split.slots);
     if (!left) {
-        return Error{Errc::kInvalid,
-                     "split " + nameOf(split.shard) + ": some of these slots are not its own"};
+        return Error{Errc::kInvalid, "split " + nameOf(split.shard)
+                                         + ": some of these slots belong to other shards"};
     }
     // Of a slot that is all it has, the new shard gets every second record.
     const bool shares = countOf(stays.slots) == 1 && left->empty();
     if (!shares && (countOf(stays.slots) < 2 || left->empty())) {
         return Error{Errc::kInvalid, nameOf(split.shard)
-                                         + " has no slot to spare: move it to a node of its own, "
-                                           "or deal out the records of its key with `isolate KEY "
-                                           "--over 2`"};
+                                         + " has only one slot: move it to a node of its own, "
+"or spread its key with `isolate KEY --over 2`"};
     }
     ShardAssignment begins;
     begins.shard = nextShard(view_.assignment);
@@ -153,7 +153,7 @@ Result<AssignmentEntry> ReshardCore::split(const SplitCommand& split) const
     AssignmentEntry entry;
     entry.kind = AssignmentEntryKind::kReslot;
     const std::string given =
-        shares ? " shares the records of its one slot with "
+        shares ? " shares its only slot round-robin with "
                : " gives " + std::to_string(countOf(begins.slots)) + " of its slots to ";
     entry.reason = nameOf(split.shard) + given + nameOf(begins.shard) + " on " + nameOf(split.to);
     if (begins.node != split.to) entry.steps = {{PlanStepKind::kMove, begins.shard, split.to}};
@@ -164,8 +164,9 @@ Result<AssignmentEntry> ReshardCore::split(const SplitCommand& split) const
 Result<AssignmentEntry> ReshardCore::merge(const MergeCommand& merge) const
 {
     if (merge.shard == merge.ends)
-        return Error{Errc::kInvalid, "merge " + nameOf(merge.shard)
-                                         + ": a shard cannot be merged with itself: name two"};
+        return Error{Errc::kInvalid,
+                     "merge " + nameOf(merge.shard)
+                         + ": a shard cannot be merged with itself: specify two different shards"};
     FS_TRY_STATUS(mayChange(merge.shard));
     FS_TRY_STATUS(mayChange(merge.ends));
     ShardAssignment stays = *view_.owner(merge.shard);
@@ -247,7 +248,7 @@ void ReshardCore::end(const ShardAssignment& shard, Effects& effects)
     AssignmentEntry entry;
     entry.kind = AssignmentEntryKind::kEnded;
     entry.actor = "control";
-    entry.reason = nameOf(shard.into.shard) + " has the state of " + nameOf(shard.shard);
+    entry.reason = nameOf(shard.into.shard) + " has taken over the state of " + nameOf(shard.shard);
     entry.shards = {shard};
     effects.add(ProposeAssignment{std::move(entry), 0, {ControlPart::kReshard, number}});
 }
@@ -262,7 +263,7 @@ void ReshardCore::committed(Instant now, std::uint64_t number, const Status& sta
     if (overtaken) return;
     if (!status.ok()) return effects.fail(status.error().during("end a shard"));
     effects.say(EventSeverity::kInfo, EventCode::kShardMerged,
-                nameOf(shard) + " is merged and gone");
+                nameOf(shard) + " is merged and removed");
     ownership_.routes().send(now, effects);
     const FrameNo last = view_.edge.of(shard).lastN;
     effects.send("edge", Truncate{shard, last, last, view_.fence(shard)});

@@ -23,8 +23,8 @@ std::string placeOf(const CheckpointInfo& info)
 
 Error hasLeftTheList(const CheckpointInfo& info)
 {
-    return {Errc::kNotFound, placeOf(info) + " of " + nameOf(info.shard)
-                                 + " has just left the list: give a later one"};
+    return {Errc::kNotFound,
+            placeOf(info) + " of " + nameOf(info.shard) + " has just expired: use a later one"};
 }
 
 Nanos readAgainAfter(const std::vector<CheckpointInfo>& chain)
@@ -47,21 +47,20 @@ Result<CheckpointInfo> RestoreCore::restorable(const RestoreCommand& restore) co
 {
     const ShardId shard = restore.shard;
     if (view_.owner(shard) == nullptr)
-        return Error{Errc::kNotFound, nameOf(shard) + ": there is no such shard: look at `shards`"};
+        return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
     if (ownership_.activeMove(shard) != nullptr || restores_.contains(shard)) {
-        return Error{Errc::kBusy, nameOf(shard)
-                                      + " is being moved or restored already: wait until that is "
-                                        "done"};
+        return Error{
+            Errc::kBusy,
+            nameOf(shard) + " is already being moved or restored: wait until that finishes"};
     }
     if (!isSettled(view_.state, *view_.owner(shard))) {
         return Error{Errc::kBusy,
-                     nameOf(shard) + " is being split or merged: wait until that is done"};
+                     nameOf(shard) + " is being split or merged: wait until that finishes"};
     }
     const CheckpointInfo* info = view_.checkpoints.find(shard, restore.checkpoint);
     if (info != nullptr && info->slotsSince != view_.owner(shard)->slotsSince) {
         return Error{Errc::kInvalid, placeOf(*info) + " of " + nameOf(shard)
-                                         + " is from before it was split or merged: give a later "
-                                           "one"};
+                                         + " predates a split or merge: use a later one"};
     }
     if (info != nullptr && info->state != CheckpointState::kInvalidated) return *info;
     std::string listed;
@@ -70,10 +69,9 @@ Result<CheckpointInfo> RestoreCore::restorable(const RestoreCommand& restore) co
         listed += (listed.empty() ? "" : ", ") + std::to_string(one.id.value);
     }
     return Error{Errc::kNotFound, "checkpoint " + std::to_string(restore.checkpoint.value) + " of "
-                                      + nameOf(shard)
-                                      + " is not listed any more, or never was: give one of "
+                                      + nameOf(shard) + " is not retained: use one of "
                                       + (listed.empty() ? "none" : listed)
-                                      + "; `run --keep-checkpoints N` keeps more"};
+                                      + "; `run --keep-checkpoints N` retains more"};
 }
 
 void RestoreCore::begin(Instant now, const std::string& from, const Command& command,
@@ -116,10 +114,10 @@ void RestoreCore::step(Instant now, Effects& effects)
     for (const ShardId id : late) {
         const Phase phase = restores_.at(id).phase;
         const std::string why =
-            phase == Phase::kReading   ? ": its checkpoint is not read back in time"
-            : phase == Phase::kFencing ? ": the control log takes nothing for now"
-                                       : ": the buffer boxes do not answer";
-        refuse(id, Error{Errc::kTimeout, "restore " + nameOf(id) + why + ": repeat in a moment"},
+            phase == Phase::kReading   ? ": its checkpoint was not verified in time"
+            : phase == Phase::kFencing ? ": the control log is not accepting writes"
+                                       : ": the buffer boxes are not responding";
+        refuse(id, Error{Errc::kTimeout, "restore " + nameOf(id) + why + ": try again in a moment"},
                effects);
     }
 }
@@ -181,7 +179,7 @@ void RestoreCore::retained(const Retained& retained, Effects& effects)
             id,
             Error{Errc::kGap, "frames " + std::to_string(retained.missingFirst) + ".."
                                   + std::to_string(retained.missingLast) + " of " + nameOf(id)
-                                  + " are gone: retention has removed them: give a "
+                                  + " were deleted by retention: they cannot be replayed: use a "
                                     "later checkpoint"},
             effects);
     }
@@ -190,7 +188,7 @@ void RestoreCore::retained(const Retained& retained, Effects& effects)
         const FrameNo frames = retained.lastN > restore.to.n ? retained.lastN - restore.to.n : 0;
         return end(id,
                    accepted(view_.assignment, restore.command,
-                            "dry run: " + nameOf(id) + ": back to " + placeOf(restore.to)
+                            "dry run: " + nameOf(id) + ": restore to " + placeOf(restore.to)
                                 + ", replays " + std::to_string(frames) + " frames"),
                    effects);
     }
@@ -206,7 +204,7 @@ void RestoreCore::commit(ShardId id, Effects& effects)
     AssignmentEntry entry;
     entry.kind = AssignmentEntryKind::kAssign;
     entry.actor = restore.command.actor;
-    entry.reason = "set back to " + placeOf(restore.to);
+    entry.reason = "restored to " + placeOf(restore.to);
     entry.shards = {restore.owner};
     effects.add(ProposeAssignment{std::move(entry), restore.command.expectVersion,
                                   ticketFor(ControlPart::kRestoreOwner, id)});
@@ -241,10 +239,10 @@ void RestoreCore::listed(Instant now, std::uint64_t number, const Result<Checkpo
     // The checkpoint was invalidated meanwhile: in its new epoch the shard restores the newest one.
     if (!info.ok() && info.error().code == Errc::kStale) return refuse(id, info.error(), effects);
     if (!info.ok())
-        return effects.fail(info.error().during("list a restored checkpoint in the control log"));
+        return effects.fail(info.error().during("commit a restored checkpoint to the control log"));
     const Restore& restore = restores_.at(id);
     effects.add(NoteCheckpoint{*info});
-    const std::string text = nameOf(id) + " is set back to " + placeOf(restore.to) + " at epoch "
+    const std::string text = nameOf(id) + " is restored to " + placeOf(restore.to) + " at epoch "
                              + std::to_string(info->epoch.value) + ", asked by "
                              + restore.command.actor;
     effects.say(EventSeverity::kWarning, EventCode::kShardRestored, text);

@@ -28,7 +28,7 @@ void sayOfReplica(const SourceSnapshot& before, const SourceSnapshot& now, Effec
         if (news.seq > said + 1)
             effects.say(EventSeverity::kWarning, EventCode::kReplicaRepair,
                         std::to_string(news.seq - said - 1)
-                            + " more notes on the copies of the buffer boxes are in the log only");
+                            + " more messages about the buffer box replica are only in the log");
         effects.say(EventSeverity::kWarning, EventCode::kReplicaRepair, news.text);
         said = news.seq;
     }
@@ -87,8 +87,8 @@ void EdgeTable::sayNews(const EdgeReport& report, Effects& effects)
     if (now.lastReject != before.lastReject && now.recordsRejected >= 2 * saidRejected_) {
         saidRejected_ = now.recordsRejected;
         effects.say(EventSeverity::kWarning, EventCode::kRowsRejected,
-                    "rejected " + std::to_string(now.recordsRejected)
-                        + " rows so far, the last one at " + now.lastReject);
+                    "rows rejected so far: " + std::to_string(now.recordsRejected)
+                        + ", most recently at " + now.lastReject);
     }
     sayReasons(before, now, report.drained && !report_.drained, effects);
     for (const RejectSample& sample : now.rejectSamples) {

@@ -6,7 +6,7 @@ namespace foreshard {
 namespace {
 
 constexpr const char* kNothingLost =
-    "; nothing is lost, but shards stop when their outputs have filled the room for them";
+    "; nothing is lost, but shards pause when their output buffers are full";
 
 }  // namespace
 
@@ -42,14 +42,13 @@ std::string SinkMonitor::problemAt(Instant now) const
 {
     if (now - *heard_ > kSilence) {
         if (uri_.starts_with("zmq:tcp:"))
-            return uri_
-                   + " does not answer: it is away, or a key is not allowed: see what it prints"
+            return uri_ + " is not responding: it is down, or a key is not allowed: check its log"
                    + kNothingLost;
-        return uri_ + " does not answer: it is not running or cannot be reached: start it"
+        return uri_ + " is not responding: it is not running or is unreachable: start it"
                + kNothingLost;
     }
     if (status_.problem.empty()) return {};
-    return uri_ + " takes nothing: " + status_.problem + kNothingLost;
+    return uri_ + " is not accepting rows: " + status_.problem + kNothingLost;
 }
 
 SinkMonitor::Settled SinkMonitor::settle(bool pending, Instant now)

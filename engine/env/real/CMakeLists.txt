@@ -5,7 +5,6 @@ fs_add_module(engine_env_real
         crash_handler.cpp
         file_shrinker.cpp
         helper_thread.cpp
-        last_words.cpp
         lock_probe.cpp
         mapped_witness.cpp
         posix_disk.cpp

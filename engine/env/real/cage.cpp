@@ -139,8 +139,8 @@ Status Cage::start()
 {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
-        return Error{Errc::kUnavailable, std::string("make a socket for ") + command_.front() + ": "
-                                             + std::strerror(errno)};
+        return Error{Errc::kUnavailable, std::string("create a socket for ") + command_.front()
+                                             + ": " + std::strerror(errno)};
     socket_ = UniqueFd(ends[0]);
     const UniqueFd theirs(ends[1]);
     posix_spawn_file_actions_t files;
@@ -159,7 +159,7 @@ Status Cage::start()
     process_ = -1;
     socket_ = UniqueFd();
     return Error{Errc::kUnavailable, "start " + command_.front() + ": " + std::strerror(failure)
-                                         + ": install it beside this program"};
+                                         + ": install it next to this program"};
 }
 
 void Cage::end()
@@ -181,7 +181,7 @@ Result<Bytes> Cage::ask(BytesView question, Nanos patience)
         return answer;
     const bool late = Clock::now() >= until;
     end();
-    return Error{Errc::kUnavailable, late ? "no answer in time" : "its process has ended"};
+    return Error{Errc::kUnavailable, late ? "no reply in time" : "its process has exited"};
 }
 
 int serveCaged(const std::function<Bytes(BytesView question)>& answer)

@@ -64,10 +64,9 @@ Bytes encodeFoot(std::uint64_t size, BytesView head, BytesView table)
 
 Error damaged(const std::string& path, std::uint64_t at, const std::string& cause)
 {
-    return {Errc::kCorrupt, path + " is damaged at byte " + std::to_string(at)
-                                + " of its compressed form (" + cause
-                                + "): the disk or another program changed it: restore the file "
-                                  "from a copy"};
+    return {Errc::kCorrupt,
+            path + " is damaged at byte " + std::to_string(at) + " of its compressed form (" + cause
+                + "): the disk or another program changed it: restore the file from a backup"};
 }
 
 Error readOnly(const std::string& task, const std::string& path)
@@ -97,7 +96,7 @@ Result<std::uint64_t> compressFile(int from, int to, const std::string& path,
     std::uint64_t end = head.size();
     for (;;) {
         if (!packer || !goOn())
-            return Error{Errc::kUnavailable, "compress " + path + ": it was called off"};
+            return Error{Errc::kUnavailable, "compress " + path + ": cancelled"};
         FS_TRY(const Bytes block, readAt(from, size, kCompressedBlockBytes, path));
         if (block.empty()) break;
         const std::size_t length = ZSTD_compressCCtx(packer.get(), packed.data(), packed.size(),
@@ -144,16 +143,16 @@ Status CompressedFile::readTable()
     const std::uint64_t blocks =
         size / kCompressedBlockBytes + (size % kCompressedBlockBytes == 0 ? 0 : 1);
     if (blocks > (footAt - kHeadBytes) / kEntryBytes)
-        return damaged(path_, footAt, "it names more blocks than there are");
+        return damaged(path_, footAt, "its table lists more blocks than exist");
     const std::uint64_t tableAt = footAt - blocks * kEntryBytes;
     FS_TRY(const Bytes table, readAt(fd_.get(), tableAt, footAt - tableAt, path_));
     const auto version = numberAt<std::uint32_t>(head.data() + kMagic.size());
     if (foot != encodeFoot(size, head, table))
-        return damaged(path_, tableAt, "the checksum of its table does not hold");
+        return damaged(path_, tableAt, "the checksum of its table is invalid");
     if (version != kVersion) {
         return Error{Errc::kUnsupported, path_ + ": it is compressed in format "
                                              + std::to_string(version)
-                                             + ": a newer version wrote it: use that one"};
+                                             + ": a newer version wrote it: use that version"};
     }
     size_ = size;
     return addBlocks(table, tableAt);
@@ -167,10 +166,11 @@ Status CompressedFile::addBlocks(BytesView table, std::uint64_t tableAt)
         const auto length = numberAt<std::uint32_t>(table.data());
         blocks_.push_back({begin, length, numberAt<std::uint32_t>(table.data() + sizeof length)});
         if (length > ZSTD_compressBound(kCompressedBlockBytes) || length > tableAt - begin)
-            return damaged(path_, begin, "a block is longer than it can be");
+            return damaged(path_, begin, "a block exceeds the maximum length");
         begin += length;
     }
-    if (begin != tableAt) return damaged(path_, begin, "bytes lie between blocks and table");
+    if (begin != tableAt)
+        return damaged(path_, begin, "there are extra bytes between the blocks and the table");
     return {};
 }
 
@@ -181,7 +181,7 @@ Status CompressedFile::load(std::size_t block) const
     const Block& place = blocks_[block];
     FS_TRY(const Bytes packed, readAt(fd_.get(), place.begin, place.length, path_));
     if (packed.size() != place.length || crc32c(packed) != place.crc)
-        return damaged(path_, place.begin, "the checksum of a block does not hold");
+        return damaged(path_, place.begin, "the checksum of a block is invalid");
     if (!unpacker_) unpacker_.reset(ZSTD_createDCtx());
     if (!unpacker_) return Error{Errc::kIo, "read " + path_ + ": out of memory: close programs"};
     const std::uint64_t before = std::uint64_t{block} * kCompressedBlockBytes;
@@ -190,7 +190,7 @@ Status CompressedFile::load(std::size_t block) const
                                                    packed.data(), packed.size());
     if (ZSTD_isError(length) != 0U || length != loaded_.size()) {
         loaded_.clear();
-        return damaged(path_, place.begin, "a block does not hold what it should");
+        return damaged(path_, place.begin, "a block has unexpected content");
     }
     loadedBlock_ = block;
     return {};

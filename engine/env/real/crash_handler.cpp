@@ -67,10 +67,10 @@ void sayEnd(const char* what, const RestartPlan* plan, bool again)
 {
     say("foreshard: the operator ");
     say(what);
-    if (again) return say(" on a record: starting again by itself\n");
-    say(" on a record: the record is noted: ");
+    if (again) return say(" on a record: restarting automatically\n");
+    say(" on a record: the failure is recorded: ");
     const bool reason = plan != nullptr && !plan->noRestart.empty() && !stopping;
-    say(reason ? plan->noRestart.c_str() : "start again with the same arguments to go on");
+    say(reason ? plan->noRestart.c_str() : "run the same command again to resume");
     say("\n");
 }
 
@@ -91,7 +91,7 @@ void startAgain(const RestartPlan& plan)
     // Not closed here: other threads still use them, and would notice.
     ::syscall(SYS_close_range, 3U, ~0U, kCloseOnExec);
     ::execve("/proc/self/exe", plan.arguments.data(), plan.environment.data());
-    say("foreshard: start again: the program file cannot be executed: start it by hand\n");
+    say("foreshard: restart: the program file cannot be executed: start it manually\n");
 }
 
 void onSignal(int signal)

@@ -135,7 +135,7 @@ Status FileShrinker::writeCompressed(int from, const std::string& path,
     FS_TRY(const UniqueFd to, open_(temporary, O_WRONLY | O_CREAT | O_TRUNC));
     FS_TRY(const std::uint64_t after,
            compressFile(from, to.get(), temporary, [this] { return wanted(); }));
-    if (after >= before) return Error{Errc::kInvalid, path + " gets no smaller"};
+    if (after >= before) return Error{Errc::kInvalid, path + " does not compress"};
     FS_TRY_STATUS(syncData(to.get(), temporary));
     // Neither form is read soon. A hint; its failure changes nothing.
     ::posix_fadvise(to.get(), 0, 0, POSIX_FADV_DONTNEED);

@@ -10,14 +10,14 @@ namespace foreshard {
 
 Result<std::optional<std::string>> lockHolder(const std::string& path)
 {
-    const Result<UniqueFd> fd = openFile(path, O_RDONLY, "look at lock");
+    const Result<UniqueFd> fd = openFile(path, O_RDONLY, "check lock");
     if (!fd.ok() && fd.error().code == Errc::kNotFound) return std::optional<std::string>{};
     if (!fd.ok()) return fd.error();
     if (::flock(fd->get(), LOCK_SH | LOCK_NB) == 0) {
         ::flock(fd->get(), LOCK_UN);
         return std::optional<std::string>{};
     }
-    if (errno != EWOULDBLOCK) return posixError(errno, "look at lock", path);
+    if (errno != EWOULDBLOCK) return posixError(errno, "check lock", path);
     return std::optional<std::string>{lockHolderText(fd->get(), path)};
 }
 
@@ -31,7 +31,7 @@ Status noteInLock(const std::string& path, const std::string& note)
 std::string lockNote(const std::string& path)
 {
     constexpr std::size_t kLockTextMax = 4096;
-    const Result<UniqueFd> fd = openFile(path, O_RDONLY, "look at lock");
+    const Result<UniqueFd> fd = openFile(path, O_RDONLY, "check lock");
     if (!fd.ok()) return {};
     const Result<Bytes> text = readAt(fd->get(), 0, kLockTextMax, path);
     if (!text.ok()) return {};

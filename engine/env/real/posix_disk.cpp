@@ -294,7 +294,7 @@ Result<std::shared_ptr<void>> PosixDisk::lock(const std::string& path)
 Result<std::uint64_t> PosixDisk::freeBytes(const std::string& path)
 {
     struct statvfs info = {};
-    if (::statvfs(path.c_str(), &info) != 0) return posixError(errno, "ask free space of", path);
+    if (::statvfs(path.c_str(), &info) != 0) return posixError(errno, "check free space of", path);
     return static_cast<std::uint64_t>(info.f_bavail) * info.f_frsize;
 }
 

@@ -54,8 +54,10 @@ Status stillNamed(const FileState& file)
     struct stat info = {};
     const bool gone = ::fstat(file.fd.get(), &info) == 0 && info.st_nlink == 0;
     if (!gone) return {};
-    return Error{Errc::kCorrupt, file.path + " was removed while the program writes to it: put it "
-                                             "back from a copy, then start again"};
+    return Error{
+        Errc::kCorrupt,
+        file.path
+            + " was deleted while it was being written: restore it from a backup, then restart"};
 }
 
 // Appends that nobody syncs yet would gather in memory, and the sync that comes at last would take

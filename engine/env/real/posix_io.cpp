@@ -30,10 +30,10 @@ Words wordsFor(int error)
     switch (error) {
         case ENOSPC:
             return {Errc::kNoSpace, "the disk is full",
-                    "free some space or choose another folder, then start again"};
+                    "free some space or choose another folder, then restart"};
         case EDQUOT:
-            return {Errc::kNoSpace, "the disk quota is used up",
-                    "free some space or raise the quota, then start again"};
+            return {Errc::kNoSpace, "the disk quota is exceeded",
+                    "free some space or raise the quota, then restart"};
         case EROFS:
             return {Errc::kReadOnly, "the file system is mounted read-only",
                     "mount it writable or choose another folder"};
@@ -44,25 +44,24 @@ Words wordsFor(int error)
         case ENOENT:
             return {Errc::kNotFound, "no such file or folder", "check the path"};
         case ELOOP:
-            return {Errc::kReadOnly, "a symbolic link stands in its place",
-                    "remove the link: it could lead to somebody else's file"};
+            return {Errc::kReadOnly, "it is a symbolic link",
+                    "remove the link: it could point to another user's file"};
         case ENXIO:
             return {Errc::kInvalid, "it is a device, a pipe or a socket",
-                    "what is kept there is read again: name a file"};
+                    "this data must be readable again later: use a regular file"};
         case EISDIR:
             return {Errc::kInvalid, "it is a folder", "name a file"};
         case ENOTDIR:
             return {Errc::kInvalid, "a part of the path is not a folder", "check the path"};
         case EFBIG:
-            return {Errc::kIo, "the file would pass the size limit of the process or file system",
-                    "raise the limit (ulimit -f) and start again"};
+            return {Errc::kIo, "the file would exceed the size limit of the process or file system",
+                    "raise the limit (ulimit -f) and restart"};
         case EMFILE:
         case ENFILE:
-            return {Errc::kIo, "too many open files",
-                    "raise the limit (ulimit -n) and start again"};
+            return {Errc::kIo, "too many open files", "raise the limit (ulimit -n) and restart"};
         case EIO:
             return {Errc::kIo, "the device reports an input/output error",
-                    "check the disk and the system log before going on"};
+                    "check the disk and the system log before you continue"};
         default:
             return {Errc::kIo, std::generic_category().message(error),
                     "see the system log and try again"};
@@ -223,7 +222,7 @@ std::string lockHolderText(int fd, const std::string& path)
 Result<std::uint64_t> sizeOf(int fd, const std::string& path)
 {
     struct stat info = {};
-    if (::fstat(fd, &info) != 0) return posixError(errno, "look at", path);
+    if (::fstat(fd, &info) != 0) return posixError(errno, "inspect", path);
     return static_cast<std::uint64_t>(info.st_size);
 }
 

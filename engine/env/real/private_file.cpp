@@ -16,7 +16,7 @@ Error failed(const std::string& what, const std::string& path)
             : code == ENOSPC ? Errc::kNoSpace
                              : Errc::kIo,
             what + " " + path + ": " + std::strerror(code)
-                + ": check the folder, its owner and its room"};
+                + ": check the folder's permissions and free space"};
 }
 
 Status syncFolderOf(const std::string& path)
@@ -69,14 +69,14 @@ Result<Bytes> readPrivate(const std::string& path, std::size_t size)
     const bool ours = S_ISREG(about.st_mode) && (about.st_mode & (S_IRWXG | S_IRWXO)) == 0;
     if (!ours) {
         return Error{Errc::kInvalid, path
-                                         + " is open to others: a secret must not be: look who can "
-                                           "have read it, then `chmod 600` it"};
+                                         + " is accessible to other users: it contains a "
+"secret: check who may have read it, then `chmod 600` it"};
     }
     bytes.resize(static_cast<std::size_t>(got));
     if (bytes.size() == size) return bytes;
     return Error{Errc::kCorrupt,
-                 path + " has not the " + std::to_string(size)
-                     + " bytes of a secret: it was damaged: restore it from a copy"};
+                 path + " does not contain the " + std::to_string(size)
+                     + " bytes of a secret: it is damaged: restore it from a backup"};
 }
 
 }  // namespace foreshard

@@ -61,11 +61,12 @@ Status SideThread::run(std::function<void()> work, Nanos patience)
 {
     std::unique_lock lock(state_->mutex);
     if (state_->calledOff)
-        return Error{Errc::kUnavailable, what_ + " is not asked: the program is ending: start it "
-                                                 "again"};
+        return Error{Errc::kUnavailable,
+                     what_ + " was not queried: the program is exiting: restart it"};
     if (state_->busy)
-        return Error{Errc::kUnavailable, what_ + " does not answer: it still works at an earlier "
-                                                 "question: it is slow or never ends: replace it"};
+        return Error{
+            Errc::kUnavailable,
+            what_ + " is still working on an earlier request: it is slow or hung: replace it"};
     if (!thread_.joinable()) {
         try {
             thread_ = startHelperThread(name_, [state = state_] { serve(state); });
@@ -83,13 +84,12 @@ Status SideThread::run(std::function<void()> work, Nanos patience)
     if (state_->finished >= turn) {
         if (state_->failure.empty()) return {};
         return Error{Errc::kUnavailable, what_ + " failed: " + state_->failure
-                                             + ": out of memory, or it is unfit: replace it"};
+                                             + ": out of memory, or it is faulty: replace it"};
     }
     if (settled)
         return Error{Errc::kUnavailable,
-                     what_ + " was not waited for: the program is ending: start it again"};
-    return Error{Errc::kUnavailable,
-                 what_ + " does not answer: it is slow or never ends: replace it"};
+                     what_ + " was interrupted: the program is exiting: restart it"};
+    return Error{Errc::kUnavailable, what_ + " is not responding: it is slow or hung: replace it"};
 }
 
 void SideThread::callOff()

@@ -53,13 +53,13 @@ Status CurveGuard::protectDialer(zmq::socket_t& socket, const std::string& name)
         if (!fits || (!name.empty() && peer.name != name)) continue;
         if (!std::exchange(dialed_, key).empty())
             return Error{Errc::kInvalid,
-                         list + " has several keys of the role " + role
-                             + ": name the one that is there: tcp://NAME@HOST:PORT"};
+                         list + " has several keys with the role " + role
+                             + ": specify which one to expect: tcp://NAME@HOST:PORT"};
     }
     if (dialed_.empty()) {
         const std::string words = role + ' ' + (name.empty() ? "NAME" : name);
-        return Error{Errc::kInvalid, "its key is not in " + list + ": `foreshard keys allow "
-                                         + security_.keys + ' ' + words + " ITS/curve.pub`"};
+        return Error{Errc::kInvalid, "the peer's key is not in " + list + ": `foreshard keys allow "
+                                         + security_.keys + ' ' + words + " PEER/curve.pub`"};
     }
     socket.set(zmq::sockopt::curve_serverkey, zmq::buffer(fromHex(dialed_)));
     socket.set(zmq::sockopt::curve_publickey, zmq::buffer(own_.open));
@@ -86,14 +86,14 @@ std::optional<PeerKey> CurveGuard::admit(const std::string& key)
     Clock::time_point& reported = known ? reported_[key] : strangerReported_;
     if (!security_.refused || Clock::now() - reported < kReportAgain) return std::nullopt;
     reported = Clock::now();
-    std::string text = (known ? describe(listed->second) : keyTitle(key)) + " is not let in: ";
+    std::string text = (known ? describe(listed->second) : keyTitle(key)) + " was refused: ";
     if (known)
         text.append("its role is ")
             .append(nameOf(listed->second.role))
             .append(", not ")
             .append(nameOf(roles_.front()));
     else
-        text += damage_.ok() ? "it is not allowed: see `foreshard keys allow`"
+        text += damage_.ok() ? "its key is not allowed: see `foreshard keys allow`"
                              : damage_.error().message;
     security_.refused(text);
     return std::nullopt;

@@ -29,11 +29,13 @@ Result<Bytes> readGuarded(const std::string& path, mode_t forbidden)
     struct stat about {};
     if (::fstat(file.get(), &about) != 0) return posixError(errno, "read", path);
     if ((about.st_mode & forbidden) != 0)
-        return Error{Errc::kInvalid,
-                     path + " is open to others: look who can have used that, then `chmod 600` it"};
+        return Error{
+            Errc::kInvalid,
+            path
+                + " is accessible to other users: check who may have used it, then `chmod 600` it"};
     const auto size = static_cast<std::size_t>(about.st_size);
     if (size > kFileBytesMax)
-        return Error{Errc::kInvalid, path + " is larger than 1 MiB: take out what is not needed"};
+        return Error{Errc::kInvalid, path + " is larger than 1 MiB: remove what is not needed"};
     return readAt(file.get(), 0, size, path);
 }
 
@@ -52,11 +54,11 @@ Result<CurvePair> KeyFolder::ownKey() const
     const Result<Bytes> secret = readGuarded(secretFile(), S_IRWXG | S_IRWXO);
     if (!secret.ok() && secret.error().code == Errc::kNotFound)
         return Error{Errc::kInvalid,
-                     path + " has no curve.key: give a folder that `foreshard keys new` has made"};
+                     path + " has no curve.key: use a folder created by `foreshard keys new`"};
     FS_TRY_STATUS(secret);
     if (secret->size() == kCurveKeyBytes) return pairOf(*secret);
     return Error{Errc::kCorrupt,
-                 secretFile() + " is no key: it is damaged: restore it from a copy"};
+                 secretFile() + " is not a valid key: it is damaged: restore it from a backup"};
 }
 
 Result<AllowList> KeyFolder::allowed() const
@@ -72,7 +74,7 @@ Result<AllowList> KeyFolder::allowed() const
         if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
         Result<PeerKey> peer = parsePeerKey(line);
         if (peer.ok() && !(seen.insert(peer->name).second && seen.insert(peer->key).second))
-            peer = Error{Errc::kInvalid, "its name or key is there twice: remove one of the lines"};
+            peer = Error{Errc::kInvalid, "its name or key appears twice: remove one of the lines"};
         if (peer.ok())
             list.peers.push_back(*peer);
         else if (list.damage.ok())

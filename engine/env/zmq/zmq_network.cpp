@@ -43,7 +43,7 @@ std::string ipcPath(const std::string& endpoint)
 // ZeroMQ deletes whatever lies at the path before it binds, so this asks first.
 Status makeRoomAt(const std::string& path)
 {
-    const std::string what = "listen at " + path + ": ";
+    const std::string what = "listen on " + path + ": ";
     struct stat info = {};
     if (::lstat(path.c_str(), &info) != 0) return {};  // nothing there, or bind() tells why not
     if (!S_ISSOCK(info.st_mode))
@@ -56,11 +56,11 @@ Status makeRoomAt(const std::string& path)
     }
     path.copy(address.sun_path, path.size());
     const UniqueFd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    if (!fd.valid()) return zmqError(zmq::error_t(errno), "listen at", path);
+    if (!fd.valid()) return zmqError(zmq::error_t(errno), "listen on", path);
     const auto* generic = static_cast<const sockaddr*>(static_cast<const void*>(&address));
     if (::connect(fd.get(), generic, sizeof address) == 0 || errno != ECONNREFUSED) {
-        return Error{Errc::kBusy, what + "another program listens there: stop it or choose another "
-                                         "path"};
+        return Error{Errc::kBusy,
+                     what + "another program is listening there: stop it or choose another path"};
     }
     ::unlink(path.c_str());
     return {};
@@ -99,29 +99,30 @@ struct TcpAddress {
 Error needsKeys(const std::string& what)
 {
     return Error{Errc::kInvalid,
-                 "other machines could listen in, and nobody would have to prove who he is: give "
-                 "--keys DIR (see `foreshard keys`); --insecure is for 127.0.0.1 alone"}
+                 "traffic would be unencrypted and unauthenticated: use --keys DIR (see `foreshard "
+                 "keys`); --insecure applies only to 127.0.0.1"}
         .during(what);
 }
 
 // Returns what to bind. A host's name could mean more than it says.
 Result<std::string> bindable(const std::string& endpoint, const WireSecurity& security)
 {
-    FS_TRY_STATUS(checkEndpoint("listen at", endpoint));
+    FS_TRY_STATUS(checkEndpoint("listen on", endpoint));
     if (!endpoint.starts_with(kTcp)) return endpoint;
-    const std::string what = "listen at " + endpoint;
+    const std::string what = "listen on " + endpoint;
     TcpAddress address(endpoint);
     if (address.host == "*") address.host = "0.0.0.0";
     const bool digits = address.host.starts_with('[')
                         || address.host.find_first_not_of("0123456789.") == std::string::npos;
     if (!digits || !address.name.empty())
-        return Error{Errc::kInvalid, what + ": this is a name: give an address in digits"};
+        return Error{Errc::kInvalid,
+                     what + ": host names are not supported here: use a numeric address"};
     if (!security.keys.empty()) return address.text();
     if (!isLoopback(address.host)) return needsKeys(what);
     if (security.insecure || endpoint == security.insecureEndpoint) return address.text();
     return Error{Errc::kInvalid,
-                 "every user of this machine could come in: give --keys DIR (see `foreshard keys`) "
-                 "or --insecure, or use ipc://path"}
+                 "every local user could connect: use --keys DIR (see `foreshard keys`), "
+                 "--insecure or ipc://path"}
         .during(what);
 }
 
@@ -272,11 +273,12 @@ Status ZmqNetwork::Impl::open(const std::string& name, Strand& strand, Handler h
     {
         const std::lock_guard lock(mutex_);
         if (name.starts_with(kPeerPrefix))
-            return Error{Errc::kInvalid, "open " + name + ": peer names are given by the network: "
-                                                          "choose another name"};
+            return Error{
+                Errc::kInvalid,
+                "open " + name + ": peer names are assigned by the network: choose another name"};
         // The place is taken before the pipe exists, so that two openers cannot both win.
         if (dialed_.contains(name) || !names_.emplace(name, nullptr).second)
-            return Error{Errc::kBusy, "open " + name + ": somebody owns this name: close it first"};
+            return Error{Errc::kBusy, "open " + name + ": this name is in use: close it first"};
         // A fresh address each time: a pipe to the former owner can never reach the new one.
         address = "inproc://name/" + std::to_string(++generation_) + "/" + name;
     }
@@ -347,7 +349,7 @@ Status ZmqNetwork::Impl::listen(const std::string& endpoint, const std::string& 
         }
     } catch (const zmq::error_t& error) {
         restore();
-        return zmqError(error, "listen at", endpoint);
+        return zmqError(error, "listen on", endpoint);
     }
     return path.empty() ? Status{} : ownSocketFile(path);
 }
@@ -356,7 +358,7 @@ Status ZmqNetwork::Impl::listenWithKeys(const std::string& endpoint, const std::
                                         const PeerBounds& bounds)
 {
     ZmqReceiver::KeyedDoor keyed{deliverTo, bounds, std::make_shared<PeerQueue>(bounds), nullptr};
-    FS_TRY(keyed.guard, CurveGuard::open(security_, bounds.roles).during("listen at " + endpoint));
+    FS_TRY(keyed.guard, CurveGuard::open(security_, bounds.roles).during("listen on " + endpoint));
     PeerDoor::Options door{bounds.messageBytesMax};
     door.takeSeat = [this, keyed]() -> std::optional<PeerDoor::Seat> {
         const PeerDoor::Seat seat{innerName(), std::make_shared<DoorTally>()};
@@ -369,7 +371,7 @@ Status ZmqNetwork::Impl::listenWithKeys(const std::string& endpoint, const std::
         doors_.push_back(std::make_unique<PeerDoor>(PeerDoor::listenAt(endpoint), door));
         return {};
     } catch (const zmq::error_t& error) {
-        return zmqError(error, "listen at", endpoint);
+        return zmqError(error, "listen on", endpoint);
     }
 }
 
@@ -389,7 +391,7 @@ Result<ZmqReceiver::Dealer> ZmqNetwork::Impl::dealerFor(const std::string& endpo
 {
     ZmqReceiver::Dealer dealer{{context_, zmq::socket_type::dealer}, endpoint};
     if (!endpoint.starts_with(kTcp)) return dealer;
-    const std::string what = "dial " + endpoint;
+    const std::string what = "connect to " + endpoint;
     const TcpAddress address(endpoint);
     if (security_.keys.empty()) {
         if (!isLoopback(address.host) || !address.name.empty()) return needsKeys(what);
@@ -428,7 +430,7 @@ Status ZmqNetwork::Impl::dial(const std::string& endpoint, const std::string& as
         {
             const std::lock_guard lock(mutex_);
             if (as.starts_with(kPeerPrefix) || names_.contains(as) || !dialed_.insert(as).second)
-                return Error{Errc::kBusy, "dial " + endpoint + ": the name " + as
+                return Error{Errc::kBusy, "connect to " + endpoint + ": the name " + as
                                               + " is taken: choose another name"};
             for (const ZmqReceiver::Dealer& dealer : dealers)
                 dialed_.insert(dealer.name);
@@ -448,8 +450,8 @@ ZmqNetwork::ZmqNetwork(WireSecurity security)
     } catch (const std::system_error& error) {
         startError_ = Error{Errc::kUnavailable,
                             std::string("start the network's threads: ") + error.what()
-                                + ": too many threads, or out of memory or address space: raise "
-                                  "the limit (ulimit -u, ulimit -v) and start again"};
+                                + ": out of threads, memory or address space: raise the limit "
+"(ulimit -u, ulimit -v) and restart"};
     }
 }
 

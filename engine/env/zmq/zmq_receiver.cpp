@@ -60,13 +60,13 @@ Error zmqError(const zmq::error_t& error, const std::string& what, const std::st
             return {Errc::kReadOnly,
                     head + "permission denied: choose a folder or port you may use"};
         case EROFS:
-            return {Errc::kReadOnly,
-                    head + "the disk is read-only: give a path on a disk that can be written"};
+            return {Errc::kReadOnly, head + "the disk is read-only: use a path on a writable disk"};
         case ENOSPC:
         case EDQUOT:
-            return {Errc::kNoSpace, head + "the disk is full: give a path on one with room"};
+            return {Errc::kNoSpace, head + "the disk is full: use a path on another disk"};
         case ENOTDIR:
-            return {Errc::kInvalid, head + "a part of the path is no folder: choose another path"};
+            return {Errc::kInvalid,
+                    head + "a part of the path is not a folder: choose another path"};
         case ENOENT:
             return {Errc::kNotFound, head + "no such folder: create it or choose another"};
         case ENAMETOOLONG:
@@ -189,7 +189,7 @@ Status ZmqReceiver::addSeat(const KeyedDoor& door, const std::string& inner,
     try {
         return runOnThread(add);
     } catch (const zmq::error_t& error) {
-        return zmqError(error, "listen at", inner);
+        return zmqError(error, "listen on", inner);
     }
 }
 

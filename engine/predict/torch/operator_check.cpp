@@ -96,13 +96,15 @@ std::string refusalOfBlock(const torch::jit::Block& block)
 {
     for (const Node* node : block.nodes()) {
         const std::string name = node->kind().toQualString();
-        if (!isAllowed(node->kind())) return "it uses " + name + ", which no forecast needs";
+        if (!isAllowed(node->kind()))
+            return "it uses " + name + ", which is not allowed in a forecast model";
         if (node->kind() == c10::prim::Loop && !isSmall(node->input(0)))
-            return "it has a loop without a known end (" + name + ")";
+            return "it has an unbounded loop (" + name + ")";
         const bool calls =
             node->kind() == c10::prim::CallMethod || node->kind() == c10::prim::CallFunction;
         if (calls && !callsScript(*node))
-            return "it calls what is no TorchScript (" + name + "), which no forecast needs";
+            return "it calls code that is not TorchScript (" + name
+                   + "), which is not allowed in a forecast model";
         for (const torch::jit::Block* inner : node->blocks())
             if (std::string refusal = refusalOfBlock(*inner); !refusal.empty()) return refusal;
     }
@@ -127,7 +129,7 @@ std::string refusalOfFile(const char* model, std::size_t bytes)
 std::string refusalOf(const torch::jit::Module& module)
 {
     for (torch::jit::Function* function : module._ivalue()->compilation_unit()->get_functions()) {
-        if (!function->isGraphFunction()) return "it has a function that is no TorchScript";
+        if (!function->isGraphFunction()) return "it has a function that is not TorchScript";
         const auto graph = torch::jit::toGraphFunction(*function).graph();
         if (std::string refusal = refusalOfBlock(*graph->block()); !refusal.empty()) return refusal;
     }

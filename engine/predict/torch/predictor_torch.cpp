@@ -266,7 +266,7 @@ int predictRows(void* handle, int32_t rows, int32_t columns, const float* in, in
         const float* values = y.data_ptr<float>();
         std::copy(values, values + static_cast<int64_t>(rows) * outputs, out);
     });
-    if (isRun && !isShaped) setError(error, errorSize, "it answers with another shape");
+    if (isRun && !isShaped) setError(error, errorSize, "its output has the wrong shape");
     return isRun && isShaped ? 0 : 1;
 }
 

@@ -333,14 +333,15 @@ Status checkSetup(const EvalSetup& setup)
             return Error{Errc::kInvalid, "horizon " + std::to_string(horizon)
                                              + " is out of range: the model forecasts 1 to "
                                              + std::to_string(kHorizonTicks.back())
-                                             + " steps: give --horizons within that"};
+                                             + " steps: use --horizons in that range"};
     if (!(setup.trainFraction >= 0.05 && setup.trainFraction <= 0.95))
         return Error{Errc::kInvalid,
-                     "the training fraction is out of range: give --train-fraction 0.05 to 0.95"};
+                     "the training fraction is out of range: use --train-fraction 0.05 to 0.95"};
     if (setup.values.size() < kRowsMin)
         return Error{Errc::kInvalid, "the series is too short to score: it has "
                                          + std::to_string(setup.values.size())
-                                         + " values: give at least " + std::to_string(kRowsMin)};
+                                         + " values: it needs at least "
+                                         + std::to_string(kRowsMin)};
     const auto first =
         static_cast<std::size_t>(static_cast<double>(setup.values.size()) * setup.trainFraction);
     const auto furthest =
@@ -349,13 +350,13 @@ Status checkSetup(const EvalSetup& setup)
         return Error{Errc::kInvalid, "only " + std::to_string(setup.values.size() - first)
                                          + " values are left to score, too few for "
                                          + std::to_string(furthest)
-                                         + " steps ahead: give a longer series, a smaller "
-                                           "--train-fraction or nearer --horizons"};
+                                         + " steps ahead: use a longer series, a smaller "
+"--train-fraction or shorter --horizons"};
     for (const double value : setup.values)
         if (!(std::abs(value) <= kValueMax))
-            return Error{Errc::kInvalid,
-                         "the series has a value that is no load: its size is above "
-                         "1e150: take it out"};
+            return Error{
+                Errc::kInvalid,
+                "the series has a value that is not a valid load: it is above 1e150: remove it"};
     return {};
 }
 

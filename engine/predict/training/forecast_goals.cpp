@@ -74,23 +74,23 @@ std::string ofTraces(const ordered_json& traces)
         worstOnline = std::max(worstOnline, together(traces, h, online).worst);
     }
     const auto mean = [&](std::size_t h, const char* of) { return together(traces, h, of).mean; };
-    return table("P1  recorded loads, the model as it is shipped: error beside the last value's",
+    return table("P1  recorded loads, bundled model: error relative to the last value's",
                  {{"1 step ahead, geometric mean", mean(0, "gated"), true, 0.82},
                   {"5 steps", mean(1, "gated"), true, 0.78},
                   {"10 steps", mean(2, "gated"), true, 0.80},
                   {"the worst series", worst, true, 1.02}})
-           + table("P2  the same, and the model goes on learning",
+           + table("P2  the same, with online learning",
                    {{"1 step ahead, geometric mean", mean(0, online), true, 0.76},
                     {"5 steps", mean(1, online), true, 0.72},
                     {"10 steps", mean(2, online), true, 0.72},
                     {"the worst series", worstOnline, true, 1.02}})
-           + table("P5  how much p90 covers", {{"of all values", covered, false, 0.89},
-                                               {"and no more than", covered, true, 0.91}});
+           + table("P5  p90 coverage", {{"of all values", covered, false, 0.89},
+                                        {"and no more than", covered, true, 0.91}});
 }
 
 std::string ablations(const ordered_json& traces)
 {
-    std::string text = "Without a part, geometric means 1, 5 and 10 steps ahead\n";
+    std::string text = "With one component removed, geometric means 1, 5 and 10 steps ahead\n";
     for (const auto& [name, error] : traces[0]["horizons"][0]["relative_mae"].items()) {
         const bool everywhere = std::all_of(traces.begin(), traces.end(), [&](const auto& trace) {
             return trace["horizons"][0]["relative_mae"].contains(name);
@@ -132,28 +132,28 @@ Result<std::string> ofStreams(const AskModel& ask)
     FS_TRY(const KeyedScore history, keyed(ask, false));
     FS_TRY(const KeyedScore simple, keyed({}, true));
     return table("P3  a keyed stream, the next second of each shard",
-                 {{"error beside the newest tick's", full.versusLast, true, 0.40},
-                  {"beside the mean of five ticks", full.versusMean5, true, 0.55},
+                 {{"error relative to the latest tick's", full.versusLast, true, 0.40},
+                  {"relative to the mean of five ticks", full.versusMean5, true, 0.55},
                   {"F1 of high, medium and low", full.classF1, false, 0.94},
-                  {"saved by counts, types, keys and nodes, beside loads alone",
+                  {"saved by counts, types, keys and nodes, versus loads alone",
                    1 - full.versusLast / history.versusLast, false, 0.30},
-                  {"saved by the model, beside the simple experts alone",
+                  {"saved by the model, versus the simple experts alone",
                    1 - full.versusLast / simple.versusLast, false, 0}})
-           + table("P5  how much p90 covers there",
+           + table("P5  p90 coverage on that stream",
                    {{"of all values", full.coverageP90, false, 0.89},
                     {"in the worst twentieth of the time", full.worstP90, false, 0.85}})
            + table("P6  alarms by p90, before a shard becomes high",
                    {{"of all onsets", full.alarmRecall, false, 0.90},
                     {"seconds ahead, median", full.alarmLeadSeconds, false, 1.5},
-                    {"in vain an hour and shard", full.falseAlarms, true, 20}});
+                    {"false alarms per hour and shard", full.falseAlarms, true, 20}});
 }
 
 std::string ofCosts(const CostScore& costs)
 {
-    return table(
-               "P4  the work of a window whose records are in the buffer box",
-               {{"error beside the window before's, every record costed", costs.ahead, true, 0.20},
-                {"R2 of one record's cost", costs.r2, false, 0.80}})
+    return table("P4  the work of a window whose records are in the buffer box",
+                 {{"error relative to the previous window's, all records costed", costs.ahead, true,
+                   0.20},
+                  {"R2 of one record's cost", costs.r2, false, 0.80}})
            + row({"without their types and sizes: by their number alone", costs.byCount, true, 1});
 }
 
@@ -175,7 +175,7 @@ Result<std::string> goalsCommand(Disk& disk, const EvalOptions& options,
                       std::move(files)));
     FS_TRY(const std::string streams, ofStreams(ask));
     return ofTraces(traces) + streams
-           + (costs ? ofCosts(*costs) : std::string("P4  not scored: give --costs\n"))
+           + (costs ? ofCosts(*costs) : std::string("P4  not scored: specify --costs\n"))
            + ablations(traces);
 }
 

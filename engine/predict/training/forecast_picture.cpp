@@ -246,7 +246,7 @@ std::string legend()
         double thick;
         const char* name;
     };
-    constexpr Entry kEntries[] = {{kCame, 2, "what came"},
+    constexpr Entry kEntries[] = {{kCame, 2, "actual"},
                                   {kForecast, 2, "forecast (p50)"},
                                   {kBand, 12, "p10 to p90: 8 of 10 values should lie here"}};
     std::string svg;
@@ -277,7 +277,7 @@ std::string drawn(const std::vector<ForecastPanel>& panels, std::size_t columns)
                        kTop + static_cast<double>(i / columns) * panel.height, panels[i], panel);
     std::string below = "Below each panel: the number of the value in its trace.";
     if (panels.size() > shown)
-        below += " Left out: " + std::to_string(panels.size() - shown) + " more traces.";
+        below += " Not shown: " + std::to_string(panels.size() - shown) + " more traces.";
     return svg + textAt(kMargin + kLeft, bottom + 8, below) + "</svg>\n";
 }
 

@@ -36,8 +36,8 @@ std::string LearningForecaster::title() const
     const std::string times = learnt == 1   ? "once"
                               : learnt == 2 ? "twice"
                                             : std::to_string(learnt) + " times";
-    return model_.title() + (learnt == 0 ? "" : ", learnt " + times)
-           + (anew_ ? ", learning anew: the loads have changed" : "");
+    return model_.title() + (learnt == 0 ? "" : ", retrained " + times)
+           + (anew_ ? ", retraining from scratch: the loads have changed" : "");
 }
 
 void LearningForecaster::keep(const std::vector<ShardTick>& ticks)

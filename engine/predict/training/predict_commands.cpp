@@ -229,8 +229,9 @@ Result<ColumnValues> readColumn(const std::string& path, BytesView csv, const st
             const auto found =
                 column.empty() ? fields.end() - 1 : std::find(fields.begin(), fields.end(), column);
             if (found == fields.end())
-                return Error{Errc::kInvalid, path + " has no column \"" + column
-                                                 + "\": its header names others: check --column"};
+                return Error{Errc::kInvalid,
+                             path + " has no column \"" + column
+                                 + "\": its header has other names: check --column"};
             result.column = *found;
             index = static_cast<std::size_t>(found - fields.begin());
             continue;
@@ -249,8 +250,7 @@ Result<ColumnValues> readColumn(const std::string& path, BytesView csv, const st
 
 Result<std::string> trainCommand(Disk& disk, const TrainOptions& options)
 {
-    if (options.out.empty())
-        return Error{Errc::kInvalid, "nowhere to write the model: give --out MODEL.pt"};
+    if (options.out.empty()) return Error{Errc::kInvalid, "no output file: specify --out MODEL.pt"};
     FS_TRY(const TorchModule module, TorchModule::open(options.modulePaths));
     ModelManifest manifest;
     FS_TRY(const TrainingSet set, trainingSet(disk, options, manifest.trainedOn));

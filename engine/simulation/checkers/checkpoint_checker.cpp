@@ -43,7 +43,8 @@ void CheckpointChecker::checkContent(const CheckpointInfo& info)
     FrameNo since = 0;
     if (info.kind == CheckpointKind::kDelta) {
         const auto base = listed_.find(info.shard, info.base);
-        if (!base) return report(info.shard, "has a delta on a checkpoint that was never listed");
+        if (!base)
+            return report(info.shard, "has a delta on a checkpoint that was never committed");
         since = *base;
     }
     KeyedState state(operator_);
@@ -78,7 +79,7 @@ void CheckpointChecker::onTruncate(const Truncate& truncate)
     FrameNo& cut = cut_[truncate.shard];
     cut = std::max(cut, std::min(truncate.n, allowed));
     if (truncate.n <= allowed) return;
-    report(truncate.shard, "is cut behind frame " + std::to_string(truncate.n)
+    report(truncate.shard, "is truncated up to frame " + std::to_string(truncate.n)
                                + ", but its second-newest checkpoint is at frame "
                                + std::to_string(allowed));
 }
@@ -116,7 +117,7 @@ void CheckpointChecker::checkDisk(const Archive& archive)
         for (FrameNo n = cutBehind(manifest, info.shard) + 1; n <= last; ++n) {
             if (retained[info.shard].contains(n)) continue;
             return report(info.shard, "has lost frame " + std::to_string(n)
-                                          + ", which lies behind its second-newest checkpoint");
+                                          + ", which comes after its second-newest checkpoint");
         }
     }
 }

@@ -145,11 +145,11 @@ void OutputsChecker::onBatch(const OutputBatch& batch)
     if (!on() || mode_ != SinkMode::kCommitted) return;
     const FrameNo listed = shardOf(batch.shard).listed;
     if (batch.n <= listed) return;
-    violations_.report("outputs",
-                       "the outputs of frame " + std::to_string(batch.n) + " of "
-                           + nameOf(batch.shard) + " left, but the newest listed checkpoint is at "
-                           + std::to_string(listed),
-                       batch.shard);
+    violations_.report(
+        "outputs",
+        "the outputs of frame " + std::to_string(batch.n) + " of " + nameOf(batch.shard)
+            + " left, but the newest committed checkpoint is at " + std::to_string(listed),
+        batch.shard);
 }
 
 void OutputsChecker::onTaken(const OutputTaken& taken)

@@ -74,7 +74,7 @@ void OwnershipChecker::onCommitted(const CheckpointAnswer& committed)
     const Epoch newest = owned_[committed.shard];
     if (committed.epoch >= newest) return;
     report(committed.shard, "got checkpoint " + std::to_string(committed.id.value) + " of epoch "
-                                + std::to_string(committed.epoch.value) + " listed while epoch "
+                                + std::to_string(committed.epoch.value) + " committed while epoch "
                                 + std::to_string(newest.value) + " had an owner");
 }
 

@@ -28,7 +28,7 @@ void SourceChecker::onFrame(const FrameHeader& header)
     batch.firstOffset = std::min(batch.firstOffset, header.firstOffset);
     batch.lastOffset = std::max(batch.lastOffset, header.lastOffset);
     if (batch.lastOffset >= batch.after.nextOffset)
-        return report(header, "holds records behind its source position");
+        return report(header, "holds records after its source position");
     if (it != batches_.begin()) checkOrder(std::prev(it)->second, batch, header);
     if (const auto next = std::next(it); next != batches_.end())
         checkOrder(batch, next->second, header);
@@ -46,7 +46,7 @@ void SourceChecker::checkOrder(const Batch& before, const Batch& behind, const F
     if (behind.records == 0) {
         const bool falls = before.after.nextOffset > behind.after.nextOffset
                            || before.after.streamTimeMs > behind.after.streamTimeMs;
-        if (falls) report(header, "brings time, and lies in front of its neighbour");
+        if (falls) report(header, "advances time, but precedes its neighbour");
         return;
     }
     if (before.after.nextOffset > behind.firstOffset)
@@ -54,7 +54,7 @@ void SourceChecker::checkOrder(const Batch& before, const Batch& behind, const F
                                   + " comes twice");
     if (before.after.byte >= behind.after.byte)
         report(header, "has its source at byte " + std::to_string(behind.after.byte)
-                           + ", not behind " + std::to_string(before.after.byte));
+                           + ", not after " + std::to_string(before.after.byte));
 }
 
 }  // namespace foreshard::sim

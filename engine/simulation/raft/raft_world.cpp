@@ -67,7 +67,7 @@ RaftWorld::Outcome RaftWorld::run()
         now_ = event.at;
         if (!healed_ && now_ >= healsAt_) heal();
         if (healed_ && event.kind == Event::Kind::kClients && level()) break;
-        if (now_ >= healsAt_ + kHealsWithin) fail("not level 10 s after the last fault");
+        if (now_ >= healsAt_ + kHealsWithin) fail("not converged 10 s after the last fault");
         step(event);
     }
     outcome_.committed = committed_.size();

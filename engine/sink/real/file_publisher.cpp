@@ -81,7 +81,7 @@ Status renameToNewName(const std::string& from, const std::string& to)
 {
     if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), RENAME_NOREPLACE) == 0) return {};
     if (errno == EEXIST || isThere(to))
-        return Error{Errc::kInvalid, to + " is somebody else's file: move it away"};
+        return Error{Errc::kInvalid, to + " does not belong to this sink: move it elsewhere"};
     // Not every file system knows the flag.
     return std::rename(from.c_str(), to.c_str()) == 0 ? Status{}
                                                       : posixError(errno, "rename", from);
@@ -153,7 +153,7 @@ Status FilePublisher::compress(std::uint64_t number) const
     Zstd zstd;
     for (std::uint64_t read = 0, written = 0;;) {
         if (strand_.now().nanos > deadlineNanos_)
-            return Error{Errc::kTimeout, "the program is ending: compress it by hand"};
+            return Error{Errc::kTimeout, "the program is exiting: compress it manually"};
         FS_TRY(Bytes part, readAt(from.get(), read, kPartBytes, plain));
         const std::optional<Bytes> out = suffix_ == ".gz" ? gzip.add(part) : zstd.add(part);
         if (!out) return posixError(ENOMEM, "compress", plain);

@@ -23,9 +23,8 @@ Error unsupported(rd_kafka_resp_err_t code)
 {
     return {Errc::kInvalid,
         std::string(rd_kafka_err2str(code))
-        + ": the brokers lack what the sink needs: use ones that have "
-          "transactions, and before Kafka 2.4 create TOPIC and "
-          "TOPIC.foreshard yourself"};
+        + ": the brokers lack a required feature: use brokers with transactions; before Kafka "
+"2.4, create TOPIC and TOPIC.foreshard yourself"};
 }
 
 Status outcome(rd_kafka_resp_err_t code)
@@ -36,14 +35,13 @@ Status outcome(rd_kafka_resp_err_t code)
         || code == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE)
         return Error{Errc::kInvalid,
             why
-            + ": a row is longer than a message may be: raise message.max.bytes here and "
-              "max.message.bytes of the topic"};
+            + ": a row exceeds the maximum message size: raise message.max.bytes here and "
+"max.message.bytes of the topic"};
     if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
         return Error{Errc::kInvalid,
             why
-            + ": fewer brokers run than a new topic is to have replicas: start "
-              "them, lower default.replication.factor, or create the topic "
-              "yourself"};
+            + ": fewer brokers are running than a new topic needs replicas: start them, lower "
+"default.replication.factor, or create the topic yourself"};
     if (code == RD_KAFKA_RESP_ERR_UNSUPPORTED_VERSION
         || code == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
         return unsupported(code);
@@ -58,11 +56,12 @@ Status outcome(rd_kafka_resp_err_t code)
     if (std::count(kRefusals.begin(), kRefusals.end(), code) > 0)
         return Error{Errc::kInvalid,
             why
-            + ": Kafka refuses it: check the settings, and the rights to TOPIC, TOPIC.foreshard "
-              "and the transactional id foreshard-TOPIC"};
+            + ": Kafka refused the request: check the settings, and the permissions for TOPIC, "
+"TOPIC.foreshard and the transactional id foreshard-TOPIC"};
     // Also of a producer that was fenced: the progress says whether it has a successor.
-    return Error{Errc::kUnavailable,
-                 why + ": Kafka does not go on: check the address, and that the brokers run"};
+    return Error{
+        Errc::kUnavailable,
+        why + ": Kafka is unavailable: check the address, and that the brokers are running"};
 }
 
 Status outcome(rd_kafka_error_t* error)
@@ -264,8 +263,8 @@ public:
         FS_TRY(const TopicClient::Range all, allOffsets());
         if (all.end > all.begin)
             return Error{Errc::kInvalid,
-                         "the topic has messages already: outputs would be doubled, or mix with "
-                         "others: delete or empty it, or give another one"};
+                         "the topic already has messages: outputs would be duplicated or mixed "
+                         "with others: delete or empty it, or use another topic"};
         return {};
     }
 
@@ -295,7 +294,7 @@ public:
         }
         return Error{
             Errc::kGap,
-            std::string("the topic has had fewer messages than were committed: it was deleted: ")
+            std::string("the topic has fewer messages than were committed: it was deleted: ")
                 + kResinkAdvice};
     }
 
@@ -327,8 +326,8 @@ private:
             return {};
         return Error{Errc::kInvalid,
             "topic " + progressTopic_
-            + " would lose the progress: its old messages are deleted: set its "
-              "cleanup.policy to compact"};
+            + " would lose the sink's progress: old messages are deleted: set its "
+"cleanup.policy to compact"};
     }
 
     // Summed over the partitions.

@@ -36,24 +36,23 @@ Status outcome(natsStatus status, jsErrCode code = {})
     if (status == NATS_OK) return {};
     if (status == NATS_MAX_PAYLOAD || code == JSStreamMessageExceedsMaximumErr)
         return Error{Errc::kInvalid,
-                     "a row is longer than a message may be: raise max_payload of the server, or "
+                     "a row exceeds the maximum message size: raise max_payload of the server, or "
                      "max_msg_size of the stream"};
     if (code == JSStreamNameExistErr)
         return Error{Errc::kInvalid,
-                     "a stream of that name has other subjects: create a stream for this subject "
-                     "yourself, or give another subject"};
+                     "a stream with that name has other subjects: create a stream for this subject "
+                     "yourself, or use another subject"};
     return Error{Errc::kUnavailable,
         natsReason(status)
-        + ": JetStream does not go on: check that it runs and has room, and this user's "
-          "permissions"};
+        + ": JetStream is unavailable: check that it is running and has free space, and this "
+"user's permissions"};
 }
 
 Error lost()
 {
-    return {Errc::kGap,
-            std::string("messages that were acknowledged are gone: the stream was deleted or "
-                        "purged, or the server has lost them: purge it, and ")
-                + kResinkAdvice};
+    return {Errc::kGap, std::string("acknowledged messages are missing: the stream was deleted or "
+                                    "purged, or the server lost them: purge it, and ")
+                            + kResinkAdvice};
 }
 
 class NatsStore final : public Store {
@@ -90,8 +89,8 @@ public:
         FS_TRY_STATUS(findLast());
         if (last_ != 0)
             return Error{Errc::kInvalid,
-                         "the subject has messages already: outputs would be doubled, or mix with "
-                         "others: purge it, or give another one"};
+                         "the subject already has messages: outputs would be duplicated or mixed "
+                         "with others: purge it, or use another subject"};
         if (bucket_) return {};
         kvConfig config;
         kvConfig_Init(&config);
@@ -178,8 +177,8 @@ private:
         if (stream_->Config->Retention == js_LimitsPolicy) return {};
         return Error{Errc::kInvalid,
             "stream " + printable(*names->List)
-            + " removes what was read: after a kill nobody could tell what it has had: use a "
-              "stream whose retention is limits"};
+            + " deletes consumed messages: the sink could not resume after a crash: use a "
+"stream with the retention `limits`"};
     }
 
     Status createStream()
@@ -222,10 +221,9 @@ private:
             plan.advance(progress, end - plan.end());
         else if (!address_.options.contains(kOnDoubt))
             return Error{Errc::kGap,
-                "it is not known how many of " + std::to_string(plan.rows())
-                + " rows were published: their commit was cut off, and the stream "
-                  "has since removed them among other messages: add on-doubt=repeat"
-                  " to the sink to publish them again"};
+                "it is unknown how many of " + std::to_string(plan.rows())
+                + " rows were published: their commit was interrupted, and the stream has since "
+"deleted them: add on-doubt=repeat to the sink to publish them again"};
         noted = end;
         return {};
     }
@@ -255,8 +253,8 @@ private:
             if (!row.ok() || stream != progress.stream || behind >= at)
                 return Error{Errc::kCorrupt,
                     "message " + std::to_string(at)
-                    + " is no output of this data directory: something else publishes to the "
-                      "subject: remove that message, or purge the subject and " + kResinkAdvice};
+                    + " is not an output of this data directory: another program publishes to "
+"the subject: remove that message, or purge the subject and " + kResinkAdvice};
             const bool planned =
                 headerOf(message.get(), "Nats-Msg-Id").ends_with(attemptOf(progress));
             rowsBefore = planned ? plan.rowsBefore(row->shard, row->n) : std::nullopt;

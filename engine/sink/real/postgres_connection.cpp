@@ -76,9 +76,9 @@ public:
         FS_TRY(const std::string encoding, run({"SHOW server_encoding"}));
         if (encoding != "UTF8" && encoding != "SQL_ASCII")
             return Error{Errc::kInvalid,
-                         "the database cannot hold every text: its encoding is "
+                         "the database cannot store all text: its encoding is "
                              + printable(encoding)
-                             + ": give one made with `createdb -E UTF8 -T template0`"};
+                             + ": use one created with `createdb -E UTF8 -T template0`"};
         // A writer that freezes must not keep its locks from the next one.
         FS_TRY_STATUS(run({"SET idle_in_transaction_session_timeout='10s'"}));
         FS_TRY(const std::string syncs, run({"SHOW synchronous_commit"}));
@@ -139,8 +139,11 @@ private:
 
     Error away() const
     {
-        return {Errc::kUnavailable,
-                reason() + ": check that PostgreSQL runs there, takes writes, and fits sslmode="};
+        return {
+            Errc::kUnavailable,
+            reason()
+                + ": check that PostgreSQL is running there, accepts writes, and supports "
+                  "sslmode="};
     }
 
     // By SQLSTATE: appendix A of PostgreSQL's manual.
@@ -162,7 +165,7 @@ private:
             return away();
         if (isOf({"23", "42P01", "42703", "42804", "42P10"})) return tableChanged(reason());
         return {Errc::kInvalid,
-                reason() + ": PostgreSQL refuses the statement: remove the cause, and start again"};
+                reason() + ": PostgreSQL refused the statement: fix the cause, and restart"};
     }
 
     PostgresSettings settings_;
@@ -173,11 +176,10 @@ private:
 
 Result<PostgresSettings> parsePostgres(const std::string& conninfo, const std::string& query)
 {
-    const Error wrong{
-        Errc::kInvalid,
-        "the postgres: address is not understood: a name is unknown, or a value is not quoted: "
-        "write 'postgres:host=H dbname=D user=U?table=T' or postgres://U@H/D?table=T, there with "
-        "%XX for each of / ? & @ % in a password"};
+    const Error wrong{Errc::kInvalid,
+                      "the postgres: address is invalid: a name is unknown, or a value is not "
+                      "quoted: write 'postgres:host=H dbname=D user=U?table=T', or "
+                      "postgres://U@H/D?table=T with %XX for each of / ? & @ % in a password"};
     // Else libpq would take a part of a password for the host or the database.
     if (const std::size_t url = conninfo.find("//"); url < conninfo.find('=')) {
         const std::size_t at = conninfo.rfind('@');

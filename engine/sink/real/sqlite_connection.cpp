@@ -43,7 +43,7 @@ public:
         if (database_->hasMoved())
             return Error{
                 Errc::kCorrupt,
-                std::string("the file is gone: it was removed or renamed: put it back, or ")
+                std::string("the file is missing: it was deleted or renamed: restore it, or ")
                     + kResinkAdvice};
         if (!prepared_ || statement.text != preparedText_) {
             prepared_.reset();
@@ -67,13 +67,13 @@ private:
         const std::string why = printable(message);
         if (code == SQLITE_BUSY || code == SQLITE_LOCKED || code == SQLITE_PROTOCOL)
             return Error{Errc::kUnavailable,
-                         why + ": another program writes to it: end that one's transaction"};
+                         why + ": another program is writing to the database: end its transaction"};
         if (code == SQLITE_FULL) return Error{Errc::kUnavailable, why + ": free some space"};
         if (code == SQLITE_ERROR || code == SQLITE_CONSTRAINT) return tableChanged(why);
         if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB)
             return Error{Errc::kCorrupt,
-                         why + ": give another file, or remove it and " + kResinkAdvice};
-        return Error{Errc::kIo, why + ": check its folder, its rights and the disk"};
+                         why + ": use another file, or delete it and " + kResinkAdvice};
+        return Error{Errc::kIo, why + ": check its folder, its permissions and the disk"};
     }
 
     std::string path_;

@@ -168,11 +168,11 @@ public:
         if (status.problem.empty() && shared_->busySince
             && Clock::now() - *shared_->busySince > kSlow)
             status.problem =
-                "no answer has come for seconds: the server is away or slow, or a lock is held: it "
-                "goes on by itself";
+                "no reply for several seconds: the server is unavailable or slow, or a lock is "
+                "held: writing resumes automatically";
         return status;
     }
-    std::string relief() const override { return name_ + " takes rows again"; }
+    std::string relief() const override { return name_ + " accepts rows again"; }
     const std::string& columns() const override { return columns_; }
     // Its description has bound it.
     Status bind(std::uint64_t /*stream*/, const std::string& /*columns*/) override { return {}; }

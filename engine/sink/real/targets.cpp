@@ -23,7 +23,7 @@ std::string parameter(const SinkUri& uri, const char* name, const char* usual = 
 
 Error invalid(const std::string& what, const std::string& wanted)
 {
-    return {Errc::kInvalid, "the sink's " + what + " is not understood: give " + wanted};
+    return {Errc::kInvalid, "the sink's " + what + " is invalid: use " + wanted};
 }
 
 bool isMadeOf(const std::string& name, const std::string& more)
@@ -70,9 +70,9 @@ Result<std::string> compressedSuffixOf(const SinkUri& uri)
     if (!uri.parameters.contains("compress")) return std::string();
     const std::string name = parameter(uri, "compress");
     if (!uri.parameters.contains("rotate") || (name != "gzip" && name != "zstd"))
-        return invalid(
-            "compress=",
-            "gzip or zstd, beside rotate=, as files are compressed when they are closed");
+        return invalid("compress=",
+                       "gzip or zstd together with rotate=, because files are compressed when they "
+                       "are closed");
     return std::string(name == "gzip" ? ".gz" : ".zst");
 }
 
@@ -86,8 +86,8 @@ Result<BrokerAddress> brokerOf(const SinkUri& uri)
     const bool repeats = uri.kind == Kind::kNats && parameter(uri, kOnDoubt) == "repeat";
     if (address.options.size() > (repeats ? 1U : 0U))
         return invalid("list of parameters",
-                       "mode=, settings=FILE, for nats: on-doubt=repeat, and settings of the "
-                       "client, whose names have a dot");
+                       "mode=, settings=FILE, on-doubt=repeat (for nats:), and client settings, "
+                       "whose names contain a dot");
     const std::string& name = address.target;
     if (!isMadeOf(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ.-") || name.size() > kNameBytesMax
         || ('.' + name + '.').find("..") != std::string::npos)
@@ -100,7 +100,7 @@ Result<BrokerAddress> brokerOf(const SinkUri& uri)
 Result<std::string> nameOfTables(const SinkUri& uri)
 {
     if (!isMadeOf(tableOf(uri), ""))
-        return invalid("table=", "a name of small letters, digits and _");
+        return invalid("table=", "a name of lower-case letters, digits and _");
     const std::string form = parameter(uri, "form", "results");
     if (form != "results" && form != "log") return invalid("form=", "results or log");
     const std::string tables = "?table=" + tableOf(uri) + (form == "log" ? "&form=log" : "");

@@ -9,7 +9,7 @@ namespace {
 
 std::string damage(int checkpoint)
 {
-    return "damage: checkpoint " + std::to_string(checkpoint) + " of shard 3 is invalidated";
+    return "damage: checkpoint " + std::to_string(checkpoint) + " of shard 3 is invalid";
 }
 
 class ErrorLinesTest : public QObject {
@@ -39,7 +39,7 @@ void ErrorLinesTest::oneThatRepeats_isSaidOnceInAWhile_withHowManyThereWere()
     QVERIFY2(said >= 24 && said <= 26, std::to_string(said).c_str());
     const std::string next = lines.take(100'000ms, damage(7));
     QVERIFY2(next.starts_with(damage(7)), next.c_str());
-    QVERIFY2(next.find("more of this kind before") != std::string::npos, next.c_str());
+    QVERIFY2(next.find("earlier ones of this kind") != std::string::npos, next.c_str());
 }
 
 void ErrorLinesTest::anotherKind_isSaidAtOnce()

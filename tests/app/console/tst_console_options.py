@@ -56,7 +56,7 @@ class ConsoleOptions(ProgramTest):
         console = self.console("--profile", "ord\x1b[2J")
         said = console.communicate(timeout=60)[1]
         self.assertEqual(console.returncode, 2)
-        self.assertIn("give one of laptop, orders", said)
+        self.assertIn("use one of laptop, orders", said)
         self.assertNotIn("\x1b", said)
 
 

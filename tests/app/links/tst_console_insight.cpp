@@ -70,8 +70,8 @@ private Q_SLOTS:
         QVERIFY(answer.ok());
         for (const char* part :
              {"shard 1 at ", "load: 70 %", "checkpoint every 100 ms, was 500: high: predicted 70 %",
-              "decided from: forecast 65 %", "instead of: shard 1: checkpoint every 500 ms (",
-              "s before)\n    decided from: forecast 65 %"})
+              "based on: forecast 65 %", "previously: shard 1: checkpoint every 500 ms (",
+              "s earlier)\n    based on: forecast 65 %"})
             QVERIFY2(answer->find(part) != std::string::npos, answer->c_str());
         const auto before = why(minute.history, ShardId{1}, minute.now.wallMs - 4000)({});
         QVERIFY(before.ok());
@@ -94,7 +94,7 @@ private Q_SLOTS:
         const std::string text =
             textOf(*lookAt(read, ShardId{0}, {}), [](const std::string& one) { return one; });
         QVERIFY2(text.find("changed: from 118 to 93 ms") != std::string::npos, text.c_str());
-        QVERIFY2(text.find("instead of") == std::string::npos, text.c_str());
+        QVERIFY2(text.find("previously") == std::string::npos, text.c_str());
     }
 
     void why_withADataDirectory_isAnsweredFromItsHistory()

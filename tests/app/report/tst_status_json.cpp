@@ -42,7 +42,7 @@ private Q_SLOTS:
         snapshot.machines[0].version = "\x1b[2J";
         const QString text = QString::fromStdString(statusText(snapshot));
         for (const char* part :
-             {"NOT HEARD for 12.4 s", "on shop-2 (rack-2), speed 0.50", "2.9.10"})
+             {"NO CONTACT for 12.4 s", "on shop-2 (rack-2), speed 0.50", "2.9.10"})
             QVERIFY2(text.contains(QLatin1String(part)), qPrintable(text));
         QVERIFY(!text.contains(u'\x1b'));
         const auto json = QJsonDocument::fromJson(QByteArray::fromStdString(statusJson(snapshot)));

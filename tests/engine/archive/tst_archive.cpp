@@ -328,7 +328,7 @@ private Q_SLOTS:
         for (const std::string& message :
              {verified.error().message, results.error().message, found.error().message,
               rebuild(rig).status.error().message})
-            QVERIFY2(message.find("made by an earlier version") != std::string::npos,
+            QVERIFY2(message.find("created by a pre-release version") != std::string::npos,
                      message.c_str());
     }
 
@@ -437,7 +437,7 @@ private Q_SLOTS:
         QVERIFY(!rig.exists(segment(0, 1)));
         const std::string refusal = asOf(rig, 100);
         QVERIFY2(refusal.starts_with("gap: shard 0 lacks frame "), refusal.c_str());
-        const std::string words = "the first offset that can be had is ";
+        const std::string words = "the first available offset is ";
         const std::size_t at = refusal.find(words);
         QVERIFY2(at != std::string::npos, refusal.c_str());
         const Offset first = std::stoull(refusal.substr(at + words.size()));

@@ -61,7 +61,7 @@ private Q_SLOTS:
         const ShardSnapshot& second = snapshot.shards[1];
         QVERIFY(!second.hasCheckpoint);
         QCOMPARE(second.bufferedRecords, std::uint64_t{8});
-        QVERIFY(second.intervalReason.find("not known") != std::string::npos);
+        QVERIFY(second.intervalReason.find("unknown") != std::string::npos);
         QCOMPARE(snapshot.nodes.size(), std::size_t{2});
         QCOMPARE(snapshot.nodes[0].shards + snapshot.nodes[1].shards, 2U);
         QCOMPARE(snapshot.source.nextOffset, Offset{20});
@@ -80,7 +80,7 @@ private Q_SLOTS:
         QCOMPARE(raft.members[0].role, RaftRole::kNotRunning);
         const ClusterSnapshot beside = read(rig, {}, EngineSight::kElsewhere).snapshot;
         QCOMPARE(beside.raft.members[0].role, RaftRole::kNotAsked);
-        QVERIFY(beside.predictor.gate.find("not asked") != std::string::npos);
+        QVERIFY(beside.predictor.gate.find("not queried") != std::string::npos);
     }
 
     void history_addsCheckpointsThatTheManifestForgot_andCountsNone()

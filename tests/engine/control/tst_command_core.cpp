@@ -105,7 +105,7 @@ private Q_SLOTS:
     void moveThatCannotBe_isRefused_asAWhole()
     {
         Rig rig;
-        QVERIFY(rig.has(rig.take(MoveCommand{{kShard}, NodeId{9}}), "give one of 0 to 1"));
+        QVERIFY(rig.has(rig.take(MoveCommand{{kShard}, NodeId{9}}), "use 0 to 1"));
         QVERIFY(rig.has(rig.take(MoveCommand{{kShard, ShardId{9}}, kOther}), "no such shard"));
         rig.settingBack.insert(kShard);
         QCOMPARE(rig.take(MoveCommand{{kShard}, kOther}).code, Errc::kBusy);
@@ -133,8 +133,8 @@ private Q_SLOTS:
         Rig rig;
         static_cast<void>(rig.take(IntervalCommand{kShard, 0}));
         rig.core.committed(kNow, all<ProposeAssignment>(rig.effects).front().ticket.number,
-                           Error{Errc::kStale, "changed meanwhile"}, rig.effects);
-        QCOMPARE(sent<CommandReply>(rig.effects).back().message, std::string("changed meanwhile"));
+                           Error{Errc::kStale, "it has changed"}, rig.effects);
+        QCOMPARE(sent<CommandReply>(rig.effects).back().message, std::string("it has changed"));
     }
 
     void intervalOutOfRange_orOfNoShard_isRefused()
@@ -182,15 +182,13 @@ private Q_SLOTS:
         QVERIFY(rig.take(DrillCommand{DrillKind::kKillNode, kNode}).ok);
         QCOMPARE(all<RestartNode>(rig.effects).size(), std::size_t{1});
         QCOMPARE(rig.nodes.of(kNode).state, NodeState::kDead);
-        QVERIFY(rig.has(rig.take(DrillCommand{DrillKind::kKillNode, kNode}),
-                        "being started again already"));
+        QVERIFY(rig.has(rig.take(DrillCommand{DrillKind::kKillNode, kNode}), "already restarting"));
     }
 
     void drillThatCannotBe_isRefused()
     {
         Rig rig;
-        QVERIFY(
-            rig.has(rig.take(DrillCommand{DrillKind::kKillNode, NodeId{9}}), "they are 0 to 1"));
+        QVERIFY(rig.has(rig.take(DrillCommand{DrillKind::kKillNode, NodeId{9}}), "use 0 to 1"));
         rig.life.stopping = true;
         QVERIFY(rig.has(rig.take(DrillCommand{DrillKind::kKillNode, kNode}), "stopping"));
         QVERIFY(all<RestartNode>(rig.effects).empty());

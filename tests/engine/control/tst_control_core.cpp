@@ -192,7 +192,7 @@ private Q_SLOTS:
         for (int i = 0; i < 25; ++i)
             rig.tick(kNow + i * 50ms);
         QCOMPARE(all<RestartNode>(rig.effects).size(), std::size_t{2});
-        QVERIFY(says(rig.effects, "node 0 says nothing"));
+        QVERIFY(says(rig.effects, "node 0 is not responding"));
     }
 
     void edgeReport_asksThePredictor_andSendsRoutesToAnEdgeThatIsBehind()
@@ -261,7 +261,7 @@ private Q_SLOTS:
         QVERIFY(!rig.snapshot().sink.problem.empty());
         rig.core->message(kNow + 5s, "sink", SinkStatus{}, rig.effects);
         rig.tick(kNow + 5s + 50ms);
-        QVERIFY(says(rig.effects, "it takes rows again"));
+        QVERIFY(says(rig.effects, "the sink accepts rows again"));
     }
 
     void poisonedRecord_goesToTheLetters_thenTheNodeHearsIt()

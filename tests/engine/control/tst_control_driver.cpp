@@ -321,7 +321,7 @@ private Q_SLOTS:
         rig.say("edge", retainedAt(rig.retains.front().fence));
         rig.run(1s);
         QCOMPARE(rig.answers.size(), std::size_t{1});
-        QVERIFY(rig.answers.front().message.find("is set back to checkpoint 1")
+        QVERIFY(rig.answers.front().message.find("is restored to checkpoint 1")
                 != std::string::npos);
     }
 
@@ -441,7 +441,7 @@ private Q_SLOTS:
         QCOMPARE(rig.answers.back().code, Errc::kBusy);
         rig.run(11s);
         QCOMPARE(rig.answers.back().code, Errc::kTimeout);
-        QVERIFY(rig.answers.back().message.find("not read back in time") != std::string::npos);
+        QVERIFY(rig.answers.back().message.find("not verified in time") != std::string::npos);
         rig.command(RestoreCommand{ShardId{0}, CheckpointId{1}});
         QCOMPARE(rig.answers.size(), std::size_t{2});
     }

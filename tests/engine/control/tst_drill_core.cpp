@@ -73,7 +73,7 @@ private Q_SLOTS:
         QVERIFY(card.forecastMs >= 95 && card.forecastMs <= 110);  // 30 to restore, 7 records
         QCOMPARE(card.promisedMs, 1000);
         QCOMPARE(card.framesLost, std::uint64_t{0});
-        QVERIFY(describe(card).find("nothing is lost") != std::string::npos);
+        QVERIFY(describe(card).find("nothing was lost") != std::string::npos);
     }
 
     void shardWhoseNodeDiedAgain_wasAwayAllTheTime()
@@ -99,7 +99,7 @@ private Q_SLOTS:
         rig.heardLive(3);
         rig.core.step(kNow + 200ms, rig.effects);
         QCOMPARE(rig.card().framesLost, std::uint64_t{2});
-        QVERIFY(describe(rig.card()).find("2 frames ARE LOST") != std::string::npos);
+        QVERIFY(describe(rig.card()).find("2 frames WERE LOST") != std::string::npos);
     }
 
     void lostCheckpoint_isOver_withTheNextOne()
@@ -138,7 +138,7 @@ private Q_SLOTS:
         QVERIFY(rig.take(DrillKind::kKillNode, 0).ok());
         rig.core.step(kNow + 61s, rig.effects);
         QVERIFY(rig.card().over);
-        QVERIFY(describe(rig.card()).find("not over after") != std::string::npos);
+        QVERIFY(describe(rig.card()).find("not finished after") != std::string::npos);
     }
 
     void drillOfNoOperator_saysWhoseItIs()

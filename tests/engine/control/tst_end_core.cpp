@@ -123,7 +123,7 @@ private Q_SLOTS:
         rig.wait();
         QVERIFY(fails(rig.effects));
         const std::string text = all<Fail>(rig.effects).front().error.message;
-        QVERIFY2(text.find("2 shards are not applied to their end, 2 have no checkpoint")
+        QVERIFY2(text.find("2 shards have unapplied records, 2 have no final checkpoint")
                      != std::string::npos,
                  text.c_str());
         QVERIFY(text.find("nothing is lost") != std::string::npos);

@@ -22,14 +22,15 @@ private Q_SLOTS:
         status.gate = "model";
         status.gateCode = GateCode::kModel;
         for (const char* model :
-             {"m 1", "m 1", "m 1, learning anew: the loads have changed", "m 1, learnt once"}) {
+             {"m 1", "m 1", "m 1, retraining from scratch: the loads have changed",
+              "m 1, retrained once"}) {
             status.model = model;
             watch.predictor(status, 0);
         }
         QCOMPARE(events, (std::vector<std::string>{
-                             "loads are decided by model",
-                             "the model is m 1, learning anew: the loads have changed",
-                             "the model is m 1, learnt once"}));
+                             "load estimates come from: model",
+                             "the model is m 1, retraining from scratch: the loads have changed",
+                             "the model is m 1, retrained once"}));
     }
 };
 

@@ -290,7 +290,7 @@ private Q_SLOTS:
         rig.kept.away.clear();
         rig.pass(5s);
         QCOMPARE(rig.said.size(), std::size_t{2});
-        QVERIFY(rig.said[0].ends_with("no answer") && rig.said[1].ends_with("is back"));
+        QVERIFY(rig.said[0].ends_with("no answer") && rig.said[1].ends_with("is available again"));
     }
 };
 

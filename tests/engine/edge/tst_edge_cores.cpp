@@ -422,8 +422,8 @@ private Q_SLOTS:
         SourceNotes notes;
         notes.lowSpace("data", 3U << 20U, 64U << 20U);
         QVERIFY(notes.report().problem.starts_with(
-            "reading has stopped: the disk of data has 3 MiB left, and 64 MiB are kept"));
-        notes.problem({});
+            "reading has stopped: the disk of data has 3 MiB left, and 64 MiB are reserved"));
+        notes.problem(ProblemCode::kUnknown, {});
         QVERIFY(notes.report().problem.empty());
     }
 };

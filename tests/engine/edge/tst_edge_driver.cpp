@@ -211,7 +211,7 @@ void EdgeDriverTest::lowSpace_stopsTheReading_untilThereIsRoom()
     rig.route();
     rig.subscribe(1);
     rig.run();
-    QVERIFY(contains(rig.report.source.problem, "8 MiB are kept for checkpoints"));
+    QVERIFY(contains(rig.report.source.problem, "8 MiB are reserved for checkpoints"));
     QCOMPARE(rig.report.source.nextOffset, Offset{0});
     rig.world.disk().setCapacity({});
     QVERIFY(rig.drained());
@@ -295,7 +295,7 @@ void EdgeDriverTest::removedBoxFile_stopsTheEdge()
     rig.run();
     rig.removeBoxFile();
     rig.run(1100ms);
-    QVERIFY(rig.report.failure->message.starts_with("look after the buffer boxes: "));
+    QVERIFY(rig.report.failure->message.starts_with("maintain the buffer boxes: "));
 }
 
 void EdgeDriverTest::openRow_isNamedInTheReport()

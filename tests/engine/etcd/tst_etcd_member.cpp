@@ -402,7 +402,7 @@ void EtcdMemberTest::etcd_thatIsKilledAndStartsAgain_losesNothing()
     Member leader(etcd.url(), cluster_, 0);
     Member follower(etcd.url(), cluster_, 1);
     leader.start();
-    QVERIFY(soon([&] { return leader.hasSaid("tried in turn"); }));
+    QVERIFY(soon([&] { return leader.hasSaid("trying its servers in turn"); }));
     etcd.start();
     QVERIFY(leader.comesToLead() && leader.commitsRandomly(10));
     follower.start();
@@ -430,7 +430,7 @@ void EtcdMemberTest::etcd_thatWasEmptied_isRefused()
     Member fresh = member(1);
     QVERIFY(fresh.startsAndLeads() && fresh.commitsRandomly(10));
     old.start();
-    QVERIFY(old.failsWith(Errc::kGap, "other entries"));
+    QVERIFY(old.failsWith(Errc::kGap, "different entries"));
     QCOMPARE(summary(old.state()), before);
 }
 
@@ -451,7 +451,7 @@ void EtcdMemberTest::etcd_thatWasRestored_isRefusedAlsoWhenItHasGrownSince()
     Member other = member(1);
     QVERIFY(other.startsAndLeads() && other.commitsRandomly(5));
     ahead.start();
-    QVERIFY(ahead.failsWith(Errc::kGap, "other entries"));
+    QVERIFY(ahead.failsWith(Errc::kGap, "different entries"));
     QCOMPARE(ahead.state().index, LogIndex{2});
 }
 
@@ -500,7 +500,7 @@ void EtcdMemberTest::certificates_areCheckedBothWays()
     for (const std::string& files : {own, "cacert=" + cert}) {
         Member other(etcd.url() + '?' + files, cluster_, 1);
         other.start();
-        QVERIFY(soon([&] { return other.hasSaid("tried in turn"); }));
+        QVERIFY(soon([&] { return other.hasSaid("trying its servers in turn"); }));
         QCOMPARE(other.state().index, LogIndex{0});
     }
 }

@@ -34,8 +34,10 @@ struct Block {
     void addSkipped(RowPath path)
     {
         paths.push_back(path);
+        // NOLINTNEXTLINE(performance-no-int-to-ptr): reading a skipped row must crash the test
+        const auto* unreadable = reinterpret_cast<const char*>(std::uintptr_t{16});
         for (TextColumn& column : columns)
-            column.emplace_back(reinterpret_cast<const char*>(std::uintptr_t{16}), 3);
+            column.emplace_back(unreadable, 3);
     }
     std::vector<const TextColumn*> fields() const
     {

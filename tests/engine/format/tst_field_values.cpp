@@ -203,7 +203,7 @@ void FieldValuesTest::advice_namesTheNearest()
     QVERIFY(nameAdvice("valeu", {"ts", "key", "value"})
             == "has ts, key, value: did you mean 'value'?");
     QVERIFY(nameAdvice("KEY", {"key"}) == "has key: did you mean 'key'?");
-    QVERIFY(nameAdvice("colour", {"a", "b"}) == "has a, b: name one of these");
+    QVERIFY(nameAdvice("colour", {"a", "b"}) == "has a, b: use one of these");
     // Two letters that changed places are one step.
     QVERIFY(nearestName("rnu", {"sink", "run", "ctl"}) == "run");
     QVERIFY(nearestName("frobnicate", {"sink", "run", "ctl"}).empty());

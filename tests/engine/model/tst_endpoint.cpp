@@ -23,29 +23,29 @@ private Q_SLOTS:
         const auto row = [](const char* text, const char* cause) {
             QTest::newRow(text) << QString::fromLatin1(cause);
         };
-        row("", "this is no endpoint");
-        row("127.0.0.1:7070", "this is no endpoint");
-        row("TCP://127.0.0.1:7070", "this is no endpoint");
+        row("", "this is not an endpoint");
+        row("127.0.0.1:7070", "this is not an endpoint");
+        row("TCP://127.0.0.1:7070", "this is not an endpoint");
         row("tcp://", "it has no port");
         row("tcp://127.0.0.1", "it has no port");
         row("tcp://127.0.0.1:", "it has no port");
         row("tcp://[::1]", "it has no port");
         row("tcp://:7070", "it has no address");
-        row("tcp://127.0.0.1:0", "port 0 means any port");
-        row("tcp://127.0.0.1:00000", "port 0 means any port");
-        row("tcp://127.0.0.1:*", "'*' is no port");
-        row("tcp://127.0.0.1:-1", "'-1' is no port");
-        row("tcp://127.0.0.1: 7070", "this is no address");
-        row("tcp://127.0.0.1:7070/x", "this is no address");
-        row("tcp://127.0.0.1:70a", "'70a' is no port");
-        row("tcp://127.0.0.1:65536", "there is no port 65536");
-        row("tcp://127.0.0.1:22999999", "there is no port 22999999");
-        row("tcp://127.0.0.1:4294967297", "there is no port 4294967297");
-        row("tcp://127.0.0.1:18446744073709551617", "there is no port 18446744073709551617");
-        row("tcp://127.0.0.1:80;127.0.0.2:80", "this is no address");
+        row("tcp://127.0.0.1:0", "port 0 selects a random port");
+        row("tcp://127.0.0.1:00000", "port 0 selects a random port");
+        row("tcp://127.0.0.1:*", "'*' is not a port");
+        row("tcp://127.0.0.1:-1", "'-1' is not a port");
+        row("tcp://127.0.0.1: 7070", "this is not an address");
+        row("tcp://127.0.0.1:7070/x", "this is not an address");
+        row("tcp://127.0.0.1:70a", "'70a' is not a port");
+        row("tcp://127.0.0.1:65536", "invalid port 65536");
+        row("tcp://127.0.0.1:22999999", "invalid port 22999999");
+        row("tcp://127.0.0.1:4294967297", "invalid port 4294967297");
+        row("tcp://127.0.0.1:18446744073709551617", "invalid port 18446744073709551617");
+        row("tcp://127.0.0.1:80;127.0.0.2:80", "this is not an address");
         row("ipc://", "it has no path");
         row("ipc://@", "it has no path");
-        row("ipc://*", "* means any path");
+        row("ipc://*", "* selects a random path");
         row("inproc://", "it has no name");
     }
 

@@ -19,10 +19,11 @@ private Q_SLOTS:
         vain.has = vain.without = 800'000;
         ProposalSnapshot open;
         open.idle = 900'000;
-        QCOMPARE(describe(scoreOf({good, open, vain})),
-                 std::string("1 of the last 2 plans helped: the busiest node had 20 % less to do"));
+        QCOMPARE(
+            describe(scoreOf({good, open, vain})),
+            std::string("1 of the last 2 plans helped: the busiest node's load was 20 % lower"));
         std::swap(good.has, good.without);
-        QVERIFY(describe(scoreOf({good})).find("40 % more") != std::string::npos);
+        QVERIFY(describe(scoreOf({good})).find("40 % higher") != std::string::npos);
     }
 
     void withoutVerdicts_nothingIsSaid()

@@ -104,17 +104,17 @@ private Q_SLOTS:
         row("sum(a b)", "");
         row("", "a function is missing");
         row("count,,sum(a)", "a function is missing");
-        row("median(a)", "there is no such function");
+        row("median(a)", "unknown function");
         row("sum", "it needs a field");
         row("sum()", "it needs a field");
         row("sum(a", "it needs a field");
-        row("sum(a,b)", "text stands behind the field");
+        row("sum(a,b)", "text after the field");
         row("count(a)", "count takes no field");
         row("quantile(a)", "a number from 0 to 1");
         row("quantile(a,1.5)", "a number from 0 to 1");
         row("quantile(a,x)", "a number from 0 to 1");
-        row("sum(a),sum(a)", "stands twice");
-        row("sum(a\nb)", "a line end");
+        row("sum(a),sum(a)", "appears twice");
+        row("sum(a\nb)", "a line break");
     }
     void list_isUnderstood_orTheWrongPartIsNamed()
     {

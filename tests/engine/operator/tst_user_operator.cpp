@@ -219,9 +219,9 @@ void UserOperatorTest::script_thatIsUnfitOrKeepsState_isRefusedAtTheStart()
         {"", "declares no state", "columns = nil"},
         {"", "columns is no list", "columns = {a = 0}"},
         {"", "column 1 is not one name", "columns = {{a = 0, b = 0}}"},
-        {"", "cannot be called 'a'", "columns[3] = {a = 0}"},
-        {"", "cannot be called 'a b'", "columns[3] = {['a b'] = 0}"},
-        {"", "more than 1 MiB", "columns[3] = {b = ('x'):rep(2^20 + 1)}"},
+        {"", "cannot be named 'a'", "columns[3] = {a = 0}"},
+        {"", "cannot be named 'a b'", "columns[3] = {['a b'] = 0}"},
+        {"", "above 1 MiB", "columns[3] = {b = ('x'):rep(2^20 + 1)}"},
         {"", "value twice", "texts = {'value'}"},
         {"", "256 KiB", std::string(256U << 10U, ' ')}};
     for (const Case& one : cases) {
@@ -247,7 +247,7 @@ void UserOperatorTest::script_thatFailsOrOverreaches_poisonsTheRecord_withOrWith
 {
     const Case cases[] = {
         {"out() error('no\\n')", "s.lua:2: no\\"},
-        {"error({})", "without words"},
+        {"error({})", "without a message"},
         {"for i = 1, 10000000 do end", "10 million steps"},
         {"table.sort({1, 2}, function() while true do end end)", "10 million steps"},
         {"local function f() return f() end f()", "10 million steps"},
@@ -257,7 +257,7 @@ void UserOperatorTest::script_thatFailsOrOverreaches_poisonsTheRecord_withOrWith
         {"local s = 'x' while true do s = s .. s end", "64 MiB"},
         {"local t while true do t = {t} end", "64 MiB"},
         {"config:rep(5e8)", "64 MiB"},
-        {"state.t = ('x'):rep(2^20 + 1)", "more than 1 MiB"},
+        {"state.t = ('x'):rep(2^20 + 1)", "exceeds 1 MiB"},
         {"for i = 1, 200000 do out() end", "more than 4 MiB"},
         {"state.a = '1'", "column a is a number, and was given a string"},
         {"out{t = 1}", "column t is a string"},
@@ -340,11 +340,11 @@ void UserOperatorTest::plugin_thatIsUnfit_isRefused()
     SAYS(answer(plugin(kAbi)), "no function foreshard_apply");
     SAYS(answer(plugin(pluginThat("void absent(void); absent()"))), "(undefined symbol: absent)");
     SAYS(answer(plugin(pluginThat(""), "?config=0")), "no columns");
-    SAYS(answer(plugin(pluginThat(""), "?config=2")), "column u has no known type");
-    SAYS(answer(plugin(example("rises.c"), "?config=x")), "does not start: its config is");
-    SAYS(answer(describeOperator(disk_, "plugin:" + at("p.c"))), "no shared library");
+    SAYS(answer(plugin(pluginThat(""), "?config=2")), "column u has an unknown type");
+    SAYS(answer(plugin(example("rises.c"), "?config=x")), "failed to start: its config is");
+    SAYS(answer(describeOperator(disk_, "plugin:" + at("p.c"))), "not a shared library");
     SAYS(answer(describeOperator(disk_, "plugin:" + at("none.so"))), "cannot be read");
-    SAYS(answer(describeOperator(disk_, "plugin:" + at(""))), "is no file");
+    SAYS(answer(describeOperator(disk_, "plugin:" + at(""))), "is not a regular file");
 }
 
 void UserOperatorTest::plugin_thatADirectoryNames_isLoadedOnlyWhenItIsTheSameAndSafe()
@@ -353,7 +353,7 @@ void UserOperatorTest::plugin_thatADirectoryNames_isLoadedOnlyWhenItIsTheSameAnd
     QCOMPARE(answer(good).c_str(), "");
     SAYS(answer(OperatorText{"plugin:" + at("./p.so"), good.code}), "not canonical");
     SAYS(answer(OperatorText{good.text, ""}), "has changed");
-    SAYS(answer(OperatorText{good.text, good.code, {"value"}}), "other fields");
+    SAYS(answer(OperatorText{good.text, good.code, {"value"}}), "different fields");
     ::chmod(at("p.so").c_str(), 0775);
     SAYS(answer(good), "chmod go-w");
     if (::chown(at("p.so").c_str(), 4711, 0) == 0) SAYS(answer(good), "another user");

@@ -51,7 +51,7 @@ private Q_SLOTS:
         CagedModel model(
             [&](BytesView question, Nanos) -> Result<Bytes> {
                 asked.push_back(question.front());
-                if (!lives) return Error{Errc::kUnavailable, "no answer in time"};
+                if (!lives) return Error{Errc::kUnavailable, "no reply in time"};
                 return question.front() == 'L' ? Bytes("+")
                                                : answerOf(std::vector<float>(kOutputCount, 1.0F));
             },

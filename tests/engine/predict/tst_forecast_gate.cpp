@@ -79,7 +79,7 @@ void ForecastGateTest::gate_whenTheModelGoesStale_benchesItAndTakesItBack()
     QVERIFY(gate.useModel(now));
     feed(gate, now, 400, 150);
     QVERIFY(!gate.useModel(now));
-    QVERIFY(gate.text(now).find("reactive (model benched: error ") == 0);
+    QVERIFY(gate.text(now).find("reactive (model in shadow mode: error ") == 0);
     QVERIFY(gate.text(now).find("x reactive)") != std::string::npos);
     feed(gate, now, 700, 10);
     QVERIFY(gate.useModel(now));
@@ -102,7 +102,7 @@ void ForecastGateTest::gate_whenAForecastIsSenseless_isReactiveAtOnce()
     feed(gate, now, 100, 10);
     gate.observe(now, 500, around(550), forecastOf(600, 500, 400));
     QVERIFY(!gate.useModel(now));
-    QCOMPARE(gate.text(now), std::string("reactive (model benched: senseless forecast)"));
+    QCOMPARE(gate.text(now), std::string("reactive (model in shadow mode: invalid forecast)"));
     QVERIFY(!ForecastGate::isSane(forecastOf(-1, 0, 0)));
     QVERIFY(!ForecastGate::isSane(forecastOf(0, 0, INT32_MAX)));
 }

@@ -167,7 +167,7 @@ void LoadPolicyTest::promise_whenOverloaded_saysItCannotBeKept()
     const auto decision = decidePromise({}, behind);
     QVERIFY(!decision.reachable);
     QVERIFY(decision.ms >= 50U);
-    QVERIFY(decision.reason.find("cannot be kept") != std::string::npos);
+    QVERIFY(decision.reason.find("cannot be met") != std::string::npos);
 }
 
 void LoadPolicyTest::promise_whenTheRestoreAloneBreaksIt_doesNotCheckpointInVain()

@@ -52,7 +52,7 @@ private Q_SLOTS:
             const Result<SigningKey> read = parseKey("a.pub", bad);
             QVERIFY(!read.ok());
             QCOMPARE(read.error().code, Errc::kInvalid);
-            QVERIFY(read.error().message.starts_with("a.pub is no public signing key"));
+            QVERIFY(read.error().message.starts_with("a.pub is not a public signing key"));
         }
     }
 

@@ -245,12 +245,12 @@ private Q_SLOTS:
         site.a.push(3, 2, rows(20, 10));
         QVERIFY(eventually([&] { return site.a.acknowledged == 3; }));
         QVERIFY(eventually(
-            [&] { return contains(site.a.report().source.problem, "the second copy"); }));
+            [&] { return contains(site.a.report().source.problem, "buffer box replica"); }));
         QCOMPARE(site.a.report().source.nextOffset, Offset{10});
         site.a.end();
         VERIFY_OK(site.b.lead(2));
         site.b.push(4, 4, rows(30, 5));
-        QVERIFY(hasNews(site.b, "chunks 2 to 3 of producer ab were acknowledged and are not in"));
+        QVERIFY(hasNews(site.b, "chunks 2 to 3 of producer ab were acknowledged but are not in"));
         QVERIFY(site.b.reaches(15));
         proxy.forge({});
         site.a.follow();
@@ -286,8 +286,8 @@ private Q_SLOTS:
         VERIFY_OK(site.begin());
         site.stream(3).eraseNewest(4);
         site.stream(replica::kMarkStream).eraseNewest(1024);
-        QVERIFY(hasNews(site.a, "JetStream had lost commit marks"));
-        QVERIFY(hasNews(site.a, "to 3000): refilled from the buffer boxes here"));
+        QVERIFY(hasNews(site.a, "JetStream lost commit marks"));
+        QVERIFY(hasNews(site.a, "to 3000): refilled from the local buffer boxes"));
         site.a.end();
         site.b.follow();
         QVERIFY(site.alike(site.a, site.b));
@@ -303,7 +303,7 @@ private Q_SLOTS:
         for (std::size_t stream = 0; stream <= replica::kMarkStream; ++stream)
             site.stream(stream).destroy();
         VERIFY_OK(site.b.takeOver(2));
-        QVERIFY(site.b.logs("JetStream had lost commit marks"));
+        QVERIFY(site.b.logs("JetStream lost commit marks"));
         site.b.end();
         VERIFY_OK(site.c.takeOver(3));
         QVERIFY(site.alike(site.a, site.c));
@@ -317,7 +317,7 @@ private Q_SLOTS:
         std::this_thread::sleep_for(600ms);  // the marks are looked at twice a second
         for (std::size_t stream = 0; stream <= replica::kMarkStream; ++stream)
             site.stream(stream).destroy();
-        QVERIFY(hasNews(site.a, "to 3000): refilled from the buffer boxes here"));
+        QVERIFY(hasNews(site.a, "to 3000): refilled from the local buffer boxes"));
     }
 
     void machineThatFallsShortOfTheControlLog_fencesNobody()
@@ -331,8 +331,8 @@ private Q_SLOTS:
                 2, [] { return true; }, known);
             return taken.ok() ? std::string() : taken.error().message;
         };
-        QVERIFY(contains(refusal(site.b, {.checkpointed = 4000}), "the machine that led last"));
-        QVERIFY(contains(refusal(site.c, {.neverShared = true}), "an old copy"));
+        QVERIFY(contains(refusal(site.b, {.checkpointed = 4000}), "the most recent leader"));
+        QVERIFY(contains(refusal(site.c, {.neverShared = true}), "an outdated copy"));
         QVERIFY(site.a.reaches(site.grow(10)));
     }
 

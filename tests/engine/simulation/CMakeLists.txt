@@ -28,7 +28,7 @@ add_test(NAME seed_of_a_cluster_whose_majority_needs_every_edge
 add_test(NAME simulate_refuses_more_edges_than_a_cluster_may_have
     COMMAND foreshard simulate --nodes 3 --shards 12 --edges 10)
 set_tests_properties(simulate_refuses_more_edges_than_a_cluster_may_have
-    PROPERTIES PASS_REGULAR_EXPRESSION "give 1 to 9 --edges")
+    PROPERTIES PASS_REGULAR_EXPRESSION "use 1 to 9 --edges")
 
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)

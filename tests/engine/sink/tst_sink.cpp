@@ -382,7 +382,7 @@ void SinkTest::fullDisk_isWaitedFor_andGoesOnInOrder()
         QCOMPARE(rig.taken.back().n, FrameNo{7});
         QCOMPARE(rig.file(), textOf(format, batches));
         QCOMPARE(rig.problem(), std::string());
-        QCOMPARE(rig.said.back(), std::string("there is room again for out/rows"));
+        QCOMPARE(rig.said.back(), std::string("disk space is available again for out/rows"));
         rig.crash();
         QCOMPARE(rig.file(), textOf(format, batches));
     }

@@ -233,7 +233,7 @@ void SinkVerifyTest::cutFile_isAGap()
     write(frames(SinkFormat::kJsonl, 12));
     const SinkVerifyReport report = verified();
     QVERIFY(codeOf(report) == Errc::kGap);
-    QVERIFY(report.problems[0].error.message.find("it was cut") != std::string::npos);
+    QVERIFY(report.problems[0].error.message.find("it was truncated") != std::string::npos);
 }
 
 void SinkVerifyTest::fileThatIsCutWhileItIsRead_isNamedAndTheCheckEnds()
@@ -255,7 +255,7 @@ void SinkVerifyTest::lostProgress_isNamed_andRowsAreCheckedStill()
     SinkVerifyReport report = verified();
     QCOMPARE(report.problemCount, 1U);
     QVERIFY(codeOf(report) == Errc::kGap);
-    QVERIFY(report.problems[0].error.message.find(".progress is lost") != std::string::npos);
+    QVERIFY(report.problems[0].error.message.find(".progress is missing") != std::string::npos);
     QCOMPARE(report.rows, 40U);
     text[200] ^= 1;
     write(text);

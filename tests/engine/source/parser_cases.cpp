@@ -43,7 +43,7 @@ std::vector<Case> csvCases()
          csv,
          kv,
          "key,value\na\"b,1\n\"a\"b,2\n",
-         {"header @1", "a\"b=1 @2", "text stands behind a closing quote @3"}},
+         {"header @1", "a\"b=1 @2", "text follows a closing quote @3"}},
         {"csv blanks around quotes",
          csv,
          kv,
@@ -59,7 +59,7 @@ std::vector<Case> csvCases()
          csv,
          schemaOf("key", "n"),
          "key,x,n\na,\"12,1\nb,x,2\nc,9\",3\n",
-         {"header @1", "quoted field holds whole rows @2", "b=2 @3", "c=3 @4"}},
+         {"header @1", "quoted field contains whole rows @2", "b=2 @3", "c=3 @4"}},
         {"csv stray quote behind a field with a line end",
          csv,
          kv,
@@ -70,7 +70,7 @@ std::vector<Case> csvCases()
          csv,
          kv,
          "key,value\n\"say \\\"hi, you\\\" now\",5\nb,6\n",
-         {"header @1", "text stands behind a closing quote @2", "b=6 @3"}},
+         {"header @1", "text follows a closing quote @2", "b=6 @3"}},
         {"csv quoted newline",
          csv,
          kv,
@@ -122,7 +122,7 @@ std::vector<Case> brokenCsvCases()
          csv,
          kv,
          Bytes("key,value\n\0\0a,1\nb,2\n", 20),
-         {"header @1", "line holds NUL bytes @2", "b=2 @3"}},
+         {"header @1", "line contains NUL bytes @2", "b=2 @3"}},
         {"csv value",
          csv,
          kv,
@@ -157,8 +157,8 @@ std::vector<Case> csvNumberCases()
          csv,
          kv,
          "key,value\na,1e-400\nb,1e400\nc,9007199254740993\nd,9007199254740992\n",
-         {"header @1", "a=0 @2", "value is beyond the largest number @3",
-          "integer beyond 2^53 cannot be held exactly @4", "d=9.0072e+15 @5"}},
+         {"header @1", "a=0 @2", "value exceeds the largest number @3",
+          "integer above 2^53 cannot be represented exactly @4", "d=9.0072e+15 @5"}},
         {"csv long zero", csv, kv, "key,value\na,-0000000000000000\n", {"header @1", "a=0 @2"}},
         {"csv integers written another way",
          csv,
@@ -166,10 +166,11 @@ std::vector<Case> csvNumberCases()
          "key,value\na,9007199254740993e0\nb,900719925474099.3e1\nc,9007199254740993.0\n"
          "d,6.02214076e23\ne,1234567890123456.5e0\nf,9007199254740992e0\ng,-0\n"
          "h,1.2345678901234567e+20\ni,1.7976931348623157e308\n",
-         {"header @1", "integer beyond 2^53 cannot be held exactly @2",
-          "integer beyond 2^53 cannot be held exactly @3",
-          "integer beyond 2^53 cannot be held exactly @4", "d=6.02214e+23 @5", "e=1.23457e+15 @6",
-          "f=9.0072e+15 @7", "g=0 @8", "h=1.23457e+20 @9", "i=1.79769e+308 @10"}},
+         {"header @1", "integer above 2^53 cannot be represented exactly @2",
+          "integer above 2^53 cannot be represented exactly @3",
+          "integer above 2^53 cannot be represented exactly @4", "d=6.02214e+23 @5",
+          "e=1.23457e+15 @6", "f=9.0072e+15 @7", "g=0 @8", "h=1.23457e+20 @9",
+          "i=1.79769e+308 @10"}},
     };
 }
 
@@ -222,8 +223,8 @@ std::vector<Case> jsonlCases()
          "{\"key\":true,\"value\":1}\n{\"key\":\"a\",\"value\":1e400}\n"
          "{\"key\":\"a\",\"value\":1,\"key\":\"b\"}\n"
          "{\"key\":\"\\ud83d\",\"value\":1}\n{\"key\":\"\\ud83d\\ude00\",\"value\":1}\n",
-         {"key is no text and no number @1", "value is beyond the largest number @2",
-          "a field that is asked for stands twice @3", "key is not valid UTF-8 @4",
+         {"key is neither text nor a number @1", "value exceeds the largest number @2",
+          "a required field appears twice @3", "key is not valid UTF-8 @4",
           "\xF0\x9F\x98\x80=1 @5"}},
         {"jsonl members without a name",
          jsonl,

@@ -315,7 +315,7 @@ void RecordParserTest::unknownNames_areExplained()
     QVERIFY(says(failureOf(RecordFormatKind::kCsv, schemaOf("key", "v"), Bytes(100, 'x')),
                  "record limit"));
     QVERIFY(
-        says(failureOf(RecordFormatKind::kCsv, schemaOf("key", "v"), "\"key,v\n"), "never closed"));
+        says(failureOf(RecordFormatKind::kCsv, schemaOf("key", "v"), "\"key,v\n"), "not closed"));
 }
 
 QTEST_GUILESS_MAIN(RecordParserTest)

@@ -168,15 +168,15 @@ void ShopTest::shop_playsAllActs_oneAfterAnother()
     const auto cues = played("shop", 0s, 70s);
     const std::vector<std::pair<int, std::string>> expected{
         {4, "kill-node 1"},
-        {6, "flash sale: everybody wants phones"},
+        {6, "flash sale: demand for phones"},
         {18, "the flash sale of phones is over"},
-        {24, "hot key: one customer asks for toys-0005"},
-        {38, "the customer who asked for toys-0005 has gone"},
+        {24, "hot key: one customer requests toys-0005"},
+        {38, "the customer who requested toys-0005 has stopped"},
         {44, "freeze-node 3"},
         {47, "freeze-node 3"},
         {50, "freeze-node 3"},
         {64, "kill-node 2"},
-        {66, "flash sale: everybody wants shoes"}};
+        {66, "flash sale: demand for shoes"}};
     QCOMPARE(cues.size(), expected.size());
     for (std::size_t i = 0; i < cues.size(); ++i) {
         QCOMPARE(cues[i].first, expected[i].first);

@@ -175,7 +175,8 @@ void SourceTest::file_thatWasCut_isAGap()
     disk.files["f"] = "a\nb\n";
     const Told told = readAll(disk, "lines:f", position);
     QVERIFY(told.code == Errc::kGap);
-    QVERIFY2(told.failure.find("the source was cut") != std::string::npos, told.failure.c_str());
+    QVERIFY2(told.failure.find("the source was truncated") != std::string::npos,
+             told.failure.c_str());
 }
 
 void SourceTest::file_withoutFinish_waitsForMore()

@@ -56,15 +56,15 @@ void checkFilledAndEmpty()
 const std::map<std::uint16_t, std::uint32_t> kBytesOfFilled = {
     // clang-format off
     {1, 0x6CF7E7D5}, {24, 0x66F09FC0}, {2, 0x404B8194}, {3, 0x2135F4EC},
-    {4, 0xE82EA622}, {5, 0xCA389477}, {6, 0x69843DF7},
+    {4, 0xE82EA622}, {5, 0x769CDD91}, {6, 0x69843DF7},
     {8, 0x7F707038}, {9, 0x7E02FF9D}, {10, 0x7E0832A6}, {11, 0x64501238},
     {12, 0x746A9CD7}, {14, 0x07080C6C}, {15, 0x49F4B9FB},
-    {16, 0xEC483DDD}, {17, 0x5D8B5AF1}, {18, 0xA4DD1FE2}, {19, 0x3F04F24D},
-    {20, 0x06673166}, {21, 0x526E5EE9}, {22, 0x8CC55418}, {23, 0xD4243810},
+    {16, 0xEC483DDD}, {17, 0x5D8B5AF1}, {18, 0xA4DD1FE2}, {19, 0xC5065084},
+    {20, 0x06673166}, {21, 0x790FCB30}, {22, 0xC527A1A1}, {23, 0xD4243810},
     {30, 0x7AD521F3}, {31, 0xB5C698C9}, {32, 0xB58A3DC7}, {33, 0x58655D5C},
     {40, 0x8B0C03B8}, {41, 0xB8816704}, {50, 0xB2E058B7}, {51, 0x7C5FE113},
     {60, 0x2F330C1A}, {61, 0x7EB2704C}, {62, 0xE9307699}, {70, 0xEDDF0673}, {80, 0x4204D434},
-    {81, 0x043231DC}, {82, 0x13298ADC}, {100, 0xF236AF34},
+    {81, 0x043231DC}, {82, 0xECEBE327}, {100, 0xF236AF34},
     {101, 0x17828421}, {102, 0x42F2EBF7}, {104, 0x69EA5199}, {120, 0xF19E388F},
     {121, 0x0579C34F}, {103, 0x97B35F24}, {110, 0x2DDC0A37}, {111, 0xD3D0E9EC},
     {90, 0x180678FC}, {130, 0x56322B75}, {131, 0x07816C70}, {132, 0x4680F410},
@@ -327,7 +327,7 @@ void CodecTest::decode_enumOutOfRange_isCorrupt()
     QVERIFY(message.error().code == Errc::kCorrupt);
     EdgeReport report;
     report.failure =
-        Error{static_cast<Errc>(static_cast<std::uint8_t>(Errc::kTimeout) + 1), "later version"};
+        Error{static_cast<Errc>(static_cast<std::uint8_t>(Errc::kTimeout) + 1), "newer version"};
     QVERIFY(decode(encode(Message{report})).error().code == Errc::kCorrupt);
 }
 

@@ -202,7 +202,7 @@ private Q_SLOTS:
         proposal.steps = {{PlanStepKind::kMove, {1}, {2}}, {PlanStepKind::kMove, {5}, {2}}};
         PlanDraft& draft = stage.view.draft();
         draft.edit(proposal);
-        buttonOf(draft, QStringLiteral("Leave out: shard 1 \u2192 node 2"))->click();
+        buttonOf(draft, QStringLiteral("Remove: shard 1 \u2192 node 2"))->click();
         draft.gather({{PlanStepKind::kMove, {9}, {0}}});
         QVERIFY(draft.text().contains(QStringLiteral("2 moves, from proposal 2")));
         QCoreApplication::processEvents();
@@ -236,7 +236,7 @@ private Q_SLOTS:
         Stage stage;
         PlanDraft& draft = stage.view.draft();
         draft.gather({{PlanStepKind::kMove, {9}, {0}}});
-        buttonOf(draft, QStringLiteral("Leave out: shard 9 \u2192 node 0"))->click();
+        buttonOf(draft, QStringLiteral("Remove: shard 9 \u2192 node 0"))->click();
         QVERIFY(!draft.open());
     }
 

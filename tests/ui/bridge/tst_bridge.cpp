@@ -81,7 +81,8 @@ private Q_SLOTS:
         QTRY_COMPARE(replies.size(), std::size_t{1});
         QCOMPARE(replies[0].id, id);
         QCOMPARE(replies[0].code, Errc::kTimeout);
-        QVERIFY(outcomeText(*bridge.commands().find(id)).contains(QStringLiteral("not known")));
+        QVERIFY(
+            outcomeText(*bridge.commands().find(id)).contains(QStringLiteral("outcome unknown")));
         CommandReply late;
         late.id = id;
         late.version = 9;
@@ -192,13 +193,13 @@ private Q_SLOTS:
         for (auto& node : snapshot.nodes)
             node.load = 100'000;
         QCOMPARE(words().join(QStringLiteral(", ")),
-                 QStringLiteral("4 nodes up, 1 shard high, p99 6.2 ms, "
-                                "if the worst node died now: 1.30 s"));
+                 QStringLiteral(
+                     "4 nodes up, 1 high-load shard, p99 6.2 ms, worst-case recovery: 1.30 s"));
         snapshot.nodes[2].state = NodeState::kDead;
         snapshot.nodes[1].load = 950'000;
         const std::vector<HealthPart> parts = healthOf(snapshot);
         QCOMPARE(words().mid(0, 3),
-                 QStringList({QStringLiteral("node 2 is dead"), QStringLiteral("node 1 is at 95 %"),
+                 QStringList({QStringLiteral("node 2 is down"), QStringLiteral("node 1 is at 95 %"),
                               QStringLiteral("3 of 4 nodes up")}));
         QVERIFY(parts[0].wrong && parts[0].tone == HealthTone::kFailed);
         QCOMPARE(parts[0].target.node, std::optional(NodeId{2}));

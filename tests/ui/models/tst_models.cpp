@@ -214,7 +214,7 @@ void ModelsTest::table_ofADirectory_inventsNoLoads()
     QCoreApplication::processEvents();
     const ShardTableModel model(bridge);
     const auto cell = [&](int column) { return model.index(0, column).data().toString(); };
-    QCOMPARE(cell(ShardTableModel::kState), QStringLiteral("at rest"));
+    QCOMPARE(cell(ShardTableModel::kState), QStringLiteral("stopped"));
     QCOMPARE(cell(ShardTableModel::kNode), QStringLiteral("1"));
     for (const int column : {ShardTableModel::kClass, ShardTableModel::kPredicted,
                              ShardTableModel::kActual, ShardTableModel::kRecovery})

@@ -65,7 +65,7 @@ private Q_SLOTS:
     {
         QVERIFY(opens("Board"));
         for (const QByteArray shard : {"0", "1", "2", "3"})
-            QVERIFY(hears("list item|shard " + shard + " on node ., .*load .*a checkpoint every"));
+            QVERIFY(hears("list item|shard " + shard + " on node ., .*load .*checkpoint every"));
         for (const QByteArray node : {"0", "1"})
             QVERIFY(hears("column header|node " + node + ", up, load .*%"));
     }
@@ -95,8 +95,8 @@ private Q_SLOTS:
         QTest::newRow("Heatmap") << Patterns{".*|Heatmap of shards over time|.*UTC",
                                              ".*|Scale|from 0"};
         QTest::newRow("Charts") << Patterns{".*|Load.*|.*\\d"};
-        QTest::newRow("Forecast") << Patterns{".*|.*shard.*|forecast .*%, came .*%"};
-        QTest::newRow("Raft") << Patterns{".*|Terms over time|.*commits", "table|Assignment log"};
+        QTest::newRow("Forecast") << Patterns{".*|.*shard.*|forecast .*%, actual .*%"};
+        QTest::newRow("Raft") << Patterns{".*|Terms over time|.*commits", "table|Control log"};
         for (const char* page : {"Correlation", "Streams", "Results", "Events"})
             QTest::newRow(page) << Patterns{};
     }

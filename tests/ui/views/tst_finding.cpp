@@ -182,7 +182,7 @@ private Q_SLOTS:
         bench.bridge.rewind(then->wallMs);
         QCOMPARE(exported(view), table);
         QCOMPARE(figure(view, QStringLiteral("Closing windows")), closing);
-        QCOMPARE(figure(view, QStringLiteral("Left out by --where")),
+        QCOMPARE(figure(view, QStringLiteral("Filtered out by --where")),
                  formatCount(then->source.recordsFiltered) + QStringLiteral(" since this start"));
         QCOMPARE(bench.bridge.snapshot()->source.nextOffset, then->source.nextOffset);
     }
@@ -212,10 +212,10 @@ private Q_SLOTS:
         const Theme theme;
         OperatorsView view(bridge, theme);
         view.show();
-        QTRY_VERIFY(showsText(view, QStringLiteral("too late for daily: 5")));
+        QTRY_VERIFY(showsText(view, QStringLiteral("Late records for daily: 5")));
         QCOMPARE(results.asked.size(), std::size_t{1});
         bridge.rewind(StillLink::kNewestMs - 3000);
-        QVERIFY(showsText(view, QStringLiteral("not kept of this moment")));
+        QVERIFY(showsText(view, QStringLiteral("are stored for this moment")));
     }
 
     void operators_thatCannotBe_areShownWithinBounds()
@@ -264,9 +264,9 @@ private Q_SLOTS:
         now.shards[3].applied = 9;
         now.sink.uri = "file:out.csv";
         const QString safe = lifeOf(hit(7), now);
-        QVERIFY2(safe.contains(QStringLiteral("applied, now by node")), qPrintable(safe));
+        QVERIFY2(safe.contains(QStringLiteral("applied; current owner: node")), qPrintable(safe));
         QVERIFY(safe.contains(QStringLiteral("in checkpoint 7")));
-        QVERIFY(safe.endsWith(QStringLiteral("handed to the sink with it")));
+        QVERIFY(safe.endsWith(QStringLiteral("sent to the sink with that checkpoint")));
         now.shards[3].applied = 4;
         const QString fresh = lifeOf(hit(0), now);
         QVERIFY2(fresh.contains(QStringLiteral("not applied yet")), qPrintable(fresh));
@@ -279,7 +279,7 @@ private Q_SLOTS:
         bench.run(20);
         bench.bridge.insight().verify = []() -> Work<std::string> {
             return [](const WorkWatch&) -> Result<std::string> {
-                return std::string("All sound: 5 records");
+                return std::string("No problems found: 5 records");
             };
         };
         CorrelationStart start(bench.bridge, bench.theme);
@@ -289,7 +289,7 @@ private Q_SLOTS:
         QCOMPARE(tables.size(), 2);
         QCOMPARE(tables[1]->model()->rowCount(), 16);
         start.findChild<QPushButton*>()->click();
-        QTRY_VERIFY(showsText(start, QStringLiteral("All sound: 5 records")));
+        QTRY_VERIFY(showsText(start, QStringLiteral("No problems found: 5 records")));
     }
 
     void correlation_showsTheLine_andWhereItIs()

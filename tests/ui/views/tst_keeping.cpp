@@ -187,7 +187,7 @@ private Q_SLOTS:
         const QString name = QStringLiteral("r.md");
         stage.window.keeping().saveReport(stage.folder.filePath(name), dialog.range());
         QTRY_VERIFY(stage.saved(name).contains("of yesterday"));
-        QVERIFY(stage.saved(name).contains("rows are left out"));
+        QVERIFY(stage.saved(name).contains("rows are omitted"));
         QVERIFY(!stage.saved(name).contains("of today"));
     }
 
@@ -225,7 +225,7 @@ private Q_SLOTS:
         stage.window.keeping().askForLimits();
         auto& dialog = *stage.window.findChild<LimitsDialog*>();
         for (auto* box : dialog.findChildren<QSpinBox*>())
-            if (box->accessibleName().contains(QStringLiteral("one in a hundred"),
+            if (box->accessibleName().contains(QStringLiteral("1 % of the records"),
                                                Qt::CaseInsensitive)
                 || box->suffix() == QStringLiteral(" ms"))
                 box->setValue(77);
@@ -257,7 +257,7 @@ private Q_SLOTS:
         stage.window.showView(QStringLiteral("streams"));
         auto& streams = *stage.window.findChild<StreamsView*>();
         stage.bench.run(1);
-        QVERIFY(!streams.source().figure(QStringLiteral("Comes from")).isEmpty());
+        QVERIFY(!streams.source().figure(QStringLiteral("Input")).isEmpty());
         QVERIFY(streams.source().figure(QStringLiteral("Records/s")).contains(u'/'));
     }
 
@@ -275,7 +275,7 @@ private Q_SLOTS:
             lastCells << table->model()->index(1, 3).data().toString();
         QVERIFY(lastCells.contains(QStringLiteral("reading")));
         QCOMPARE(lastCells.filter(QStringLiteral("south,<b>12</b>")).size(), 1);
-        QVERIFY(streams.source().figure(QStringLiteral("Still to read")).startsWith(u'2'));
+        QVERIFY(streams.source().figure(QStringLiteral("Unread")).startsWith(u'2'));
     }
 
     void handbook_opensAtThePage_andIsFoundByAnyWord()
@@ -365,10 +365,10 @@ private Q_SLOTS:
         const auto* start = dialog.findChild<QDialogButtonBox*>()->buttons().constFirst();
         for (QAction* example : dialog.findChildren<QAction*>())
             if (example->text() == QStringLiteral("n < 5")) example->trigger();
-        QTRY_VERIFY(showsText(dialog, QStringLiteral("0 of 1 stay, 1 left out")));
+        QTRY_VERIFY(showsText(dialog, QStringLiteral("0 of 1 accepted, 1 filtered out")));
         QVERIFY(start->isEnabled());
         QTest::keyClicks(dialog.findChild<QLineEdit*>(), QStringLiteral("("));
-        QTRY_COMPARE(figure(dialog, QStringLiteral("What is wrong with --where")),
+        QTRY_COMPARE(figure(dialog, QStringLiteral("Error in --where")),
                      QStringLiteral("<b>no</b>"));
         QVERIFY(!start->isEnabled());
     }
@@ -418,7 +418,7 @@ private Q_SLOTS:
             if (choice->accessibleName() == QStringLiteral("Operator")) choice->setCurrentIndex(1);
         QTRY_VERIFY(showsText(dialog, QStringLiteral("1 late")));
         for (QPushButton* button : dialog.findChildren<QPushButton*>())
-            if (button->text().startsWith(QStringLiteral("Wait"))) button->click();
+            if (button->text().startsWith(QStringLiteral("Set the lateness"))) button->click();
         QCOMPARE(dialog.words().job.operation, std::string("window:tumbling?size=1h&lateness=2m"));
     }
 

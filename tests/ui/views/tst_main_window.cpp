@@ -154,9 +154,9 @@ private Q_SLOTS:
         QCOMPARE(place(), before);
         bench.bridge.setPaused(true);
         QCOMPARE(place(), before);
-        bench.link.setState(LinkState::kLost, "tcp://engine:7310 does not answer");
+        bench.link.setState(LinkState::kLost, "tcp://engine:7310 is not responding");
         QCOMPARE(place(), before);
-        QVERIFY(showsText(window, QStringLiteral("link lost")));
+        QVERIFY(showsText(window, QStringLiteral("disconnected")));
     }
 
     void unansweredMove_isSaidToBeUnknown_andLeavesNoGhost()
@@ -175,7 +175,7 @@ private Q_SLOTS:
         QTest::keyClick(&board, Qt::Key_Return);
         QCOMPARE(bench.link.sent().size(), std::size_t{1});
         QVERIFY(board.grab(board.cardRect({5})).toImage() != before);
-        QTRY_VERIFY(window.messages().text().contains(QStringLiteral("not known whether")));
+        QTRY_VERIFY(window.messages().text().contains(QStringLiteral("outcome unknown")));
         QCOMPARE(board.grab(board.cardRect({5})).toImage(), before);
     }
 
@@ -186,14 +186,14 @@ private Q_SLOTS:
         window.show();
         bench.run(5);
         bench.bridge.selectShard({5});
-        bench.link.setState(LinkState::kLost, "tcp://engine:7310 does not answer");
+        bench.link.setState(LinkState::kLost, "tcp://engine:7310 is not responding");
         QCoreApplication::processEvents();
         for (const QAction* action : window.boardView().shardActions())
             QVERIFY(!action->isEnabled());
         const auto* inspector = window.findChild<InspectorPanel*>();
         for (const auto* button : inspector->findChildren<QPushButton*>())
             if (button->isVisibleTo(inspector))
-                QCOMPARE(button->isEnabled(), button->text().startsWith(QStringLiteral("Why")));
+                QCOMPARE(button->isEnabled(), button->text().startsWith(QStringLiteral("Expla")));
         window.boardView().board().beginMove();
         QVERIFY(!window.boardView().board().gestureUnderWay());
         window.killNode({1});
@@ -242,16 +242,15 @@ private Q_SLOTS:
                 if (action->text().contains(words)) return action;
             qFatal("no such act: %s", qPrintable(words));
         };
-        QAction* drain = act(QStringLiteral("shards away"));
+        QAction* drain = act(QStringLiteral("Drain"));
         QVERIFY(!drain->isEnabled());
         bench.bridge.selectNode(NodeId{2});
-        QVERIFY(
-            showsText(*window.findChild<InspectorPanel*>(), QStringLiteral("Most of its work")));
+        QVERIFY(showsText(*window.findChild<InspectorPanel*>(), QStringLiteral("Busiest shards")));
         window.showView(QStringLiteral("raft"));
         drain->trigger();
         QCOMPARE(window.currentView(), QStringLiteral("board"));
         QVERIFY(window.boardView().draft().text().contains(QStringLiteral("drain node 2")));
-        act(QStringLiteral("no more shards"))->trigger();
+        act(QStringLiteral("Cordon"))->trigger();
         QCOMPARE(std::get<CordonCommand>(bench.link.sent().back().body).node, NodeId{2});
     }
 
@@ -279,7 +278,7 @@ private Q_SLOTS:
         window.messages().showError(QStringLiteral("an old error"), {});
         bench.link.setState(LinkState::kLost, "ipc:///x");
         bench.run(1);
-        QVERIFY(window.messages().text().contains(QStringLiteral("Link lost since")));
+        QVERIFY(window.messages().text().contains(QStringLiteral("Disconnected since")));
     }
 
     void listOfChoices_takesEnter()
@@ -316,7 +315,7 @@ private Q_SLOTS:
         const auto* answer = window.findChild<WhySheet*>()->findChild<QPlainTextEdit*>();
         QTRY_COMPARE(answer->toPlainText(), QStringLiteral("because of its load"));
         for (auto* button : window.findChild<InspectorPanel*>()->findChildren<QPushButton*>())
-            if (button->text().startsWith(QStringLiteral("Why"))) button->click();
+            if (button->text().startsWith(QStringLiteral("Expla"))) button->click();
         for (auto* table : window.findChild<EventsView*>()->findChildren<QTableView*>())
             if (table->accessibleName().startsWith(QStringLiteral("Recoveries")))
                 Q_EMIT table->activated(table->model()->index(0, 0));

@@ -54,12 +54,12 @@ constexpr const char* kLanguageTest = "language_isKeptForTheNextStart";
 constexpr const char* kLayoutTest = "eachLayout_arrangesPageAndPanels";
 
 constexpr Tested kTested[] = {
-    {"Another cluster, or a file\u2026", "anotherCluster_isAskedFor"},
+    {"Open a cluster or file\u2026", "anotherCluster_isAskedFor"},
     {"Save this page\u2026", "page_isSavedWhereTheDialogSays"},
-    {"Report of a time range\u2026", "report_isWrittenWhereTheDialogSays"},
-    {"Recording of the last ten minutes\u2026", "recording_isWrittenWhereTheDialogSays"},
-    {"Note this moment\u2026", "note_isTypedInPlace_andKeptWithEnter"},
-    {"When to alert\u2026", "limits_areAskedFor_fromTheMenu"},
+    {"Create a report\u2026", "report_isWrittenWhereTheDialogSays"},
+    {"Save the last ten minutes\u2026", "recording_isWrittenWhereTheDialogSays"},
+    {"Add a note\u2026", "note_isTypedInPlace_andKeptWithEnter"},
+    {"Alert thresholds\u2026", "limits_areAskedFor_fromTheMenu"},
     {"Quit", "quit_closesTheWindow"},
     {"Board", kPagesTest},
     {"Timeline", kPagesTest},
@@ -76,8 +76,8 @@ constexpr Tested kTested[] = {
     {"Filter the shards", "slash_filters_andEscapeShowsAllAgain"},
     {"Inspector", "inspector_isHidden_andShownAgain"},
     {"Alerts, tasks, audit, events", "drawer_isOpened_andClosedAgain"},
-    {"Go back in time", "keys_walkInTime_fromMarkToMark"},
-    {"Theme as the desktop", kThemeTest},
+    {"Rewind", "keys_walkInTime_fromMarkToMark"},
+    {"System theme", kThemeTest},
     {"Dark theme", kThemeTest},
     {"Light theme", kThemeTest},
     {"High contrast theme", kThemeTest},
@@ -85,30 +85,30 @@ constexpr Tested kTested[] = {
     {"Watch", kLayoutTest},
     {"Incident", kLayoutTest},
     {"Capacity", kLayoutTest},
-    {"Save this one as\u2026", "layout_isSavedUnderItsName_andIsInTheMenu"},
-    {"Language of the desktop", kLanguageTest},
+    {"Save current layout as\u2026", "layout_isSavedUnderItsName_andIsInTheMenu"},
+    {"System language", kLanguageTest},
     {"English", kLanguageTest},
     {"Deutsch", kLanguageTest},
     {"Restore default layout", "defaultLayout_bringsTheInspectorBack"},
     {"Pause", "pause_holdsThePicture_untilItIsLiveAgain"},
-    {"Why is the selected shard so?", "why_isAnswered_toAKey_aButton_andAnEvent"},
+    {"Explain the selected shard", "why_isAnswered_toAKey_aButton_andAnEvent"},
     {"Rehearse the open proposal", "rehearsal_isShownOnItsPage"},
     {"Edit the open proposal", "proposal_isEditedOnTheBoard"},
     {"Intervals by class", kPolicyTest},
-    {"Intervals by promise: back within 1 s", kPolicyTest},
+    {"Intervals by recovery target: 1 s", kPolicyTest},
     {"Intervals fixed at 100 ms", kPolicyTest},
     {"Intervals fixed at 500 ms", kPolicyTest},
     {"Intervals fixed at 1 s", kPolicyTest},
     {"Move to node\u2026", "keyboardMove_doesTheSameAsTheMouse"},
     {"Stage a move in a draft plan\u2026", "draftKey_stagesAMove_andMovesNothing"},
     {"Split\u2026", "splitKey_draftsASplit_ontoTheChosenNode"},
-    {"Merge the chosen shards", "mergeKey_draftsOneShardOfThem"},
+    {"Merge the selected shards", "mergeKey_draftsOneShardOfThem"},
     {"Set interval\u2026", "intervalKey_setsTheChosenOne"},
     {"Checkpoint now", "checkpointKey_sendsOneCommand"},
     {"Balance the nodes\u2026", "balanceKey_draftsABalance"},
     {"Undo the plan", "undoKey_takesTheNewestPlanBack"},
-    {"Move the selected node's shards away\u2026", kNodeTest},
-    {"Give the selected node no more shards, or some again", kNodeTest},
+    {"Drain the selected node\u2026", kNodeTest},
+    {"Cordon or uncordon the selected node", kNodeTest},
     {"Kill the selected node (drill)\u2026", "kill_isOfTheSelectedNode_andAskedFirst"},
     {"Find a command", "palette_runsWhatIsTyped"},
     {"Handbook", "handbook_opensAtThePageThatIsSeen"},
@@ -347,7 +347,7 @@ private Q_SLOTS:
     {
         Stage stage;
         const Answer<QDialog> range([](QDialog&) {});
-        const auto report = stage.savedBy(u"Report of a time range\u2026"_qs, u"report.md"_qs);
+        const auto report = stage.savedBy(u"Create a report\u2026"_qs, u"report.md"_qs);
         QVERIFY2(report.startsWith("# "), report.constData());
     }
 
@@ -362,7 +362,7 @@ private Q_SLOTS:
             };
         };
         const QByteArray recording = stage.savedBy(
-            QStringLiteral("Recording of the last ten minutes\u2026"), QStringLiteral("a.fsrec"));
+            QStringLiteral("Save the last ten minutes\u2026"), QStringLiteral("a.fsrec"));
         QCOMPARE(recording, QByteArray("recorded"));
         QTRY_VERIFY(stage.window.messages().text().contains(QStringLiteral("a.fsrec")));
     }
@@ -387,7 +387,7 @@ private Q_SLOTS:
     void limits_areAskedFor_fromTheMenu()
     {
         const Stage stage;
-        stage.choose(QStringLiteral("When to alert\u2026"));
+        stage.choose(QStringLiteral("Alert thresholds\u2026"));
         const auto* dialog = stage.window.findChild<LimitsDialog*>();
         QVERIFY(dialog != nullptr && dialog->isVisible());
     }
@@ -434,7 +434,7 @@ private Q_SLOTS:
         const std::pair<const char*, ThemeKind> themes[] = {
             {"Light theme", ThemeKind::kLight},
             {"High contrast theme", ThemeKind::kHighContrast},
-            {"Theme as the desktop", ThemeKind::kSystem},
+            {"System theme", ThemeKind::kSystem},
             {"Dark theme", ThemeKind::kDark}};
         for (const auto& [item, kind] : themes) {
             stage.choose(QLatin1String(item));
@@ -466,7 +466,7 @@ private Q_SLOTS:
         stage.window.showView(QStringLiteral("raft"));
         const Answer<QInputDialog> answer(
             [](QInputDialog& dialog) { dialog.setTextValue(QStringLiteral("my night shift")); });
-        stage.choose(QStringLiteral("Save this one as\u2026"));
+        stage.choose(QStringLiteral("Save current layout as\u2026"));
         stage.window.showView(QStringLiteral("board"));
         stage.choose(QStringLiteral("my night shift"));
         QCOMPARE(stage.window.currentView(), QStringLiteral("raft"));
@@ -478,7 +478,7 @@ private Q_SLOTS:
         QSettings::setPath(QSettings::IniFormat, QSettings::UserScope, settings.path());
         const Stage stage(true);
         for (const auto& [item, code] : {std::pair{"Deutsch", "de"}, std::pair{"English", "en"},
-                                         std::pair{"Language of the desktop", ""}}) {
+                                         std::pair{"System language", ""}}) {
             stage.choose(QLatin1String(item));
             QCOMPARE(savedLanguage(), QLatin1String(code));
             const Stage next(true);

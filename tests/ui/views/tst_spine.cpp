@@ -107,11 +107,11 @@ private Q_SLOTS:
         killNode(stage.bench.bridge, {1});
         stage.bench.run(3);
         stage.settle();
-        QVERIFY(stage.header.sentence().startsWith(QStringLiteral("node 1 is dead")));
-        QVERIFY(showsText(stage.header, QStringLiteral("in trouble")));
+        QVERIFY(stage.header.sentence().startsWith(QStringLiteral("node 1 is down")));
+        QVERIFY(showsText(stage.header, QStringLiteral("unhealthy")));
         QVERIFY(!showsText(stage.header, QStringLiteral("running")));
         stage.window.showView(QStringLiteral("raft"));
-        QToolButton* cause = stage.part(QStringLiteral("node 1 is dead"));
+        QToolButton* cause = stage.part(QStringLiteral("node 1 is down"));
         QVERIFY(cause != nullptr);
         cause->setFocus();
         QTest::keyClick(cause, Qt::Key_Space);
@@ -128,8 +128,8 @@ private Q_SLOTS:
         stage.bench.run(3);
         stage.header.setFixedWidth(420);
         stage.settle();
-        QVERIFY(stage.part(QStringLiteral("node 1 is dead")) != nullptr);
-        QVERIFY(stage.part(QStringLiteral("worst node")) == nullptr);
+        QVERIFY(stage.part(QStringLiteral("node 1 is down")) != nullptr);
+        QVERIFY(stage.part(QStringLiteral("worst-case recovery")) == nullptr);
     }
 
     void inspectorsChart_endsAtTheMomentThatIsShown()
@@ -224,7 +224,7 @@ private Q_SLOTS:
         ClusterSnapshot snapshot;
         snapshot.nodes.emplace_back().state = NodeState::kDead;
         const QString answer = answerOf(ShardSnapshot{}, snapshot);
-        QVERIFY(answer.contains(u"is dead") && !answer.contains(u"died now"));
+        QVERIFY(answer.contains(u"is down") && !answer.contains(u"failed now"));
     }
 
     void highShard_ofANearlyIdleCluster_isNotRed()
@@ -307,13 +307,13 @@ private Q_SLOTS:
         QTest::mousePress(&stage.strip, Qt::LeftButton, {}, x(newest - 12'000));
         QVERIFY(stage.bench.bridge.rewound());
         QVERIFY(std::abs(stage.bench.bridge.snapshot()->wallMs - (newest - 12'000)) < 200);
-        QVERIFY(showsText(stage.header, QStringLiteral("as it was at")));
+        QVERIFY(showsText(stage.header, QStringLiteral("as of")));
         // What nobody remembers is not made up.
         auto& inspector = *stage.window.findChild<InspectorPanel*>();
         stage.bench.bridge.selectNode({2});
         QCOMPARE(figure(inspector, QStringLiteral("Memory")), unknownText());
-        QVERIFY(figure(inspector, QStringLiteral("Processor")) != unknownText());
-        QVERIFY(stage.strip.accessibleDescription().contains(QStringLiteral("as it was")));
+        QVERIFY(figure(inspector, QStringLiteral("CPU")) != unknownText());
+        QVERIFY(stage.strip.accessibleDescription().contains(QStringLiteral("as of")));
         // Shard 3 had not been moved yet, and nothing can be changed in the past.
         auto& board = stage.window.boardView().board();
         QVERIFY(board.columnRect({3}).contains(board.cardRect({3}).center()));
@@ -339,7 +339,7 @@ private Q_SLOTS:
         const auto shown = [&] { return stage.bench.bridge.snapshot()->wallMs; };
         const WallMillis newest = shown();
         for (QAction* action : stage.window.allActions())
-            if (action->text() == QStringLiteral("Go back in time")) action->trigger();
+            if (action->text() == QStringLiteral("Rewind")) action->trigger();
         QVERIFY(stage.strip.hasFocus());
         QTest::keyClick(&stage.strip, Qt::Key_Left);
         QCOMPARE(shown(), newest - 1000);
@@ -365,7 +365,7 @@ private Q_SLOTS:
             if (mark.kind == HappeningKind::kFailure) x = qRound(stage.strip.xOf(mark.wallMs));
         QTest::mouseClick(&stage.strip, Qt::LeftButton, {}, {x - 9, 8});
         QTRY_VERIFY_WITH_TIMEOUT(
-            stage.window.messages().text().contains(QStringLiteral("back after")), 10'000);
+            stage.window.messages().text().contains(QStringLiteral("recovered in")), 10'000);
         stage.drawer.open(Drawer::kEvents);
         const auto& rows = stage.drawer.rows();
         QVERIFY(std::any_of(rows.begin(), rows.end(), [](const DrawerRow& row) {
@@ -505,11 +505,11 @@ private Q_SLOTS:
         stage.drawer.open(Drawer::kAlerts);
         const auto* table = stage.drawer.findChild<QTableView*>();
         const auto first = [table] { return table->model()->index(0, 1).data().toString(); };
-        QCOMPARE(first(), QStringLiteral("Nothing here."));
+        QCOMPARE(first(), QStringLiteral("No entries."));
         table->viewport()->setAttribute(Qt::WA_UnderMouse);
         killNode(stage.bench.bridge, {1});
         stage.bench.run(3);
-        QTRY_VERIFY(first() != u"Nothing here.");
+        QTRY_VERIFY(first() != u"No entries.");
     }
 
     void audit_hasWhatAScenarioDoes()

@@ -67,9 +67,9 @@ void StillPicturesTest::window_ofEachSight_saysWhatItIs_data()
     QTest::addColumn<QString>("hint");
     QTest::newRow("ended") << EngineSight::kEnded << "stopped"
                            << "";
-    QTest::newRow("killed") << EngineSight::kKilled << "died"
-                            << "killed, crashed or failed";
-    QTest::newRow("elsewhere") << EngineSight::kElsewhere << "running, not watched"
+    QTest::newRow("killed") << EngineSight::kKilled << "crashed"
+                            << "did not shut down cleanly";
+    QTest::newRow("elsewhere") << EngineSight::kElsewhere << "running, not connected"
                                << "without --listen";
 }
 
@@ -87,7 +87,7 @@ void StillPicturesTest::window_ofEachSight_saysWhatItIs()
         for (const QLabel* label : window.findChildren<QLabel*>())
             QVERIFY2(label->text() != QLatin1String(wrong), wrong);
     }
-    QVERIFY(showsText(window, QStringLiteral("checkpoints kept")));
+    QVERIFY(showsText(window, QStringLiteral("checkpoints retained")));
 }
 
 void StillPicturesTest::engineThatListens_canBeWatchedByOneClick()
@@ -100,7 +100,7 @@ void StillPicturesTest::engineThatListens_canBeWatchedByOneClick()
     window.show();
     QSignalSpy asked(&window, &MainWindow::connectRequested);
     for (auto* button : window.messages().findChildren<QPushButton*>())
-        if (button->text() == QStringLiteral("Watch it live")) button->click();
+        if (button->text() == QStringLiteral("Connect")) button->click();
     QCOMPARE(asked.size(), 1);
     QCOMPARE(asked.front().front().toString(), QStringLiteral("tcp://localhost:7310"));
 }
@@ -111,8 +111,8 @@ void StillPicturesTest::figures_nobodyMeasured_areLeftOut()
     MainWindow window{bench.bridge, bench.theme, still()};
     window.show();
     const auto* header = window.findChild<HealthHeader*>();
-    QCOMPARE(header->sentence(), QStringLiteral("a start goes on from here"));
-    QVERIFY(!figure(window, QStringLiteral("Figures")).contains(QStringLiteral("rec/s")));
+    QCOMPARE(header->sentence(), QStringLiteral("can be resumed"));
+    QVERIFY(!figure(window, QStringLiteral("Metrics")).contains(QStringLiteral("rec/s")));
 }
 
 void StillPicturesTest::path_longerThanTheWindow_doesNotWidenIt()
@@ -139,12 +139,12 @@ void StillPicturesTest::inspector_ofADirectory_inventsNothing()
     Bench bench(EngineSight::kElsewhere);
     InspectorPanel panel{bench.bridge, bench.theme};
     bench.bridge.selectNode(NodeId{1});
-    QCOMPARE(figure(panel, QStringLiteral("Processor")), unknownText());
-    QVERIFY(showsText(panel, QStringLiteral("not watched")));
+    QCOMPARE(figure(panel, QStringLiteral("CPU")), unknownText());
+    QVERIFY(showsText(panel, QStringLiteral("not connected")));
     bench.bridge.selectShard(ShardId{0});
     QCOMPARE(figure(panel, QStringLiteral("Expected range")), unknownText());
     QCOMPARE(figure(panel, QStringLiteral("Actual load")), unknownText());
-    QVERIFY(showsText(panel, QStringLiteral("No engine runs on it")));
+    QVERIFY(showsText(panel, QStringLiteral("No engine is running")));
 }
 
 void StillPicturesTest::charts_ofADirectory_showItsSamplesUpToTheNewest()
@@ -174,7 +174,7 @@ void StillPicturesTest::charts_withoutSamples_sayWhyTheyAreEmpty()
     QCoreApplication::processEvents();
     const Theme theme;
     const LoadChartsView view{bridge, theme};
-    QVERIFY(showsText(view, QStringLiteral("No samples here")));
+    QVERIFY(showsText(view, QStringLiteral("No samples")));
 }
 
 void StillPicturesTest::raft_ofADirectory_showsItsLog()
@@ -187,7 +187,7 @@ void StillPicturesTest::raft_ofADirectory_showsItsLog()
     const auto* strip = view.findChild<QWidget*>(QStringLiteral("terms"));
     QVERIFY(strip != nullptr);
     QVERIFY(strip->accessibleDescription().startsWith(QStringLiteral("2 commits from ")));
-    QVERIFY(showsText(view, QStringLiteral("Those of other members are not read")));
+    QVERIFY(showsText(view, QStringLiteral("Other members' logs are not read")));
 }
 
 void StillPicturesTest::recoveries_tab_countsNoMoves()

@@ -251,18 +251,17 @@ void TranslationTest::sentenceOfTheEngine_isTranslatedWithAllItsParts()
     drill.totalMs = 212;
     QCOMPARE(engineText(describe(drill)),
              QStringLiteral("Ausfall Knoten 2: 4 Shards nach 212 ms zur\u00FCck (Prognose 0 ms, "
-                            "zugesagt 1000 ms): erkannt 0 ms, geladen 0 ms, Replay 0 ms mit "
+                            "Ziel 1000 ms): erkannt 0 ms, geladen 0 ms, Replay 0 ms mit "
                             "insgesamt 0 Records; nichts ging verloren"));
-    QCOMPARE(engineText("promise: back within 0.50 s: its node has 23 % ahead, and 4 % of that "
-                        "node is this shard's"),
-             QStringLiteral("Zusage: zur\u00FCck in 0,50 s: sein Knoten hat 23 % vor sich, davon "
+    QCOMPARE(engineText("recovery target 0.50 s: node load forecast 23 %, this shard 4 %"),
+             QStringLiteral("Wiederherstellungsziel 0,50 s: erwartete Knotenlast 23 %, davon "
                             "4 % f\u00FCr diesen Shard"));
     QCOMPARE(
         engineText("  interval: shard 5: checkpoint every 1000 ms, was 500: low: predicted 4 % "
-                   "of a node (12 s before)"),
+                   "of a node (12 s earlier)"),
         QStringLiteral("  Intervall: Shard 5: Checkpoint alle 1000 ms, vorher 500: niedrig: "
                        "Prognose 4 % eines Knotens (12 s davor)"));
-    QCOMPARE(engineText("  last moved: shard 5 moves from node 1 to node 2 (12 s before)"),
+    QCOMPARE(engineText("  last moved: shard 5 moves from node 1 to node 2 (12 s earlier)"),
              QStringLiteral("  zuletzt umgezogen: Shard 5 zieht um: Knoten 1 \u2192 Knoten 2 "
                             "(12 s davor)"));
     const std::string unknown = "node 2 said something that nobody has heard before";

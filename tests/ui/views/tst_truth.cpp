@@ -100,8 +100,8 @@ private Q_SLOTS:
         stage.run(1);
         stage.loseLink();
         QCOMPARE(conditionOf(stage.bridge), Condition::kStopped);
-        QVERIFY(stage.window.messages().text().contains(u"ended in order"));
-        QVERIFY(!showsText(stage.window, u"link lost"_s));
+        QVERIFY(stage.window.messages().text().contains(u"shut down cleanly"));
+        QVERIFY(!showsText(stage.window, u"disconnected"_s));
     }
 
     void lostLink_isSaidInAPastMomentToo()
@@ -109,7 +109,7 @@ private Q_SLOTS:
         Stage stage;
         stage.bridge.rewind(stage.bridge.snapshot()->wallMs - 1000);
         stage.loseLink();
-        QVERIFY(showsText(*stage.window.findChild<HealthHeader*>(), u"link lost"_s));
+        QVERIFY(showsText(*stage.window.findChild<HealthHeader*>(), u"disconnected"_s));
     }
 
     void anotherCluster_getsNothingThatWasMeantForTheFirst()
@@ -163,7 +163,7 @@ private Q_SLOTS:
         const std::vector<Happening> all = happeningsOf(history, at(110'000), {});
         QCOMPARE(all.size(), std::size_t{2});
         QVERIFY(all[0].text.startsWith(u"no engine ran for 1 min"));
-        QVERIFY(all[1].text.startsWith(u"nothing was heard of the engine for 10"));
+        QVERIFY(all[1].text.startsWith(u"no contact with the engine for 10"));
     }
 
     void failureUnderAnEarlierEngine_keepsItsMarkAndItsBars()
@@ -247,7 +247,7 @@ private Q_SLOTS:
         QCOMPARE(scores.front().policy.kind, PolicyKind::kFixed);
         QVERIFY(scores.back().checkpoints > 0 && scores.back().awayMs > 0);
         stage.window.showView(u"forecast"_s);
-        QTRY_VERIFY(showsText(stage.window, u"; before: "_s));
+        QTRY_VERIFY(showsText(stage.window, u"; previously: "_s));
     }
 
     void engineOfAnotherProtocol_isOnlyLookedAt_untilItIsUpgraded()
@@ -278,7 +278,7 @@ private Q_SLOTS:
         stage.run(5);
         QVERIFY((*machines)->isVisible());
         QCOMPARE((*machines)->model()->rowCount(), 4);
-        QCOMPARE(healthOf(*stage.bridge.newest()).front().text, u"machine m4 is not heard"_s);
+        QCOMPARE(healthOf(*stage.bridge.newest()).front().text, u"machine m4 is unreachable"_s);
         stage.window.showView(u"streams"_s);
         QVERIFY(showsText(stage.window, u"JetStream 2.9.10"_s));
     }

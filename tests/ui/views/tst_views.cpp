@@ -79,7 +79,7 @@ private Q_SLOTS:
 void ViewsTest::forecast_openProposal_isAnswered()
 {
     OpenProposal open;
-    QVERIFY(showsText(open.view, QStringLiteral("one waits for an answer")));
+    QVERIFY(showsText(open.view, QStringLiteral("one is waiting for a decision")));
     const auto* const proposals = open.view.findChildren<QTableView*>().front();
     QAbstractItemModelTester tester(proposals->model());
     QCOMPARE(proposals->model()->rowCount(), 2);
@@ -103,7 +103,7 @@ void ViewsTest::forecast_openProposal_isRehearsed_withoutAWaitingWindow()
     open.bench.run(2);  // the window lives on
     open.rehearsal->curtain.release();
     QTRY_VERIFY(showsText(open.view, QStringLiteral("last 60 s")));
-    for (const char* text : {"doing nothing", "node 1: 84 %", "1.50 s", "node 2: 51 %", "none"})
+    for (const char* text : {"without the plan", "node 1: 84 %", "1.50 s", "node 2: 51 %", "none"})
         QVERIFY2(showsText(open.view, QString::fromLatin1(text)), text);
 }
 
@@ -117,7 +117,7 @@ void ViewsTest::forecast_rehearsalOfAProposalThatIsGone_isNotShown()
     open.rehearsal->curtain.release();
     QThreadPool::globalInstance()->waitForDone();
     open.bench.run(2);
-    QVERIFY(!showsText(open.view, QStringLiteral("doing nothing")));
+    QVERIFY(!showsText(open.view, QStringLiteral("without the plan")));
     QVERIFY(!showsText(open.view, QStringLiteral("Rehears")));
 }
 
@@ -234,7 +234,7 @@ void ViewsTest::members_one_saysWhatThatMeans()
 {
     RaftSnapshot raft;
     raft.members.push_back({.id = 1, .role = RaftRole::kLeader, .match = 9, .lastHeardMs = 0});
-    QVERIFY(membershipText(raft).startsWith(QStringLiteral("1 member: every commit is durable")));
+    QVERIFY(membershipText(raft).startsWith(QStringLiteral("1 member: commits are durable")));
     raft.members.push_back({.id = 2, .role = RaftRole::kFollower, .match = 9, .lastHeardMs = 5});
     raft.members.push_back({.id = 3, .role = RaftRole::kFollower, .match = 8, .lastHeardMs = 5});
     QVERIFY(membershipText(raft).contains(QStringLiteral("1 may fail")));
@@ -249,7 +249,7 @@ void ViewsTest::search_byKey_showsItsHits()
     view.searchKey("sensor-42");
     bench.run(5);
     QVERIFY(showsText(view, QStringLiteral("Key sensor-42, in frames: 2 verified, 1 maybe")));
-    QVERIFY(showsText(view, QStringLiteral("24 segments asked, 3 said maybe")));
+    QVERIFY(showsText(view, QStringLiteral("24 segments checked, 3 candidates")));
 }
 
 void ViewsTest::search_refused_showsTheMessage()
@@ -288,7 +288,7 @@ void ViewsTest::search_lostLink_isAnError()
     bench.link.takeReplies();  // the answer never arrives
     bench.link.setState(LinkState::kLost, "gone");
     QCoreApplication::processEvents();
-    QVERIFY(showsText(view, QStringLiteral("link to the engine was lost")));
+    QVERIFY(showsText(view, QStringLiteral("connection to the engine was lost")));
 }
 
 void ViewsTest::decimate_manySamples_keepsThePeak()
@@ -416,9 +416,9 @@ void ViewsTest::views_withoutAnEngine_sayWhatWouldBeHere()
     CorrelationView correlation{bench.bridge, bench.theme};
     EventsView events{bench.bridge, bench.theme};
     QVERIFY(showsText(timeline, QStringLiteral("No shards yet")));
-    QVERIFY(showsText(charts, QStringLiteral("No load yet")));
-    QVERIFY(showsText(raft, QStringLiteral("No assignment log yet")));
-    QVERIFY(showsText(correlation, QStringLiteral("Find where a record is")));
+    QVERIFY(showsText(charts, QStringLiteral("No load data yet")));
+    QVERIFY(showsText(raft, QStringLiteral("No control log yet")));
+    QVERIFY(showsText(correlation, QStringLiteral("Find the shard, buffer box")));
     QVERIFY(showsText(events, QStringLiteral("No events yet")));
 }
 

@@ -380,7 +380,7 @@ private Q_SLOTS:
         const auto again = SingleControlLog::open(rig.env(), "data", 0, kSmall);
         QVERIFY(!again.ok());
         QCOMPARE(again.error().code, Errc::kUnsupported);
-        QVERIFY(again.error().message.starts_with("data was made by an earlier version"));
+        QVERIFY(again.error().message.starts_with("data was created by a pre-release version"));
         QCOMPARE(SingleControlLog::read(rig.disk(), "data").error().code, Errc::kUnsupported);
     }
 
@@ -466,7 +466,7 @@ private Q_SLOTS:
             QCOMPARE(opened.error().code, Errc::kUnsupported);
             const auto read = SingleControlLog::read(rig.disk(), "data");
             for (const std::string& text : {opened.error().message, read.error().message}) {
-                QVERIFY2(text.find("earlier version") != std::string::npos, text.c_str());
+                QVERIFY2(text.find("pre-release version") != std::string::npos, text.c_str());
                 QVERIFY2(text.find(folder) != std::string::npos, text.c_str());
                 QVERIFY2(text.find("new --data") != std::string::npos, text.c_str());
             }

@@ -165,7 +165,7 @@ private Q_SLOTS:
         rig.commit(*asked);
         static_cast<void>(rig.effects.take());
         QVERIFY(!rig.run(6s));
-        QVERIFY(says(rig.effects, "without the plan it would have 90 %"));
+        QVERIFY(says(rig.effects, "without the plan it would be at 90 %"));
     }
 
     void shardThatIsTooMuchForANode_isSplit()
@@ -364,7 +364,7 @@ private Q_SLOTS:
         }
         static_cast<void>(rig.effects.take());
         QVERIFY(!rig.run(8s));
-        QVERIFY(says(rig.effects, "without the plan it would have 90 %"));
+        QVERIFY(says(rig.effects, "without the plan it would be at 90 %"));
     }
 
     void plansInVain_endWithProposals()
@@ -378,7 +378,7 @@ private Q_SLOTS:
         QVERIFY(plans >= PlanTrust::kVainMax && plans < PlanTrust::kVainMax + 5);
         QVERIFY(rig.now - began > 10min + 15s + 30s + 60s + 120s);  // each rests longer
         QCOMPARE(rig.balancer.mode(), BalanceMode::kPropose);
-        QVERIFY(says(rig.effects, "in a row were in vain"));
+        QVERIFY(says(rig.effects, "consecutive plans were ineffective"));
     }
 
     void planThatSomebodyUndoes_isNotInVain()
@@ -393,8 +393,8 @@ private Q_SLOTS:
         undo.index = ++rig.assignment.version;
         rig.assignment.plans.push_back(undo);
         rig.run(8s);
-        QVERIFY(says(rig.effects, "asks for"));
-        QVERIFY(!says(rig.effects, "in vain"));
+        QVERIFY(says(rig.effects, "requests"));
+        QVERIFY(!says(rig.effects, "ineffective"));
     }
 
     void refusedPlans_endWithProposals()
@@ -406,7 +406,7 @@ private Q_SLOTS:
         while (rig.run(60s)) {  // what was asked for before the first verdict
         }
         QCOMPARE(rig.balancer.mode(), BalanceMode::kPropose);
-        QVERIFY(says(rig.effects, "in a row were refused"));
+        QVERIFY(says(rig.effects, "consecutive plans were refused"));
     }
 
     void shardThatWasMoved_stays()

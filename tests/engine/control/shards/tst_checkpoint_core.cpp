@@ -267,14 +267,14 @@ private Q_SLOTS:
         rig.list(kShard, 5, 1);
         rig.core.tick(rig.later(), rig.effects);
         rig.reply(CheckpointId{1});
-        QVERIFY(says(rig.effects, "is invalidated"));
+        QVERIFY(says(rig.effects, "is invalid"));
         QVERIFY(!rig.core.problem().empty());
         rig.judgeAll();
         QCOMPARE(rig.checkpoints.newest(kShard), nullptr);
         rig.list(kShard, 6, 2);
         rig.core.tick(rig.now + 1s, rig.effects);
         rig.reply(CheckpointId{});
-        QVERIFY(says(rig.effects, "hold again"));
+        QVERIFY(says(rig.effects, "are valid again"));
         QVERIFY(rig.core.problem().empty());
     }
 

@@ -119,7 +119,7 @@ private Q_SLOTS:
         QVERIFY(
             !rig.checkpoints.judge(kShard, CheckpointId{1}, CheckpointState::kInvalidated).empty());
         rig.reconcileEmpty();
-        QVERIFY(says(rig.effects, "starts from nothing"));
+        QVERIFY(says(rig.effects, "restarts from empty state"));
         QVERIFY(sent<Assign>(rig.effects).front().chain.empty());
     }
 
@@ -287,7 +287,7 @@ private Q_SLOTS:
         rig.core.step(kNow + MoveCore::kSilentMax, rig.effects);
         rig.core.committed(kNow, rig.proposed().ticket.number, Error{Errc::kStale, "epoch"},
                            rig.effects);
-        QVERIFY(says(rig.effects, "stays: epoch"));
+        QVERIFY(says(rig.effects, "is not moved: epoch"));
         QVERIFY(!fails(rig.effects));
         QVERIFY(rig.core.activeMove(kShard) == nullptr);
         rig.core.startMove(kNow, PlanId{2}, kShard, kOther, "operator", rig.effects);

@@ -223,7 +223,9 @@ private Q_SLOTS:
         QCOMPARE(cluster.counts(), (Counts{6, 0, 6, 0}));
         QCOMPARE(cluster.log.assignment.version, before + 1);
         QVERIFY(cluster.allLive());
-        QCOMPARE(cluster.said("node 1 and 1 more stay away (node silent): 6 shards restore"), 1);
+        QCOMPARE(cluster.said(
+                     "node 1 and 1 more remain unavailable (node silent): 6 shards are restored"),
+                 1);
         QCOMPARE(cluster.recoveries.size(), std::size_t{6});
         QCOMPARE(cluster.recoveries.front().detectMs, std::int64_t{800});
         QCOMPARE(cluster.recoveries.front().totalMs, std::int64_t{1100});
@@ -329,7 +331,7 @@ private Q_SLOTS:
         cluster.run(10s);
         QVERIFY(cluster.log.assignment.open.empty());
         QCOMPARE(cluster.log.assignment.shards.at(kShard).epoch, Epoch{1});
-        QCOMPARE(cluster.snapshot().plans.back().outcome, "stopped: node 1 stays away");
+        QCOMPARE(cluster.snapshot().plans.back().outcome, "stopped: node 1 is still unavailable");
         QVERIFY(cluster.allLive());
     }
 
@@ -356,7 +358,7 @@ private Q_SLOTS:
               CommandBody{IsolateCommand{"key", kOther, 2}},
               CommandBody{PlanCommand{{{PlanStepKind::kMove, kShard, kOther}}}}}) {
             const CommandReply reply = cluster.ask(body);
-            QVERIFY(!reply.ok && reply.message.find("node 1 is dead") != std::string::npos);
+            QVERIFY(!reply.ok && reply.message.find("node 1 is down") != std::string::npos);
         }
         QVERIFY(!cluster.ask(DrainCommand{kNode}).ok);
     }
@@ -398,7 +400,7 @@ private Q_SLOTS:
         cluster.run(100ms);
         QCOMPARE(cluster.counts(), (Counts{3, 3, 0}));
         cluster.run(20s);
-        QCOMPARE(cluster.said("node 2 has failed, and counts as gone: its disk is broken"), 1);
+        QCOMPARE(cluster.said("node 2 has failed and is considered down: its disk is broken"), 1);
         QVERIFY(cluster.nodes[2].restarts <= 4);
         cluster.nodes[2].fails = false;
         cluster.run(1min);

@@ -111,9 +111,9 @@ private Q_SLOTS:
         QTest::addColumn<unsigned>("shard");
         QTest::addColumn<unsigned>("checkpoint");
         QTest::addColumn<QByteArray>("text");
-        QTest::newRow("no such shard") << 9U << 1U << QByteArray("there is no such shard");
-        QTest::newRow("never listed") << 0U << 7U << QByteArray("give one of 1, 2");
-        QTest::newRow("none listed") << 1U << 7U << QByteArray("give one of none");
+        QTest::newRow("no such shard") << 9U << 1U << QByteArray("no such shard");
+        QTest::newRow("never listed") << 0U << 7U << QByteArray("use one of 1, 2");
+        QTest::newRow("none listed") << 1U << 7U << QByteArray("use one of none");
     }
     void whatCannotBe_isRefusedWithTheReason()
     {
@@ -163,7 +163,7 @@ private Q_SLOTS:
             gone.checkpoints.judge(kShard, CheckpointId{1}, CheckpointState::kInvalidated));
         bad.id = gone.whole().id;
         QVERIFY(gone.core.chainRead(kNow, bad, gone.effects));
-        QVERIFY(gone.answer().message.find("has just left the list") != std::string::npos);
+        QVERIFY(gone.answer().message.find("has just expired") != std::string::npos);
     }
 
     void answerToSomebodyElsesRead_isNotTaken_andASecondOneChangesNothing()
@@ -186,7 +186,7 @@ private Q_SLOTS:
         QCOMPARE(sent<ScrubRequest>(rig.effects).size(), std::size_t{2});
         rig.core.step(kNow + 11s, rig.effects);
         QCOMPARE(rig.answer().code, Errc::kTimeout);
-        QVERIFY(rig.answer().message.find("not read back in time") != std::string::npos);
+        QVERIFY(rig.answer().message.find("not verified in time") != std::string::npos);
     }
 
     void edgeThatDoesNotAnswer_isAskedAgain_thenGivenUp()
@@ -196,7 +196,8 @@ private Q_SLOTS:
         rig.core.step(kNow + 100ms, rig.effects);
         QCOMPARE(sent<Retain>(rig.effects).size(), std::size_t{2});
         rig.core.step(kNow + 11s, rig.effects);
-        QVERIFY(rig.answer().message.find("the buffer boxes do not answer") != std::string::npos);
+        QVERIFY(rig.answer().message.find("the buffer boxes are not responding")
+                != std::string::npos);
     }
 
     void fenceThatTheLogDoesNotTake_endsTheRestore_andItsLateOutcomeDoesNothing()

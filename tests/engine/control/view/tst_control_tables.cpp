@@ -123,7 +123,7 @@ private Q_SLOTS:
         EdgeTable edge;
         Effects effects;
         QVERIFY(edge.heard(edgeAt(1, "the disk is full", "line 7"), effects));
-        QVERIFY(says(effects, "the disk is full") && says(effects, "the last one at line 7"));
+        QVERIFY(says(effects, "the disk is full") && says(effects, "most recently at line 7"));
         Effects again;
         QVERIFY(edge.heard(edgeAt(2, "the disk is full", "line 7"), again));
         QVERIFY(again.empty());
@@ -154,7 +154,8 @@ private Q_SLOTS:
     void replicaNews_areSaidOnceEach_andThoseMissedAreCounted()
     {
         EdgeTable edge;
-        EdgeReport report = edgeAt(1, "the second copy of the buffer boxes cannot be written");
+        EdgeReport report = edgeAt(1, "the buffer box replica cannot be written");
+        report.source.problemCode = ProblemCode::kReplicaUnavailable;
         report.source.replicaNews = {{1, "batch 7 is refilled"}};
         Effects first;
         QVERIFY(edge.heard(report, first) && says(first, "batch 7"));
@@ -162,17 +163,20 @@ private Q_SLOTS:
         report.source.replicaNews = {{1, "batch 7 is refilled"}, {4, "batch 9 is refilled"}};
         Effects second;
         QVERIFY(edge.heard(report, second) && !says(second, "batch 7"));
-        QVERIFY(says(second, "batch 9") && says(second, "2 more") && says(second, "written again"));
+        QVERIFY(says(second, "batch 9") && says(second, "2 more")
+                && says(second, "writable again"));
     }
 
     void openRow_thatEnds_isNotCalledRoom()
     {
         EdgeTable edge;
         Effects effects;
-        QVERIFY(edge.heard(edgeAt(1, "the row of line 4 is open"), effects));
+        EdgeReport report = edgeAt(1, "the row of line 4 is open");
+        report.source.problemCode = ProblemCode::kRowUnterminated;
+        QVERIFY(edge.heard(report, effects));
         Effects end;
         QVERIFY(edge.heard(edgeAt(2), end));
-        QVERIFY(says(end, "the open row has ended"));
+        QVERIFY(says(end, "the unterminated row has ended"));
     }
 
     void appends_areCountedByShard()

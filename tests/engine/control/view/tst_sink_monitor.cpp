@@ -45,7 +45,7 @@ private Q_SLOTS:
         QVERIFY(!monitor.tick(kBegin + SinkMonitor::kSilence).news);
         const Instant late = kBegin + SinkMonitor::kSilence + 1ms;
         const auto effects = monitor.tick(late);
-        QVERIFY(effects.news && effects.news->find("does not answer") != std::string::npos);
+        QVERIFY(effects.news && effects.news->find("is not responding") != std::string::npos);
         QCOMPARE(monitor.problem(), *effects.news);
         QVERIFY(!monitor.tick(late + 1s).news);
         monitor.heard(statusOf(""), late + 2s);

@@ -57,7 +57,7 @@ void SideThreadTest::run_whenTheWorkNeverEnds_comesBackAfterItsPatience()
     const Status status = side.run(endless(gate), 50ms);
     QVERIFY(!status.ok());
     QCOMPARE(status.error().code, Errc::kUnavailable);
-    QVERIFY(status.error().message.starts_with("the work does not answer: "));
+    QVERIFY(status.error().message.starts_with("the work is not responding: "));
     gate->open = true;
 }
 

@@ -57,7 +57,7 @@ void ForecastPictureTest::panels_beyondTheMost_areLeftOutAndCounted()
     const Seen seen = look(forecastPicture(std::vector(20, panelOf(50))));
     QVERIFY(seen.isXml);
     QCOMPARE(seen.panels, static_cast<int>(kPanelsMax));
-    QVERIFY(seen.texts.last().endsWith(QStringLiteral("Left out: 8 more traces.")));
+    QVERIFY(seen.texts.last().endsWith(QStringLiteral("Not shown: 8 more traces.")));
 }
 
 void ForecastPictureTest::longSeries_staysSmall_andIsAlsoShownFromNear()

@@ -107,7 +107,7 @@ private Q_SLOTS:
             QVERIFY(title.starts_with("shard_predictor 1"));
         // A lesson that fails leaves the name as it was.
         QVERIFY(std::ranges::any_of(
-            titles, [](const std::string& title) { return title.ends_with("learnt once"); }));
+            titles, [](const std::string& title) { return title.ends_with("retrained once"); }));
     }
 
     void model_whoseLoadsChange_learnsAnewAtOnce()
@@ -129,10 +129,11 @@ private Q_SLOTS:
                 QCOMPARE(forecaster.title(), std::string("shard_predictor 1"));
             if (learner.lessons == 0 || began > 0) continue;
             began = t;
-            QVERIFY(forecaster.title().ends_with("learning anew: the loads have changed"));
+            QVERIFY(
+                forecaster.title().ends_with("retraining from scratch: the loads have changed"));
         }
         QVERIFY2(began > kChange && began < kChange + 1000, qPrintable(QString::number(began)));
-        QCOMPARE(forecaster.title(), std::string("shard_predictor 1, learnt once"));
+        QCOMPARE(forecaster.title(), std::string("shard_predictor 1, retrained once"));
     }
 
     void simpleExperts_onAKeyedStream_beatTheNewestTick()

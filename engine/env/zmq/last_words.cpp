@@ -1,4 +1,4 @@
-#include "engine/env/real/last_words.h"
+#include "engine/env/zmq/last_words.h"
 
 #include <zmq.hpp>
 
@@ -29,13 +29,12 @@ const char* programName = "foreshard";  // set once, before other threads run
 [[noreturn]] void endForError(int code, const char* what)
 {
     if (code != ENOMEM && code != EAGAIN) {
-        endWith({programName, ": the system refused what the program needs: ", what,
-                 ": a limit of the process, see `ulimit -a`: raise it and start again\n"});
+        endWith({programName, ": the system refused a resource: ", what,
+                 ": a process limit was reached (see `ulimit -a`): raise it and restart\n"});
     }
     endWith({programName, ": start a thread: ", what,
-             ": out of memory or address space, or too many threads: the limits of the process "
-             "(ulimit -v, ulimit -u) or the machine's memory: raise them and start again with the "
-             "same arguments\n"});
+             ": out of memory, address space or threads: a process limit (ulimit -v, ulimit -u) or "
+             "the machine's memory is exhausted: raise it and run the same command again\n"});
 }
 
 void onTerminate()
@@ -45,15 +44,15 @@ void onTerminate()
         if (thrown) std::rethrow_exception(thrown);
     } catch (const std::bad_alloc&) {
         endWith({programName,
-                 ": out of memory or address space: the limit of the process (ulimit -v) or the "
-                 "machine's memory: raise it and start again with the same arguments\n"});
+                 ": out of memory or address space: the process limit (ulimit -v) or the machine's "
+                 "memory is exhausted: raise it and run the same command again\n"});
     } catch (const std::system_error& error) {
         endForError(error.code().value(), error.what());
     } catch (const zmq::error_t& error) {
         endForError(error.num(), error.what());
     } catch (const std::exception& error) {
         const char* what = error.what();
-        for (const char* word : {programName, ": bug: an exception nobody caught: ", what, "\n"})
+        for (const char* word : {programName, ": bug: uncaught exception: ", what, "\n"})
             [[maybe_unused]] const ssize_t written =
                 ::write(STDERR_FILENO, word, std::strlen(word));
     } catch (...) {

@@ -1,0 +1,100 @@
+"""Lints every source file that is not listed in .ci/unlinted.txt.
+
+Usage: lint.py ROOT BUILD_FOLDER JOBS. `./dev lint` installs the tools and builds first.
+A check that passed is recorded under a hash of its inputs, and is skipped until they change.
+"""
+import concurrent.futures
+import hashlib
+import os
+import pathlib
+import subprocess
+import sys
+from typing import Iterator
+
+from lint_check import Check
+from tidy_units import tidy_checks
+
+EXEMPTIONS = pathlib.Path(".ci/unlinted.txt")
+
+
+def project_files() -> Iterator[str]:
+    for folder, children, names in os.walk("."):
+        if folder == ".":
+            children[:] = [name for name in children if name not in (".git", ".cache", "build")
+                           and not name.startswith("build-")]
+        yield from (os.path.normpath(os.path.join(folder, name)) for name in names)
+
+
+def new_files() -> list[str]:
+    exempt = {line for line in EXEMPTIONS.read_text().splitlines() if not line.startswith("#")}
+    present = set(project_files())
+    if missing := sorted(exempt - present):
+        sys.exit(f"lint: {EXEMPTIONS} lists files that were moved or deleted: update or remove "
+                 f"their lines: {', '.join(missing)}")
+    return sorted(present - exempt)
+
+
+def is_shell_script(path: str) -> bool:
+    if pathlib.Path(path).suffix:
+        return path.endswith(".sh")
+    with open(path, "rb") as file:
+        first = file.readline(200).strip()
+    return first.startswith(b"#!") and first.endswith(b"sh")
+
+
+def text_checks(files: list[str]) -> Iterator[Check]:
+    """The checks that need no compiler flags."""
+    python = [path for path in files if path.endswith(".py")]
+    for command, paths in (
+            ("clang-format --dry-run -Werror",
+             [path for path in files if path.endswith((".c", ".cpp", ".h"))]),
+            ("flake8 --max-line-length=100", python),
+            ("mypy --strict --cache-dir=/dev/null",
+             [path for path in python if not path.startswith("tests/")]),
+            ("shellcheck", [path for path in files if is_shell_script(path)])):
+        if paths:
+            yield Check(command, command.split() + paths, [".clang-format", *paths])
+
+
+class Runner:
+    def __init__(self, checks: list[Check]) -> None:
+        home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
+        self.cache = pathlib.Path(home) / "foreshard-lint"
+        self.cache.mkdir(parents=True, exist_ok=True)
+        self.versions = {tool: subprocess.check_output([tool, "--version"])
+                         for tool in {check.command[0] for check in checks}}
+
+    def stamp(self, check: Check) -> pathlib.Path:
+        digest = hashlib.sha256(self.versions[check.command[0]])
+        digest.update("\0".join(check.command).replace(os.getcwd(), "").encode())
+        for path in check.inputs:
+            digest.update(hashlib.sha256(pathlib.Path(path).read_bytes()).digest())
+        return self.cache / digest.hexdigest()
+
+    def run(self, check: Check) -> str:
+        """Returns "cached", "passed" or "failed"."""
+        stamp = self.stamp(check)
+        if stamp.exists():
+            return "cached"
+        done = subprocess.run(check.command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              text=True, errors="replace")
+        if done.returncode != 0:
+            print(f"--- {check.name} failed\n{done.stdout}", flush=True)
+            return "failed"
+        stamp.touch()
+        return "passed"
+
+
+def main(root: str, build: str, jobs: str) -> int:
+    os.chdir(root)
+    files = new_files()
+    checks = [*text_checks(files), *tidy_checks(files, pathlib.Path(build))]
+    with concurrent.futures.ThreadPoolExecutor(int(jobs)) as pool:
+        outcomes = list(pool.map(Runner(checks).run, checks))
+    print("lint: " + ", ".join(f"{outcomes.count(outcome)} {outcome}"
+                               for outcome in ("passed", "cached", "failed")))
+    return 1 if "failed" in outcomes else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]) if len(sys.argv) == 4 else __doc__)

@@ -1,0 +1,84 @@
+"""Groups new C++ files into translation units for clang-tidy.
+
+Most of clang-tidy's time goes into system headers, so the new files of one unity build unit are
+checked together, with that unit's flags. A new header joins a unit of its folder.
+"""
+import json
+import os
+import pathlib
+import re
+import shlex
+import sys
+from typing import Iterator, NamedTuple
+
+from lint_check import Check
+
+INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
+
+
+class Unit(NamedTuple):
+    files: list[str]
+    flags: list[str]
+
+
+def clang_flags(command: str) -> list[str]:
+    """Keeps the flags that affect parsing. Compiler warnings are left to the build."""
+    words = shlex.split(command)
+    return [word for before, word in zip(words, words[1:])
+            if word.startswith(("-I", "-D", "-std=", "-isystem", "-fPIC")) or before == "-isystem"]
+
+
+def build_units(build: pathlib.Path) -> Iterator[Unit]:
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        source = pathlib.Path(entry["file"])
+        paths = INCLUDE.findall(source.read_text()) if source.parent.name == "Unity" else [source]
+        yield Unit([os.path.relpath(path) for path in paths], clang_flags(entry["command"]))
+
+
+def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
+    built = sorted(build_units(build))
+    pending = {path for path in files if path.endswith((".c", ".cpp"))}
+    units = []
+    for unit in built:
+        if sources := [path for path in unit.files if path in pending]:
+            pending.difference_update(sources)
+            units.append(Unit(sources, unit.flags))
+    # Headers, and sources that this configuration does not build, borrow their folder's flags.
+    for path in sorted(pending) + [path for path in files if path.endswith(".h")]:
+        folder = os.path.dirname(path)
+        near = [unit for unit in units if os.path.dirname(unit.files[0]) == folder]
+        if near and path.endswith(".h"):
+            near[0].files.append(path)
+            continue
+        flags = next((unit.flags for unit in built if unit.files[0].startswith(folder + "/")), None)
+        if flags is None:
+            sys.exit(f"lint: {path} has no compiler flags: nothing in its folder is built: "
+                     "add it to a CMakeLists.txt")
+        units.append(Unit([path], flags))
+    return units
+
+
+def with_includes(paths: list[str]) -> list[str]:
+    """The files and every project header that they include, directly or not."""
+    found = list(paths)
+    for path in found:
+        for name in INCLUDE.findall(pathlib.Path(path).read_text()):
+            name = name.replace(".capnp.h", ".capnp")
+            if name not in found and os.path.isfile(name):
+                found.append(name)
+    return found
+
+
+def tidy_checks(files: list[str], build: pathlib.Path) -> Iterator[Check]:
+    folder = build / "lint"
+    folder.mkdir(exist_ok=True)
+    for unit in lint_units(files, build):
+        # The static analyzer examines included sources only under a name with "UnifiedSource".
+        source = folder / ("UnifiedSource-" + unit.files[0].replace("/", "-") + ".cpp")
+        source.write_text("".join(f'#include "{os.path.abspath(path)}"  // NOLINT\n'
+                                  for path in unit.files))
+        only_these = json.dumps([{"name": path} for path in unit.files])
+        yield Check(f"clang-tidy on {' '.join(unit.files)}",
+                    ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.",
+                     f"--line-filter={only_these}", str(source), "--", *unit.flags, "-w"],
+                    [".clang-tidy", *with_includes(unit.files)])
