@@ -107,7 +107,8 @@ Error mismatch(const std::string& what)
 {
     return {Errc::kCorrupt, "check of the engine's result: " + what
                                 + ": records were lost, changed or duplicated: run `foreshard "
-"verify` on a data directory with the same source, and report this bug"};
+                                  "verify` on a data directory with the same source, and report "
+                                  "this bug"};
 }
 
 }  // namespace

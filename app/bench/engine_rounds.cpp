@@ -47,7 +47,7 @@ Result<EngineHostOptions> optionsFor(const EngineWork& work)
 Error tooLong(const std::string& what)
 {
     return {Errc::kTimeout, what + ": not finished after 10 minutes: the disk or the machine is "
-"very slow: use fewer --seconds"};
+                                   "very slow: use fewer --seconds"};
 }
 
 Status check(const EngineWork& work, const Result<ResultTable>& table)

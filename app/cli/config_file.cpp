@@ -110,7 +110,7 @@ ConfigFile::Value ConfigFile::parseValue(const std::string& text, const std::str
                                        [](char c) { return (c >= '0' && c <= '9') || c == '_'; });
     if (!number)
         refuse(place, "'" + word + "' is not a valid value: use a \"string\", a whole number, "
-"true or false, or a list of strings");
+                                   "true or false, or a list of strings");
     word.erase(std::remove(word.begin(), word.end(), '_'), word.end());
     return {Value::Kind::kNumber, {word}};
 }

@@ -136,7 +136,7 @@ private:
                              "ask " + endpoint_ + ": no reply to the command"
                                  + (silent ? cause : " within 10 minutes")
                                  + ": it may or may not have been applied: check with "
-"`foreshard ctl --connect " + endpoint_ + " status`"};
+                                   "`foreshard ctl --connect " + endpoint_ + " status`"};
             }
             if (const char* const gone = whyGone(asked)) {
                 heard_.wait_for(lock, kProbeEvery, answered);
@@ -144,7 +144,7 @@ private:
                 return Error{Errc::kUnavailable,
                              "ask " + endpoint_ + ": " + gone
                                  + " since the command was sent: it may or may not have been "
-"applied: check with `foreshard ctl --connect "
+                                   "applied: check with `foreshard ctl --connect "
                                  + endpoint_ + " plans`"};
             }
             probe(lock, answered);

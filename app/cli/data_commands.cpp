@@ -73,7 +73,7 @@ void sayBeyond(const ResultTable& table, const std::string& format)
     if (rounded.keys > 0) {
         say(rounded.who()
             + "sum above 2^53, which is rounded to the nearest double: if you need exact sums, "
-"scale the values down at the source",
+              "scale the values down at the source",
             Tone::kWarning);
     }
 }

@@ -78,7 +78,7 @@ WireSecurity withKeylessListen(WireSecurity security, const std::string& endpoin
     if (!checkEndpoint("--listen", endpoint).ok() || !isLoopbackTcp(endpoint)) return security;
     say("--listen " + endpoint
             + " has no keys: every local user can connect: use --keys DIR or ipc://PATH; "
-"--insecure silences this warning",
+              "--insecure silences this warning",
         Tone::kWarning);
     security.insecureEndpoint = endpoint;
     return security;

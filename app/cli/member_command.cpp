@@ -160,7 +160,7 @@ Status serveMember(const MemberFlags& flags)
     if (seat.refused) return Error{Errc::kBusy, "member: cannot continue"};
     if (!status.ok() || !seat.failed) return status;
     return Error{Errc::kIo, flags.data + ": this copy of the control log is no longer writable: "
-"check the disk and restart the member"};
+                                         "check the disk and restart the member"};
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ Result<WallMillis> parseMoment(const std::string& option, const std::string& tex
     if (const auto moment = parseEventTime(text); moment && text.size() > 8) return *moment;
     return Error{Errc::kInvalid, option + " " + text
                                      + ": invalid time: use 30m, 12h or 7d (ago), 14:03, a UTC "
-"date and time (2026-11-22 14:03:07), or Unix milliseconds"};
+                                       "date and time (2026-11-22 14:03:07), or Unix milliseconds"};
 }
 
 }  // namespace foreshard

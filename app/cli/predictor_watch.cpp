@@ -34,7 +34,7 @@ std::string PredictorWatch::atTheEnd(std::uint64_t asked, std::uint64_t answers)
     if (endpoint_.empty() || asked == 0 || answers > 0) return {};
     return "the predictor at " + endpoint_
            + " never responded: it was not running, or listened elsewhere: all intervals "
-"followed the measured load";
+             "followed the measured load";
 }
 
 }  // namespace foreshard

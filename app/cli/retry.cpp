@@ -128,7 +128,7 @@ Result<RowRereader::Reader*> RowRereader::readerFor(const RejectedRow& row)
         return Error{Errc::kInvalid, "the columns of the row at offset "
             + std::to_string(row.record.offset)
             + " are unknown: its file has no header, or retention has deleted it: specify "
-"--no-header and --columns"};
+              "--no-header and --columns"};
     FS_TRY(const Bytes header, decoded(row.header, reader.dialect));
     FS_TRY_STATUS(reader.parser->resumeAt({}, header, Before::kOtherLines)
                       .during("the header does not match these flags (use --columns to name the "

@@ -35,7 +35,7 @@ Error silenceOfAll(const std::vector<std::string>& endpoints)
     return {Errc::kUnavailable,
             "connect to the cluster: no member responds (" + seen
                 + "): there is no quorum, or a key is not allowed on one side: restart the "
-"members and check their logs"};
+                  "members and check their logs"};
 }
 
 }  // namespace
@@ -51,27 +51,31 @@ Error silenceAt(const std::string& endpoint)
             return {Errc::kUnavailable,
                     asked + "the engine at " + endpoint
                         + " is not responding: it is frozen or busy: check whether its process "
-"is stopped (state T in `ps`; resume it with `kill -CONT PID`), and try again"};
+                          "is stopped (state T in `ps`; resume it with `kill -CONT PID`), and try "
+                          "again"};
         case Listener::kPeer:
             if (endpoint.starts_with("tcp:"))
                 return {Errc::kUnavailable,
                         asked + "the listener does not respond: a key is not allowed on one "
-"side, or the engine is busy: check the engine's log, and `foreshard keys list` on both sides"};
+                                "side, or the engine is busy: check the engine's log, and "
+                                "`foreshard keys list` on both sides"};
             return {Errc::kUnavailable,
                     asked + "the listener does not respond: it is a sink, a predictor, or an "
-"engine that is busy or has no quorum: check which program it is, or restart the control log's "
-"members"};
+                            "engine that is busy or has no quorum: check which program it is, or "
+                            "restart the control log's "
+                            "members"};
         case Listener::kOther:
             return {Errc::kUnavailable,
                     asked + "the listener closed the connection: it is not foreshard, or the "
-"engine is at its connection limit: use the endpoint of `run --listen`, or close a console and "
-"try again"};
+                            "engine is at its connection limit: use the endpoint of `run "
+                            "--listen`, or close a console and "
+                            "try again"};
         case Listener::kNobody:
             break;
     }
     return {Errc::kUnavailable,
             asked + "no reply within 5 s: no engine is listening there: start one with "
-"`foreshard run --listen "
+                    "`foreshard run --listen "
                 + endpoint + "`"};
 }
 

@@ -36,7 +36,8 @@ Error mostRejectedError(const SourceSnapshot& source)
                            + std::to_string(source.recordsRejected) + " of "
                            + std::to_string(rows)
                            + ": the field flags or the format do not match the source: correct "
-"them and use a new data directory; this one keeps the rows read so far"};
+                             "them and use a new data directory; this one keeps the rows read so "
+                             "far"};
 }
 
 }  // namespace
@@ -150,7 +151,7 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
     if (source.timesUnreadable > 0) {
         say(std::to_string(source.timesUnreadable)
                 + " records have an unreadable time: they were applied with an unknown time: "
-"check --time, or specify --time-format",
+                  "check --time, or specify --time-format",
             Tone::kWarning);
     }
 }

@@ -19,7 +19,7 @@ Bytes refusalOf(const std::string& file, const Bytes& message)
         Errc::kInvalid,
         "sink " + file
             + " contains the outputs of another data directory: the outputs would be mixed: use "
-"a separate file for this one"};
+              "a separate file for this one"};
     return encode(taken);
 }
 

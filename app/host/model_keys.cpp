@@ -31,7 +31,7 @@ Result<SigningKey> makeSigningKey(const std::string& folder, const std::string& 
     if (std::filesystem::exists(std::filesystem::symlink_status(secretPath, error))) {
         return Error{Errc::kBusy, secretPath
                                       + " exists: it may have signed models, so it is not "
-"replaced: choose another folder"};
+                                        "replaced: choose another folder"};
     }
     const Bytes secret = newSigningSecret();
     const SigningKey key = keyOfSecret(secret, name);

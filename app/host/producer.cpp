@@ -132,7 +132,7 @@ Status Producer::waitUntilDurable(std::chrono::milliseconds patience)
         return Error{Errc::kTimeout,
                      std::to_string(core_.recordsAdded() - core_.recordsDurable())
                          + " records are not acknowledged: the engine is stopped, slow or out "
-"of disk space: check its status"};
+                           "of disk space: check its status"};
     }
     return core_.refusal() ? Status{*core_.refusal()} : Status{};
 }

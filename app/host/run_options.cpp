@@ -203,7 +203,7 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
         return Error{Errc::kInvalid,
                      "--until-end with " + words.source
                          + ": a producer source has no end: remove the flag, and stop the "
-"engine with SIGTERM"};
+                           "engine with SIGTERM"};
     }
     const std::optional<FileOrder> order = named<FileOrder>(words.fileOrder);
     if (!order) return invalid("--file-order", words.fileOrder, "name, time or found");
@@ -251,7 +251,7 @@ Status useScenario(RunWords& words)
         return Error{Errc::kInvalid, "--scenario " + scenario.name + " with --source "
                                          + words.source
                                          + ": a scenario is timed, but this stream is not "
-"paced: add a rate, such as rate=50000"};
+                                           "paced: add a rate, such as rate=50000"};
     }
     words.source = "synth:shop?scenario=" + scenario.name;
     for (const auto& [name, value] : uri.parameters)

@@ -79,7 +79,8 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
         return Error{Errc::kTimeout,
                      "no leader responds at " + where
                          + ": `foreshard serve` is not running there or on most control "
-"machines, or this token or machine is revoked: check their logs, and try again"};
+                           "machines, or this token or machine is revoked: check their logs, and "
+                           "try again"};
     }
     if (answered->failure) return *answered->failure;
     return answered->roster;

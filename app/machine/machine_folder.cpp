@@ -46,7 +46,7 @@ Result<std::string> MachineFolder::prepare() const
         const bool member = disk.readWhole(rosterFile()).ok() && !disk.readWhole(leftMark()).ok();
         if (member)
             return Error{Errc::kBusy, path + " already belongs to a cluster: start it with "
-"`foreshard serve`, or use another --data"};
+                                             "`foreshard serve`, or use another --data"};
         return Error{Errc::kBusy, path + " contains other files, such as " + names.front()
                                       + ": use an empty directory for this machine"};
     }
@@ -62,7 +62,8 @@ Result<Membership> MachineFolder::read() const
     const Result<Bytes> sealed = disk.readWhole(rosterFile());
     if (!sealed.ok() && sealed.error().code == Errc::kNotFound)
         return Error{Errc::kInvalid, path + " does not belong to a cluster: run `foreshard "
-"cluster init` or `foreshard cluster join` with this --data first"};
+                                            "cluster init` or `foreshard cluster join` with this "
+                                            "--data first"};
     FS_TRY_STATUS(sealed);
     FS_TRY(Roster roster, decodeRosterFile(*sealed).during("read " + rosterFile()));
     FS_TRY_STATUS(checkReadsFormat(roster, path, kDataFormat));

@@ -78,7 +78,8 @@ Error votesGone(const DataDirectory& data)
 {
     return {Errc::kCorrupt, data.replication()
                                 + " is missing, along with this machine's Raft votes: remove "
-"the machine with `foreshard cluster leave`, and join again with an empty --data"};
+                                  "the machine with `foreshard cluster leave`, and join again "
+                                  "with an empty --data"};
 }
 
 // Their disks may have the only checkpoints that are left, and a late node loses its shards.

@@ -99,12 +99,14 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
         if (plan.kind == OperatorKind::kSession && plan.spanMs >= kLongDays * kDayMs)
             notes.push_back("operator " + plan.name + ": a session closes " + std::to_string(days)
                             + " days of event time after its last record (gap plus lateness), "
-"or when the source ends: until then its key stays in memory and the sink receives nothing, "
-"unless you add &early=1h; `results` also shows open sessions");
+                              "or when the source ends: until then its key stays in memory and "
+                              "the sink receives nothing, "
+                              "unless you add &early=1h; `results` also shows open sessions");
         if (plan.timed() && plan.keepMs == kNeverMs && !ends)
             notes.push_back("operator " + plan.name
                             + ": its final rows stay in memory indefinitely for `results`: "
-"limit this with &keep=7d, or use &keep=0 to write them only to the sink");
+                              "limit this with &keep=7d, or use &keep=0 to write them only to the "
+                              "sink");
     }
     const auto aggregates = [](const OperatorPlan& plan) { return !plan.aggregates.calls.empty(); };
     if (!schema.aggregates.empty()

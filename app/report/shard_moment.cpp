@@ -124,7 +124,7 @@ Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<Wa
     if (!at) {
         return Error{Errc::kNotFound, "no data for " + nameOf(shard)
                                           + ": the shard did not exist, or the run was too "
-"short for a sample: see `history --kind sample`"};
+                                            "short for a sample: see `history --kind sample`"};
     }
     answer.at = *at;
     FS_TRY(answer.sample, lastOf(read, "sample", shard, answer.at, answer.at - 3 * kSampleEveryMs));
@@ -132,7 +132,8 @@ Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<Wa
         return Error{Errc::kNotFound, "no data for " + nameOf(shard) + " at "
                                           + timeText(answer.at)
                                           + ": no engine was running, the shard did not exist, "
-"or the history has expired: omit the time to get the latest sample"};
+                                            "or the history has expired: omit the time to get the "
+                                            "latest sample"};
     }
     const WallMillis then = answer.sample->event.wallMs;
     FS_TRY(answer.next, lastOf(read, "sample", shard, then + 3 * kSampleEveryMs / 2, then + 1));

@@ -100,7 +100,7 @@ Result<Archive> Archive::openOnce(Disk& disk, DataDirectory dataDirectory)
         return Error{Errc::kNotFound,
                      archive.dataDirectory_.path()
                          + " contains no stream: it is not a data directory, or is still empty: "
-"use the directory that was passed to `run --data`"};
+                           "use the directory that was passed to `run --data`"};
     }
     FS_TRY_STATUS(archive.sortFrames());
     // After the boxes, so that records that are given up meanwhile are left out.
@@ -266,7 +266,7 @@ void Archive::noteLostFrames(const std::map<std::uint64_t, std::uint32_t>& missi
                      std::to_string(lost - contained)
                          + " frames are neither in " + dataDirectory_.boxes()
                          + " nor in a checkpoint: the end of a buffer box is missing (`verify` "
-"shows where): restore the files from a backup, or use --as-of"};
+                           "shows where): restore the files from a backup, or use --as-of"};
 }
 
 std::string Archive::pathOf(const FramePlace& place) const
@@ -309,11 +309,11 @@ Status Archive::rebuild(Offset from, Offset to,
         if (first >= end_ && !tornEnd_.empty()) {
             return Error{Errc::kCorrupt, what + ", though checkpoints contain them: " + tornEnd_
                                              + " is the start of a damaged record: restore the "
-"file from a backup, or stop before it with --to"};
+                                             "file from a backup, or stop before it with --to"};
         }
         return Error{Errc::kGap, what
                                      + ": their segments were deleted by retention or lost: "
-"restore the files from a backup, or use --from "
+                                       "restore the files from a backup, or use --from "
                                      + std::to_string(last + 1) + " to start after the gap"};
     };
     if (from < begin_ && from < to) return gapAt(from, begin_ - 1);

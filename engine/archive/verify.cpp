@@ -43,7 +43,7 @@ public:
             return Error{Errc::kNotFound,
                          data_.path()
                              + " has nothing to verify: it is not a data directory: use the "
-"directory that was passed to `run --data`"};
+                               "directory that was passed to `run --data`"};
         }
         checkSchema();
         checkFingerprint();

@@ -263,7 +263,7 @@ Status Opening::adopt(std::vector<FrameEntry> found)
                              + std::to_string(frame->n) + " of shard "
                              + std::to_string(frame->shard.value)
                              + " twice or out of order: files from different runs are mixed: "
-"restore the data directory from a backup"};
+                               "restore the data directory from a backup"};
         }
         core_.add(*frame);
     }

@@ -171,7 +171,8 @@ Result<BrokerAddress> withSettingsFile(BrokerAddress address)
     file.read(text.data(), static_cast<std::streamsize>(text.size()));
     if (!file.eof())
         return Error{Errc::kNotFound, what + " cannot be read: it is missing, owned by another "
-"user, or larger than 1 MiB: check its path and permissions"};
+                                             "user, or larger than 1 MiB: check its path and "
+                                             "permissions"};
     text.resize(static_cast<std::size_t>(file.gcount()));
     std::size_t number = 0;
     for (const std::string_view whole : splitAt(text, '\n')) {

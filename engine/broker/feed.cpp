@@ -89,7 +89,7 @@ Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
     if (loss.kind == LogLoss::Kind::kReplaced && options_.onLoss != OnLoss::kReread)
         return Error{Errc::kStale, what
  + ": use another --data, or add on-loss=reread to the source to process all of its current "
-"messages as new"};
+   "messages as new"};
     if (options_.onLoss == OnLoss::kStop)
         return Error{Errc::kGap,
                      what + ": add on-loss=skip to the source to continue without them"};

@@ -52,7 +52,8 @@ Status give(BytesView record, const std::string& where, const CheckpointInfo& in
     if (data.shard == info.shard && data.n == info.n) return take(data);
     return Error{Errc::kCorrupt, where
                                      + " contains a different checkpoint than the control log "
-"records: the files do not belong together: restore both from the same backup"};
+                                       "records: the files do not belong together: restore both "
+                                       "from the same backup"};
 }
 
 bool holds(BytesView sealed, const CheckpointInfo& info)

@@ -68,7 +68,8 @@ Status checkRoom(const Roster& roster, const Machine& machine)
     if (machineNamed(roster, machine.name) != nullptr)
         return Error{Errc::kBusy, "a machine named " + machine.name
                                       + " already exists: use another --name, or remove it "
-"first with `foreshard cluster leave " + machine.name + "`"};
+                                        "first with `foreshard cluster "
+                                        "leave " + machine.name + "`"};
     const Machine* there = machineWhere(roster, [&machine](const Machine& one) {
         return !one.address.empty() && one.address == machine.address;
     });
@@ -149,7 +150,7 @@ Status invite(Roster& roster, const InviteAsked& asked, WallMillis now)
     if (roster.invitations.size() >= kInvitationsMax)
         return Error{Errc::kBusy, std::to_string(kInvitationsMax)
                                       + " tokens are valid, which is the maximum: revoke them "
-"with `foreshard cluster token --revoke`"};
+                                        "with `foreshard cluster token --revoke`"};
     roster.invitations.push_back({asked.key, asked.roles & kAllRoles, now + asked.validMs});
     return {};
 }
@@ -186,7 +187,7 @@ Result<MachineRoles> parseRoles(std::string_view text)
         if (!role)
             return Error{Errc::kInvalid, "--roles: '" + std::string(word)
                                              + "' is not a role: use a comma-separated list of "
-"control, edge, node and predictor"};
+                                             "control, edge, node and predictor"};
         roles |= bitOf(*role) | (*role == MachineRole::kEdge ? bitOf(MachineRole::kControl) : 0);
         begin = end + 1;
     }

@@ -454,7 +454,7 @@ Status RaftCore::changeMembers(Instant now, RaftMembers members, RaftEffects& ef
         if (match == 0 || match + kNearEnd < log.last().index)
             return Error{Errc::kBusy, "make " + nameOf(id)
                                           + " a voter: it does not have the log yet: add it as "
-"a learner and wait until it has caught up"};
+                                            "a learner and wait until it has caught up"};
     }
     append(now, {RaftEntry{{}, std::move(members)}}, effects);
     leader_->adoptMembers(now);

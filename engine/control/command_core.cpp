@@ -181,7 +181,7 @@ Result<std::string> CommandCore::member(const Command& command, const MemberComm
     if (life_.members == 1)
         return Error{Errc::kInvalid,
                      what + ": the control log has only one member: start the engine with "
-"--members 3; for a cluster, see `foreshard cluster`"};
+                            "--members 3; for a cluster, see `foreshard cluster`"};
     if (member.member >= life_.members)
         return Error{Errc::kNotFound,
                      what + ": no such member: the members are 0 to "
@@ -192,11 +192,11 @@ Result<std::string> CommandCore::member(const Command& command, const MemberComm
         return Error{Errc::kInvalid, what + ": this is the last member: add another one first"};
     if (life_.membersElsewhere && member.member == 0)
         return Error{Errc::kInvalid, what + ": this member runs in the engine's process, and "
-"the external members cannot take over control"};
+                                            "the external members cannot take over control"};
     if (life_.membersElsewhere && member.change == MemberChange::kReplace)
         return Error{Errc::kInvalid,
                      what + ": this member is a separate process: remove it, start `foreshard "
-"member` with another --data, then add it"};
+                            "member` with another --data, then add it"};
     if (life_.stopping) return stoppingError();
     if (!command.dryRun) effects.add(ChangeMember{member});
     return command.dryRun ? dryRun(command, what) : what + ": started; `raft` shows the progress";

@@ -55,7 +55,8 @@ Status filesThere(const LogWriter& log, Disk& disk, const ControlOptions& option
         if (std::binary_search(names.begin(), names.end(), file)) continue;
         return Error{Errc::kCorrupt, options.dataDirectory + "/" + file
                                          + " is missing: it was deleted or moved while the "
-"engine was running: restore it from a backup, then restart"};
+                                           "engine was running: restore it from a backup, then "
+                                           "restart"};
     }
     return {};
 }

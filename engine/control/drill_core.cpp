@@ -26,7 +26,7 @@ Result<std::string> DrillCore::describeMember(const DrillCommand& drill) const
     if (life_.members == 1)
         return Error{Errc::kInvalid,
                      what + ": the control log has only one member: start the engine with "
-"--members 3; in a cluster, stop a machine"};
+                            "--members 3; in a cluster, stop a machine"};
     const std::uint32_t member = drill.node.value;
     if (drill.kind == DrillKind::kKillLeader)
         return std::string("the control log's leader is killed abruptly");

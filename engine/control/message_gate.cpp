@@ -76,7 +76,7 @@ bool MessageGate::authorize(Instant now, const std::string& from, Command& comma
     const Error error{
         Errc::kReadOnly,
         command.actor + " has read-only access: this key has the role viewer: use a key with "
-"the role operator"};
+                        "the role operator"};
     effects.send(from, foreshard::refused(view_.assignment, command, error));
     return false;
 }

@@ -57,7 +57,7 @@ Result<std::uint32_t> bindMembers(Disk& disk, const DataDirectory& dataDirectory
     if (disk.readWhole(data.membersElsewhere()).ok())
         return Error{Errc::kInvalid, data.path()
                                          + " has control log members that are separate "
-"processes: specify their endpoint with --members-at"};
+                                           "processes: specify their endpoint with --members-at"};
     if (wanted == 0) return made;
     if (wanted >= made) return wanted;
     return Error{Errc::kInvalid, data.path() + " has " + std::to_string(made)

@@ -57,7 +57,8 @@ Status checkShardCount(const DirectorySettings& wanted, const AssignmentState& s
     if (std::ranges::none_of(state.shards, isResharded)) {
         return Error{Errc::kInvalid, data + " has " + has + " shards, not " + asked
                                          + ": the shard count is stored with the data: omit "
-"--shards, and change the count with `foreshard ctl rescale "
+                                           "--shards, and change the count with `foreshard ctl "
+                                           "rescale "
                                          + asked + "`"};
     }
     if (wanted.log)

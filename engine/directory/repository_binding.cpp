@@ -54,7 +54,8 @@ Result<std::optional<Note>> readNote(Disk& disk, const std::string& data)
     }
     return Error{Errc::kCorrupt, pathOf(data)
                                      + " is damaged: the disk or another program changed it: "
-"this file locates the checkpoints: restore it from a backup"};
+                                       "this file locates the checkpoints: restore it from a "
+                                       "backup"};
 }
 
 // The next program may run in another folder.
@@ -98,7 +99,7 @@ Status bindRepository(PosixDisk& disk, const std::string& dataDirectory, const s
     if (noted && noted->cluster != cluster) {
         return Error{Errc::kInvalid, pathOf(dataDirectory)
                                          + " belongs to another cluster: the data directory was "
-"used before: choose an empty one"};
+                                           "used before: choose an empty one"};
     }
     return bind(disk, dataDirectory, {cluster, fromTheRoot(uri)}, noted);
 }

@@ -154,7 +154,7 @@ Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool
         return Error{Errc::kInvalid,
             path
             + " may not belong to this data directory: it has other contents, or its .progress "
-"file is lost: use another --sink, or overwrite it with --force"};
+              "file is lost: use another --sink, or overwrite it with --force"};
     FS_TRY(const std::vector<std::string> closed, ownClosedFiles(disk, uri, own));
     if (filled) FS_TRY_STATUS(removeRows(disk, path));
     for (const std::string& one : closed)
@@ -198,12 +198,12 @@ Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& bindin
         return Error{Errc::kInvalid,
             uri.uri
             + " cannot be rewritten: it does not store rows itself: pass the --out of "
-"`foreshard sink` as --sink"};
+              "`foreshard sink` as --sink"};
     if (options.fromCheckpoints && !holdsResults(uri))
         return Error{Errc::kInvalid,
             "--from-checkpoints cannot fill " + uri.uri
             + ": checkpoints contain results, not every output: use --sink sqlite: or "
-"postgres:, without form=log"};
+              "postgres:, without form=log"};
     return uri;
 }
 

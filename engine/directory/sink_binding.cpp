@@ -30,8 +30,9 @@ Status checkSink(Disk& disk, const SinkSettings& options, std::uint64_t stream)
     return Error{Errc::kInvalid,
         "sink " + options.sink.target
         + " contains the outputs of another data directory, according to its .progress file: "
-"the outputs would be mixed: use a separate file, or delete both files to start from scratch; "
-"`foreshard resink` restores earlier outputs"};
+          "the outputs would be mixed: use a separate file, or delete both files to start from "
+          "scratch; "
+          "`foreshard resink` restores earlier outputs"};
 }
 
 // The file was moved, perhaps with the data directory: its progress names the stream.

@@ -61,7 +61,7 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
         return Error{Errc::kInvalid, data + " was created with --source "
             + sourcesOf(stored, " --source ") + mixed
             + "if the source was moved or renamed, pass --adopt-source once; otherwise use "
-"another --data"};
+              "another --data"};
     return Error{Errc::kInvalid, data + " was created with " + describe(stored) + ", not with "
                                      + describe(wanted) + mixed
                                      + "use the same arguments, or another --data"};

@@ -34,7 +34,7 @@ Status refuseTheSource(const std::string& source, const std::string& path, const
             Errc::kInvalid,
             what + " " + path
                 + " is among the source's files: it would be read as input: put it in another "
-"folder"};
+                  "folder"};
     std::error_code unknown;
     if (uri.path != path && !std::filesystem::equivalent(uri.path, path, unknown)) return {};
     return Error{

@@ -17,7 +17,7 @@ Status checkNothingIsMissing(const ManifestCore& manifest, const BoxStore& boxes
                          + ", but a checkpoint of shard " + std::to_string(info.shard.value)
                          + " contains records up to " + std::to_string(info.offset)
                          + ": the end of a buffer box is damaged or lost: run `foreshard "
-"verify`, and restore the file from a backup"};
+                           "verify`, and restore the file from a backup"};
     }
     return {};
 }

@@ -87,7 +87,7 @@ Status Delivery::retainAgain(const Subscribe& subscribe)
                                  + std::to_string(subscribe.fromN)
                                  + " on, but the buffer box begins at " + std::to_string(begin)
                                  + ": the checkpoint that covered the earlier frames is "
-"missing: restore the data directory from a backup"};
+                                   "missing: restore the data directory from a backup"};
 }
 
 void Delivery::onApplied(const Applied& applied)

@@ -128,7 +128,7 @@ void SourceNotes::lowSpace(const std::string& directory, std::uint64_t freeBytes
                       + std::to_string(freeBytes / kMebi) + " MiB left, and "
                       + std::to_string(lowBytes / kMebi)
                       + " MiB are reserved for checkpoints: free some space, and reading "
-"resumes automatically; --retain-bytes limits the retained records";
+                        "resumes automatically; --retain-bytes limits the retained records";
 }
 
 void SourceNotes::openRow(std::uint64_t line, Instant now)
@@ -144,7 +144,8 @@ void SourceNotes::openRow(std::uint64_t line, Instant now)
                       + " has been open for "
                       + std::to_string((now - openRowSince_).count() / 1'000'000'000)
                       + " s: an unclosed quote blocks the following lines: close the quote in "
-"the source; otherwise the row is rejected at the end of the source or at --record-max";
+                        "the source; otherwise the row is rejected at the end of the source or at "
+                        "--record-max";
 }
 
 }  // namespace foreshard

@@ -137,7 +137,7 @@ Status checkDialect(const Dialect& dialect, RecordFormatKind format)
     const auto useless = [](const std::string& what) {
         return Error{Errc::kInvalid, what
             + ": the source has a different format: remove the flag, or apply it to one source "
-"with --set"};
+              "with --set"};
     };
     const bool csv = format == RecordFormatKind::kCsv;
     const bool lines = format == RecordFormatKind::kLines;

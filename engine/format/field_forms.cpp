@@ -42,7 +42,7 @@ Result<std::string> parserFormat(const std::string& format, bool yearGiven)
         if (BytesView("aAbBdDeFfhHImMpRsSTyYz%").find(letter) == BytesView::npos)
             return invalid("%" + printable(format.substr(i, 1))
                 + " is not supported: use %Y %y %m %b %B %d %e %a %A %H %I %p %M %S %f %z %s %F "
-"%T %R %D; write a zone name literally and specify --time-zone");
+                  "%T %R %D; write a zone name literally and specify --time-zone");
         // A plain %Y would take all digits of 20240501.
         made += letter == 'f'   ? "E*f"
                 : letter == 'z' ? "Ez"

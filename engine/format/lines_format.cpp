@@ -236,7 +236,7 @@ Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema
             if (!name->empty() && !(values.shapes() && *name == "key"))
                 return Error{Errc::kInvalid, "field '" + *name
                                                  + "' not found: lines have no fields without a "
-"pattern: specify --pattern with a group (?P<"
+                                             "pattern: specify --pattern with a group (?P<"
                                                  + *name + ">...)"};
         return Made(std::make_unique<LinesFormat>(nullptr, start, groups, std::move(values)));
     }

@@ -32,7 +32,7 @@ Error itemTooLong(std::uint64_t byte)
 {
     return {Errc::kInvalid, "the JSON item at byte " + std::to_string(byte)
         + " is longer than --record-max: a brace is missing, or the records are nested in one "
-"object: correct it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
+          "object: correct it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
 }
 
 }  // namespace
@@ -114,7 +114,7 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
             if (used > 0) break;
             return Error{Errc::kInvalid, "line " + std::to_string(position_.line + 1)
                 + " repeats the header in a different order: the following fields would be "
-"mixed up: pass such files separately, as a folder or a pattern"};
+                  "mixed up: pass such files separately, as a folder or a pattern"};
         }
         if (kind_ == RecordFormatKind::kJson) {
             // There is no line end from which reading could go on safely.

@@ -82,13 +82,14 @@ Result<std::unique_ptr<HistoryReader>> HistoryReader::open(const std::string& pa
     Result<std::unique_ptr<Sqlite>> database = openHistory(path, true);
     if (!database.ok()) {
         return Error{Errc::kNotFound, path + " cannot be opened: no history was recorded here, "
-"or the folder is unreadable: check the path and permissions"};
+                                             "or the folder is unreadable: check the path and "
+                                             "permissions"};
     }
     FS_TRY(const std::int64_t version, (*database)->number("PRAGMA user_version"));
     if (version != 1) {
         return Error{Errc::kUnsupported,
                      path + " is not a history file of this version: read it with the program "
-"that created it"};
+                            "that created it"};
     }
     return std::unique_ptr<HistoryReader>(new HistoryReader(std::move(*database)));
 }

@@ -118,7 +118,7 @@ Result<std::string> HistoryStore::setAside(const std::string& path)
         return name;
     }
     return Error{Errc::kBusy, "set " + path + " aside: nine old files exist already, or the "
-"folder is not writable: move them elsewhere"};
+        "folder is not writable: move them elsewhere"};
 }
 
 Status HistoryStore::addEvent(const HistoryEvent& event)

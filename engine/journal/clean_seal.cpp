@@ -263,7 +263,8 @@ Status checkSeal(Disk& disk, const DataDirectory& dataDirectory)
     return Error{first.code,
                  first.file + " at offset " + std::to_string(first.position) + ": " + first.text
                      + ": the directory has changed since its clean shutdown: restore the file "
-"from a backup; `foreshard verify` lists all damaged files (if it lists only SEAL, delete SEAL)"};
+                       "from a backup; `foreshard verify` lists all damaged files (if it lists "
+                       "only SEAL, delete SEAL)"};
 }
 
 Status breakSeal(Disk& disk, const DataDirectory& dataDirectory)

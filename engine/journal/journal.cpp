@@ -20,7 +20,7 @@ Status followsOn(const std::string& directory, const std::vector<SegmentFile>& s
         if (segments[i].number == wanted) continue;
         return Error{Errc::kGap, segmentPath(directory, wanted)
                                      + " is missing, but later segments exist: it was deleted "
-"or lost: restore it from a backup"};
+                                       "or lost: restore it from a backup"};
     }
     return {};
 }
@@ -257,7 +257,8 @@ Status Journal::filesThere()
         const std::string name = path.substr(path.rfind('/') + 1);
         if (std::binary_search(names.begin(), names.end(), name)) continue;
         return Error{Errc::kCorrupt, path + " is missing: it was deleted or moved while the "
-"engine was running: restore it from a backup, then restart"};
+                                            "engine was running: restore it from a backup, then "
+                                            "restart"};
     }
     if (fileSegment_ == 0 || waiting()) return {};
     const std::string path = pathOf(fileSegment_);

@@ -153,7 +153,8 @@ Error damagedSegment(const std::string& path, std::uint64_t position, const std:
     return Error{Errc::kCorrupt, path + " is damaged at offset " + std::to_string(position) + " ("
                                      + cause
                                      + "): the disk or another program changed it: restore the "
-"file from a backup; `foreshard verify` lists all damaged files"};
+                                       "file from a backup; `foreshard verify` lists all damaged "
+                                       "files"};
 }
 
 Result<std::vector<SegmentFile>> listSegments(Disk& disk, const std::string& directory)

@@ -134,7 +134,7 @@ private:
             return {};
         return Error{Errc::kGap, old_.path.boxes()
                                      + " lacks frames that a checkpoint contains: restore the "
-"data directory from a backup"};
+                                       "data directory from a backup"};
     }
 
     CheckpointInfo checkpointOf(const ShardAssignment& shard) const

@@ -23,7 +23,8 @@ Error noRowsLeft(ShardId shard)
     return {Errc::kUnsupported,
             nameOf(shard)
                 + " had outputs in data format 1 and has had no keys since the migration: "
-"restore the sink from a backup, or use --from-checkpoints with sqlite: or postgres:"};
+                  "restore the sink from a backup, or use --from-checkpoints with sqlite: or "
+                  "postgres:"};
 }
 
 }  // namespace

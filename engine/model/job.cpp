@@ -128,7 +128,7 @@ Status PlanReader::readSpan(const std::string& name, std::int64_t& ms, bool need
     if (!span || (needed && *span == 0))
         return wrong(name + "=" + printable(text)
                              + " is not a duration: use a whole number with ms, s, m, h or d, "
-"from 1ms to 36600d (a year is 365d)");
+                               "from 1ms to 36600d (a year is 365d)");
     ms = *span;
     return {};
 }
@@ -297,7 +297,7 @@ Status addSources(Job& job, const StreamSchema& schema)
         if (name.empty() || placeField(job.sources, name) != i)
             return Error{Errc::kInvalid, "--source " + printable(own.source)
                              + ": with several sources, each needs a unique name: use --source "
-"a=URI --source b=URI"};
+                               "a=URI --source b=URI"};
         if (i == 0) job.keyFields = keyFieldsOf(own);
         if (keyFieldsOf(own).size() != job.keyFields.size())
             return Error{

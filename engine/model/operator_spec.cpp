@@ -70,7 +70,8 @@ Status applyParameter(OperatorSpec& spec, std::string_view pair)
     }
     return Error{Errc::kInvalid, "operator work: unknown parameter '" + std::string(pair)
                                      + "': its parameters are scale=NUMBER, cost=type|value, "
-"mode=busy|wait, state=small|large and poison=throw|crash|hang|flaky:KEY"};
+                                       "mode=busy|wait, state=small|large and "
+                                       "poison=throw|crash|hang|flaky:KEY"};
 }
 
 }  // namespace

@@ -92,8 +92,9 @@ Result<IntervalPolicySetting> parsePolicy(const std::string& text, const std::st
     return Error{Errc::kInvalid,
                  what + " " + text
                      + ": invalid value: use classes, promise or fixed:MS with 10 to 600000 ms; "
-"promise takes limits, as in promise:1s,10%,64MB (recovery target of 50 ms to 600 s, 0.1 to 90 "
-"% of the time on checkpoints, bytes to replay)"};
+                       "promise takes limits, as in promise:1s,10%,64MB (recovery target of 50 ms "
+                       "to 600 s, 0.1 to 90 "
+                       "% of the time on checkpoints, bytes to replay)"};
 }
 
 std::string textOf(const IntervalPolicySetting& policy)

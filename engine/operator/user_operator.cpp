@@ -102,7 +102,7 @@ Result<std::unique_ptr<KeyedOperator>> makeUserOperator(const OperatorPlan& plan
     if (!areAt(code->shape().numbers, plan.numbers, plan.aggregates.numbers)
         || !areAt(code->shape().texts, plan.texts, plan.aggregates.texts))
         return Error{Errc::kInvalid, taskOf(plan) + ": it requests different fields than when "
-"the stream began: select fields from config only"};
+            "the stream began: select fields from config only"};
     return {std::make_unique<UserOperator>(plan, std::move(code))};
 }
 

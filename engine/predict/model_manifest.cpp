@@ -16,7 +16,7 @@ Status checkShape(const std::string& path, const ModelManifest& manifest)
     if (manifest.columns != FeatureBuilder::columns() || manifest.horizons != horizons)
         return Error{Errc::kUnsupported,
                      path + " describes a model with different inputs or horizons: it was "
-"trained for another version: retrain with `foreshard predict train`"};
+                            "trained for another version: retrain with `foreshard predict train`"};
     if (manifest.goldenInput.size() != kFeatureCount || manifest.goldenOutput.size() != kOutputCount
         || manifest.sha256.size() != 64)
         return Error{Errc::kCorrupt,

@@ -100,7 +100,8 @@ Result<SigningKey> parseKey(const std::string& path, BytesView text)
     const auto bytes = bytesOfHex<crypto_sign_PUBLICKEYBYTES>(digits);
     if (!bytes || !parted || name.size() > kNameMax || printable(name) != name) {
         return Error{Errc::kInvalid, path + " is not a public signing key: it is another file, "
-"or damaged: use the signing.pub from `foreshard keys new`"};
+                                            "or damaged: use the signing.pub from `foreshard keys "
+                                            "new`"};
     }
     return SigningKey{hexOfBytes(bytes->data(), bytes->size()), std::string(name)};
 }
@@ -127,7 +128,7 @@ Result<SigningKey> signerOf(const std::string& path, BytesView signature, BytesV
     const auto key = bytesOfHex<crypto_sign_PUBLICKEYBYTES>(digits);
     if (!made || !key) {
         return Error{Errc::kInvalid, path + " is not a valid signature: the file is damaged: "
-"get it again from the model's author"};
+                                            "get it again from the model's author"};
     }
     const auto signer = std::find_if(trusted.begin(), trusted.end(), [&](const SigningKey& one) {
         return one.key == hexOfBytes(key->data(), key->size());
@@ -136,7 +137,7 @@ Result<SigningKey> signerOf(const std::string& path, BytesView signature, BytesV
         return Error{Errc::kInvalid, path + " was signed with key "
                                          + std::string(digits.substr(0, 16))
                                          + ": this key is not trusted here: verify the signer, "
-"then add that key with --model-key"};
+                                           "then add that key with --model-key"};
     }
     const Bytes message = signedBytes(manifest);
     if (crypto_sign_verify_detached(made->data(), unsignedOf(message), message.size(), key->data())

@@ -109,7 +109,8 @@ Status checkAnswers(const ModelManifest& manifest, const std::string& modelPath,
         if (std::abs(answer[i] - manifest.goldenOutput[i]) > kGoldenTolerance)
             return Error{Errc::kCorrupt,
                          modelPath + " fails its manifest's known-answer test: this machine's "
-"LibTorch computes differently, or the manifest belongs to another model: reinstall or retrain"};
+                                     "LibTorch computes differently, or the manifest belongs to "
+                                     "another model: reinstall or retrain"};
     const std::vector<float> blank(64 * kFeatureCount);
     for (int i = 0; i < kWarmUps; ++i)
         if (const auto warm = ask(blank); !warm.ok()) return warm.error();

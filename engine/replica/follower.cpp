@@ -36,7 +36,7 @@ Status Follower::checkOurs(const Mark& mark) const
     if (!terms_.empty() || mark.terms.empty()) return {};
     return Error{Errc::kInvalid, "the buffer boxes in " + context_.data.boxes()
         + " diverge from the cluster's: they were written outside of it, or replica.terms was "
-"deleted: move them elsewhere, and they are rebuilt from JetStream"};
+          "deleted: move them elsewhere, and they are rebuilt from JetStream"};
 }
 
 Status Follower::findFault(const Mark& mark)
@@ -106,8 +106,8 @@ Result<std::string> Follower::nameTail(std::uint64_t kept, std::uint64_t newest,
     return "dropped " + nameBatches(kept + 1, newest) + " of term "
            + std::to_string(termOf(terms_, newest)) + " (" + held
            + "): this machine had accepted them, but JetStream has no commit for them: with "
-"--ack replicated none was acknowledged, unless JetStream lost it; with --ack local, "
-"acknowledged records are lost unless the source resends them";
+             "--ack replicated none was acknowledged, unless JetStream lost it; with --ack local, "
+             "acknowledged records are lost unless the source resends them";
 }
 
 Status Follower::rescue(std::uint64_t first, std::uint64_t last, const Mark& mark, const GoOn& goOn)

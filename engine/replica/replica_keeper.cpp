@@ -229,7 +229,8 @@ private:
                          "another machine was the leader in term " + std::to_string(mark.term())
                              + ", and " + context_.data.path()
                              + " has no record of it: this is an outdated copy: remove this "
-"machine with `foreshard cluster leave`, and join again with an empty --data"};
+                               "machine with `foreshard cluster leave`, and join again with an "
+                               "empty --data"};
         const Offset end = std::max(mark.nextOffset, follower_.local().position().nextOffset);
         if (known_.checkpointed <= end) return {};
         return Error{
@@ -277,7 +278,7 @@ private:
     {
         return {Errc::kGap, "the buffer boxes in " + context_.data.boxes() + " lack "
             + nameBatches(batch, batch) + ", and JetStream cannot supply it: both copies are "
-"damaged: let another machine become the leader"};
+                                          "damaged: let another machine become the leader"};
     }
 
     Status publishTail(Committer& committer, std::uint64_t last)

@@ -85,7 +85,7 @@ private:
         return {Errc::kUnavailable,
                 "the folder " + folder_
                     + " cannot be opened: its file system is not mounted, or it was moved: "
-"restore it; if it is lost permanently, create an empty one"};
+                      "restore it; if it is lost permanently, create an empty one"};
     }
 
     static Status write(const std::string& path, const Pieces& data)

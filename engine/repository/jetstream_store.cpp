@@ -26,7 +26,7 @@ Error damaged(const std::string& name)
 {
     return {Errc::kCorrupt, "the object " + name
                                 + " differs from what was written: the servers have lost or "
-"changed a part of it: check their disks"};
+                                  "changed a part of it: check their disks"};
 }
 
 class JetStreamStore final : public ObjectStore {

@@ -65,7 +65,7 @@ Error nameIsTaken(const std::string& path)
     return {Errc::kInvalid,
         path
         + " would be overwritten: rotation needs this name, and the file may not belong to this "
-"sink: move such files elsewhere, or give the sink another name"};
+          "sink: move such files elsewhere, or give the sink another name"};
 }
 
 bool isClosedFile(const std::string& path)

@@ -61,14 +61,15 @@ Status SinkDriver::check(const OutputBatch& batch)
     if (stream != 0 && stream != batch.stream) {
         return Error{Errc::kInvalid, "sink " + target_->name()
                                          + " contains the outputs of another data directory: "
-"the outputs would be mixed: use a separate sink for this one"};
+                                           "the outputs would be mixed: use a separate sink for "
+                                           "this one"};
     }
     if (stream != 0 && target_->columns() != batch.columns) {
         return Error{
             Errc::kInvalid,
             "sink " + target_->name()
                 + " contains rows with different columns: the rows would be mixed: use a "
-"separate sink for these rows"};
+                  "separate sink for these rows"};
     }
     return checkHolds(batch.shard, target_->has(batch.shard), batch.floor)
         .during("sink " + target_->name());

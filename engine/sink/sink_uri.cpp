@@ -35,7 +35,7 @@ Error invalid(const std::string& shown, const std::string& what)
     return {Errc::kInvalid,
         "sink " + shown + ": " + what
         + ": use null:, jsonl:FILE, csv:FILE, sqlite:FILE?table=T, postgres:CONNINFO?table=T, "
-"kafka:BROKERS/TOPIC, nats:URL/SUBJECT or zmq:ENDPOINT"};
+          "kafka:BROKERS/TOPIC, nats:URL/SUBJECT or zmq:ENDPOINT"};
 }
 
 Status parseParameters(SinkUri& uri, const Scheme& scheme, std::string_view query)

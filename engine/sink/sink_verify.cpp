@@ -56,7 +56,7 @@ private:
         if (!bytes.ok()) {
             problem(Errc::kGap,
                     path + " is missing: it was deleted, or the file was copied without it, so "
-"a sink cannot resume this file: restore both from the same backup",
+                           "a sink cannot resume this file: restore both from the same backup",
                     false);
             return {};
         }
@@ -180,7 +180,8 @@ private:
         }
         problem(Errc::kGap, what
                                 + ": the sink was killed or is still writing: ignore these "
-"lines; after a restart the sink truncates them and the engine resends them");
+                                  "lines; after a restart the sink truncates them and the engine "
+                                  "resends them");
     }
     void follow(const SinkRow& row)
     {

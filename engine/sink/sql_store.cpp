@@ -49,7 +49,7 @@ Status SqlStore::begin(Clearing clearing)
             return Error{Errc::kInvalid,
                 "table " + name
                 + " has rows without a progress entry: another program wrote them, or "
-"foreshard_progress was changed: use another ?table=, or " + kResinkAdvice
+                  "foreshard_progress was changed: use another ?table=, or " + kResinkAdvice
                 + " and --force"};
         if (clearing == Clearing::kEmptyTables)
             FS_TRY_STATUS(connection_->run({"DROP TABLE " + name}));

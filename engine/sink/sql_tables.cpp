@@ -361,7 +361,7 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
             return Error{Errc::kInvalid,
                 "cannot create table " + printable(table.name)
                 + ": the name is taken, or longer than 57 bytes: use another ?table=, or rename "
-"the operator"};
+                  "the operator"};
         makeNamesDistinct(table, dialect);
     }
     made.layout_ = std::move(layout);

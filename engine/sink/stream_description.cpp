@@ -127,7 +127,7 @@ Status checkHolds(ShardId shard, FrameNo has, FrameNo confirmed)
         "it has the outputs of " + nameOf(shard) + " up to frame " + std::to_string(has)
         + ", but had confirmed " + std::to_string(confirmed)
         + ": it was deleted, is an older copy, or its end was damaged: restore the latest "
-"copy, or " + kResinkAdvice};
+          "copy, or " + kResinkAdvice};
 }
 
 }  // namespace foreshard

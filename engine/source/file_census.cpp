@@ -51,7 +51,7 @@ Status FileCensus::list(FileTree& tree)
     return Error{Errc::kInvalid, std::to_string(wanted) + " files match, more than "
         + std::to_string(kFilesMax)
         + ": each one is polled: move some elsewhere, and add them after the others have "
-"been read"};
+          "been read"};
 }
 
 bool FileCensus::isAsKnown() const
@@ -309,7 +309,8 @@ void FileCensus::admit(const Listed& one)
             const Error error = edited ? Error{Errc::kStale, one.file.path
                 + " was edited or truncated before line " + std::to_string(mark.line + 1)
                 + ", the current read position: its rows would be counted twice: restore its "
-"previous content, or move it to another folder"} : changedError(one.file.path, 0, mark.byte);
+                  "previous content, or move it to another "
+                  "folder"} : changedError(one.file.path, 0, mark.byte);
             outcome_.edited = {error, one.file.size};
             return;
         }

@@ -90,7 +90,7 @@ Status FileLedger::load(BytesView cursor)
         if (!bytes.ok() && bytes.error().code != Errc::kNotFound) return bytes.error();
         const Error lost{Errc::kCorrupt, path
             + " is missing, or does not match the buffer boxes: it records which files were "
-"read: restore the data directory from a backup"};
+              "read: restore the data directory from a backup"};
         if (!bytes.ok()) return lost;
         FS_TRY(const BytesView body, openSourceFile(kMagic, *bytes, kWhat).during("read " + path));
         NumberReader saved(body);

@@ -127,7 +127,7 @@ Status FileSetSource::look(Instant now)
         return Error{Errc::kStale, uri_ + " contains nothing that was read from "
             + ledger_.marks().rbegin()->second.family
             + ": this is a different location: check the path and the current folder, or treat "
-"its files as new with --adopt-source"};
+              "its files as new with --adopt-source"};
     if (rules_.first && rules_.follow && outcome.settled && outcome.folderThere
         && position_.byte == 0)
         FS_TRY_STATUS(ledger_.saveBeginning());
@@ -258,7 +258,7 @@ ParsedBatch FileSetSource::giveUp(Number number)
     note.raw = parsed.arena.store(printable(mark.file.path.empty() ? uri_ : mark.file.path)
         + " was truncated, replaced or deleted after " + std::to_string(mark.line)
         + " of its lines were read, and no complete copy was found: any further lines are lost, "
-"and its current content is treated as new\n");
+          "and its current content is treated as new\n");
     reject(note, RejectReason::kLostInput);
     countRejected(note, true, parsed);
     parsed.records.append(note);
@@ -292,7 +292,7 @@ SourceSight FileSetSource::sight(Instant now)
             sight.waitingFor = "the row at line " + std::to_string(mark.line + 1) + " of "
                 + mark.file.path
                 + " is still open: an unclosed quote blocks the following lines: close the "
-"quote in the source";
+                  "quote in the source";
     }
     for (const auto& [file, why, duplicate] : seen_.leftOut)
         sight.parts.push_back({file.path, file.size, file.size, why, duplicate});

@@ -236,7 +236,7 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
                          "another stream: restore the data directory from a backup"};
         const Error noFile{Errc::kUnsupported, "--source " + schema.sources[i].uri
                              + ": with several sources, each must be a file so that it can be "
-"reread after a crash: write it to a file, which may grow"};
+                               "reread after a crash: write it to a file, which may grow"};
         FS_TRY(const SourceUri uri, parseSourceUri(schema.sources[i].uri));
         if (uri.kind != SourceKind::kFile) return noFile;
         help.only = i;

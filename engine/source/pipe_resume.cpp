@@ -45,7 +45,7 @@ std::string continuationNote(const std::string& uri, std::uint64_t byte)
 {
     return uri
            + " does not start with the previously read data: all of it is treated as new input, "
-"after "
+             "after "
            + "byte " + std::to_string(byte);
 }
 
@@ -54,7 +54,8 @@ Error changedError(const std::string& uri, std::uint64_t from, std::uint64_t to)
     return {Errc::kStale, uri + " has changed since it was read: between bytes "
                               + std::to_string(from) + " and " + std::to_string(to)
                               + " its content differs: it was replaced, truncated or edited: "
-"restore the old file, read the new one into another --data, or use --follow for rotated files"};
+                                "restore the old file, read the new one into another --data, or "
+                                "use --follow for rotated files"};
 }
 
 Status checkHash(const std::string& uri, std::uint64_t hash, const SourceFingerprint& taken,
@@ -119,8 +120,9 @@ Status PipeResume::continueWith(BytesView data, bool end)
                      uri_ + " starts like the previously read stream, but differs from byte "
                          + std::to_string(differs)
                          + " on: it was edited, or is another stream with the same first line: "
-"resend the whole original stream, send only new lines without the first line, or use another "
-"--data"};
+                           "resend the whole original stream, send only new lines without the "
+                           "first line, or use another "
+                           "--data"};
     }
     done_ = true;
     continues_ = true;

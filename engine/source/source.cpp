@@ -25,7 +25,7 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
         if (!help.only) return openFileSet(request, disk, uri);
         return Error{Errc::kUnsupported, "--source " + name
             + ": with several sources, each must be a single file, which may grow: do not use "
-"patterns, folders or --follow"};
+              "patterns, folders or --follow"};
     }
     TextSource::Options options{name, request.ratePerSecond, request.finishAtEnd};
     options.writersChange =

@@ -106,8 +106,9 @@ Status resumePipe(TextSource::Parts& parts, const SourcePosition& resumeAt, Stor
         return Error{Errc::kStale,
                      parts.uri
                          + " cannot be resumed: its beginning is unknown: source.prefix was "
-"deleted from the data directory, or the source used to be a file: restore source.prefix from a "
-"backup, use the file again, or use another --data"};
+                           "deleted from the data directory, or the source used to be a file: "
+                           "restore source.prefix from a "
+                           "backup, use the file again, or use another --data"};
     if (parts.parser->needsHeader()) {
         const std::size_t length = parts.parser->headerLength(prefix);
         if (length == 0 && prefix.size() < resumeAt.byte)
@@ -167,7 +168,7 @@ SourceSight TextSource::sight()
     return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes",
         cutOff ? parts_.uri
         + " ends inside its JSON array: it is truncated or still being written: a later run "
-"resumes after the last complete item" : ""};
+          "resumes after the last complete item" : ""};
 }
 
 bool TextSource::holdsItsPlace()
@@ -270,8 +271,9 @@ Status TextSource::lookForAnother(Instant now)
     return Error{Errc::kStale,
                  parts_.uri
                      + " now refers to a different file: it was renamed, deleted or replaced, "
-"possibly by rotation; the old file was read completely: continue in the new one with --follow, "
-"or read it into another --data"};
+                       "possibly by rotation; the old file was read completely: continue in the "
+                       "new one with --follow, "
+                       "or read it into another --data"};
 }
 
 }  // namespace foreshard

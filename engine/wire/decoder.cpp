@@ -44,7 +44,7 @@ Error damaged(const std::string& why)
 {
     return {Errc::kCorrupt, "decode: " + why
                                 + ": the bytes are damaged or from another version: `foreshard "
-"verify` lists all damaged files"};
+                                  "verify` lists all damaged files"};
 }
 
 // Calls fill(root, damage) and turns whatever is wrong into an Error.

@@ -72,7 +72,7 @@ Result<EnvelopeHead> peekEnvelope(BytesView first16, std::size_t payloadMax)
     if (first16.size() < kEnvelopeHeadBytes)
         return Error{Errc::kGap, "envelope: " + std::to_string(first16.size())
                                      + " bytes are not a complete header: the write was "
-"interrupted: read more, or stop here"};
+                                       "interrupted: read more, or stop here"};
     const char* at = first16.data();
     if (loadNumber<std::uint32_t>(at) != kEnvelopeMagic
         || loadNumber<std::uint16_t>(at + kFlagsAt) != 0)

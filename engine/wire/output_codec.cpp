@@ -141,7 +141,7 @@ bool OutputUnpacker::next(OutputRow& out)
                                             + (known ? "it is truncated"
                                                      : "it has a cell of an unknown kind")
                                             + ": the checkpoint or message is damaged: "
-"`foreshard verify` lists all damaged files"};
+                                             "`foreshard verify` lists all damaged files"};
         return false;
     }
     position_ = packed_.size() - reader.rest().size();

@@ -40,7 +40,7 @@ Status checkListed(const ControlState& state, const CheckpointInfo& info)
     if (state.checkpoints.follows(info)) return {};
     return Error{Errc::kStale,
                  nameOf(info) + " does not follow the committed checkpoints: a newer one "
-"exists, or its base is invalid"};
+                                "exists, or its base is invalid"};
 }
 
 Status checkJudged(const ControlState& state, const CheckpointsJudged& change)

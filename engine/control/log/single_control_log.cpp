@@ -74,7 +74,7 @@ Status checkSlots(const ControlState& state, const DataDirectory& dataDirectory)
     return Error{Errc::kUnsupported,
                  dataDirectory.path()
                      + " was created by a pre-release version that assigned keys to shards "
-"differently: reprocess the stream with a new --data"};
+                       "differently: reprocess the stream with a new --data"};
 }
 
 }  // namespace

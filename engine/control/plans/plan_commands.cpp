@@ -104,7 +104,7 @@ Status PlanCommands::mayGet(NodeId node) const
     if (!ownership_.placement().isGone(node)) return {};
     return Error{Errc::kUnavailable, nameOf(node)
                                          + " is down: its machine is stopped or unreachable: "
-"wait until it recovers, or choose another node"};
+                                           "wait until it recovers, or choose another node"};
 }
 
 Status PlanCommands::movable(const MoveCommand& move) const
@@ -175,7 +175,7 @@ Result<PlanCommands::Outcome> PlanCommands::split(SplitCommand split) const
     if (hot) {
         outcome.text += "; " + std::to_string(hottest / 10'000)
                         + " % of its load comes from one or a few keys and cannot be split: "
-"`isolate KEY --over 2` spreads a key over shards";
+                          "`isolate KEY --over 2` spreads a key over shards";
     }
     return outcome;
 }

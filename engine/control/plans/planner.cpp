@@ -155,7 +155,7 @@ Result<std::vector<PlanStep>> Planner::drain(NodeId node) const
         return Error{Errc::kInvalid,
                      "drain " + nameOf(node)
                          + ": no other node can take its shards: start with more --nodes, or "
-"uncordon one with `cordon --lift`"};
+                           "uncordon one with `cordon --lift`"};
     }
     std::vector<std::pair<double, ShardId>> leaving;
     for (const auto& [id, shard] : view_.assignment.shards)

@@ -11,7 +11,7 @@ Error changedSince(const ShardAssignment& shard)
 {
     return {Errc::kStale, nameOf(shard.shard)
                               + " has since been changed by a later plan or a recovery: undo "
-"the later change first, or move the shard"};
+                                "the later change first, or move the shard"};
 }
 
 bool isAs(const ControlView& view, const ShardAssignment& after)

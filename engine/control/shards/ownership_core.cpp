@@ -22,7 +22,7 @@ void noteRestoreFromNothing(const ControlView& view, ShardId shard, Effects& eff
     effects.say(EventSeverity::kError, EventCode::kNoValidCheckpoint,
                 nameOf(shard)
                     + " has no valid checkpoint left: it restarts from empty state and needs "
-"every frame from 1 on");
+                      "every frame from 1 on");
 }
 
 void noteMove(Instant now, const MoveCore& move, Effects& effects)

@@ -135,7 +135,7 @@ Result<AssignmentEntry> ReshardCore::split(const SplitCommand& split) const
     if (!shares && (countOf(stays.slots) < 2 || left->empty())) {
         return Error{Errc::kInvalid, nameOf(split.shard)
                                          + " has only one slot: move it to a node of its own, "
-"or spread its key with `isolate KEY --over 2`"};
+                                           "or spread its key with `isolate KEY --over 2`"};
     }
     ShardAssignment begins;
     begins.shard = nextShard(view_.assignment);

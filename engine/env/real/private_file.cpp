@@ -70,7 +70,8 @@ Result<Bytes> readPrivate(const std::string& path, std::size_t size)
     if (!ours) {
         return Error{Errc::kInvalid, path
                                          + " is accessible to other users: it contains a "
-"secret: check who may have read it, then `chmod 600` it"};
+                                           "secret: check who may have read it, then `chmod 600` "
+                                           "it"};
     }
     bytes.resize(static_cast<std::size_t>(got));
     if (bytes.size() == size) return bytes;

@@ -451,7 +451,7 @@ ZmqNetwork::ZmqNetwork(WireSecurity security)
         startError_ = Error{Errc::kUnavailable,
                             std::string("start the network's threads: ") + error.what()
                                 + ": out of threads, memory or address space: raise the limit "
-"(ulimit -u, ulimit -v) and restart"};
+                                  "(ulimit -u, ulimit -v) and restart"};
     }
 }
 

@@ -351,7 +351,7 @@ Status checkSetup(const EvalSetup& setup)
                                          + " values are left to score, too few for "
                                          + std::to_string(furthest)
                                          + " steps ahead: use a longer series, a smaller "
-"--train-fraction or shorter --horizons"};
+                                           "--train-fraction or shorter --horizons"};
     for (const double value : setup.values)
         if (!(std::abs(value) <= kValueMax))
             return Error{

@@ -24,7 +24,7 @@ Error unsupported(rd_kafka_resp_err_t code)
     return {Errc::kInvalid,
         std::string(rd_kafka_err2str(code))
         + ": the brokers lack a required feature: use brokers with transactions; before Kafka "
-"2.4, create TOPIC and TOPIC.foreshard yourself"};
+          "2.4, create TOPIC and TOPIC.foreshard yourself"};
 }
 
 Status outcome(rd_kafka_resp_err_t code)
@@ -36,12 +36,12 @@ Status outcome(rd_kafka_resp_err_t code)
         return Error{Errc::kInvalid,
             why
             + ": a row exceeds the maximum message size: raise message.max.bytes here and "
-"max.message.bytes of the topic"};
+              "max.message.bytes of the topic"};
     if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
         return Error{Errc::kInvalid,
             why
             + ": fewer brokers are running than a new topic needs replicas: start them, lower "
-"default.replication.factor, or create the topic yourself"};
+              "default.replication.factor, or create the topic yourself"};
     if (code == RD_KAFKA_RESP_ERR_UNSUPPORTED_VERSION
         || code == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
         return unsupported(code);
@@ -57,7 +57,7 @@ Status outcome(rd_kafka_resp_err_t code)
         return Error{Errc::kInvalid,
             why
             + ": Kafka refused the request: check the settings, and the permissions for TOPIC, "
-"TOPIC.foreshard and the transactional id foreshard-TOPIC"};
+              "TOPIC.foreshard and the transactional id foreshard-TOPIC"};
     // Also of a producer that was fenced: the progress says whether it has a successor.
     return Error{
         Errc::kUnavailable,
@@ -327,7 +327,7 @@ private:
         return Error{Errc::kInvalid,
             "topic " + progressTopic_
             + " would lose the sink's progress: old messages are deleted: set its "
-"cleanup.policy to compact"};
+              "cleanup.policy to compact"};
     }
 
     // Summed over the partitions.

@@ -45,7 +45,7 @@ Status outcome(natsStatus status, jsErrCode code = {})
     return Error{Errc::kUnavailable,
         natsReason(status)
         + ": JetStream is unavailable: check that it is running and has free space, and this "
-"user's permissions"};
+          "user's permissions"};
 }
 
 Error lost()
@@ -178,7 +178,7 @@ private:
         return Error{Errc::kInvalid,
             "stream " + printable(*names->List)
             + " deletes consumed messages: the sink could not resume after a crash: use a "
-"stream with the retention `limits`"};
+              "stream with the retention `limits`"};
     }
 
     Status createStream()
@@ -223,7 +223,7 @@ private:
             return Error{Errc::kGap,
                 "it is unknown how many of " + std::to_string(plan.rows())
                 + " rows were published: their commit was interrupted, and the stream has since "
-"deleted them: add on-doubt=repeat to the sink to publish them again"};
+                  "deleted them: add on-doubt=repeat to the sink to publish them again"};
         noted = end;
         return {};
     }
@@ -254,7 +254,8 @@ private:
                 return Error{Errc::kCorrupt,
                     "message " + std::to_string(at)
                     + " is not an output of this data directory: another program publishes to "
-"the subject: remove that message, or purge the subject and " + kResinkAdvice};
+                      "the subject: remove that message, or purge the subject "
+                      "and " + kResinkAdvice};
             const bool planned =
                 headerOf(message.get(), "Nats-Msg-Id").ends_with(attemptOf(progress));
             rowsBefore = planned ? plan.rowsBefore(row->shard, row->n) : std::nullopt;
