@@ -27,7 +27,8 @@ endfunction()
 
 # fs_add_test(tst_crc32c SOURCES tst_crc32c.cpp DEPENDS fs_engine_base [TIMEOUT 60] [ALONE])
 # A Qt Test, run without a display. The tests of a folder share one program, and tests/NAME in the
-# build folder is a link to it. ALONE gives a test a program of its own.
+# build folder is a link to it. ALONE gives a test a program of its own. Tests with a longer
+# TIMEOUT start first, so that no long suite runs alone at the end.
 function(fs_add_test name)
     cmake_parse_arguments(ARG "ALONE" "TIMEOUT" "SOURCES;DEPENDS" ${ARGN})
     if(NOT ARG_TIMEOUT)
@@ -44,7 +45,7 @@ function(fs_add_test name)
     # What is tested is optimised; a test's own code is compiled for longer than it runs.
     target_compile_options(${name} PRIVATE -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
     add_test(NAME ${name} COMMAND ${CMAKE_BINARY_DIR}/tests/${name})
-    set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT}
+    set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT} COST ${ARG_TIMEOUT}
         ENVIRONMENT "QT_QPA_PLATFORM=offscreen;OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
 endfunction()
 
@@ -56,7 +57,7 @@ function(fs_add_python_tests)
     foreach(script IN LISTS scripts)
         get_filename_component(test ${script} NAME_WE)
         add_test(NAME ${test} COMMAND python3 -B ${script} -v)
-        set_tests_properties(${test} PROPERTIES TIMEOUT 600 ENVIRONMENT
+        set_tests_properties(${test} PROPERTIES TIMEOUT 600 COST 300 ENVIRONMENT
             "FORESHARD=$<TARGET_FILE:foreshard>;PYTHONPATH=${helpers};OPENBLAS_NUM_THREADS=1;OMP_NUM_THREADS=1")
     endforeach()
 endfunction()
