@@ -542,6 +542,7 @@
     <message><source>line %1: %2</source><translation>Zeile %1: %2</translation></message>
     <message><source>Rejected lines</source><translation>Abgewiesene Zeilen</translation></message>
     <message><source>Scale 0–%1</source><translation>Skala 0–%1</translation></message>
+    <message><source>Contact</source><translation>Kontakt</translation></message>
     <message><source>Connection</source><translation>Verbindung</translation></message>
     <message><source>✕ disconnected</source><translation>✕ getrennt</translation></message>
     <message><source>✕ Disconnected since %1: %2. The last known state is shown and commands are disabled; the console keeps retrying.</source><translation>✕ Verbindung weg seit %1: %2. Gezeigt ist der letzte Stand, Befehle gehen nicht; die Konsole versucht es weiter.</translation></message>

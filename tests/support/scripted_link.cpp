@@ -375,7 +375,7 @@ void ScriptedLink::publish()
     snapshot->uptimeSeconds = static_cast<double>(nowMs_) / 1000;
     snapshot->state = engine_;
     if (engine_ == EngineState::kFailed)
-        snapshot->failure = "write the journal: no room on the disk: free some and start again";
+        snapshot->failure = "write the journal: the disk is full: free some space and restart";
     snapshot->source.end = sourceEnd_;
     snapshot->dataDirectory = "demo";
     snapshot->policy = policy_;

@@ -46,16 +46,13 @@ using namespace foreshard::ui;
 namespace {
 
 const char* const kWhy =
-    "shard 5 at 2026-01-01 09:11:44.000 UTC, on node 1\n"
-    "  load: 4.97 % of a node, forecast for the next second 4.86 %; it had 5.02 %\n"
-    "  48 records behind, 48 to apply again if its node had died\n"
-    "  interval: shard 5: checkpoint every 1000 ms, was 500: low: predicted 4 % of a node (12 s "
-    "before)\n"
-    "    decided from: forecast 4.9 % (3.6 to 6.3), had 5 %, 0 s of work waited\n"
-    "    instead of: shard 5: checkpoint every 500 ms, was 1000: medium: predicted 12 % of a node "
-    "(31 s before)\n"
-    "  last saved: shard 5: checkpoint 1502, delta, frame 812, 8700 bytes (interval) (0 s "
-    "before)\n";
+    "shard 5 at 2026-01-01 09:11:44.000 UTC, on node 1\n  load: 4.97 % of a node, forecast for the "
+    "next second 4.86 %; actual 5.02 %\n  lag: 48 records; 48 to replay if its node had failed\n  "
+    "interval: shard 5: checkpoint every 1000 ms, was 500: low: predicted 4 % of a node (12 s "
+    "earlier)\n    based on: forecast 4.9 % (3.6 to 6.3), actual 5 %, backlog 0.000 s\n    "
+    "previously: shard 5: checkpoint every 500 ms, was 1000: medium: predicted 12 % of a node (31 "
+    "s earlier)\n  last saved: shard 5: checkpoint 1502, delta, frame 812, 8700 bytes (interval) "
+    "(0 s earlier)\n";
 
 // Orders of two days, now and then one out of order.
 StreamPreview madeUpFile()

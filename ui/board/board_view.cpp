@@ -105,6 +105,10 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     };
     connect(&bridge_, &EngineBridge::linkChanged, this, allow);
     connect(&bridge_, &EngineBridge::pausedChanged, this, allow);
+    connect(&bridge_, &EngineBridge::snapshotChanged, this,
+            [allow, shown = EngineState{}](const SnapshotPtr& snapshot) mutable {
+                if (snapshot && std::exchange(shown, snapshot->state) != snapshot->state) allow();
+            });
 }
 
 void BoardView::buildBoard()

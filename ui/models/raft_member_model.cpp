@@ -68,7 +68,7 @@ QVariant RaftMemberModel::headerData(int section, Qt::Orientation orientation, i
         case kMatch:
             return tr("Match");
         case kHeard:
-            return tr("Last contact");
+            return tr("Contact");
         default:
             return {};
     }

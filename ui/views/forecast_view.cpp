@@ -268,7 +268,7 @@ QWidget* ForecastView::buildDrills()
     }
     column->addLayout(row);
     column->addWidget(
-        makeWholeTable(drills_, tr("Drills, newest first"), {104, 140, 84, 84, 84, 84, 80}, part),
+        makeWholeTable(drills_, tr("Drills, newest first"), {104, 132, 76, 84, 100, 80, 80}, part),
         1);
     return part;
 }

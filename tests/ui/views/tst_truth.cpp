@@ -104,6 +104,17 @@ private Q_SLOTS:
         QVERIFY(!showsText(stage.window, u"disconnected"_s));
     }
 
+    void failedEngine_boardDoesNotOfferDragging()
+    {
+        Stage stage;
+        stage.run(1);
+        QVERIFY(showsText(stage.window, u"Drag a card"_s));
+        stage.link.engine.setEngine(EngineState::kFailed, false);
+        stage.run(1);
+        QVERIFY(showsText(stage.window, u"the engine has failed"_s));
+        QVERIFY(!showsText(stage.window, u"Drag a card"_s));
+    }
+
     void lostLink_isSaidInAPastMomentToo()
     {
         Stage stage;
