@@ -7,6 +7,7 @@ if(NOT FORESHARD_SANITIZE)
     target_link_libraries(fs_app_allocator INTERFACE PkgConfig::JEMALLOC)
 endif()
 
+fs_compile_quickly()
 add_subdirectory(host)
 add_subdirectory(report)
 add_subdirectory(bench)

@@ -16,6 +16,12 @@ target_compile_definitions(fs_qt_common INTERFACE
     QT_NO_KEYWORDS QT_NO_CAST_FROM_ASCII QT_NO_CAST_TO_ASCII
     QT_NO_NARROWING_CONVERSIONS_IN_CONNECT QT_STRICT_ITERATORS)
 
+# For folders without per-record work: in development builds, -Og compiles them about 30 % faster.
+macro(fs_compile_quickly)
+    add_compile_options($<$<CONFIG:RelWithDebInfo>:-Og>
+        $<$<AND:$<CONFIG:RelWithDebInfo>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
+endmacro()
+
 # fs_add_module(engine_base SOURCES a.cpp ... DEPENDS fs_x ... PRIVATE_DEPENDS lib ...)
 # A static library fs_<name>; DEPENDS is the only way to see another folder.
 function(fs_add_module name)

@@ -1,5 +1,6 @@
 # The console's widgets, one static target per folder, each after those it may see. They see model
 # values only, never the engine.
+fs_compile_quickly()
 set(CMAKE_AUTOMOC ON)
 # moc 6.4 cannot parse libstdc++ 12's <concepts> when it comes before any Qt header; it needs
 # nothing of it, so its include guard is set beforehand.
