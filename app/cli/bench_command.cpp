@@ -16,11 +16,11 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     for (const std::string& name : benchNames())
         names += (names.empty() ? "" : "|") + name;
     addOption(*command, "name " + names, options->name, "the benchmark to run")->required();
-    command->add_option("--seconds", options->seconds, "duration of each part (3)");
+    command->add_option("--seconds", options->seconds, "duration of each part (default: 3)");
     command->add_option("--rounds", options->rounds,
-                        "number of rounds; each runs every part once (3)");
+                        "number of rounds; each runs every part once (default: 3)");
     command->add_option("--rows", options->rows,
-                        "sources: number of records per source (10000000)");
+                        "sources: number of records per source (default: 10000000)");
     addOption(*command, "--directory DIR", options->directory,
               "folder for temporary files; a later run removes those of a killed one");
     addOption(*command, "--operator plugin:FILE|lua:FILE", options->ownOperator,

@@ -170,8 +170,8 @@ Status printToken(const std::string& token)
 
 void sayNextStep(const MachineFolder& folder, const Machine& self, const std::string& what)
 {
-    say(self.name + ' ' + what + " as " + rolesText(self.roles)
-        + ": start it with `foreshard serve --data " + folder.path + '`');
+    say("machine " + self.name + ' ' + what + " (roles: " + rolesText(self.roles)
+        + "): start it with `foreshard serve --data " + folder.path + '`');
 }
 
 Status init(ClusterFlags& flags)
@@ -193,9 +193,9 @@ Status init(ClusterFlags& flags)
     blank.invitations = {{toHex(token.open), rolesOfToken(blank), now + kUsualHours * kHourMs}};
     FS_TRY(const Roster roster, founded(blank, first));
     FS_TRY_STATUS(flags.folder.keep(roster));
-    sayNextStep(flags.folder, first, "is the first machine");
-    say("other machines can join with the token on standard output for 24 hours: `foreshard "
-        "cluster join`");
+    sayNextStep(flags.folder, first, "has created the cluster");
+    say("the join token is on standard output and is valid for 24 hours: pass it to `foreshard "
+        "cluster join --token`");
     return printToken(tokenText(roster, token.secret, rolesOfToken(roster)));
 }
 
@@ -392,7 +392,7 @@ void addClusterCommand(CLI::App& app, int& exitCode)
             ->required();
         if (work != init && work != status)
             addOption(*command, "--timeout SECONDS", flags->timeout,
-                      "seconds to wait for a leader (30)")
+                      "seconds to wait for a leader (default: 30)")
                 ->check(CLI::Range(1U, 3600U));
         command->callback([flags, work, &exitCode] {
             flags->folder.path = std::filesystem::absolute(flags->folder.path).lexically_normal();
@@ -417,8 +417,8 @@ void addClusterCommand(CLI::App& app, int& exitCode)
     add("status", "list the machines and the leader", status)
         ->add_flag("--json", flags->json, "print the full status as JSON");
     CLI::App* invite = add("token", "print a new join token", token);
-    addOption(*invite, "--roles LIST", flags->roles, "roles that the token permits (all)");
-    addOption(*invite, "--hours N", flags->hours, "hours until the token expires (24)")
+    addOption(*invite, "--roles LIST", flags->roles, "roles that the token permits (default: all)");
+    addOption(*invite, "--hours N", flags->hours, "hours until the token expires (default: 24)")
         ->check(CLI::Range(1U, 8760U));
     invite->add_flag("--revoke", flags->revoke, "revoke all tokens instead");
     add("settings", "restart the engine with the [run] section of --config FILE", settings);

@@ -91,7 +91,7 @@ public:
         const bool said = option->nonpositional() || hasChoices(page);
         const bool isShort = page.value.size() <= kValueMax;
         std::string text;
-        if (said && !page.value.empty()) text = isShort ? " " + page.value : " ...";
+        if (said && !page.value.empty()) text = isShort ? " " + page.value : " VALUE";
         if (page.repeats) text += " ...";
         if (page.required) text += " REQUIRED";
         for (const CLI::Option* other : option->get_excludes())
@@ -101,15 +101,13 @@ public:
     std::string make_option_desc(const CLI::Option* option) const override
     {
         const OptionPage page = optionPage(*option);
-        std::string text = page.help;
-        const char* between = ": ";
+        std::string text;
         if (page.value.size() > kValueMax) {
-            for (const ValueForm& form : valueForms(page.value)) {
-                text += between + form.fixed + form.open;
-                between = ", ";
-            }
+            for (const ValueForm& form : valueForms(page.value))
+                text += (text.empty() ? "one of " : ", ") + form.fixed + form.open;
+            text += ": ";
         }
-        return wrapped(text, kColumns - get_column_width());
+        return wrapped(text + page.help, kColumns - get_column_width());
     }
     std::string make_subcommand(const CLI::App* command) const override
     {
@@ -122,7 +120,7 @@ public:
 
 private:
     static constexpr std::size_t kColumns = 100;
-    static constexpr std::size_t kValueMax = 60;  // longer ones stand behind the words of help
+    static constexpr std::size_t kValueMax = 60;  // longer ones are listed in the description
 };
 
 }  // namespace

@@ -107,7 +107,8 @@ int setStandby(const CtlFlags& flags)
 {
     const std::optional<StandbyWish> wish = named<StandbyWish>(flags.word);
     if (wish) return tell(flags, StandbyCommand{ShardId{flags.shard}, *wish});
-    return reportError(Error{Errc::kInvalid, "standby " + flags.word + ": use on, off or auto"});
+    return reportError(
+        Error{Errc::kInvalid, "standby " + flags.word + ": invalid value: use on, off or auto"});
 }
 
 int setBalance(const CtlFlags& flags)
@@ -239,7 +240,9 @@ void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
         ->callback([flags, &exitCode] { exitCode = show(*flags, "events"); });
     for (const char* part :
          {"shards", "nodes", "raft", "checkpoints", "plans", "proposals", "drills", "operators"}) {
-        ctl.add_subcommand(part, std::string("list the ") + part)
+        ctl.add_subcommand(part, part == std::string("raft")
+                                     ? "show the control log and its members"
+                                     : std::string("list the ") + part)
             ->callback([flags, part, &exitCode] { exitCode = show(*flags, part); });
     }
 }

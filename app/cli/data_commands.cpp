@@ -161,11 +161,10 @@ Status checkRange(const Archive& archive, const std::string& data, Offset from,
     FS_TRY_STATUS(archive.endHolds());
     if (from <= archive.promisedEnd() && (!to || *to <= archive.promisedEnd())) return {};
     const std::string end = std::to_string(archive.end());
-    return Error{Errc::kGap,
-                 std::string("rebuild ") + (beyond ? "--from " : "--to ")
-                     + std::to_string(beyond ? from : *to) + ": the stream in " + data + " ends at "
-                     + end + ", it has " + end
-                     + " records, including header and rejected rows: use that number or less"};
+    return Error{Errc::kGap, std::string("rebuild ") + (beyond ? "--from " : "--to ")
+                                 + std::to_string(beyond ? from : *to) + ": the stream in " + data
+                                 + " ends at " + end + " (header and rejected rows count): use "
+                                 + end + " or less"};
 }
 
 // Which of several sources has this name. Nothing: all are wanted.
@@ -178,7 +177,7 @@ Result<std::optional<std::size_t>> sourceNamed(Disk& disk, const std::string& da
         if (schema.sources[i].name == name) return {i};
     return Error{Errc::kInvalid, "rebuild --source " + name + ": the stream's sources are "
                                      + sourcesOf(schema)
-                                     + ": name one of several sources, or omit --source"};
+                                     + ": omit --source, or use the NAME of a --source NAME=URI"};
 }
 
 int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
@@ -411,7 +410,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     const auto flags = std::make_shared<Flags>();
     CLI::App* command = app.add_subcommand("results", "print the results, sorted by key");
     addOption(*command, "--data DIR", flags->results.data, "data directory")->required();
-    command->add_option("--format", flags->results.format, "output format (csv)")
+    command->add_option("--format", flags->results.format, "output format (default: csv)")
         ->check(CLI::IsMember({"csv", "jsonl"}));
     addOption(*command, "--as-of OFFSET", flags->results.query.asOf,
               "show the state after the records below this offset");
@@ -422,7 +421,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--where EXPR", flags->results.where,
               "only rows that match this SQL condition on the output columns");
     addOption(*command, "--order-by COLUMN", flags->results.orderBy,
-              "sort by this column (key); \"count desc\" sorts in descending order");
+              "sort by this column (default: key); \"count desc\" sorts in descending order");
     addOption(*command, "--limit N", flags->results.limit, "the first N rows only");
     command->callback([flags, &exitCode] { exitCode = results(flags->results); });
 

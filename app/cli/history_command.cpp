@@ -119,7 +119,7 @@ void addHistoryCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--kind " + kinds, flags->query.kind, "only this kind");
     addOption(*command, "--since TIME", flags->since,
               "start time: 30m, 12h or 7d ago, 14:03, or a date and time");
-    command->add_option("--limit", flags->query.limit, "show the latest N (1000)")
+    command->add_option("--limit", flags->query.limit, "show the latest N (default: 1000)")
         ->check(CLI::Range(1U, 1'000'000U));
     command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] { exitCode = history(*flags); });

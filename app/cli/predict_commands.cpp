@@ -204,7 +204,7 @@ void addGoals(CLI::App& predict, int& exitCode)
     addOption(*command, "--trace FILE", eval->traces, "CSV files with a header")->required();
     addOption(*command, "--column NAME", eval->column, "column with the values (the last one)");
     command->add_option("--train-fraction", eval->trainFraction,
-                        "fraction excluded from scoring (0.7)");
+                        "fraction excluded from scoring (default: 0.7)");
     addOption(*command, "--costs csv:FILE|jsonl:FILE|lines:FILE", costs->source,
               "a stream, as in `run --source`, with each record's cost in --value");
     addOption(*command, "--type FIELD", costs->type, "applies to --costs, as in `run`");

@@ -239,7 +239,8 @@ void addProduceCommand(CLI::App& app, int& exitCode)
                      "lines per second; 0: as fast as the engine accepts them")
         ->check(CLI::Range(0.0, 1e12));
     addOption(*command, "--patience SECONDS", flags->patience,
-              "seconds to wait for an acknowledgement before giving up (30); 0: wait indefinitely")
+              "seconds to wait for an acknowledgement before giving up (default: 30); 0: wait "
+              "indefinitely")
         ->check(CLI::Range(0.0, 1e9));
     addOption(*command, "--chunks FILE", flags->chunks,
               "append PRODUCER CHUNK FIRST-LINE LAST-LINE for each chunk; a cluster with --ack "

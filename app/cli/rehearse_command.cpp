@@ -265,7 +265,7 @@ void addRehearseCommand(CLI::App& app, int& exitCode)
         ->required();
     addOption(*command, "--at TIME", flags->at,
               "start time: 14:03, 5m (ago), or a UTC date and time (the latest loads)");
-    addOption(*command, "--for SECONDS", flags->seconds, "seconds (60)")
+    addOption(*command, "--for SECONDS", flags->seconds, "seconds (default: 60)")
         ->check(CLI::Range(1U, 86'400U));
     command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] { exitCode = rehearsePlan(*flags); });

@@ -56,7 +56,7 @@ void addStreamOptions(CLI::App& command, RunWords& words)
                      "keep reading across file rotation (rename or copy and truncate), and after a "
                      "FIFO's writers close it");
     addOption(command, "--file-order name|time|found", words.fileOrder,
-              "order in which pending files are read (name)");
+              "order in which pending files are read (default: name)");
     command.add_flag("--adopt-source", words.adoptSource,
                      "resume from a source that was moved or renamed");
 }
@@ -80,13 +80,13 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
         "aggregate|window:tumbling|window:sliding|window:session|topk|distinct|dedup|join|lua:FILE|"
         "plugin:FILE|work",
         words.operators,
-        "the computation (aggregate), in quotes; for several, repeat with NAME=OPERATOR. "
-        "window:tumbling?size=60s, window:sliding?size=60s&every=10s, window:session?gap=30s, each "
-        "with &early=1s and &agg=LIST; topk?k=10 ranks keys, with &by=COLUMN and &size=1h; "
-        "topk?k=3&of=FIELD ranks each key's records; distinct?of=FIELD; dedup?within=10m; "
-        "join?within=60s&kind=inner|left. &lateness=10s waits for out-of-order records, &keep=7d "
-        "limits how long results are kept, &select=F,G selects output fields. For tests: "
-        "work?scale=S&mode=busy|wait&state=small|large consumes time, and "
+        "the operator to run (default: aggregate); quote it in the shell; for several, repeat with "
+        "NAME=OPERATOR. window:tumbling?size=60s, window:sliding?size=60s&every=10s, "
+        "window:session?gap=30s, each with &early=1s and &agg=LIST; topk?k=10 ranks keys, with "
+        "&by=COLUMN and &size=1h; topk?k=3&of=FIELD ranks each key's records; distinct?of=FIELD; "
+        "dedup?within=10m; join?within=60s&kind=inner|left. &lateness=10s waits for out-of-order "
+        "records, &keep=7d limits how long results are kept, &select=F,G selects output fields. "
+        "For tests: work?scale=S&mode=busy|wait&state=small|large consumes time, and "
         "?poison=throw|crash|hang|flaky:KEY fails on that key")
         ->allow_extra_args(false);
 }
@@ -95,18 +95,20 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
 void addMemberOptions(CLI::App& command, RunWords& words)
 {
     command
-        .add_option(
-            "--members", words.members,
-            "members of the control log (1); with 3 or 5, control survives the failure of one")
+        .add_option("--members", words.members,
+                    "members of the control log (default: 1); with 3 or 5, control survives the "
+                    "failure of one")
         ->check(CLI::IsMember({1, 3, 5}));
     addOption(command, "--members-at ENDPOINT", words.membersAt,
               "endpoint at which `foreshard member` processes join; by default the members run in "
               "this process");
     addOption(command, "--standby none|high|all", words.standby,
-              "shards with a live copy on a second node for fast failover (none); high: shards of "
+              "shards with a live copy on a second node for fast failover (default: none); high: "
+              "shards of "
               "load class high");
     addOption(command, "--balance off|propose|auto", words.balance,
-              "response to a forecast overload (propose): propose suggests a plan, auto moves and "
+              "response to a forecast overload (default: propose): propose suggests a plan, auto "
+              "moves and "
               "splits shards, off does nothing");
     addOption(command, "--move-bytes BYTES", words.moveBytes,
               "limit on state moved between nodes by plans, in bytes per second; 0: no limit");
@@ -145,20 +147,22 @@ void addEngineOptions(CLI::App& command, RunWords& words)
     addOption(command, "--data DIR", words.data, "data directory")->required();
     addOperatorOptions(command, words);
     addOption(command, "--on-poison skip|stop", words.onPoison,
-              "action when the operator fails 3 times on a record (skip): write it to the "
+              "action when the operator fails 3 times on a record (default: skip): write it to the "
               "dead-letter log, or stop the engine");
-    addOption(
-        command, "--operator-timeout SECONDS", words.operatorTimeout,
-        "seconds the operator may spend on one record (10); exceeding this counts as a failure")
+    addOption(command, "--operator-timeout SECONDS", words.operatorTimeout,
+              "seconds the operator may spend on one record (default: 10); exceeding this counts "
+              "as a failure")
         ->check(CLI::Range(0.05, 86'400.0));
-    command.add_option("--nodes", words.nodes, "number of nodes (4)")->check(CLI::Range(1U, 256U));
-    command.add_option("--shards", words.shards, "shards (16)")->check(CLI::Range(1U, kSlotCount));
+    command.add_option("--nodes", words.nodes, "number of nodes (default: 4)")
+        ->check(CLI::Range(1U, 256U));
+    command.add_option("--shards", words.shards, "shards (default: 16)")
+        ->check(CLI::Range(1U, kSlotCount));
     addMemberOptions(command, words);
     addOption(command, "--policy promise|promise:LIMITS|classes|fixed:MS", words.policy,
               "checkpoint interval policy (promise: meet a recovery target of 1 s), e.g. "
               "promise:1s,10%,64MB or fixed:500");
     addOption(command, "--routing keyed|class", words.routing,
-              "route records to shards by key hash or by load class (keyed)");
+              "route records to shards by key hash or by load class (default: keyed)");
     addOption(command, "--rate N|max", words.rate, "records per second (max)");
     addOption(command,
               "--sink "
@@ -166,7 +170,7 @@ void addEngineOptions(CLI::App& command, RunWords& words)
               "zmq:ENDPOINT",
               words.sink, "the output (null:), with ?mode=committed (default) or ?mode=immediate");
     addOption(command, "--durability sync|interval:MS|none", words.durability,
-              "when records are synced to disk (sync)");
+              "when records are synced to disk (default: sync)");
     addOption(command, "--predictor off|ENDPOINT", words.predictor,
               "off: use measured load only; ENDPOINT: use a `foreshard predictor` service; by "
               "default the predictor runs in this process");

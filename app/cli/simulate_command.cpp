@@ -107,7 +107,7 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
     CLI::App* command =
         app.add_subcommand("simulate", "simulate a cluster on a virtual clock, with seeded faults");
     addOption(*command, "--seed N|A..B", flags->seeds,
-              "one seed, or first..last; optional only with --nodes (1)");
+              "one seed, or first..last; optional only with --nodes (default: 1)");
     command->add_option("--minutes", flags->command.minutes, "virtual minutes per seed");
     addOption(*command, "--faults all|none|raft|LIST", flags->command.faults,
               "all, none, or a comma-separated list; raft simulates only the replicated log");
@@ -126,12 +126,14 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
     nodes->needs(
         command->add_option("--shards", scale.shards, "shards in that cluster")->needs(nodes));
     command
-        ->add_option(
-            "--edges", scale.edges,
-            "members of its control log (1); one reads the source, the others are on standby")
+        ->add_option("--edges", scale.edges,
+                     "members of its control log (default: 1); one reads the source, the others "
+                     "are on standby")
         ->needs(nodes);
-    command->add_option("--racks", scale.racks, "racks for its nodes and edges (10)")->needs(nodes);
-    command->add_option("--plans", scale.plans, "moves, splits and merges (2000)")->needs(nodes);
+    command->add_option("--racks", scale.racks, "racks for its nodes and edges (default: 10)")
+        ->needs(nodes);
+    command->add_option("--plans", scale.plans, "moves, splits and merges (default: 2000)")
+        ->needs(nodes);
     command->callback([flags, nodes, &exitCode] {
         exitCode =
             simulate(flags->seeds, flags->command, nodes->count() > 0 ? &flags->scale : nullptr);

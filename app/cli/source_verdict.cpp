@@ -138,7 +138,7 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
                 + ": " + rejectReasonText(source.firstReject.reason)
                 + (one ? "" : ", the last one at " + source.lastReject)
                 + ": list rejects with `foreshard rejects --data " + data
-                + "`, or reprocess them with `foreshard retry --rejects`",
+                + "`, or reprocess them with `foreshard retry --rejects --data " + data + '`',
             Tone::kWarning);
     }
     if (rejectsFor(source, RejectReason::kKeyNotUtf8) > 0)

@@ -19,7 +19,7 @@ std::string cell(const std::string& text) { return text.empty() ? "-" : printabl
 
 std::string stateOf(const MachineSnapshot& machine, double uptimeSeconds)
 {
-    if (machine.leads) return "leads";
+    if (machine.leads) return "leader";
     const bool silent = isSilent(machine, uptimeSeconds);
     if (machine.lastHeardMs < 0) return silent ? "NO CONTACT with this leader" : "no contact yet";
     if (silent)

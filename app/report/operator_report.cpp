@@ -41,10 +41,9 @@ std::string latenessAdvice(const std::string& data)
                .ok();
     const std::string next = ", with a new --data; a --sink receives every late record";
     if (!read || behind(worst) == 0) return "they are out of order: increase &lateness=" + next;
-    return "a record of " + isoMoment(worst.eventTimeMs)
-           + " arrived after other records, or the end of the source, had advanced the time to "
-           + isoMoment(worst.streamTimeMs)
-           + ": include such records with &lateness=" + spanText(behind(worst)) + next;
+    return "the worst had event time " + isoMoment(worst.eventTimeMs) + " at stream time "
+           + isoMoment(worst.streamTimeMs) + ": add &lateness=" + spanText(behind(worst))
+           + " to --operator" + next;
 }
 
 }  // namespace
@@ -118,7 +117,8 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
 std::string lateText(const OperatorSnapshot& one)
 {
     return "operator " + one.name + ": " + std::to_string(one.figures.late)
-           + " records were late, and are missing from the results that had already closed";
+           + (one.figures.late == 1 ? " record was late, and is" : " records were late, and are")
+           + " missing from results that had already closed";
 }
 
 std::vector<std::string> operatorWarnings(const ClusterSnapshot& snapshot)

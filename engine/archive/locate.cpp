@@ -81,7 +81,7 @@ std::string summary(const CommandReply& reply, const LocateCommand& what, const 
                                         + std::to_string(reply.hits.size()) + " frames";
     const bool cut = what.byKey && archive.begin() > 0;
     return asked + ": " + result + found + "; " + std::to_string(reply.segmentsMaybe) + " of "
-           + std::to_string(reply.segmentsAsked) + " segments were candidates"
+           + std::to_string(reply.segmentsAsked) + " segments were searched"
            + (all ? "" : "; only the first frames are shown")
            + (cut ? "; not all offsets below " + std::to_string(archive.begin()) + " are retained"
                   : "");

@@ -93,7 +93,7 @@ Status Expression::prepare()
     if (code == SQLITE_OK) return {};
     std::string why = printable(sqlite3_errmsg(database));
     if (why.starts_with("near \"?\"")) why = "a field name appears where an operator is expected";
-    if (why.starts_with("near \")\"")) why = "something is missing at the end, or before a )";
+    if (why.starts_with("near \")\"")) why = "the expression is incomplete";
     return Error{Errc::kInvalid,
                  why + ": write it as in SQL, such as total > 100 AND country = 'DE'"};
 }

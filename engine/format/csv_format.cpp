@@ -282,7 +282,7 @@ Status CsvFormat::takeColumns(const std::vector<std::string>& names)
     };
     const bool named = !schema_.keyField.empty();
     Result<Column> key = find(named ? schema_.keyField : "key", names);
-    if (!key.ok() && !named) return key.error().during("--key names the column to group by");
+    if (!key.ok() && !named) return key.error().during("no --key was given");
     if (!key.ok()) return key.error();
     FS_TRY(time_, findOptional(schema_.timeField));
     FS_TRY(type_, findOptional(schema_.typeField));

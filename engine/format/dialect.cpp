@@ -11,9 +11,9 @@ namespace foreshard {
 namespace {
 
 constexpr DialectOption kOptions[] = {
-    {"delimiter", "CHAR", "csv: field delimiter (,); also tab or space"},
+    {"delimiter", "CHAR", "csv: field delimiter (default: ,); also tab or space"},
     {"quote", "CHAR|none",
-     "csv: quote character for fields that contain a delimiter or line break (\")"},
+     "csv: quote character for fields that contain a delimiter or line break (default: \")"},
     {"escape", "CHAR", "csv: escape character, such as \\ in \"a \\\" b\""},
     {"no-header", nullptr, "csv: the first line is data; the fields are named column1, column2..."},
     {"columns", "LIST", "csv: comma-separated names for all columns, replacing the header's"},
@@ -23,16 +23,17 @@ constexpr DialectOption kOptions[] = {
     {"encoding", "NAME",
      "latin1, windows-1252 or another name from `iconv -l`; UTF-8, UTF-16 and UTF-32 are detected"},
     {"null", "WORD", "text that means a missing value, such as NULL or N/A; repeatable", true},
-    {"decimal", "CHAR", "decimal mark of numbers (.)"},
+    {"decimal", "CHAR", "decimal mark of numbers (default: .)"},
     {"thousands", "CHAR", "thousands separator; also space"},
     {"time-format", "auto|s|ms|us|ns|FORMAT",
-     "format of --time (auto): a Unix time unit, or a strftime format with %f for fractions of a "
+     "format of --time (default: auto): a Unix time unit, or a strftime format with %f for "
+     "fractions of a "
      "second: '%d.%m.%Y %H:%M'; repeatable",
      true},
-    {"time-zone", "ZONE", "time zone for times without one (UTC): Europe/Berlin, +05:30"},
+    {"time-zone", "ZONE", "time zone for times without one (default: UTC): Europe/Berlin, +05:30"},
     {"time-year", "YEAR",
-     "year for times without one, as in syslog; 2026-07 means the twelve months from July. It may "
-     "change between runs"},
+     "year for times without one, as in syslog; 2026-07 means the twelve months from July. You may "
+     "change it when resuming"},
 };
 
 Error invalid(const std::string& name, const std::string& value, const std::string& what)

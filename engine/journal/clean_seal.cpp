@@ -260,11 +260,13 @@ Status checkSeal(Disk& disk, const DataDirectory& dataDirectory)
         const bool named = first.text.find(first.file) != std::string::npos;
         return Error{first.code, named ? first.text : first.file + ": " + first.text};
     }
+    if (first.text.starts_with(first.file)) return Error{first.code, first.text};
+    const bool seal = first.file.ends_with("/SEAL");
     return Error{first.code,
                  first.file + " at offset " + std::to_string(first.position) + ": " + first.text
                      + ": the directory has changed since its clean shutdown: restore the file "
-                       "from a backup; `foreshard verify` lists all damaged files (if it lists "
-                       "only SEAL, delete SEAL)"};
+                       "from a backup; `foreshard verify` lists all damaged files"
+                     + (seal ? " (if it lists only SEAL, delete SEAL)" : "")};
 }
 
 Status breakSeal(Disk& disk, const DataDirectory& dataDirectory)

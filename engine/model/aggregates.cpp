@@ -76,7 +76,8 @@ Result<AggregateCall> parseCall(BytesView text, AggregateList& list)
     }
     if (!text.ends_with(')') && text.find(')') != BytesView::npos)
         return wrong(text, "aliases are not supported: a column is named after its function");
-    if (bracket == text.size() || !text.ends_with(')')) return wrong(text, "it needs a field");
+    if (bracket == text.size()) return wrong(text, "it needs a field");
+    if (!text.ends_with(')')) return wrong(text, "the closing parenthesis is missing");
     BytesView inside = text.substr(bracket + 1, text.size() - bracket - 2);
     const std::optional<std::string> field = takeField(inside);
     if (!field) return wrong(text, "it needs a field");

@@ -128,7 +128,7 @@ getmetatable("").__index = builtIn.string
 
 local strict = {__index = function(_, name)
     fail("there is no '" .. show(name) .. "': check its spelling; a script has no files, clock, "
-        .. "chance, modules, metatables or pcall")
+        .. "randomness, modules, metatables or pcall")
 end}
 setmetatable(env, strict)
 setmetatable(builtIn.math, strict)

@@ -54,7 +54,7 @@ const std::vector<Scenario>& scenarios()
 {
     static const std::vector<Scenario> kAll{
         {"shop",
-         "all of these, one after another",
+         "every other scenario, in order",
          {{ActKind::kDeadNode, 4s, 0s},
           {ActKind::kFlashSale, 6s, 12s},
           {ActKind::kHotKey, 24s, 14s},

@@ -168,7 +168,7 @@ SourceSight TextSource::sight()
     return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes",
         cutOff ? parts_.uri
         + " ends inside its JSON array: it is truncated or still being written: a later run "
-          "resumes after the last complete item" : ""};
+          "reads further items, but rejects one that was cut in two" : ""};
 }
 
 bool TextSource::holdsItsPlace()

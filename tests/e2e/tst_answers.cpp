@@ -282,11 +282,11 @@ void AnswersTest::rebuild_rangeThatIsNotThere_isRefused_data()
     QTest::addColumn<int>("exitCode");
     QTest::addColumn<QByteArray>("said");
     QTest::newRow("--from 10 --to 5") << 2 << QByteArray("ends before it starts");
-    QTest::newRow("--from 300000") << 3 << QByteArray("it has 20001 records");
-    QTest::newRow("--from 20002") << 3 << QByteArray("it has 20001 records");
-    QTest::newRow("--to 300000") << 3 << QByteArray("it has 20001 records");
-    QTest::newRow("--from 5 --to 20002") << 3 << QByteArray("it has 20001 records");
-    QTest::newRow("--from 30000 --to 30001") << 3 << QByteArray("it has 20001 records");
+    QTest::newRow("--from 300000") << 3 << QByteArray("use 20001 or less");
+    QTest::newRow("--from 20002") << 3 << QByteArray("use 20001 or less");
+    QTest::newRow("--to 300000") << 3 << QByteArray("use 20001 or less");
+    QTest::newRow("--from 5 --to 20002") << 3 << QByteArray("use 20001 or less");
+    QTest::newRow("--from 30000 --to 30001") << 3 << QByteArray("use 20001 or less");
 }
 
 void AnswersTest::rebuild_rangeThatIsNotThere_isRefused()

@@ -120,7 +120,7 @@ class OperatorAnswers(ProgramTest):
     def test_late_records_are_said_with_the_lateness_that_takes_them(self):
         self.append("a.csv", "x,600,1,", "x,30,1,")
         self.assertIn("&lateness=10m", self.finish(*FLAGS, *MINUTES).stderr)
-        self.assertIn("1 records were late", self.call("results", "--data", "data").stderr)
+        self.assertIn("1 record was late", self.call("results", "--data", "data").stderr)
 
     def test_more_late_records_than_allowed_fail_the_run(self):
         self.append("a.csv", "x,600,1,", "x,30,1,")
@@ -163,7 +163,7 @@ class OperatorAnswers(ProgramTest):
         for _ in range(3):
             self.finish(*FLAGS, *MINUTES)
         self.append("a.csv", "x,5,1,", "x,61,1,")
-        self.assertIn("1 records were late", self.finish(*FLAGS, *MINUTES).stderr)
+        self.assertIn("1 record was late", self.finish(*FLAGS, *MINUTES).stderr)
         self.assertEqual([row[-1] for row in self.results("--key", "x")[1:]], ["2", "1"])
         self.call("verify", "--data", "data")
         self.assertIn("was created with", self.finish(*FLAGS, code=2).stderr)

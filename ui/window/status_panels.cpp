@@ -55,7 +55,7 @@ bool old(const EngineBridge& bridge) { return bridge.live() && bridge.dataAgeMs(
 // What the forecasts are worth beside the mean of the last ticks.
 QString scoreText(const PredictorStatus& predictor)
 {
-    if (predictor.errorRatio <= 0) return {};
+    if (predictor.errorRatio <= 0 || predictor.gateCode == GateCode::kInaccurate) return {};
     return QObject::tr(", error %1 times a moving average's")
         .arg(formatRatio(predictor.errorRatio));
 }

@@ -69,8 +69,9 @@ Result<CheckpointInfo> RestoreCore::restorable(const RestoreCommand& restore) co
         listed += (listed.empty() ? "" : ", ") + std::to_string(one.id.value);
     }
     return Error{Errc::kNotFound, "checkpoint " + std::to_string(restore.checkpoint.value) + " of "
-                                      + nameOf(shard) + " is not retained: use one of "
-                                      + (listed.empty() ? "none" : listed)
+                                      + nameOf(shard) + " is not retained: "
+                                      + (listed.empty() ? "the shard has no retained checkpoints"
+                                                        : "use one of " + listed)
                                       + "; `run --keep-checkpoints N` retains more"};
 }
 

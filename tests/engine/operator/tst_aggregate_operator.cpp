@@ -107,7 +107,7 @@ private Q_SLOTS:
         row("median(a)", "unknown function");
         row("sum", "it needs a field");
         row("sum()", "it needs a field");
-        row("sum(a", "it needs a field");
+        row("sum(a", "the closing parenthesis is missing");
         row("sum(a,b)", "text after the field");
         row("count(a)", "count takes no field");
         row("quantile(a)", "a number from 0 to 1");

@@ -113,7 +113,7 @@ private Q_SLOTS:
         QTest::addColumn<QByteArray>("text");
         QTest::newRow("no such shard") << 9U << 1U << QByteArray("no such shard");
         QTest::newRow("never listed") << 0U << 7U << QByteArray("use one of 1, 2");
-        QTest::newRow("none listed") << 1U << 7U << QByteArray("use one of none");
+        QTest::newRow("none listed") << 1U << 7U << QByteArray("has no retained checkpoints");
     }
     void whatCannotBe_isRefusedWithTheReason()
     {
