@@ -107,7 +107,8 @@ void PredictorServiceFaultsTest::tenTimesTooSlow_isLeftOut_andTakenBack()
     RunningProgram engine(this->engine("slow", "between"));
     // Asked once a round: the model may go from one of these to the other at any moment.
     const auto isJudged = [this] {
-        return gate().contains(QRegularExpression(u"^model$|benched"_s));
+        const QString code = status()[u"predictor"][u"gate_code"].toString();
+        return code == u"model" || code == u"inaccurate";
     };
     QVERIFY(QTest::qWaitFor(isJudged, 40'000));
 

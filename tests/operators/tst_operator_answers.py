@@ -22,7 +22,7 @@ class OperatorAnswers(ProgramTest):
 
     def test_what_makes_no_sense_is_refused_with_its_cause(self):
         for flag, value, said in [
-                ("--where", "v >", "something is missing"),
+                ("--where", "v >", "is incomplete"),
                 ("--where", "v > 'a", "is not closed"),
                 ("--where", "1) OR (1", "parentheses"),
                 ("--where", "zap = 1", "did you mean 'zip'"),

@@ -34,4 +34,8 @@ fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulati
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)
 fs_add_test(tst_memory_checker SOURCES tst_memory_checker.cpp DEPENDS fs_engine_simulation)
 fs_add_test(tst_damage SOURCES tst_damage.cpp DEPENDS fs_engine_simulation TIMEOUT 600)
+# The test starts 100,000 engines. Returning their memory to the system would take a quarter longer.
+set_property(TEST tst_damage APPEND PROPERTY ENVIRONMENT
+    GLIBC_TUNABLES=glibc.malloc.trim_threshold=268435456:glibc.malloc.mmap_threshold=33554432)
+set_property(TEST tst_damage PROPERTY PROCESSORS 2) # so that it ends well within its timeout
 fs_add_test(tst_rehearsal SOURCES tst_rehearsal.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
