@@ -180,6 +180,7 @@ Status init(ClusterFlags& flags)
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(blank.settings, readSettings(flags));
+    blank.settings += kCurrentRulesLine;
     blank.cluster = SystemRandom().next() | 1U;
     blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
@@ -280,6 +281,7 @@ Status settings(ClusterFlags& flags)
     FS_TRY(const RunWords before, runWordsOf(here.roster.settings));
     const std::string inForce = here.roster.settings;
     FS_TRY(here.roster.settings, readSettings(flags));
+    if (before.currentRules) here.roster.settings += kCurrentRulesLine;
     FS_TRY(const RunWords now, runWordsOf(here.roster.settings).during(flags.configFile()));
     if ((now.shards != 0 && now.shards != before.shards) || now.routing != before.routing
         || now.policy != before.policy || now.balance != before.balance)

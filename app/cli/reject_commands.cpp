@@ -19,6 +19,7 @@ struct Flags {
     std::string reason;
     std::uint64_t limit = UINT64_MAX;
     bool json = false;
+    bool late = false;
 };
 
 Status prepare(Flags& flags)
@@ -38,6 +39,11 @@ Status prepare(Flags& flags)
                  "--reason " + flags.reason + ": unknown reason: use one of " + names};
 }
 
+const char* reasonOf(const RejectedRow& row)
+{
+    return row.record.kind == RecordKind::kData ? "late" : rejectReasonName(row.record.reason);
+}
+
 std::string rowText(const RejectedRow& row)
 {
     constexpr std::size_t kShownBytes = 400;
@@ -46,16 +52,14 @@ std::string rowText(const RejectedRow& row)
         text += (row.lines > 1 ? ", lines " + std::to_string(row.line) + '-' : ", line ")
                 + std::to_string(row.line + row.lines - 1);
     if (!row.origin.empty()) text += " of " + printable(row.origin);
-    return text + ": " + rejectReasonName(row.record.reason) + ": "
-           + readable(lineOf(row.record), kShownBytes) + '\n';
+    return text + ": " + reasonOf(row) + ": " + readable(lineOf(row.record), kShownBytes) + '\n';
 }
 
 std::string rowJson(const RejectedRow& row)
 {
     return "\n{\"offset\":" + std::to_string(row.record.offset)
            + ",\"origin\":" + jsonString(row.origin) + ",\"line\":" + std::to_string(row.line)
-           + ",\"lines\":" + std::to_string(row.lines)
-           + ",\"reason\":" + jsonString(rejectReasonName(row.record.reason))
+           + ",\"lines\":" + std::to_string(row.lines) + ",\"reason\":" + jsonString(reasonOf(row))
            + ",\"text\":" + jsonString(lineOf(row.record)) + '}';
 }
 
@@ -82,12 +86,28 @@ Status print(const std::string& text)
                  "write to standard output: it is closed or full: check the pipe, or use --limit"};
 }
 
+Status listLate(const Flags& flags, const Archive& archive, const StreamSchema& schema)
+{
+    std::uint64_t rows = 0;
+    if (flags.json) FS_TRY_STATUS(print("{\"late\":["));
+    FS_TRY_STATUS(forLateRows(archive, schema, [&](const RejectedRow& row) -> Status {
+        if (++rows > flags.limit) return {};
+        return print(flags.json ? (rows > 1 ? "," : "") + rowJson(row) : rowText(row));
+    }));
+    const std::string begin = std::to_string(archive.begin());
+    if (flags.json)
+        return print("],\n\"count\":" + std::to_string(rows) + ",\"from_offset\":" + begin + "}\n");
+    say("late rows from offset " + begin + " on: " + std::to_string(rows));
+    return {};
+}
+
 Status list(const Flags& flags)
 {
     PosixDisk disk;
     const std::string& data = flags.words.changes.data;
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
+    if (flags.late) return listLate(flags, archive, schema);
     Counts counts;
     std::uint64_t rows = 0;
     std::uint64_t retried = 0;
@@ -150,8 +170,11 @@ void addRejectCommands(CLI::App& app, int& exitCode)
 {
     CLI::App& rejects = *app.add_subcommand(
         "rejects", "list the rejected rows with their position, reason and text");
-    addOption(rejects, "--limit N", addCommon(rejects, list, exitCode)->limit,
-              "maximum number to list; all are counted");
+    Flags& listed = *addCommon(rejects, list, exitCode);
+    addOption(rejects, "--limit N", listed.limit, "maximum number to list; all are counted");
+    rejects
+        .add_flag("--late", listed.late, "list the rows that arrived after the watermark instead")
+        ->excludes("--reason");
 
     CLI::App& command = *app.add_subcommand(
         "retry", "parse rejected rows again with other flags; valid rows are applied exactly once");

@@ -12,8 +12,10 @@
 #include "app/monitor/engine_monitor.h"
 #include "app/report/operator_report.h"
 #include "app/report/report_json.h"
+#include "engine/directory/format_detection.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/crash_handler.h"
+#include "engine/env/real/posix_disk.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/plain_text.h"
 
@@ -274,6 +276,7 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
     const std::string silent = predictor.atTheEnd(answers + last.predictor.missed, answers);
     if (!silent.empty()) say(silent, Tone::kWarning);
     sayOfSource(last.source, flags.words.data);
+    sayOfValues(last.source, flags.words.dialect);
     for (const std::string& warning : operatorWarnings(last))
         say(warning, Tone::kWarning);
     if (last.deadLetters > 0) {
@@ -353,6 +356,10 @@ int run(RunFlags& flags)
                               : refuseTheSource(options->edge.schema, flags.report, "report");
     if (!report.ok()) return reportError(report.error());
     options->noRestart = noRestartReason(options->edge.schema.source);
+    PosixDisk disk;
+    for (const std::string& note :
+         detectSourceFormats(disk, flags.words.data, options->edge.schema))
+        say(note, Tone::kNote);
     for (const std::string& note : notesOnJob(options->edge.schema, flags.words.untilEnd))
         say(note, Tone::kNote);
     // Whoever stops the program wants it to end; the next run compresses the rest.

@@ -44,13 +44,16 @@ void addStreamOptions(CLI::App& command, RunWords& words)
     addOption(command, "--key FIELD", words.key, "field to group by; for several: customer,region");
     addOption(command, "--value FIELD", words.value,
               "numeric field to aggregate: computes its count, sum, min and max");
-    addOption(command, "--agg LIST", words.aggregates,
-              "comma-separated aggregates, instead of --value: count, sum(F), avg(F), min(F), "
-              "max(F), first(F), last(F), stddev(F), distinct(F), quantile(F,Q)");
+    addOption(
+        command, "--agg LIST", words.aggregates,
+        "comma-separated aggregates, instead of --value: count, count(F), sum(F), avg(F), min(F), "
+        "max(F), first(F), last(F), stddev(F), distinct(F), quantile(F,Q); each may end in FILTER "
+        "(WHERE EXPR) and AS NAME");
     addOption(command, "--time FIELD", words.time, "field with the event time");
     addOption(command, "--type FIELD", words.type, "field with the record type");
     addOption(command, "--pattern REGEX", words.pattern,
-              "for lines: regular expression with groups (?P<name>...); a value of - is read as 0");
+              "for lines: common, combined, syslog, or a regular expression with groups "
+              "(?P<name>...); a value of - is read as 0");
     addDialectOptions(command, words.dialect);
     command.add_flag("--follow", words.follow,
                      "keep reading across file rotation (rename or copy and truncate), and after a "
@@ -86,6 +89,8 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
         "&by=COLUMN and &size=1h; topk?k=3&of=FIELD ranks each key's records; distinct?of=FIELD; "
         "dedup?within=10m; join?within=60s&kind=inner|left. &lateness=10s waits for out-of-order "
         "records, &keep=7d limits how long results are kept, &select=F,G selects output fields. "
+        "&idle=1m closes windows on a quiet stream. A size may be in w, mo or y, with &zone= and "
+        "&offset=. "
         "For tests: work?scale=S&mode=busy|wait&state=small|large consumes time, and "
         "?poison=throw|crash|hang|flaky:KEY fails on that key")
         ->allow_extra_args(false);
@@ -184,6 +189,8 @@ void addEngineOptions(CLI::App& command, RunWords& words)
         ->check(CLI::Range(64U, 16U << 20U));
     addStorageOptions(command, words);
     command.add_flag("--until-end", words.untilEnd, "stop at the end of the source");
+    command.add_flag("--keep-open", words.keepOpen,
+                     "leave windows open at the end of the source, for the next run");
 }
 
 void takeFirstSource(RunWords& words)
@@ -222,6 +229,7 @@ Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unu
                      file.placeOf(error.what()) + error.what() + ": correct its [run] section"};
     }
     takeFirstSource(words);
+    words.currentRules = settings.ends_with(kCurrentRulesLine);
     return words;
 }
 

@@ -12,6 +12,9 @@ class App;
 
 namespace foreshard {
 
+// Ends the settings of a cluster whose job has the current rules, so that all its edges agree.
+inline constexpr char kCurrentRulesLine[] = "#rules=2";
+
 // The flags of `run` that say what the engine does; `words` outlives `command`.
 void addEngineOptions(CLI::App& command, RunWords& words);
 // After the parse, all sources are in `moreSources`.

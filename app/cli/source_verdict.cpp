@@ -40,6 +40,16 @@ Error mostRejectedError(const SourceSnapshot& source)
                              "far"};
 }
 
+// Only where the comma cannot be the row's delimiter.
+bool hasCommaInNumber(BytesView row)
+{
+    const auto isDigit = [](char c) { return c >= '0' && c <= '9'; };
+    if (row.starts_with('{') || row.find_first_of(";\"|\\") == BytesView::npos) return false;
+    for (std::size_t at = 1; at + 1 < row.size(); ++at)
+        if (row[at] == ',' && isDigit(row[at - 1]) && isDigit(row[at + 1])) return true;
+    return false;
+}
+
 }  // namespace
 
 Result<RowLimit> RowLimit::parse(const std::string& flag, const std::string& text)
@@ -154,6 +164,28 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
                   "check --time, or specify --time-format",
             Tone::kWarning);
     }
+}
+
+void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& dialect)
+{
+    const auto isGiven = [&dialect](const char* option) {
+        return std::ranges::any_of(dialect,
+                                   [option](auto& word) { return word.starts_with(option); });
+    };
+    const auto sampleOf = [&source](RejectReason reason) {
+        const auto found = std::ranges::find(source.rejectSamples, reason, &RejectSample::reason);
+        return found == source.rejectSamples.end() ? std::string() : found->text;
+    };
+    if (const std::string row = sampleOf(RejectReason::kTimeNotATime); !row.empty())
+        say("the time cannot be read in " + row
+            + ": specify its --time-format, and --time-year if it has no year");
+    if (const std::string row = sampleOf(RejectReason::kValueNotANumber);
+        hasCommaInNumber(row) && !isGiven("decimal=") && !isGiven("thousands="))
+        say("a number may contain a comma in " + row + ": specify --decimal , or --thousands ,");
+    if (source.streamTimeMs >= 0 && source.streamTimeMs < 365 * kDayMs && !isGiven("time-format="))
+        say("the event times are in 1970: they were read as seconds: for spreadsheet serials or "
+            "day counts, use --time-format excel or days; --time-format s hides this message",
+            Tone::kWarning);
 }
 
 }  // namespace foreshard

@@ -196,10 +196,9 @@ Status EngineHost::openDirectory()
         options_.members = directory_.members;
         control.endedWell = directory_.wasSealed;
     }
-    if (directory_.shards == 0) {
-        control.endedWell = true;  // nothing is left to recover
-        return {};
-    }
+    options_.edge.schema = directory_.schema;
+    if (directory_.shards == 0) control.endedWell = true;  // nothing is left to recover
+    if (directory_.shards == 0) return {};
     if (!options_.nodesGiven) control.nodes = directory_.nodes;
     control.shards = directory_.shards;
     options_.edge.boxes.boxes = directory_.boxes;

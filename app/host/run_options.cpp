@@ -10,6 +10,7 @@
 #include "engine/format/row_shaper.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/endpoint.h"
+#include "engine/model/job_rules.h"
 #include "engine/model/policy_text.h"
 #include "engine/operator/user_operator.h"
 #include "engine/predict/torch_forecaster.h"
@@ -177,6 +178,7 @@ Status fitToJob(const RunWords& words, EdgeOptions& edge)
                        "keyed, because this operator needs all records of a key in one shard");
     std::uint64_t rows = 0;
     for (const OperatorPlan& plan : job.operators) {
+        edge.idleMs = std::max(edge.idleMs, plan.idleMs);
         if (plan.kind == OperatorKind::kJoin) rows += kRowsOfAJoin;
         if (plan.timed()) rows += static_cast<std::uint64_t>(plan.spanMs / plan.everyMs);
     }
@@ -283,6 +285,7 @@ Result<StreamSchema> streamSchema(const RunWords& words)
     StreamSchema schema{words.source, words.pattern,   words.key,        words.time,  words.type,
                         words.value,  words.recordMax, words.aggregates, words.where, words.lets};
     schema.dialect = words.dialect;
+    if (words.currentRules) schema.dialect.emplace_back(kCurrentRulesWord);
     FS_TRY_STATUS(addSources(words, schema));
     PosixDisk disk;
     std::string drills;
@@ -315,6 +318,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     FS_TRY_STATUS(fitToJob(words, edge));
     FS_TRY(edge.ratePerSecond, parseRate(words.rate));
     edge.finishAtEnd = words.untilEnd;
+    edge.keepOpen = words.keepOpen;
     edge.boxes.retainBytes = words.retain;
     FS_TRY(edge.boxes.retainAge, parseAge(words.retainAge));
     edge.boxes.segmentBytesMax = words.segmentBytes;

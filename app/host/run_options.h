@@ -42,6 +42,8 @@ struct RunWords {
     std::string onPoison = "skip";
     double operatorTimeout = 10;  // seconds
     bool untilEnd = false;
+    bool keepOpen = false;
+    bool currentRules = true;  // false only for a cluster that is older: see job_rules.h
     std::uint64_t recordMax = 1U << 20U;
     std::uint64_t retain = 0;  // bytes
     std::uint32_t keepCheckpoints = 0;

@@ -151,6 +151,7 @@ void forTimedRows(const ResultTable& table, Visit visit)
 ui::ResultBars barsOf(const ResultTable& table, const OperatorPlan& plan, std::int64_t watermarkMs)
 {
     ui::ResultBars bars;
+    if (plan.kind == OperatorKind::kAggregate) return bars;  // its first column may be a time too
     std::int64_t first = kNeverMs;
     std::int64_t last = kNoTime;
     const bool windows = plan.kind == OperatorKind::kWindow;
@@ -163,7 +164,9 @@ ui::ResultBars barsOf(const ResultTable& table, const OperatorPlan& plan, std::i
             bars.openFromMs = std::min(bars.openFromMs, ms);
     });
     if (first > last) return bars;
-    bars.stepMs = stepFor(last - first, windows ? plan.everyMs : 1000);
+    const std::int64_t months = plan.alignment.everyMonths;  // no bar may get two of them
+    const std::int64_t everyMs = months > 0 ? months * 28 * kDayMs : plan.everyMs;
+    bars.stepMs = stepFor(last - first, windows ? everyMs : 1000);
     bars.fromMs = floorTo(first, bars.stepMs);
     const auto barOf = [&bars](std::int64_t ms) {
         return static_cast<std::size_t>((ms - bars.fromMs) / bars.stepMs);

@@ -27,9 +27,15 @@ std::string latenessAdvice(const std::string& data)
     constexpr Offset kLookedAt = 1'000'000;
     RecordView worst;
     worst.streamTimeMs = 0;
+    std::int64_t latestMs = kNoTime;
+    bool closedEarly = false;  // the stream time was ahead of every record
     const auto behind = [](const RecordView& one) { return one.streamTimeMs - one.eventTimeMs; };
     const auto look = [&](const RecordView& record) {
-        if (record.kind == RecordKind::kData && behind(record) > behind(worst)) worst = record;
+        if (record.kind != RecordKind::kData) return Status{};
+        latestMs = std::max(latestMs, record.eventTimeMs);
+        if (behind(record) <= behind(worst)) return Status{};
+        worst = record;
+        closedEarly = record.streamTimeMs > latestMs;
         return Status{};
     };
     PosixDisk disk;
@@ -39,8 +45,13 @@ std::string latenessAdvice(const std::string& data)
         archive.ok()
         && archive->rebuild(std::max(archive->begin(), end - std::min(end, kLookedAt)), end, look)
                .ok();
-    const std::string next = ", with a new --data; a --sink receives every late record";
+    const std::string next =
+        ", with a new --data; `foreshard rejects --late --data " + data + "` lists them";
     if (!read || behind(worst) == 0) return "they are out of order: increase &lateness=" + next;
+    if (closedEarly)
+        return "the end of an earlier run, or &idle=, had closed their windows: use --keep-open "
+               "for a source that grows between runs, or a longer &idle="
+               + next;
     return "the worst had event time " + isoMoment(worst.eventTimeMs) + " at stream time "
            + isoMoment(worst.streamTimeMs) + ": add &lateness=" + spanText(behind(worst))
            + " to --operator" + next;

@@ -3,6 +3,7 @@
 #include "engine/format/row_reader.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/more_values.h"
+#include "engine/operator/lateness.h"
 #include "engine/source/file_ledger.h"
 #include "engine/source/merged_source.h"
 #include "engine/wire/record_codec.h"
@@ -16,8 +17,11 @@ namespace {
 // matter what retention has removed.
 class RejectWalk {
 public:
-    RejectWalk(const Archive& archive, const StreamSchema& schema, SourceKind kind)
-        : archive_(archive), schema_(schema), kind_(kind)
+    using Selection = std::function<bool(const RecordView&)>;
+
+    RejectWalk(const Archive& archive, const StreamSchema& schema, SourceKind kind,
+               Selection wanted)
+        : archive_(archive), schema_(schema), kind_(kind), wanted_(std::move(wanted))
     {
     }
 
@@ -40,6 +44,7 @@ private:
     const Archive& archive_;
     const StreamSchema& schema_;
     SourceKind kind_;
+    Selection wanted_;
     std::vector<std::pair<Offset, Offset>> notable_;  // ranges with headers and rejected rows
     std::map<Offset, Offset> retried_;
     std::map<std::uint64_t, Memory> memory_;
@@ -50,7 +55,7 @@ Status RejectWalk::survey()
     constexpr Offset kNear = 4096;
     const auto note = [this](const RecordView& record) {
         if (const auto row = retriedRowOf(record)) retried_[row->offset] = record.offset;
-        if (record.kind != RecordKind::kHeader && !isFault(record.reason)) return Status{};
+        if (record.kind != RecordKind::kHeader && !wanted_(record)) return Status{};
         if (notable_.empty() || notable_.back().second + kNear < record.offset)
             notable_.emplace_back(record.offset, 0);
         notable_.back().second = record.offset;
@@ -103,10 +108,10 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
         Memory& memory = memory_[origin.number];
         const bool further = std::exchange(memory.insideLongLine, endsInsideLongLine(record));
         if (record.kind == RecordKind::kHeader) memory.header = record.raw;
-        if (!isFault(record.reason) || record.offset < archive_.begin()) continue;
+        if (!wanted_(record) || record.offset < archive_.begin()) continue;
         RejectedRow row{record,
                         origin.name,
-                        messages ? 0 : before + 1,
+                        messages || record.raw.empty() ? 0 : before + 1,
                         lineFeeds(lineOf(record)) + 1,
                         !further || record.reason != RejectReason::kTooLong,
                         memory.header,
@@ -118,13 +123,12 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
     return {};
 }
 
-}  // namespace
-
-Status forRejectedRows(const Archive& archive, const StreamSchema& schema,
+Status forSelectedRows(const Archive& archive, const StreamSchema& schema,
+                       RejectWalk::Selection wanted,
                        const std::function<Status(const RejectedRow&)>& visit)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
-    RejectWalk walk(archive, schema, uri.kind);
+    RejectWalk walk(archive, schema, uri.kind, std::move(wanted));
     FS_TRY_STATUS(walk.survey());
     const std::vector<FrameEntry>& frames = archive.frames();
     for (auto first = frames.begin(); first != frames.end();) {
@@ -135,6 +139,22 @@ Status forRejectedRows(const Archive& archive, const StreamSchema& schema,
         first = end;
     }
     return {};
+}
+
+}  // namespace
+
+Status forRejectedRows(const Archive& archive, const StreamSchema& schema,
+                       const std::function<Status(const RejectedRow&)>& visit)
+{
+    const auto isRejected = [](const RecordView& record) { return isFault(record.reason); };
+    return forSelectedRows(archive, schema, isRejected, visit);
+}
+
+Status forLateRows(const Archive& archive, const StreamSchema& schema,
+                   const std::function<Status(const RejectedRow&)>& visit)
+{
+    FS_TRY(const Job job, jobOf(schema));
+    return forSelectedRows(archive, schema, LatenessTest(job), visit);
 }
 
 }  // namespace foreshard

@@ -19,4 +19,8 @@ struct RejectedRow {
 Status forRejectedRows(const Archive& archive, const StreamSchema& schema,
                        const std::function<Status(const RejectedRow&)>& visit);
 
+// The same for the data records that an operator counted as late.
+Status forLateRows(const Archive& archive, const StreamSchema& schema,
+                   const std::function<Status(const RejectedRow&)>& visit);
+
 }  // namespace foreshard

@@ -73,11 +73,13 @@ Status bindDirectory(Disk& disk, Random& random, const DirectorySettings& wanted
                      OpenDirectory& directory)
 {
     const std::string& data = wanted.job.dataDirectory;
-    FS_TRY_STATUS(bindSource(disk, data, wanted.job.schema, wanted.adoptSource));
+    SinkSettings job = wanted.job;
+    FS_TRY(job.schema, bindSource(disk, data, job.schema, wanted.adoptSource));
+    directory.schema = job.schema;
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
     const AssignmentState& state = known.assignment;
     const std::uint64_t fresh = state.shards.empty() ? random.next() | 1U : 0;
-    FS_TRY(directory.stream, bindSink(disk, wanted.job, wanted.cluster.value_or(fresh)));
+    FS_TRY(directory.stream, bindSink(disk, job, wanted.cluster.value_or(fresh)));
     if (state.shards.empty()) return {};
     FS_TRY_STATUS(checkShardCount(wanted, state));
     directory.shards = static_cast<std::uint32_t>(state.shards.size());

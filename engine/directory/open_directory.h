@@ -31,6 +31,7 @@ struct DirectorySettings {
 struct OpenDirectory {
     std::shared_ptr<void> lock;
     bool wasSealed = false;
+    StreamSchema schema;       // the job to run: see bindSource()
     std::uint64_t stream = 0;  // by which the sink knows the directory; 0: there is no sink
     std::uint32_t members = 0;
     // All three are 0 in a directory that has no shard map yet.

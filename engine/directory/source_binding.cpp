@@ -1,5 +1,6 @@
 #include "engine/directory/source_binding.h"
 
+#include "engine/directory/job_meaning.h"
 #include "engine/directory/stream_words.h"
 #include "engine/directory/unused_directory.h"
 #include "engine/format/source_uri.h"
@@ -69,13 +70,15 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
 
 }  // namespace
 
-Status bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted, bool adopt)
+Result<StreamSchema> bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted,
+                                bool adopt)
 {
     const std::string path = DataDirectory(data).schema();
     const Result<Bytes> bytes = disk.readWhole(path);
     if (bytes.ok()) {
         FS_TRY(const StreamSchema stored, decodeSchema(*bytes).during("read " + path));
-        return checkStream(disk, data, stored, wanted, adopt);
+        FS_TRY_STATUS(checkStream(disk, data, stored, wanted, adopt));
+        return resumedJob(stored, wanted);
     }
     if (bytes.error().code != Errc::kNotFound) return bytes.error();
     if (!holdsNothing(disk, data))
@@ -83,7 +86,8 @@ Status bindSource(Disk& disk, const std::string& data, const StreamSchema& wante
                                          + ": restore it from a backup, or use another --data"};
     if (!placeOf(wanted.source).empty())
         FS_TRY_STATUS(disk.writeWhole(DataDirectory(data).at(kSourcePlaces), placesOf(wanted)));
-    return disk.writeWhole(path, encodeSchema(wanted));
+    FS_TRY_STATUS(disk.writeWhole(path, encodeSchema(wanted)));
+    return wanted;
 }
 
 }  // namespace foreshard

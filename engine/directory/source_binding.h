@@ -7,6 +7,8 @@
 namespace foreshard {
 
 // `adopt`: they lie somewhere else from now on. kInvalid: it was made with other words; kCorrupt.
-Status bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted, bool adopt);
+// Returns the job that the engine has to run: see resumedJob().
+Result<StreamSchema> bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted,
+                                bool adopt);
 
 }  // namespace foreshard

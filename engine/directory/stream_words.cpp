@@ -2,7 +2,9 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/broker/feed_options.h"
+#include "engine/directory/job_meaning.h"
 #include "engine/format/source_uri.h"
+#include "engine/model/job_rules.h"
 
 namespace foreshard {
 
@@ -28,12 +30,12 @@ std::string describe(const StreamSchema& schema)
     add("--agg", schema.aggregates);
     add("--where", schema.where);
     for (const std::string& word : schema.dialect)
-        text += " --" + word;
+        if (!isImplicitWord(word)) text += " --" + word;
     for (const std::string& let : schema.lets)
         add("--let", let);
     for (const NamedSource& source : schema.sources)
         for (const std::string& option : source.options)
-            add("--set", source.name + '.' + option);
+            if (!isImplicitWord(option)) add("--set", source.name + '.' + option);
     for (const OperatorText& one : schema.operators) {
         add("--operator", one.text);
         if (!one.code.empty())
@@ -51,11 +53,7 @@ bool isSameStream(StreamSchema stored, const StreamSchema& wanted)
     const bool pushed = before.ok() && now.ok() && before->kind == SourceKind::kPushed
                         && now->kind == SourceKind::kPushed && before->format == now->format;
     if (pushed || isSameFeed(stored.source, wanted.source)) stored.source = wanted.source;
-    StreamSchema other = wanted;
-    for (StreamSchema* schema : {&stored, &other})
-        std::erase_if(schema->dialect,
-                      [](const std::string& word) { return word.starts_with("time-year="); });
-    return stored == other;
+    return hasSameMeaning(stored, underStoredRules(wanted, stored));
 }
 
 }  // namespace foreshard

@@ -26,6 +26,8 @@ struct EdgeOptions {
     StreamSchema schema;
     double ratePerSecond = 0;               // 0: as fast as the boxes take it
     bool finishAtEnd = false;               // the end of the source is the end of the stream
+    bool keepOpen = false;                  // the end of the stream does not close windows
+    std::int64_t idleMs = 0;                // see OperatorPlan
     BoxStore::Options boxes;                // `directory` is set by the edge
     std::uint64_t batchBytes = 1U << 20U;   // of input, about, in one batch over all boxes
     std::uint64_t frameBytes = 64U << 10U;  // of packed records; one frame holds little more

@@ -158,6 +158,8 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     reading_.holds = !news.heldFor.empty();
     reading_.openRowLine = news.openRowLine;
     if (news.sight) notes_.saw(std::move(*news.sight));
+    const bool waits = reading_.holds || !notes_.report().sight.waitingFor.empty();
+    reading_.quiet.noteRead(news.records == 0 && !waits, env_.strand.now());
     if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
@@ -193,12 +195,13 @@ Status Ingest::append(BlockPipeline::Block& block)
     const std::int64_t beforeMs = time_.nowMs();
     if (hasRecords) {
         time_.take(block.cut.times.latestMs, block.cut.times.streamMs);
+        if (block.cut.times.latestMs != kNoTime) reading_.quiet.noteData();
         notes_.taken(batch.parsed);
         position_ = batch.after;
         time_.note(position_);
     }
     notes_.ended(batch.end);
-    if (batch.end) time_.end();
+    if (batch.end && !options_.keepOpen) time_.end();
     if (!hasRecords) return {};
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
     if (options_.mayWriteColumns && !options_.mayWriteColumns()) rewriteAsRows(cut.frames);
@@ -217,6 +220,9 @@ void Ingest::bringTime()
     env_.strand.postAfter(kTimeEvery, lifetime_.guard([this] { bringTime(); }));
     if (!routed_ || halted_ || stopped_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();
+    const std::int64_t quietMs = pipeline_.blocks() == 0 ? reading_.quiet.quietMs() : 0;
+    if (options_.idleMs > 0 && quietMs >= options_.idleMs)
+        time_.idle(quietMs, env_.strand.wallNow() - options_.idleMs);
     const std::vector<ShardId> shards = time_.waiting(now, backlog_.bytes() == 0);
     if (shards.empty() || backlog_.bytes() > options_.backlogBytesMax || spaceIsLow()) return;
     time_.note(position_);

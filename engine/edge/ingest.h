@@ -9,6 +9,7 @@
 #include "engine/edge/batch_core.h"
 #include "engine/edge/block_pipeline.h"
 #include "engine/edge/edge_options.h"
+#include "engine/edge/quiet_timer.h"
 #include "engine/edge/read_gate.h"
 #include "engine/edge/source_notes.h"
 #include "engine/edge/space_watch.h"
@@ -97,6 +98,7 @@ private:
         bool holds = false;    // see SourceReader::Read::heldFor
         bool ended = false;    // the last block was read
         std::uint64_t openRowLine = 0;
+        QuietTimer quiet;
     };
 
     Env& env_;

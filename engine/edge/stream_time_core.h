@@ -27,6 +27,9 @@ public:
     void take(std::int64_t latestMs, std::int64_t streamMs);
     // The source has ended: time goes on until everything is closed.
     void end();
+    // The source has had no record for `quietMs`. Time advances by that much, or to `clockMs` if
+    // that is later, but no further than is needed to close everything.
+    void idle(std::int64_t quietMs, std::int64_t clockMs);
     void note(SourcePosition& position) const;
     // For every frame, once it has its number.
     void grant(FrameHeader& frame, Instant now);

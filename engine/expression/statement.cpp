@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 
 namespace foreshard {
 namespace {
@@ -107,6 +108,14 @@ public:
     // Of the value that the tokens from `first` to `last` make.
     FieldUse useOf(int first, int last) const;
     Status check(int i) const;
+    std::string fieldName(int i) const
+    {
+        return (*this)[i].kind == Token::kField ? (*this)[i].value : Bytes((*this)[i].written);
+    }
+    // The text literals that token i is compared with.
+    std::vector<int> comparedTexts(int i) const;
+    // What a date function, or a comparison with its result, needs of token i.
+    std::optional<TimeForm> dateFormOf(int i) const;
 
 private:
     // IS DISTINCT FROM is IS NOT, and IS NOT DISTINCT FROM is IS.
@@ -309,7 +318,100 @@ Status Tokens::check(int i) const
     return {};
 }
 
+std::vector<int> Tokens::comparedTexts(int i) const
+{
+    constexpr BytesView kComparisons = " < <= > >= = == != <> ";
+    const Tokens& at = *this;
+    const auto isAlone = [&at](int j) { return !at[j - 1].is(" || ") && !at[j + 1].is(" || "); };
+    const int sign = i + (at[i + 1].is(" not ") ? 2 : 1);
+    std::vector<int> others;
+    if (at[sign].is(kComparisons)) {
+        others = {sign + 1};
+    } else if (at[sign].is(" between ")) {
+        others = {sign + 1, sign + 3};
+    } else if (at[sign].is(" in ")) {
+        for (int j = sign + 1; at[j].is(" ( , "); j += 2)
+            others.push_back(j + 1);
+    } else if (at[i - 1].is(kComparisons)) {
+        others = {i - 2};
+    }
+    const auto isText = [&](int j) { return at[j].kind == Token::kText && isAlone(j); };
+    return isAlone(i) && std::ranges::all_of(others, isText) ? others : std::vector<int>{};
+}
+
+std::optional<TimeForm> Tokens::dateFormOf(int i) const
+{
+    const Tokens& at = *this;
+    if (at[i + 1].is(kOrder) && at[i + 2].is(" date datetime ") && at[i + 3].is(" ( "))
+        return TimeForm::kLocal;
+    const int open = around(i, -1);
+    const Token& function = at[open - 1];
+    const bool formats = function.is(" strftime ");
+    if (!function.is(kOfTimes) || i != open + (formats ? 3 : 1) || !at[i + 1].is(" , ) "))
+        return std::nullopt;
+    // These modifiers say how to read the field as it is written.
+    if (at[i + 1].is(" , ") && among(lowered(at[i + 2].value), " unixepoch julianday auto "))
+        return std::nullopt;
+    const bool absolute =
+        function.is(" unixepoch julianday ") || (formats && among(at[open + 1].value, " %s %J "));
+    return absolute ? TimeForm::kUtc : TimeForm::kLocal;
+}
+
+std::string quotedName(BytesView name)
+{
+    std::string quoted = "\"";
+    for (const char c : name)
+        quoted.append(c == '"' ? 2 : 1, c);
+    return quoted + '"';
+}
+
 }  // namespace
+
+std::string timeAlias(const std::string& field, TimeForm form)
+{
+    return field + '\x1f' + std::to_string(static_cast<int>(form));
+}
+
+std::string withTimestamps(BytesView expression, const std::string& field,
+                           const TimeLiteralReader& millisOf)
+{
+    Tokens tokens;
+    if (!tokens.read(expression).ok()) return Bytes(expression);
+    std::map<int, std::string> replaced;
+    for (int i = 0; i < tokens.size(); ++i) {
+        if (!tokens.isField(i) || tokens.fieldName(i) != field) continue;
+        std::optional<TimeForm> form = tokens.dateFormOf(i);
+        const std::vector<int> texts = tokens.comparedTexts(i);
+        const auto isTime = [&](int j) { return millisOf(tokens[j].value).has_value(); };
+        if (!texts.empty() && std::ranges::all_of(texts, isTime)) {
+            form = TimeForm::kMillis;
+            for (const int j : texts)
+                replaced[j] = std::to_string(*millisOf(tokens[j].value));
+        }
+        if (form) replaced[i] = quotedName(timeAlias(field, *form));
+    }
+    std::string text;
+    for (int i = 0; i < tokens.size(); ++i)
+        text.append(replaced.contains(i) ? BytesView(replaced[i]) : tokens[i].written) += ' ';
+    return text;
+}
+
+std::string normalFormOf(BytesView expression)
+{
+    Tokens tokens;
+    if (!tokens.read(expression).ok()) return Bytes(expression);
+    std::string text;
+    for (int i = 0; i < tokens.size(); ++i) {
+        const Token& token = tokens[i];
+        text += tokens.isField(i)            ? quotedName(tokens.fieldName(i))
+                : token.kind == Token::kText ? Bytes(token.written)
+                : token.is(" != ")           ? "<>"
+                : token.is(" == ")           ? "="
+                                             : token.value;
+        text += ' ';
+    }
+    return text;
+}
 
 bool isAllowedFunction(BytesView name)
 {
@@ -332,7 +434,7 @@ Result<Statement> statementOf(BytesView expression)
             statement.sql.append(token.written) += ' ';
             continue;
         }
-        const Bytes name = token.kind == Token::kField ? token.value : Bytes(token.written);
+        const Bytes name = tokens.fieldName(i);
         statement.parameters.push_back({placeField(statement.fields, name), tokens.useOf(i, i)});
         Statement::Parameter& parameter = statement.parameters.back();
         parameter.likeFormer = tokens[i - 1].is(kOrder) && tokens.isField(i - 2);

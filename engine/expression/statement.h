@@ -6,6 +6,8 @@
 #include "engine/base/result.h"
 
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,6 +35,25 @@ struct Statement {
 
 // kInvalid: "likely cause: next step".
 Result<Statement> statementOf(BytesView expression);
+
+// How an expression needs the event time.
+enum class TimeForm : std::uint8_t {
+    kMillis,  // since 1970
+    kUtc,     // ISO 8601, without a zone
+    kLocal
+};
+
+// The field name that stands for a form of the time field.
+std::string timeAlias(const std::string& field, TimeForm form);
+
+// Rewrites the expression so that `field` is a timestamp where it is compared with a written time
+// or passed to a date function. `millisOf` parses a written time. Other uses stay as they are.
+using TimeLiteralReader = std::function<std::optional<std::int64_t>(BytesView)>;
+std::string withTimestamps(BytesView expression, const std::string& field,
+                           const TimeLiteralReader& millisOf);
+
+// The same for expressions that differ only in spacing, letter case or the quoting of names.
+std::string normalFormOf(BytesView expression);
 
 // Whether a function of SQLite may be used: it depends on its arguments alone.
 bool isAllowedFunction(BytesView name);

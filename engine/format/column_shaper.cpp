@@ -66,6 +66,12 @@ void ColumnShaper::shape(const RowRun& run, ParsedBatch& out)
 {
     const Target target{run.block.text, run.paths, run.firstRecord(), out};
     if (plan_.forms.hasNullWords()) applyNullWords(target);
+    for (const ColumnPlan::TimeCopy& copy : plan_.timeCopies) {
+        forFastRows(target.paths, [&](std::size_t row) {
+            BytesView& text = columns_[copy.place][row];
+            return isNull(text) || plan_.forms.convertTime(text, copy.form, out.arena);
+        });
+    }
     computeLets(true, target);
     if (plan_.where) plan_.where->expression.filter(fieldsOf(*plan_.where), run.paths);
     computeLets(false, target);

@@ -25,7 +25,14 @@ struct ColumnPlan {
         bool forWhere = false;            // the filter needs it
     };
 
+    // An input that repeats the time field, and is converted before any expression runs.
+    struct TimeCopy {
+        std::size_t place = 0;
+        TimeForm form = TimeForm::kMillis;
+    };
+
     std::vector<std::string> inputs;
+    std::vector<TimeCopy> timeCopies;
     std::vector<Step> lets;
     std::optional<Step> where;
     std::vector<std::size_t> key, numbers, texts;

@@ -28,6 +28,13 @@ void markIrregularRows(const RowRun& run, std::size_t fields)
     }
 }
 
+bool hasOnlyDelimiters(const RowRun& run, std::size_t row, char delimiter)
+{
+    const std::size_t begin = run.block.rows.endOf(run.first + row);
+    const char after = run.block.text[run.block.text.find_first_not_of(delimiter, begin)];
+    return after == '\n' || after == '\r';
+}
+
 // A field that is empty, or begins with a quote, a blank or a control character. False: the row
 // parser must read its row.
 bool readUnusualField(BytesView& field, const CsvSyntax& syntax, ByteArena& arena)
@@ -63,7 +70,9 @@ void readColumn(const RowRun& run, const CsvLayout& layout, std::size_t field, B
         if (kLastField && end != begin && end[-1] == '\r') --end;
         to[row] = BytesView(begin, static_cast<std::size_t>(end - begin));
         const bool usual = end != begin && *begin != quote && *begin > ' ';
-        if (!usual && !readUnusualField(to[row], layout.syntax, arena)) paths[row] = RowPath::kSlow;
+        if (usual) continue;
+        const bool bare = end == begin && hasOnlyDelimiters(run, row, layout.syntax.delimiter());
+        if (bare || !readUnusualField(to[row], layout.syntax, arena)) paths[row] = RowPath::kSlow;
     }
 }
 
@@ -73,10 +82,17 @@ void readCsvColumns(const RowRun& run, const CsvLayout& layout, std::span<TextCo
                     ByteArena& arena)
 {
     markIrregularRows(run, layout.fields);
+    for (std::size_t row = 0; columns.empty() && row < run.paths.size(); ++row) {
+        if (run.paths[row] == RowPath::kFast
+            && hasOnlyDelimiters(run, row, layout.syntax.delimiter()))
+            run.paths[row] = RowPath::kSlow;
+    }
     for (std::size_t i = 0; i < columns.size(); ++i) {
         const std::size_t field = layout.wanted[i];
         columns[i].resize(run.paths.size());
-        if (field + 1 == layout.fields)
+        if (field == kAbsentCsvField)
+            std::ranges::fill(columns[i], kNullText);
+        else if (field + 1 == layout.fields)
             readColumn<true>(run, layout, field, columns[i].data(), arena);
         else
             readColumn<false>(run, layout, field, columns[i].data(), arena);

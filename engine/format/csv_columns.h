@@ -8,6 +8,9 @@
 
 namespace foreshard {
 
+// The field of a column that the file lacks.
+inline constexpr std::size_t kAbsentCsvField = SIZE_MAX;
+
 struct CsvLayout {
     const CsvSyntax& syntax;
     std::size_t fields = 0;               // of every row
@@ -15,7 +18,8 @@ struct CsvLayout {
 };
 
 // An unquoted empty field is NULL. A row becomes kSlow when the row parser has cut it, has another
-// number of fields, begins with a byte order mark, or has only blanks in a wanted field.
+// number of fields, begins with a byte order mark, has only blanks in a wanted field, or has
+// nothing but delimiters.
 void readCsvColumns(const RowRun& run, const CsvLayout& layout, std::span<TextColumn> columns,
                     ByteArena& arena);
 

@@ -7,6 +7,7 @@
 // its own; reading goes on with the line behind. So the bytes from the row's start decide, whatever
 // the chunks.
 #include "engine/format/csv_columns.h"
+#include "engine/format/csv_header.h"
 #include "engine/format/csv_syntax.h"
 #include "engine/format/field_values.h"
 #include "engine/format/nearest_name.h"
@@ -46,6 +47,7 @@ public:
           dialect_(dialect),
           syntax_(dialect),
           values_(std::move(values)),
+          wanted_(values_.sourceFields(schema)),
           shaper_(values_.columnShaper(schema, EmptyFields::kEmptyText))
     {
     }
@@ -53,6 +55,8 @@ public:
     RowEnd findEnd(BytesView pending, ScanState& state, Beyond beyond) const override;
     bool hasHeader() const override { return dialect_.header || dialect_.columns.empty(); }
     Status takeColumns(const std::vector<std::string>& names);
+    std::optional<std::size_t> headerEnd(BytesView text, Beyond beyond) const override;
+    std::vector<std::string> missingColumns() const override { return missing_; }
     Status readHeader(BytesView raw) override;
     RejectReason parse(BytesView raw, RecordView& record, ParsedBatch& out) override;
     FieldCounts fields() const override { return values_.fields(); }
@@ -75,6 +79,8 @@ private:
     bool isOtherHeader(BytesView line) const;
     bool holdsRows(BytesView row) const;
     Result<Column> find(const std::string& wanted, const std::vector<std::string>& names) const;
+    // kAbsentCsvField where the file may lack the column, and does.
+    Result<std::size_t> findValue(const std::string& wanted, const std::vector<std::string>& names);
     Status findValues(const std::vector<std::string>& names);
 
     StreamSchema schema_;
@@ -88,6 +94,8 @@ private:
     Column time_, type_;
     Column value_;  // the first number
     ValueFields values_;
+    std::vector<std::string> wanted_;        // every column that the job reads
+    std::vector<std::string> missing_;       // of those
     std::vector<std::size_t> valueColumns_;  // of values_
     std::vector<bool> ofKey_;                // likewise
     std::vector<CsvField> fields_;           // of the row being parsed
@@ -201,40 +209,65 @@ bool CsvFormat::holdsRows(BytesView row) const
 Result<CsvFormat::Column> CsvFormat::find(const std::string& wanted,
                                           const std::vector<std::string>& names) const
 {
-    const auto found = std::find(names.begin(), names.end(), wanted);
-    if (found == names.end())
+    const std::vector<std::size_t> found = columnsNamed(wanted, names);
+    if (found.empty())
         return Error{Errc::kInvalid, "csv column '" + wanted + "' not found: the file "
                                          + nameAdvice(wanted, names) + delimiterAdvice(names)};
-    const auto again = std::find(found + 1, names.end(), wanted);
-    const auto number = [&](auto at) { return std::to_string(at - names.begin() + 1); };
-    if (again != names.end())
+    if (found.size() > 1)
         return Error{Errc::kInvalid,
                      "csv column '" + wanted
                          + "' is ambiguous: it appears twice in the header, as columns "
-                         + number(found) + " and " + number(again)
+                         + std::to_string(found[0] + 1) + " and " + std::to_string(found[1] + 1)
                          + ": rename one of them in the file or with --columns"};
-    return Column(static_cast<std::size_t>(found - names.begin()));
+    return Column(found[0]);
+}
+
+Result<std::size_t> CsvFormat::findValue(const std::string& wanted,
+                                         const std::vector<std::string>& names)
+{
+    const bool essential = std::ranges::count(keyFields_, wanted) > 0 || wanted == schema_.timeField
+                           || wanted == schema_.valueField || wanted == schema_.typeField;
+    if (dialect_.unionByName && !essential && columnsNamed(wanted, names).empty()) {
+        placeField(missing_, wanted);
+        return kAbsentCsvField;
+    }
+    FS_TRY(const Column column, find(wanted, names));
+    return *column;
 }
 
 Status CsvFormat::findValues(const std::vector<std::string>& names)
 {
+    missing_.clear();
     valueColumns_.clear();
     ofKey_.clear();
     for (std::size_t i = 0; i < values_.count(); ++i) {
-        FS_TRY(const Column column, find(values_.name(i), names));
-        valueColumns_.push_back(*column);
+        FS_TRY(valueColumns_.emplace_back(), findValue(values_.name(i), names));
         ofKey_.push_back(values_.shapes() && std::ranges::count(keyFields_, values_.name(i)) > 0);
     }
     inputColumns_.clear();
     for (std::size_t i = 0; shaper_ && i < shaper_->inputNames().size(); ++i) {
-        FS_TRY(const Column column, find(shaper_->inputNames()[i], names));
-        inputColumns_.push_back(*column);
+        FS_TRY(inputColumns_.emplace_back(), findValue(shaper_->inputNames()[i], names));
     }
     return {};
 }
 
+std::optional<std::size_t> CsvFormat::headerEnd(BytesView text, Beyond beyond) const
+{
+    if (!dialect_.detectsLayout) return std::nullopt;
+    const auto header = findCsvHeader(text, beyond == Beyond::kNothing, dialect_, wanted_);
+    if (header) return header->end;
+    return beyond == Beyond::kUnknown ? std::optional<std::size_t>(0) : std::nullopt;
+}
+
 Status CsvFormat::readHeader(BytesView raw)
 {
+    if (const auto header =
+            dialect_.detectsLayout ? findCsvHeader(raw, true, dialect_, wanted_) : std::nullopt) {
+        raw.remove_prefix(header->begin);
+        dialect_.delimiter = header->delimiter;
+        dialect_.padded = header->padded;
+        syntax_ = CsvSyntax(dialect_);
+    }
     const BytesView line = withoutLineEnd(raw);
     if (syntax_.split(line, fields_) != RejectReason::kNone)
         return Error{
@@ -287,7 +320,8 @@ Status CsvFormat::takeColumns(const std::vector<std::string>& names)
     FS_TRY(time_, findOptional(schema_.timeField));
     FS_TRY(type_, findOptional(schema_.typeField));
     FS_TRY_STATUS(findValues(names));
-    if (values_.numbers() > 0) value_ = valueColumns_.front();
+    if (values_.numbers() > 0 && valueColumns_.front() != kAbsentCsvField)
+        value_ = valueColumns_.front();
     key_ = **key;
     return {};
 }
@@ -314,7 +348,7 @@ bool CsvFormat::mayBeHeader(BytesView row) const
 void CsvFormat::parseColumns(const RowRun& run, ParsedBatch& out)
 {
     // Comments may come before the header, which names the columns.
-    if (!shaper_ || columns_ == 0) return RecordFormat::parseColumns(run, out);
+    if (!shaper_ || columns_ == 0 || dialect_.padded) return RecordFormat::parseColumns(run, out);
     readCsvColumns(run, {syntax_, columns_, inputColumns_}, shaper_->inputs(), out.arena);
     shaper_->shape(run, out);
 }
@@ -331,6 +365,9 @@ RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& ou
     }
     if (const RejectReason reason = syntax_.split(line, fields_); reason != RejectReason::kNone)
         return reason;
+    const auto isBare = [](const CsvField& field) { return !field.quoted && field.text.empty(); };
+    if (dialect_.detectsLayout && std::ranges::all_of(fields_, isBare))
+        return RejectReason::kBlankLine;
     if (fields_.size() < columns_) return RejectReason::kTooFewFields;
     const bool emptyOne = fields_.size() == columns_ + 1 && !fields_.back().quoted
                           && trimmed(fields_.back().text).empty();
@@ -345,6 +382,7 @@ RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& ou
     if (values_.count() == 0 && !values_.shapes()) return RejectReason::kNone;
     if (values_.plain()) return readValue(syntax_.text(fields_[*value_], out.arena), record.value);
     return values_.read(record, out, [&](std::size_t i) -> std::optional<BytesView> {
+        if (valueColumns_[i] == kAbsentCsvField) return std::nullopt;
         const CsvField& field = fields_[valueColumns_[i]];
         // Blanks are a key of their own, as they are where no row is shaped.
         const BytesView written = ofKey_[i] ? field.text : trimmed(field.text);

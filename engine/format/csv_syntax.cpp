@@ -16,6 +16,7 @@ RejectReason CsvSyntax::split(BytesView line, std::vector<CsvField>& fields) con
             const std::size_t end = find(line, delimiter_, from);
             // emplace_back() first: copying bytes that were written a moment ago stalls.
             fields.emplace_back().text = line.substr(from, end == kNone ? kNone : end - from);
+            if (padded_) fields.back().text = trimmed(fields.back().text);
             if (end == kNone) return RejectReason::kNone;
             from = end + 1;
             continue;

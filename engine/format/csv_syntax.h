@@ -16,7 +16,10 @@ struct CsvField {
 class CsvSyntax {
 public:
     explicit CsvSyntax(const Dialect& dialect)
-        : delimiter_(dialect.delimiter), quote_(dialect.quote), escape_(dialect.escape)
+        : delimiter_(dialect.delimiter),
+          quote_(dialect.quote),
+          escape_(dialect.escape),
+          padded_(dialect.padded)
     {
     }
 
@@ -63,6 +66,7 @@ private:
     char delimiter_;
     std::optional<char> quote_;
     std::optional<char> escape_;
+    bool padded_;
 };
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "engine/format/field_values.h"
 #include "engine/model/job.h"
+#include "engine/model/job_rules.h"
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
@@ -11,12 +12,14 @@ namespace foreshard {
 namespace {
 
 constexpr DialectOption kOptions[] = {
-    {"delimiter", "CHAR", "csv: field delimiter (default: ,); also tab or space"},
+    {"delimiter", "CHAR", "csv: field delimiter (default: detected); also tab or space"},
     {"quote", "CHAR|none",
      "csv: quote character for fields that contain a delimiter or line break (default: \")"},
     {"escape", "CHAR", "csv: escape character, such as \\ in \"a \\\" b\""},
     {"no-header", nullptr, "csv: the first line is data; the fields are named column1, column2..."},
     {"columns", "LIST", "csv: comma-separated names for all columns, replacing the header's"},
+    {"union-by-name", nullptr,
+     "csv: a column that a file lacks is NULL; the default for a folder or pattern"},
     {"record-start", "REGEX",
      "lines: a matching line starts a record, which extends to the next match"},
     {"comment", "PREFIX", "ignore lines that start with this prefix"},
@@ -25,12 +28,14 @@ constexpr DialectOption kOptions[] = {
     {"null", "WORD", "text that means a missing value, such as NULL or N/A; repeatable", true},
     {"decimal", "CHAR", "decimal mark of numbers (default: .)"},
     {"thousands", "CHAR", "thousands separator; also space"},
-    {"time-format", "auto|s|ms|us|ns|FORMAT",
-     "format of --time (default: auto): a Unix time unit, or a strftime format with %f for "
+    {"time-format", "auto|s|ms|us|ns|days|excel|FORMAT",
+     "format of --time (default: auto): a Unix time unit, excel for day serials, or a strftime "
+     "format with %f for "
      "fractions of a "
      "second: '%d.%m.%Y %H:%M'; repeatable",
      true},
-    {"time-zone", "ZONE", "time zone for times without one (default: UTC): Europe/Berlin, +05:30"},
+    {"time-zone", "ZONE",
+     "time zone for windows and for times without one (default: UTC): Europe/Berlin, +05:30"},
     {"time-year", "YEAR",
      "year for times without one, as in syslog; 2026-07 means the twelve months from July. You may "
      "change it when resuming"},
@@ -77,6 +82,7 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
                                                        {"encoding", &dialect.encoding},
                                                        {"time-zone", &dialect.timeZone},
                                                        {"time-year", &dialect.timeYear}};
+    dialect.delimiterGiven = dialect.delimiterGiven || name == "delimiter";
     if (name == "delimiter") return readCharacter(name, value, dialect.delimiter);
     if (name == "escape") return readCharacter(name, value, dialect.escape);
     if (name == "decimal") return readCharacter(name, value, dialect.decimal);
@@ -85,6 +91,8 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
         dialect.quote.reset();
     else if (name == "no-header")
         dialect.header = value == "false";
+    else if (name == "union-by-name")
+        dialect.unionByName = value != "false";
     else if (name == "columns")
         dialect.columns = columnsIn(value);
     else if (name == "null")
@@ -111,9 +119,14 @@ Result<Dialect> dialectOf(const StreamSchema& schema, std::size_t source)
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     Dialect dialect;
     for (const std::string& word : own.dialect) {
-        const auto [name, value] = splitName(word);
+        if (word == kCurrentRulesWord) continue;
+        const auto [name, value] =
+            splitName(word.substr(isDetectedWord(word) ? kDetectedPrefix.size() : 0));
         FS_TRY_STATUS(readOption(name, value, dialect));
     }
+    dialect.detectsLayout = hasCurrentRules(own) && dialect.header && dialect.columns.empty();
+    if (own.pattern == "syslog" && !dialect.timeYear.empty() && dialect.timeFormats.empty())
+        dialect.timeFormats = {"%b %e %T", "auto"};
     if (dialect.escape == dialect.quote) dialect.escape.reset();  // a doubled quote, as ever
     if (dialect.delimiter == dialect.quote || dialect.delimiter == dialect.escape)
         return invalid(

@@ -18,6 +18,10 @@ struct Dialect {
     std::optional<char> escape;  // makes text of the character behind it
     bool header = true;
     std::vector<std::string> columns;  // in place of the header's names, or of column1, column2...
+    bool delimiterGiven = false;
+    bool detectsLayout = false;  // see csv_header.h; rows of bare delimiters are blank
+    bool padded = false;         // blanks around an unquoted field are not part of it
+    bool unionByName = false;    // a column that the header lacks is NULL
     // Of lines: an expression that the first line of every record matches.
     std::string recordStart;
     std::string comment;   // lines that begin so are no rows
@@ -29,6 +33,8 @@ struct Dialect {
     std::vector<std::string> timeFormats;  // the first one that fits counts
     std::string timeZone;                  // of times that name none; empty: UTC
     std::string timeYear;                  // likewise
+
+    friend bool operator==(const Dialect&, const Dialect&) = default;
 
     bool hasPlainNumbers() const { return decimal == '.' && thousands.empty(); }
     bool hasPlainFields() const

@@ -2,6 +2,7 @@
 
 #include "engine/format/field_values.h"
 #include "engine/model/plain_text.h"
+#include "engine/model/time_zone.h"
 
 #include <algorithm>
 #include <cctz/time_zone.h>
@@ -28,7 +29,8 @@ std::int64_t unitOf(const std::string& format)
 // As cctz writes it, behind "|", or "%Y|" where the year has to be put in front.
 Result<std::string> parserFormat(const std::string& format, bool yearGiven)
 {
-    if (format == "auto" || unitOf(format) > 0) return format;
+    if (format == "auto" || format == "excel" || format == "days" || unitOf(format) > 0)
+        return format;
     const auto invalid = [&format](const std::string& what) {
         return Error{Errc::kInvalid, "--time-format " + printable(format) + ": " + what};
     };
@@ -53,7 +55,8 @@ Result<std::string> parserFormat(const std::string& format, bool yearGiven)
     }
     if (letters.find_first_of("deDFs") == std::string::npos)
         return invalid(
-            "it has no day: use auto, s, ms, us, ns, or a format such as '%d.%m.%Y %H:%M:%S'");
+            "it has no day: use auto, s, ms, us, ns, days, excel, or a format such as '%d.%m.%Y "
+            "%H:%M:%S'");
     if (letters.find_first_of("mbBhDFs") == std::string::npos)
         return invalid("it has no month: add %m or %b");
     if (letters.find_first_of("yYDFs") != std::string::npos) return made.substr(2);
@@ -61,24 +64,24 @@ Result<std::string> parserFormat(const std::string& format, bool yearGiven)
     return made;
 }
 
-Result<cctz::time_zone> zoneNamed(const std::string& name)
+// A number of days, with the time of day as a fraction, as a local time.
+std::optional<std::int64_t> localOfDays(BytesView text, bool spreadsheet)
 {
-    if (const std::optional<WrittenTime> zero = readTime("1970-01-01T00:00:00 " + name))
-        return cctz::fixed_time_zone(std::chrono::seconds(-zero->ms / 1000));
-    cctz::time_zone zone;
-    // A path, or the machine's own zone, could mean something else at the next start.
-    const bool plain =
-        name.find_first_of(".:") == std::string::npos && name[0] != '/' && name != "localtime";
-    if (plain && cctz::load_time_zone(name, &zone)) return zone;
-    return Error{Errc::kInvalid,
-                 "--time-zone " + printable(name)
-                     + ": unknown time zone: use a name such as Europe/Berlin, or +05:30"};
+    constexpr double kSerialOf1970 = 25'569;
+    constexpr std::size_t kDecimalsOfMillis = 9;
+    const std::optional<double> days = parseNumber(text);
+    if (!days || std::abs(*days) > 1e7) return std::nullopt;
+    // A fraction with few digits only approximates its second.
+    const std::size_t decimals = text.size() - std::min(text.find('.'), text.size() - 1) - 1;
+    const std::int64_t unitMs = decimals < kDecimalsOfMillis ? 1000 : 1;
+    const double ms = (*days - (spreadsheet ? kSerialOf1970 : 0)) * kDayMs;
+    return std::llround(ms / static_cast<double>(unitMs)) * unitMs;
 }
 
 }  // namespace
 
 struct FieldForms::Zone {
-    cctz::time_zone rules;
+    TimeZone clock;
     cctz::civil_second yearBegins;  // for times without a year
     // Names of months are English, whatever language the process speaks.
     std::unique_ptr<std::remove_pointer_t<locale_t>, void (*)(locale_t)> names{
@@ -101,9 +104,10 @@ Result<FieldForms> FieldForms::of(const Dialect& dialect)
     for (std::string& format : forms.dialect_.timeFormats) {
         FS_TRY(format, parserFormat(format, !year.empty()));
     }
-    FS_TRY(const cctz::time_zone rules, zoneNamed(dialect.timeZone));
+    FS_TRY(const TimeZone clock,
+           TimeZone::named(dialect.timeZone).during("--time-zone " + printable(dialect.timeZone)));
     forms.zone_ =
-        std::make_shared<Zone>(Zone{rules, cctz::civil_second() + (first ? first->ms / 1000 : 0)});
+        std::make_shared<Zone>(Zone{clock, cctz::civil_second() + (first ? first->ms / 1000 : 0)});
     return forms;
 }
 
@@ -148,6 +152,29 @@ std::optional<std::int64_t> FieldForms::time(BytesView text) const
     return std::nullopt;
 }
 
+std::optional<std::int64_t> FieldForms::timeOfLiteral(BytesView text) const
+{
+    if (text.empty() || parseNumber(text)) return std::nullopt;  // '2026' is a prefix, not seconds
+    const std::optional<std::int64_t> iso = zone_ ? timeAs("auto", text) : std::nullopt;
+    return iso ? iso : time(text);
+}
+
+bool FieldForms::convertTime(BytesView& text, TimeForm form, ByteArena& arena) const
+{
+    const std::optional<std::int64_t> ms = time(text);
+    if (!ms) return false;
+    if (form == TimeForm::kMillis) {
+        text = arena.store(std::to_string(*ms));
+        return true;
+    }
+    std::string iso =
+        isoMoment(form == TimeForm::kLocal && zone_ ? zone_->clock.localOf(*ms) : *ms);
+    std::ranges::replace(iso, 'T', ' ');
+    iso.resize(iso.size() - (iso.ends_with(".000Z") ? 5 : 1));
+    text = arena.store(iso);
+    return true;
+}
+
 std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesView text) const
 {
     constexpr long double kMillisMax = 1e15L;
@@ -155,21 +182,24 @@ std::optional<std::int64_t> FieldForms::timeAs(const std::string& format, BytesV
     if (format == "auto") {
         const std::optional<WrittenTime> written = readTime(text);
         if (!written) return std::nullopt;
-        if (!written->local) return written->ms;
-        const auto seconds = std::chrono::floor<std::chrono::seconds>(Millis(written->ms));
-        const auto utc = zone_->rules.lookup(cctz::civil_second() + seconds.count()).pre;
-        return written->ms + Millis(utc.time_since_epoch() - seconds).count();
+        return written->local ? zone_->clock.instantOf(written->ms) : written->ms;
+    }
+    if (format == "excel" || format == "days") {
+        Bytes number(text);
+        std::ranges::replace(number, ',', '.');
+        const std::optional<std::int64_t> local = localOfDays(number, format == "excel");
+        return local ? std::optional(zone_->clock.instantOf(*local)) : std::nullopt;
     }
     const cctz::civil_second begin = zone_->yearBegins;
     cctz::time_point<std::chrono::duration<long double, std::milli>> at;
     const auto readIn = [&](const std::string& year) {
-        return cctz::parse(format, year + '|' + Bytes(text), zone_->rules, &at);
+        return cctz::parse(format, year + '|' + Bytes(text), zone_->clock.rules(), &at);
     };
     const locale_t before = uselocale(zone_->names.get());
     const bool read =
         format[0] == '|'
             ? readIn({})
-            : (readIn(std::to_string(begin.year())) && at >= zone_->rules.lookup(begin).pre)
+            : (readIn(std::to_string(begin.year())) && at >= zone_->clock.rules().lookup(begin).pre)
                   || (begin.month() > 1 && readIn(std::to_string(begin.year() + 1)));
     uselocale(before);
     const long double ms = at.time_since_epoch().count();

@@ -1,6 +1,7 @@
 #pragma once
 // Numbers, times and missing values as a dialect writes them. A zone's rules are read from the
 // system's database when it is made; after that it is pure, and for any number of threads.
+#include "engine/expression/statement.h"
 #include "engine/format/dialect.h"
 #include "engine/format/parsed_batch.h"
 
@@ -23,6 +24,10 @@ public:
     // Milliseconds since 1970. A local time that occurs twice is the earlier one; one that is
     // skipped is read as if the clocks had not been set yet.
     std::optional<std::int64_t> time(BytesView text) const;
+    // Of a time in an expression: ISO 8601 in the dialect's zone, or as the dialect writes it.
+    std::optional<std::int64_t> timeOfLiteral(BytesView text) const;
+    // Replaces a written time with another form of it. False: the text is not a time.
+    bool convertTime(BytesView& text, TimeForm form, ByteArena& arena) const;
 
 private:
     struct Zone;

@@ -243,7 +243,7 @@ bool JsonScan::accept(char c)
 
 void JsonScan::open(bool array)
 {
-    levels_.push_back({array, path_.size()});
+    levels_.push_back({array, path_.size(), at_ - 1});
     arrays_ += array && !indexed_ ? 1U : 0U;
     expect_ = Expect::kFirst;
 }
@@ -252,6 +252,9 @@ void JsonScan::close()
 {
     path_.resize(levels_.back().pathLength);
     arrays_ -= levels_.back().array && !indexed_ ? 1U : 0U;
+    const std::size_t begin = levels_.back().begin;
+    for (std::size_t i = 0; arrays_ == 0 && !path_.empty() && i < paths_.size(); ++i)
+        if (paths_[i] == path_) captured_[i].text = text_.substr(begin, at_ - begin);
     levels_.pop_back();
     expect_ = Expect::kNext;
 }

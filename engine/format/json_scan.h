@@ -19,7 +19,7 @@ public:
         kNull,
         kText,
         kNumber,
-        kOther  // true, false, NaN; an object or an array, whose text is empty
+        kOther  // true, false, NaN; an object or an array, as JSON text
     };
     struct Captured {
         Found found = Found::kNothing;
@@ -41,6 +41,7 @@ private:
     struct Level {
         bool array = false;
         std::size_t pathLength = 0;
+        std::size_t begin = 0;  // of its text
         std::size_t items = 0;
     };
     enum class Expect : std::uint8_t {

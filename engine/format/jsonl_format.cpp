@@ -2,9 +2,9 @@
 // {"a":{"b":...}} (or a member called "a.b"); `a[0].b` is {"a":[{"b":...}]}. A key may be a string
 // or a number, which then counts by its literal text; a value a number or a string that holds one.
 // Whatever is wrong with a field that is not asked for costs nothing, as long as the line is an
-// object. As text for an aggregate true and false count, too; null, an object or an array is no
-// value. Where a number is wanted, only null is none: anything else but a number rejects the
-// record.
+// object. As text for an aggregate true, false, objects and arrays count as they are written;
+// null is no value. Where a number is wanted, only null is none: anything else but a number rejects
+// the record.
 #include "engine/format/field_values.h"
 #include "engine/format/json_columns.h"
 #include "engine/format/json_scan.h"
@@ -169,10 +169,7 @@ RejectReason JsonlFormat::readPlainValue(double& value) const
 std::optional<BytesView> JsonlFormat::valueText(std::size_t i) const
 {
     const JsonScan::Captured& field = scan_.at(kValue + i);
-    const bool holds = field.found == JsonScan::Found::kOther && field.text.empty();
-    if (holds && i < values_.numbers()) return "[";  // no number, and not missing either
-    const bool there =
-        field.isPlain() || (field.found == JsonScan::Found::kOther && !field.text.empty());
+    const bool there = field.isPlain() || field.found == JsonScan::Found::kOther;
     return there ? std::optional<BytesView>(field.text) : std::nullopt;
 }
 

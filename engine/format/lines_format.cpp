@@ -176,6 +176,23 @@ std::string withNamedGroups(BytesView pattern)
     return out;
 }
 
+// The expression that a preset stands for; any other text is an expression itself.
+std::string expandPreset(const std::string& pattern)
+{
+    static const std::string kCommon =
+        R"re(^(?P<client>\S+) (?P<ident>\S+) (?P<user>.+?) \[(?P<time>[^\]]+)\] )re"
+        R"re("(?P<request>(?:(?P<method>[A-Z]+) (?P<path>(?:[^ ?"\\]|\\.)*))re"
+        R"re((?:\?(?P<query>(?:[^ "\\]|\\.)*))?(?: (?P<protocol>HTTP/[\d.]+))?)?(?:[^"\\]|\\.)*)" )re"
+        R"re((?P<status>\d{3}) (?P<bytes>\d+|-))re";
+    if (pattern == "common") return kCommon;
+    if (pattern == "combined")
+        return kCommon + R"re( "(?P<referrer>(?:[^"\\]|\\.)*)" "(?P<agent>(?:[^"\\]|\\.)*)")re";
+    if (pattern != "syslog") return pattern;
+    return R"re(^(?:<(?P<priority>\d+)>)?(?P<time>[A-Z][a-z]{2} +\d+ [\d:]{8}|\d{4}-\S+) )re"
+           R"re((?P<host>\S+) (?:(?P<program>[^\s:\[]+)(?:\[(?P<pid>\d+)\])?: ?)?)re"
+           R"re((?P<message>.*))re";
+}
+
 Result<Pattern> compile(const std::string& text)
 {
     re2::RE2::Options options;
@@ -241,7 +258,7 @@ Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema
         return Made(std::make_unique<LinesFormat>(nullptr, start, groups, std::move(values)));
     }
     // In a record of several lines, ^ and $ are those of each.
-    FS_TRY(Pattern pattern, compile(start ? "(?m)" + own.pattern : own.pattern));
+    FS_TRY(Pattern pattern, compile((start ? "(?m)" : "") + expandPreset(own.pattern)));
     for (const auto& [name, number] : fields) {
         const bool isKey = number == &groups.key;
         if (name->empty() && !isKey) continue;

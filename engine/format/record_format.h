@@ -13,6 +13,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 namespace foreshard {
 
@@ -51,6 +52,14 @@ public:
     virtual RowEnd findEnd(BytesView pending, ScanState& state, Beyond beyond) const = 0;
     // Does the first record say what the columns are?
     virtual bool hasHeader() const = 0;
+    // The length of the header record at the start of `text`, with any lines above the header.
+    // 0: it is incomplete. Nothing: findEnd() decides.
+    virtual std::optional<std::size_t> headerEnd(BytesView /*text*/, Beyond /*beyond*/) const
+    {
+        return std::nullopt;
+    }
+    // The fields that the header lacks, with Dialect::unionByName.
+    virtual std::vector<std::string> missingColumns() const { return {}; }
     // kInvalid: a field of the schema is no column. REQUIRES: hasHeader().
     virtual Status readHeader(BytesView raw) = 0;
     // Fills type, key, value and eventTimeMs of `record`; their bytes are in `raw` or in out.arena.

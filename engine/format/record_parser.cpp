@@ -204,6 +204,12 @@ RowCut RecordParser::nextCut(BytesView pending, bool end)
     const bool over = pending.size() > recordBytesMax_;
     const Beyond beyond = over ? Beyond::kMore : end ? Beyond::kNothing : Beyond::kUnknown;
     const bool comment = !wasLong && !dialect_.comment.empty() && isComment(window, headerPending_);
+    if (headerPending_ && !wasLong && !comment) {
+        if (const auto length = rows_.format().headerEnd(window, beyond)) {
+            scan_ = {};
+            return {*length};
+        }
+    }
     const RowEnd found = wasLong || comment ? findLineEnd(window, scan_)
                                             : rows_.format().findEnd(window, scan_, beyond);
     const RejectReason unfinished =
@@ -312,9 +318,11 @@ Status RecordParser::resumeAt(const SourcePosition& position, BytesView headerLi
 std::size_t RecordParser::headerLength(BytesView start) const
 {
     const std::size_t comments = commentsLength(start);
+    const BytesView window = start.substr(comments, recordBytesMax_);
+    if (const auto length = rows_.format().headerEnd(window, Beyond::kUnknown))
+        return *length == 0 ? 0 : comments + *length;
     ScanState state;
-    const RowEnd end =
-        rows_.format().findEnd(start.substr(comments, recordBytesMax_), state, Beyond::kUnknown);
+    const RowEnd end = rows_.format().findEnd(window, state, Beyond::kUnknown);
     return end.length == kNone ? 0 : comments + end.length;
 }
 

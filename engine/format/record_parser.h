@@ -77,6 +77,8 @@ public:
     // fed yet.
     Status resumeAt(const SourcePosition& position, BytesView headerLine, Before before);
     bool needsHeader() const { return rows_.format().hasHeader(); }
+    // See RecordFormat.
+    std::vector<std::string> missingColumns() const { return rows_.format().missingColumns(); }
     // Length of the first record of a stream that begins with `start`, with the comments before it;
     // 0 when it ends later, or is over the limit.
     std::size_t headerLength(BytesView start) const;
@@ -116,8 +118,8 @@ private:
     bool behindFinishedLine_ = false;
     SourcePosition position_;
     Bytes pending_;
-    std::size_t begin_ = 0;     // of the first pending byte
-    ScanState scan_;            // of the first pending record
+    std::size_t begin_ = 0;  // of the first pending byte
+    ScanState scan_;         // of the first pending record
     const RowScanner* scanner_ = &rowScanners().front();
     std::size_t deferBytesMin_ = kNoLimit;
     ReaderPool readers_;

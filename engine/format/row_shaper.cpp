@@ -2,6 +2,7 @@
 
 #include "engine/format/field_values.h"
 #include "engine/format/value_fields.h"
+#include "engine/model/job_rules.h"
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
@@ -12,6 +13,8 @@ namespace foreshard {
 bool RowShaper::isNeeded(const StreamSchema& schema)
 {
     const Result<Dialect> dialect = dialectOf(schema);
+    const Result<AggregateList> aggregates = aggregatesOf(schema);
+    if (aggregates.ok() && !aggregates->derived.empty()) return true;
     return !dialect.ok() || !dialect->hasPlainFields() || !schema.where.empty()
            || !schema.lets.empty() || !schema.operators.empty() || !schema.sources.empty()
            || schema.keyField.find(',') != std::string::npos;
@@ -26,18 +29,24 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     FS_TRY(shaper.forms_, FieldForms::of(dialect));
     shaper.timed_ = job.reachMs() > 0;
-    FS_TRY_STATUS(shaper.addSteps(own));
+    const auto keepsNullKeys = [](const OperatorPlan& plan) {
+        return plan.followsSql
+               && (plan.kind == OperatorKind::kJoin || plan.kind == OperatorKind::kDedup);
+    };
+    shaper.nullKeyIsEmpty_ =
+        empty == EmptyFields::kEmptyText || std::ranges::any_of(job.operators, keepsNullKeys);
+    FS_TRY_STATUS(shaper.addSteps(own, job.fields.derived));
     const auto place = [&](const std::string& name) {
         for (std::size_t i = 0; i < job.sources.size(); ++i) {
             if (!name.starts_with(job.sources[i] + '.')) continue;
             return i == source
-                       ? shaper.placeOf(name.substr(job.sources[i].size() + 1), own.lets.size())
+                       ? shaper.placeOf(name.substr(job.sources[i].size() + 1), shaper.lets_.size())
                        : kAbsent;
         }
-        return shaper.placeOf(name, own.lets.size());
+        return shaper.placeOf(name, shaper.lets_.size());
     };
     for (const std::string& name : keyFieldsOf(own))
-        shaper.key_.push_back(shaper.placeOf(name, own.lets.size()));
+        shaper.key_.push_back(shaper.placeOf(name, shaper.lets_.size()));
     if (!own.timeField.empty()) shaper.time_ = place(own.timeField);
     if (!own.typeField.empty()) shaper.type_ = place(own.typeField);
     for (const std::string& name : job.fields.numbers)
@@ -56,6 +65,7 @@ ColumnPlan RowShaper::columnPlan() const
     };
     ColumnPlan plan;
     plan.inputs = inputs_;
+    plan.timeCopies = timeCopies_;
     for (const Step& let : lets_)
         plan.lets.push_back(columnStep(let));
     if (where_) plan.where = columnStep(*where_);
@@ -66,13 +76,27 @@ ColumnPlan RowShaper::columnPlan() const
     plan.type = type_;
     plan.timed = timed_;
     plan.required = required_;
-    plan.nullKeyIsEmpty = empty_ == EmptyFields::kEmptyText;
+    plan.nullKeyIsEmpty = nullKeyIsEmpty_;
     plan.forms = forms_;
     return plan;
 }
 
-Status RowShaper::addSteps(const StreamSchema& schema)
+Result<Expression> RowShaper::compile(const std::string& text) const
 {
+    FS_TRY(Expression written, Expression::compile(text));
+    if (timestampField_.empty() || std::ranges::count(written.fields(), timestampField_) == 0)
+        return written;
+    return Expression::compile(withTimestamps(
+        text, timestampField_, [this](BytesView time) { return forms_.timeOfLiteral(time); }));
+}
+
+Status RowShaper::addSteps(const StreamSchema& schema, const std::vector<std::string>& derived)
+{
+    const auto definesTime = [&schema](BytesView let) {
+        return trimmed(let.substr(0, let.find('='))) == schema.timeField;
+    };
+    if (hasCurrentRules(schema) && std::ranges::none_of(schema.lets, definesTime))
+        timestampField_ = schema.timeField;
     for (const std::string& let : schema.lets) {
         const std::size_t equals = let.find('=');
         const Bytes name(trimmed(BytesView(let).substr(0, equals)));
@@ -80,12 +104,16 @@ Status RowShaper::addSteps(const StreamSchema& schema)
             return Error{Errc::kInvalid,
                          "--let " + printable(let) + ": it has no name: write NAME=EXPRESSION"};
         FS_TRY(Expression expression,
-               Expression::compile(let.substr(equals + 1)).during("--let " + printable(let)));
+               compile(let.substr(equals + 1)).during("--let " + printable(let)));
         lets_.push_back({name, std::move(expression)});
+    }
+    for (const std::string& text : derived) {
+        FS_TRY(Expression expression, compile(text).during("--agg, in a FILTER"));
+        lets_.push_back({text, std::move(expression)});
     }
     if (!schema.where.empty()) {
         FS_TRY(Expression expression,
-               Expression::compile(schema.where).during("--where " + printable(schema.where)));
+               compile(schema.where).during("--where " + printable(schema.where)));
         where_ = Step{{}, std::move(expression), {}, true};
     }
     const auto link = [this](Step& step, std::size_t lets) {
@@ -104,6 +132,15 @@ std::size_t RowShaper::placeOf(const std::string& name, std::size_t lets)
 {
     while (lets-- > 0)
         if (lets_[lets].name == name) return lets;
+    for (const TimeForm form : {TimeForm::kMillis, TimeForm::kUtc, TimeForm::kLocal}) {
+        if (timestampField_.empty() || name != timeAlias(timestampField_, form)) continue;
+        const auto known = std::ranges::find(timeCopies_, form, &ColumnPlan::TimeCopy::form);
+        if (known != timeCopies_.end()) return known->place;
+        placeField(inputs_, timestampField_);  // the first input of that name stays as written
+        timeCopies_.push_back({lets_.size() + inputs_.size(), form});
+        inputs_.push_back(timestampField_);
+        return timeCopies_.back().place;
+    }
     return lets_.size() + placeField(inputs_, name);
 }
 
@@ -145,6 +182,9 @@ RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
 RejectReason RowShaper::shape(RecordView& record, ByteArena& arena)
 {
     constexpr RejectReason kFine = RejectReason::kNone;
+    for (const auto& [place, form] : timeCopies_)
+        if (row_[place] && !forms_.convertTime(*row_[place], form, arena))
+            return RejectReason::kTimeNotATime;
     if (!forms_.hasPlainNumbers()) makeNumbersPlain(arena);
     RejectReason reason = evaluateLets(true, arena);
     if (reason == kFine && where_) {
@@ -172,7 +212,7 @@ RejectReason RowShaper::readKey(RecordView& record, ByteArena& arena)
 {
     packed_.clear();
     for (const std::size_t place : key_) {
-        if (!row_[place] && empty_ != EmptyFields::kEmptyText) return RejectReason::kKeyMissing;
+        if (!row_[place] && !nullKeyIsEmpty_) return RejectReason::kKeyMissing;
         record.key = row_[place].value_or(BytesView{});
         if (key_.size() == 1) return RejectReason::kNone;
         packed_.append(csvField(record.key)) += ',';

@@ -51,7 +51,8 @@ private:
     };
     static constexpr std::size_t kAbsent = ColumnPlan::kAbsent;
 
-    Status addSteps(const StreamSchema& schema);
+    Status addSteps(const StreamSchema& schema, const std::vector<std::string>& derived);
+    Result<Expression> compile(const std::string& text) const;
     // In row_, for who comes behind so many lets.
     std::size_t placeOf(const std::string& name, std::size_t lets);
     FieldText at(std::size_t place) const { return place == kAbsent ? std::nullopt : row_[place]; }
@@ -71,7 +72,10 @@ private:
     std::vector<FieldText>
         plainRow_;  // the same, with a point in its numbers and no groups; or empty
     FieldForms forms_;
+    std::string timestampField_;  // the input that expressions see as a timestamp; may be empty
+    std::vector<ColumnPlan::TimeCopy> timeCopies_;
     bool timeUnreadable_ = false;
+    bool nullKeyIsEmpty_ = false;  // else the row is rejected
     std::vector<std::size_t> key_, numbers_, texts_;
     std::size_t time_ = kAbsent;
     std::size_t type_ = kAbsent;

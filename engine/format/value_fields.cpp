@@ -2,6 +2,18 @@
 
 namespace foreshard {
 
+std::vector<std::string> ValueFields::sourceFields(const StreamSchema& schema) const
+{
+    std::vector<std::string> names;
+    if (!shaper_) {
+        for (const std::string& own : {keyFieldsOf(schema)[0], schema.timeField, schema.typeField})
+            if (!own.empty()) placeField(names, own);
+    }
+    for (std::size_t i = 0; i < count(); ++i)
+        placeField(names, name(i));
+    return names;
+}
+
 std::optional<ColumnShaper> ValueFields::columnShaper(const StreamSchema& schema,
                                                       EmptyFields empty) const
 {

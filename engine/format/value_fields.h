@@ -69,6 +69,9 @@ public:
     // the record.
     bool shapes() const { return shaper_.has_value(); }
 
+    // Every field that the source must provide, each once. REQUIRES: the schema given to of().
+    std::vector<std::string> sourceFields(const StreamSchema& schema) const;
+
     // What read() packs into a record.
     FieldCounts fields() const
     {

@@ -39,7 +39,18 @@ struct AggregateCall {
     AggregateFunction function = AggregateFunction::kCount;
     std::size_t field = 0;  // index into `numbers` or `texts`; of no meaning for count
     double quantile = 0;    // 0...1
-    std::string name;       // of its column: the call as written
+    std::string name;       // of its column: its alias, or the call as written
+    bool aliased = false;
+    bool countsField = false;      // count(F): only records that have the text `field`
+    bool ofTime = false;           // min or max of the event time
+    bool filtered = false;         // with ofTime: only records that have the number `field`
+    bool timeMayBeUnknown = true;  // an event time of 0 means that the record has none
+
+    bool usesText() const { return takesText(function) || countsField; }
+    bool usesNumber() const
+    {
+        return !usesText() && function != AggregateFunction::kCount && (!ofTime || filtered);
+    }
 };
 
 struct AggregateList {
@@ -52,14 +63,17 @@ struct AggregateList {
     // Every record must have its numbers. Else a field may be empty or missing, and then counts for
     // no function.
     bool required = false;
+    // The names among `numbers` and `texts` that are SQL expressions, for FILTER clauses.
+    std::vector<std::string> derived = {};
 };
 
 // Where `field` stands in `fields`; it is added if it is not there.
 std::size_t placeField(std::vector<std::string>& fields, const std::string& field);
 
 // "count, sum(price), quantile(latency,0.99)"; a field with a comma, a bracket or blanks at an end
-// stands in double quotes. kInvalid names the part that is wrong.
-Result<AggregateList> parseAggregates(const std::string& text);
+// stands in double quotes. A call may end in FILTER (WHERE ...) and AS NAME. min and max of
+// `timeField` are timestamps. kInvalid names the part that is wrong.
+Result<AggregateList> parseAggregates(const std::string& text, const std::string& timeField = {});
 
 // What the stream is aggregated to: its --agg, or count, sum, min and max of its --value.
 Result<AggregateList> aggregatesOf(const StreamSchema& schema);

@@ -26,7 +26,7 @@ std::string isoMoment(std::int64_t ms)
 std::optional<std::int64_t> parseSpanMs(std::string_view text)
 {
     static constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
-        {"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", kDayMs}};
+        {"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", kDayMs}, {"w", 7 * kDayMs}};
     if (text == "0") return 0;
     std::int64_t number = 0;
     const char* const last = text.data() + text.size();

@@ -1,5 +1,6 @@
 #include "engine/model/job.h"
 
+#include "engine/model/job_rules.h"
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
@@ -18,14 +19,16 @@ struct Form {
 };
 constexpr Form kForms[] = {
     {"aggregate", OperatorKind::kAggregate, "agg", "?agg=count"},
-    {"window:tumbling", OperatorKind::kWindow, "size, lateness, early, keep, agg", "?size=60s"},
-    {"window:sliding", OperatorKind::kWindow, "size, every, lateness, early, keep, agg",
-     "?size=60s&every=10s"},
-    {"window:session", OperatorKind::kSession, "gap, lateness, early, keep, agg", "?gap=30s"},
-    {"topk", OperatorKind::kAggregate, "k, by, size, lateness, keep, agg, of, select", "?k=10"},
+    {"window:tumbling", OperatorKind::kWindow,
+     "size, offset, zone, lateness, idle, early, keep, agg", "?size=60s"},
+    {"window:sliding", OperatorKind::kWindow,
+     "size, every, offset, zone, lateness, idle, early, keep, agg", "?size=60s&every=10s"},
+    {"window:session", OperatorKind::kSession, "gap, lateness, idle, early, keep, agg", "?gap=30s"},
+    {"topk", OperatorKind::kAggregate,
+     "k, by, size, offset, zone, lateness, idle, keep, agg, of, select", "?k=10"},
     {"distinct", OperatorKind::kAggregate, "of", "?of=FIELD"},
-    {"dedup", OperatorKind::kDedup, "within, lateness, keep, select", "?within=10m"},
-    {"join", OperatorKind::kJoin, "within, kind, lateness, keep, select", "?within=60s"},
+    {"dedup", OperatorKind::kDedup, "within, lateness, idle, keep, select", "?within=10m"},
+    {"join", OperatorKind::kJoin, "within, kind, lateness, idle, keep, select", "?within=60s"},
     {"lua:", OperatorKind::kLua, "config", "FILE"},
     {"plugin:", OperatorKind::kPlugin, "config", "FILE.so"},
 };
@@ -38,6 +41,15 @@ std::vector<std::string> namesIn(BytesView list)
         name.erase(name.find_last_not_of(' ') + 1);
     }
     return names;
+}
+
+// The --time-zone of a job whose windows follow it.
+std::string defaultZoneOf(const StreamSchema& schema)
+{
+    std::string zone;
+    for (const std::string& word : schema.dialect)
+        if (const auto [name, value] = splitName(word); name == "time-zone") zone = value;
+    return hasCurrentRules(schema) ? zone : std::string();
 }
 
 // Reads what one --operator says.
@@ -63,6 +75,7 @@ private:
     std::string take(const std::string& name);
     Status readParameters(BytesView list);
     Status readSpan(const std::string& name, std::int64_t& ms, bool needed);
+    Status readWindow(const StreamSchema& schema);
     Status readTimes(const StreamSchema& schema);
     Status readTop(Job& job);
     Status readAggregates(StreamSchema schema, Job& job);
@@ -124,25 +137,44 @@ Status PlanReader::readSpan(const std::string& name, std::int64_t& ms, bool need
 {
     const std::string text = take(name);
     if (text.empty()) return needed ? Status{lacks(name)} : Status{};
-    const std::optional<std::int64_t> span = parseSpanMs(text);
+    const auto months = name == "size" || name == "every" ? parseMonths(text) : std::nullopt;
+    const std::optional<std::int64_t> span = months ? *months * 31 * kDayMs : parseSpanMs(text);
     if (!span || (needed && *span == 0))
         return wrong(name + "=" + printable(text)
-                             + " is not a duration: use a whole number with ms, s, m, h or d, "
-                               "from 1ms to 36600d (a year is 365d)");
+                     + " is not a duration: use a whole number with ms, s, m, h, d or w, from 1ms "
+                       "to 36600d (a year is 365d); a window's size also takes mo or y");
     ms = *span;
+    return {};
+}
+
+Status PlanReader::readWindow(const StreamSchema& schema)
+{
+    const auto given = [this](const char* name) {
+        return parameters_.contains(name) ? parameters_.at(name) : std::string();
+    };
+    WindowWords words{given("size"), given("every"), take("offset"), take("zone")};
+    if (words.zone.empty()) words.zone = defaultZoneOf(schema);
+    FS_TRY_STATUS(readSpan("size", plan_.spanMs, true));
+    plan_.everyMs = plan_.spanMs;
+    FS_TRY_STATUS(readSpan("every", plan_.everyMs, form_->word == "window:sliding"));
+    Result<WindowAlignment> alignment = alignmentOf(words, plan_.everyMs);
+    if (!alignment.ok()) return wrong(alignment.error().message);
+    plan_.alignment = std::move(*alignment);
     return {};
 }
 
 Status PlanReader::readTimes(const StreamSchema& schema)
 {
-    const bool window = plan_.kind == OperatorKind::kWindow;
-    const bool session = plan_.kind == OperatorKind::kSession;
-    FS_TRY_STATUS(readSpan(window ? "size" : session ? "gap" : "within", plan_.spanMs, true));
-    plan_.everyMs = plan_.spanMs;
-    // A window waits for stragglers until its end; the others have no end to wait for.
-    plan_.latenessMs = window ? 0 : plan_.spanMs;
-    FS_TRY_STATUS(readSpan("every", plan_.everyMs, form_->word == "window:sliding"));
+    if (plan_.kind == OperatorKind::kWindow) {
+        FS_TRY_STATUS(readWindow(schema));
+    } else {
+        const bool session = plan_.kind == OperatorKind::kSession;
+        FS_TRY_STATUS(readSpan(session ? "gap" : "within", plan_.spanMs, true));
+        // A window waits for stragglers until its end; the others have no end to wait for.
+        plan_.latenessMs = plan_.everyMs = plan_.spanMs;
+    }
     FS_TRY_STATUS(readSpan("lateness", plan_.latenessMs, false));
+    FS_TRY_STATUS(readSpan("idle", plan_.idleMs, false));
     FS_TRY_STATUS(readSpan("early", plan_.earlyMs, false));
     FS_TRY_STATUS(readSpan("keep", plan_.keepMs, false));
     if (plan_.everyMs > plan_.spanMs)
@@ -191,14 +223,17 @@ Status PlanReader::readAggregates(StreamSchema schema, Job& job)
     FS_TRY(plan_.aggregates, aggregatesOf(schema));
     const AggregateList& own = plan_.aggregates;
     if (plan_.top > 0 && plan_.by.empty()) plan_.by = own.calls.front().name;
+    for (const std::string& expression : own.derived)
+        placeField(job.fields.derived, expression);
     std::string columns;
     bool ranked = plan_.top == 0;
     for (AggregateCall& call : plan_.aggregates.calls) {
         columns += (columns.empty() ? "" : ", ") + call.name;
         ranked = ranked || call.name == plan_.by;
-        if (takesText(call.function))
+        call.timeMayBeUnknown = !plan_.timed();
+        if (call.usesText())
             call.field = placeField(job.fields.texts, own.texts[call.field]);
-        else if (call.function != AggregateFunction::kCount && !own.numbers.empty())
+        else if (call.usesNumber() && !own.numbers.empty())
             call.field = placeField(job.fields.numbers, own.numbers[call.field]);
     }
     if (ranked) return {};
@@ -273,6 +308,8 @@ Status addOperator(Job& job, const StreamSchema& schema, const OperatorText& tex
     FS_TRY_STATUS(reader.complete(schema, job));
     OperatorPlan& plan = reader.plan();
     plan.code = text.code;
+    plan.followsSql = hasCurrentRules(schema);
+    plan.compositeKey = job.keyFields.size() > 1;
     for (const std::string& field : text.numbers)
         plan.numbers.push_back(placeField(job.fields.numbers, field));
     for (const std::string& field : text.texts)
@@ -313,11 +350,14 @@ Status addSources(Job& job, const StreamSchema& schema)
 std::int64_t Job::reachMs() const
 {
     std::int64_t reach = 0;
-    // Only a window leaves its last millisecond out.
-    for (const OperatorPlan& plan : operators)
-        if (plan.timed())
-            reach = std::max(reach, plan.spanMs + plan.latenessMs
-                                        + (plan.kind == OperatorKind::kWindow ? 0 : 1));
+    constexpr std::int64_t kClockChangeMaxMs = 3 * std::int64_t{3'600'000};
+    for (const OperatorPlan& plan : operators) {
+        // Only a window leaves its last millisecond out.
+        const std::int64_t beyond = !plan.alignment.zone.empty()         ? kClockChangeMaxMs
+                                    : plan.kind == OperatorKind::kWindow ? 0
+                                                                         : 1;
+        if (plan.timed()) reach = std::max(reach, plan.spanMs + plan.latenessMs + beyond);
+    }
     return reach;
 }
 

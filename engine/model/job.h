@@ -5,6 +5,7 @@
 #include "engine/model/aggregates.h"
 #include "engine/model/operator_figures.h"
 #include "engine/model/record.h"
+#include "engine/model/window_alignment.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -39,14 +40,19 @@ struct OperatorPlan {
     OperatorKind kind = OperatorKind::kAggregate;
     // Its own calls, over the fields of the whole job.
     AggregateList aggregates;
-    std::int64_t spanMs = 0;   // size, gap or within; 0: it does not go by event time
-    std::int64_t everyMs = 0;  // between the starts of two windows
+    std::int64_t spanMs = 0;    // size, gap or within; 0: it does not go by event time
+    std::int64_t everyMs = 0;   // between the starts of two windows
+    WindowAlignment alignment;  // where it has months, spanMs and everyMs count 31 days for each
     std::int64_t latenessMs = 0;
+    std::int64_t idleMs = 0;         // without records, until event time advances; 0: it never does
     std::int64_t earlyMs = 0;        // 0: no early results
     std::int64_t keepMs = kNeverMs;  // final rows stay in the results for so long
     std::size_t top = 0;             // k of topk; else 0
     std::string by;                  // the column that topk goes by
     bool left = false;  // a join puts out records of its first source without a partner
+    // As in SQL, a key with an empty part matches nothing, and a late record still joins.
+    bool followsSql = false;
+    bool compositeKey = false;
     std::vector<SelectedField> selected;
     std::string file;    // of a script or plug-in
     std::string config;  // for it

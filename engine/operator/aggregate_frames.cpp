@@ -103,12 +103,12 @@ void AggregateOperator::applyRun(KeyedFrame& frame, std::size_t first) const
             function == AggregateFunction::kMin || function == AggregateFunction::kMax;
         const NumberColumn* const column =
             field < records.numbers.size() ? &records.numbers[field] : nullptr;
-        if (function == AggregateFunction::kCount) {
+        if (function == AggregateFunction::kCount && !part.call.countsField) {
             for (const std::size_t at = part.at; char* const words : run.fixed)
                 increment(words + at);
         } else if (sums && column != nullptr && records.decimals && !column->holdsDoubles()) {
             sumDecimals(frame, run, *column, part.at, sumOf(part));
-        } else if (extreme && column != nullptr) {
+        } else if (extreme && column != nullptr && !part.call.ofTime) {
             if (std::exchange(valuesOf, field) != field)
                 for (std::size_t i = 0; i < size; ++i)
                     values[i] = (*column)[run.rows[i]];

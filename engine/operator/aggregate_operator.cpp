@@ -215,7 +215,9 @@ Cell AggregateOperator::cellOf(const KeyStateView& state, const Part& part) cons
         case AggregateFunction::kMin:
         case AggregateFunction::kMax: {
             const auto best = loadNumber<double>(at);
-            return std::isnan(best) ? Cell{} : Cell(Number{best});
+            if (std::isnan(best)) return {};
+            if (part.call.ofTime) return EventTime{std::llround(best)};
+            return Number{best};
         }
         case AggregateFunction::kFirst:
         case AggregateFunction::kLast: {

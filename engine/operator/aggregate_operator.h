@@ -6,6 +6,7 @@
 #include "engine/operator/keyed_operator.h"
 #include "engine/operator/stored_sum.h"
 
+#include <cmath>
 #include <cstddef>
 #include <memory>
 #include <string>
@@ -53,8 +54,12 @@ private:
                 applyText(state, part, record.offset(), *text);
             return;
         }
-        if (function == AggregateFunction::kCount) return addOne(at);
-        const double number = record.number(part.call.field);
+        if (function == AggregateFunction::kCount) {
+            if (!part.call.countsField || record.text(numbers_, part.call.field)) addOne(at);
+            return;
+        }
+        const double number =
+            part.call.ofTime ? eventTimeFor(part.call, record) : record.number(part.call.field);
         if (std::isnan(number)) return;
         if (function == AggregateFunction::kMin || function == AggregateFunction::kMax)
             return storeNumber(at, better(function, loadNumber<double>(at), number));
@@ -65,6 +70,14 @@ private:
         if (!record.decimal(part.call.field, decimal)) return sumOf(part).add(state, number);
         if (!sumOf(part).addInPlace(state.fixed(), billionthsOf(decimal)))
             sumOf(part).add(state, billionthsOf(decimal));
+    }
+    // NaN: the record does not count.
+    template <class Record>
+    static double eventTimeFor(const AggregateCall& call, const Record& record)
+    {
+        const bool skipped = (call.timeMayBeUnknown && record.eventTimeMs() == 0)
+                             || (call.filtered && std::isnan(record.number(call.field)));
+        return skipped ? std::nan("") : static_cast<double>(record.eventTimeMs());
     }
     static void addOne(char* at) { storeNumber(at, loadNumber<std::uint64_t>(at) + 1); }
     // The extreme of the two; `best` is a NaN while there is none.

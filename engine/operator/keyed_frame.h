@@ -39,6 +39,7 @@ public:
     std::int64_t eventTimeMs() const { return records_.eventTimes[row_]; }
     std::int64_t streamTimeMs() const { return records_.streamTimes[row_]; }
     std::uint8_t source() const { return records_.sources[row_]; }
+    BytesView key() const { return records_.keys[row_]; }
     BytesView line() const { return records_.line(row_); }
     // NaN: the record has none.
     double number(std::size_t field) const
@@ -73,6 +74,7 @@ public:
     std::int64_t eventTimeMs() const { return record_.eventTimeMs; }
     std::int64_t streamTimeMs() const { return record_.streamTimeMs; }
     std::uint8_t source() const { return record_.source; }
+    BytesView key() const { return record_.key; }
     BytesView line() const { return lineOf(record_); }
     double number(std::size_t field) const { return numberOf(record_, field); }
     bool decimal(std::size_t field, Decimal& out) const

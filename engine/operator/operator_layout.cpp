@@ -15,6 +15,8 @@ Types withAggregates(Types types, const OperatorPlan& plan)
         if (call.function == AggregateFunction::kCount
             || call.function == AggregateFunction::kDistinct)
             types.push_back(CellType::kWhole);
+        else if (call.ofTime)
+            types.push_back(CellType::kTime);
         else
             types.push_back(takesText(call.function) ? CellType::kText : CellType::kNumber);
     }

@@ -1,6 +1,7 @@
 // The operators that put out records, not aggregates: join, dedup, and the top list of each key.
 #include "engine/operator/item_operator.h"
 #include "engine/operator/keyed_frame.h"
+#include "engine/operator/lateness.h"
 #include "engine/wire/output_codec.h"
 
 #include <algorithm>
@@ -84,14 +85,18 @@ public:
     template <class Record>
     void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
-        if (isLate(record)) return out->put({RowKind::kLate}, {});
         const std::int64_t time = record.eventTimeMs();
         const std::size_t side = record.source() == 0 ? 0 : 1;
+        const bool isKept = plan_.left && side == 0;
+        if (isNullKey(plan_, record.key())) return isKept ? putUnmatched(record, out) : void();
+        if (isLate(record)) {
+            out->put({RowKind::kLate}, {});
+            if (!plan_.followsSql) return;
+        }
         SortedItems own(layout_, state, side);
         const std::size_t at = own.from(time + 1);
         own.insert(at, time);
         own.setBytes(at, packSelected(record, side));
-        bringForward(state, kWake, time + stay());
         SortedItems others(layout_, state, 1 - side);
         for (std::size_t i = others.from(time - plan_.spanMs);
              i < others.size() && others.order(i) <= time + plan_.spanMs; ++i) {
@@ -102,6 +107,11 @@ public:
             if (side == 1) append(own, at, row);
             putFinal(out, record.streamTimeMs(), row);
         }
+        if (time + stay() > record.streamTimeMs()) return bringForward(state, kWake, time + stay());
+        // The record is too late to wait for a partner.
+        if (isKept && *own.body(at) == 0) putUnmatched(record, out);
+        own.erase(at, 1);
+        clearIfSpent(state);
     }
 
     void onTime(const KeyState& state, std::int64_t ms, Emitter* out) const override
@@ -121,6 +131,15 @@ public:
     }
 
 private:
+    template <class Record>
+    void putUnmatched(const Record& record, Emitter* out) const
+    {
+        std::vector<Cell>& row = scratchRow();
+        row.emplace_back(EventTime{record.eventTimeMs()});
+        select(record, 0, row);
+        row.resize(columns_.size());
+        putFinal(out, record.streamTimeMs(), row);
+    }
     void append(const ItemsView& items, std::size_t i, std::vector<Cell>& row) const
     {
         row.emplace_back(EventTime{items.order(i)});
@@ -139,14 +158,16 @@ public:
     template <class Record>
     void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
-        if (isLate(record)) return out->put({RowKind::kLate}, {});
         const std::int64_t time = record.eventTimeMs();
-        SortedItems passed(layout_, state);
-        const std::size_t i = passed.from(time - plan_.spanMs + 1);
-        if (i < passed.size() && passed.order(i) < time + plan_.spanMs)
-            return out->put({RowKind::kDropped}, {});
-        passed.insert(i, time);
-        bringForward(state, kWake, time + stay());
+        if (!isNullKey(plan_, record.key())) {
+            if (isLate(record)) return out->put({RowKind::kLate}, {});
+            SortedItems passed(layout_, state);
+            const std::size_t i = passed.from(time - plan_.spanMs + 1);
+            if (i < passed.size() && passed.order(i) < time + plan_.spanMs)
+                return out->put({RowKind::kDropped}, {});
+            passed.insert(i, time);
+            bringForward(state, kWake, time + stay());
+        }
         std::vector<Cell>& row = scratchRow();
         row.emplace_back(EventTime{time});
         select(record, 0, row);

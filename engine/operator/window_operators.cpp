@@ -2,6 +2,7 @@
 #include "engine/operator/aggregate_operator.h"
 #include "engine/operator/item_operator.h"
 #include "engine/operator/keyed_frame.h"
+#include "engine/operator/window_grid.h"
 
 #include <algorithm>
 
@@ -102,26 +103,25 @@ protected:
 // ends (Krishnamurthy et al., "On-the-fly sharing for streamed aggregation", 2006).
 class Windows final : public FrameOperator<Windows, PaneOperator> {
 public:
-    explicit Windows(const OperatorPlan& plan) : FrameOperator(plan, 3U) {}
+    explicit Windows(const OperatorPlan& plan) : FrameOperator(plan, 3U), grid_(plan) {}
 
     template <class Record>
     void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
         const std::int64_t watermark = record.streamTimeMs() - plan_.latenessMs;
-        const std::int64_t last = floorTo(record.eventTimeMs(), plan_.everyMs);
-        std::int64_t first = plan_.everyMs == plan_.spanMs ? last : firstWith(record.eventTimeMs());
-        const std::int64_t start = std::max(last, first - plan_.everyMs + plan_.spanMs);
-        if (first + plan_.spanMs <= watermark) {
+        auto [first, firstEnd, last, start] = grid_.placeOf(record.eventTimeMs());
+        if (firstEnd <= watermark) {
             out->put({RowKind::kLate}, {});
             first = firstWith(watermark);
             if (first > last) return;
+            firstEnd = grid_.endOf(first);
         }
         SortedItems panes(layout_, state);
         const std::size_t i = panes.from(start);
         if (i == panes.size() || panes.order(i) != start) open(panes, i, start);
         add(state, i, 0, record);
         bringForward(state, kNextStart, first);
-        bringForward(state, kWake, closesAt(first));
+        bringForward(state, kWake, firstEnd + plan_.latenessMs);
     }
 
     void onTime(const KeyState& state, std::int64_t ms, Emitter* out) const override
@@ -130,7 +130,7 @@ public:
         std::int64_t start = timeOf(state.view(), kNextStart);
         while (panes.size() > 0 && closesAt(start) <= ms) {
             putWindow(panes, start, finalMark(ms), *out);
-            panes.erase(0, panes.from(start + plan_.everyMs));
+            panes.erase(0, panes.from(grid_.after(start)));
             start = behind(panes, start);
         }
         if (clearIfSpent(state)) return;
@@ -140,25 +140,21 @@ public:
 
 private:
     // The start of the first window that has this moment.
-    std::int64_t firstWith(std::int64_t ms) const
-    {
-        return floorTo(ms - plan_.spanMs, plan_.everyMs) + plan_.everyMs;
-    }
+    std::int64_t firstWith(std::int64_t ms) const { return grid_.placeOf(ms).first; }
     std::int64_t closesAt(std::int64_t start) const
     {
-        return start + plan_.spanMs + plan_.latenessMs;
+        return grid_.endOf(start) + plan_.latenessMs;
     }
     // The start of the next window with a record; kNever: there is none.
     std::int64_t behind(const ItemsView& panes, std::int64_t start) const
     {
-        const std::size_t i = panes.from(start + plan_.everyMs);
-        return i == panes.size() ? kNever
-                                 : std::max(start + plan_.everyMs, firstWith(panes.order(i)));
+        const std::size_t i = panes.from(grid_.after(start));
+        return i == panes.size() ? kNever : std::max(grid_.after(start), firstWith(panes.order(i)));
     }
     void putWindow(const ItemsView& panes, std::int64_t start, const RowMark& mark,
                    Emitter& out) const
     {
-        const std::int64_t end = start + plan_.spanMs;
+        const std::int64_t end = grid_.endOf(start);
         const std::size_t first = panes.from(start);
         const std::size_t last = panes.from(end);
         if (last == first + 1) return out.put(mark, rowOf(start, end, aggregatesOf(panes, first)));
@@ -176,12 +172,14 @@ private:
         for (std::int64_t start = timeOf(state, kNextStart); start != kNever;
              start = behind(panes, start)) {
             bool wanted = !newOnly;
-            const std::size_t last = panes.from(start + plan_.spanMs);
+            const std::size_t last = panes.from(grid_.endOf(start));
             for (std::size_t i = panes.from(start); i < last && !wanted; ++i)
                 wanted = isNew(panes, i);
             if (wanted) putWindow(panes, start, {RowKind::kEarly}, out);
         }
     }
+
+    const WindowGrid grid_;
 };
 
 // Records that are at most `gap` apart are one session, which ends `gap` behind the last of them

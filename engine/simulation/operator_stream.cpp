@@ -2,6 +2,7 @@
 
 #include "engine/env/sim/world.h"
 #include "engine/model/job.h"
+#include "engine/model/job_rules.h"
 #include "engine/source/source.h"
 
 #include <algorithm>
@@ -47,6 +48,7 @@ OperatorText drawOperator(SplitMix64& random, bool twoSources)
         "join?select=a.value,b.type&within=" + std::to_string(1 + seconds % 20)
             + (seconds % 3 == 0 ? "s" : "s&kind=left")};
     std::string text = texts[kind];
+    if ((kind == 4 || kind == 5) && seconds % 3 == 0) text += "&offset=7s&zone=Asia/Kathmandu";
     if (kind >= 4 && random.chance(600)) text += "&lateness=" + drawSpan(random, 40);
     if (kind >= 4 && random.chance(200)) text += "&keep=" + drawSpan(random, 1000);
     if (kind >= 4 && kind <= 6 && random.chance(300)) text += "&early=" + drawSpan(random, 30);
@@ -86,6 +88,7 @@ RandomStream makeOperatorStream(SplitMix64& random, std::uint64_t rows)
         drawn.text = 'o' + std::to_string(i) + '=' + drawn.text;
     }
     const std::uint64_t keys = 1 + random.below(random.chance(300) ? 2000 : 100);
+    if (keys % 4 != 0) schema.dialect = {kCurrentRulesWord};
     stream.input = drawFile(random, two ? rows / 2 : rows, keys);
     if (two) {
         schema.sources = {{"a", "csv:in/a"}, {"b", "csv:in/b"}};

@@ -1,5 +1,7 @@
 #include "engine/source/file_reader.h"
 
+#include "engine/source/file_names.h"
+
 #include <algorithm>
 
 namespace foreshard {
@@ -69,6 +71,11 @@ Result<FileShelf> FileShelf::make(const SourceRequest& request, RecordFormatKind
     FS_TRY(const Dialect dialect, dialectOf(request.schema));
     shelf.decoding_ = {dialect.encoding, true};
     FS_TRY(shelf.headers_, makeParser(request.schema, format));
+    FS_TRY(const SourceUri uri, parseSourceUri(request.schema.source));
+    shelf.addedUnion_ = format == RecordFormatKind::kCsv && dialect.detectsLayout
+                        && !dialect.unionByName
+                        && FilePattern::of(*request.help.doors->files, uri.path).many;
+    if (shelf.addedUnion_) shelf.schema_.dialect.emplace_back("union-by-name=true");
     return shelf;
 }
 
@@ -99,6 +106,31 @@ Result<bool> FileShelf::mayEndIn(const FileFacts& file, const FileFacts& other) 
 }
 
 FileHead FileShelf::headOf(BytesView text) const { return headWith(*headers_, text); }
+
+Status FileShelf::checkColumns(const FileLedger& ledger) const
+{
+    if (!addedUnion_) return {};
+    std::optional<std::vector<std::string>> nowhere;
+    Status refusal;
+    for (const auto& [number, mark] : ledger.marks()) {
+        // A file that cannot be read is reported when its turn comes.
+        const Result<Bytes> text = peek(mark.file);
+        const Bytes header = text.ok() ? text->substr(0, headers_->headerLength(*text)) : "";
+        FS_TRY(const auto parser, makeParser(schema_, format_));
+        if (header.empty() || !parser->resumeAt({}, header, Before::kLineEnd).ok()) continue;
+        const std::vector<std::string> missing = parser->missingColumns();
+        if (!nowhere) nowhere = missing;
+        std::erase_if(*nowhere,
+                      [&](const auto& name) { return !std::ranges::count(missing, name); });
+        if (nowhere->empty()) return {};
+        if (missing.size() > nowhere->size() && !refusal.ok()) continue;
+        StreamSchema strict = schema_;
+        strict.dialect.pop_back();
+        FS_TRY(const auto strictParser, makeParser(strict, format_));
+        refusal = strictParser->resumeAt({}, header, Before::kLineEnd).during(mark.file.path);
+    }
+    return refusal;
+}
 
 Result<FileReader*> FileShelf::open(FileLedger::Number number, const FileMark& mark)
 {

@@ -42,6 +42,8 @@ public:
     // False: both are plain text, and `other` does not have the end of `file` at the same place.
     Result<bool> mayEndIn(const FileFacts& file, const FileFacts& other) const;
     FileHead headOf(BytesView text) const;
+    // A file may lack a column that another one has. kInvalid: no file has it.
+    Status checkColumns(const FileLedger& ledger) const;
     // Compares all in front of the mark; only then it replaces the reader that was there.
     // kStale, kGap: the file holds something else, or less. kNotFound as above.
     Result<FileReader*> open(FileLedger::Number number, const FileMark& mark);
@@ -54,6 +56,7 @@ private:
     Result<std::unique_ptr<TextInput>> textOf(const FileFacts& file) const;
 
     StreamSchema schema_;
+    bool addedUnion_ = false;  // the last word of schema_.dialect is not the job's
     RecordFormatKind format_ = RecordFormatKind::kLines;
     SourceHelp help_;
     bool finishAtEnd_ = false;

@@ -131,6 +131,8 @@ Status FileSetSource::look(Instant now)
     if (rules_.first && rules_.follow && outcome.settled && outcome.folderThere
         && position_.byte == 0)
         FS_TRY_STATUS(ledger_.saveBeginning());
+    if (position_.nextOffset == 0 && !outcome.changed.empty())
+        FS_TRY_STATUS(shelf_.checkColumns(ledger_));
     lookedAt_ = now;
     hinted_ = false;
     mustLook_ = !outcome.settled || outcome.edited;

@@ -136,16 +136,19 @@ def dedup(records, within, lateness):
 
 
 def join(database, records, within, lateness, kind):
-    """`records` have a `side`; SQL does the joining."""
-    records, late = in_time(records, lateness)
+    """`records` have a `side`; SQL does the joining. A pair needs its earlier record buffered."""
+    marked = list(with_watermark(records, lateness))
+    late = [r["line"] for r, mark in marked if r["ms"] < mark and "" not in r["key"]]
     for side in "ab":
-        database.execute(f"CREATE TABLE {side} (key, ms, number)")
-        database.executemany(f"INSERT INTO {side} VALUES (?, ?, ?)",
-                             [(repr(r["key"]), r["ms"], i)
-                              for i, r in enumerate(records) if r["side"] == side])
+        database.execute(f"CREATE TABLE {side} (key, ms, number, mark)")
+        database.executemany(f"INSERT INTO {side} VALUES (?, ?, ?, ?)",
+                             [(None if "" in r["key"] else repr(r["key"]), r["ms"], i, mark)
+                              for i, (r, mark) in enumerate(marked) if r["side"] == side])
     database.execute("CREATE INDEX near ON b (key, ms)")
-    pairs = database.execute(f"SELECT a.number, b.number FROM a {kind} JOIN b ON a.key = b.key "
-                             f"AND b.ms BETWEEN a.ms - {within} AND a.ms + {within}")
+    pairs = database.execute(
+        f"SELECT a.number, b.number FROM a {kind} JOIN b ON a.key = b.key "
+        f"AND b.ms BETWEEN a.ms - {within} AND a.ms + {within} "
+        f"AND iif(a.number < b.number, a.ms, b.ms) + {within} >= max(a.mark, b.mark)")
 
     def cells(i):
         return ["", ""] if i is None else [iso(records[i]["ms"]), records[i]["line"]]

@@ -39,7 +39,7 @@ class OperatorAnswers(ProgramTest):
                 ("--where", "substr(zip, 1, 2) NOT BETWEEN 9 AND 17", "returns text"),
                 ("--let", "w=v + 'a'", "is text"),
                 ("--let", "v * 2", "NAME=EXPRESSION"),
-                ("--agg", "avg(v) as mean", "aliases are not supported"),
+                ("--agg", "avg(v) mean", "AS NAME may follow"),
                 ("--max-late", "many", "invalid value"),
                 ("--set", "b.key=k", "NAME.OPTION=VALUE"),
                 ("--source", "csv:a.csv", "a unique name"),

@@ -1,0 +1,64 @@
+#include "engine/directory/format_detection.h"
+
+#include "engine/directory/unused_directory.h"
+#include "engine/env/real/posix_file_tree.h"
+#include "engine/format/csv_detection.h"
+#include "engine/format/dialect.h"
+#include "engine/model/job.h"
+#include "engine/model/job_rules.h"
+#include "engine/source/file_names.h"
+#include "engine/source/text_input.h"
+
+#include <algorithm>
+
+namespace foreshard {
+namespace {
+
+constexpr std::size_t kSampleBytes = 128U << 10U;
+
+// The largest file of a set has the most evidence.
+Result<CsvDetection> sampleSource(const StreamSchema& schema, std::size_t source)
+{
+    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
+    FS_TRY(const SourceUri uri, parseSourceUri(own.source));
+    if (uri.kind != SourceKind::kFile || uri.format != RecordFormatKind::kCsv || uri.path == "-")
+        return CsvDetection{};
+    const auto tree = makePosixFileTree();
+    const FilePattern pattern = FilePattern::of(*tree, uri.path);
+    FS_TRY(FileTree::Listing listing, tree->list(pattern.folders));
+    std::erase_if(listing.files, [&](const FileFacts& one) { return !pattern.matches(one.path); });
+    if (listing.files.empty()) return CsvDetection{};
+    FS_TRY(auto file, tree->open(std::ranges::max(listing.files, {}, &FileFacts::size)));
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
+    TextInput input(std::move(file), {dialect.encoding}, true);
+    FS_TRY(const Bytes text, readExactly(input, 0, kSampleBytes));
+    return detectCsv(schema, source, text, text.size() < kSampleBytes);
+}
+
+}  // namespace
+
+std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data,
+                                             StreamSchema& schema)
+{
+    std::vector<std::string> messages;
+    if (disk.readWhole(DataDirectory(data).schema()).ok() && !holdsNothing(disk, data))
+        return messages;
+    const bool several = !schema.sources.empty();
+    for (std::size_t i = 0; i < std::max<std::size_t>(1, schema.sources.size()); ++i) {
+        const Result<CsvDetection> found = sampleSource(schema, i);
+        if (!found.ok()) continue;
+        for (const std::string& word : found->words)
+            (several ? schema.sources[i].options : schema.dialect)
+                .push_back(std::string(kDetectedPrefix) + word);
+        const std::string where = (several ? schema.sources[i].uri : schema.source) + ": ";
+        std::string findings;
+        for (const std::string& finding : found->findings)
+            findings.append(findings.empty() ? "detected " : "; ").append(finding);
+        if (!findings.empty()) messages.push_back(where + findings);
+        for (const std::string& doubt : found->doubts)
+            messages.push_back(where + doubt);
+    }
+    return messages;
+}
+
+}  // namespace foreshard

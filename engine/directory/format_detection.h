@@ -1,0 +1,16 @@
+#pragma once
+// Samples the CSV files of a job before its first run, and adds what it finds to the job.
+#include "engine/env/env.h"
+#include "engine/model/record.h"
+
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+// Returns messages for the user. Does nothing once `data` holds records: the directory then has
+// the detected format. A file that cannot be read is left for the source to report.
+std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data,
+                                             StreamSchema& schema);
+
+}  // namespace foreshard

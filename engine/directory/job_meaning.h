@@ -1,0 +1,17 @@
+#pragma once
+// Compares a job with the one that a data directory has stored, by meaning instead of spelling.
+#include "engine/model/record.h"
+
+namespace foreshard {
+
+// `wanted` under the stored rules, and with the stored detected format unless it has its own.
+StreamSchema underStoredRules(StreamSchema wanted, const StreamSchema& stored);
+
+// Both give the same results for the same input. Source addresses are compared as written.
+bool hasSameMeaning(const StreamSchema& one, const StreamSchema& other);
+
+// The job that the engine runs: the stored spelling, so that column names stay as they are, with
+// what may change between runs. REQUIRES: both have the same meaning, except for their addresses.
+StreamSchema resumedJob(StreamSchema stored, const StreamSchema& wanted);
+
+}  // namespace foreshard
