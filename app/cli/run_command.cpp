@@ -4,6 +4,7 @@
 #include "app/cli/config_file.h"
 #include "app/cli/error_lines.h"
 #include "app/cli/predictor_watch.h"
+#include "app/cli/reprocess.h"
 #include "app/cli/run_progress.h"
 #include "app/cli/run_settings.h"
 #include "app/cli/source_verdict.h"
@@ -34,6 +35,7 @@ namespace {
 
 struct RunFlags {
     RunWords words;
+    ReprocessWords change;
     std::string report;
     std::string maxRejects;
     RejectLimit rejectLimit;
@@ -328,6 +330,13 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     return engineOptions(flags.words);
 }
 
+int printJobChange(const EngineHostOptions& options)
+{
+    const Result<std::string> needs = describeJobChange(options);
+    if (!needs.ok()) return reportError(needs.error());
+    return writeOut(*needs + '\n') ? 0 : 1;
+}
+
 int run(RunFlags& flags)
 {
     std::vector<Drill> drills;
@@ -344,6 +353,12 @@ int run(RunFlags& flags)
     // The engine would do it too, but silently and with signals blocked.
     if (const Status format = prepareDataFormatAloud(flags.words.data); !format.ok())
         return reportError(format.error());
+    if (flags.change.dryRun) return printJobChange(*options);
+    if (flags.change.reprocess) {
+        const Status changed =
+            reprocessJob(flags.words, *options, flags.change.acceptPartial, flags.rejectLimit);
+        if (!changed.ok()) return reportError(changed.error());
+    }
     blockSignals();  // not before: a script may hang when it is tried
     // A service has no end, and other lines say more.
     const bool seen = flags.words.untilEnd && !flags.summary && !flags.verbose;
@@ -400,6 +415,17 @@ void addLimitOptions(CLI::App& command, RunFlags& flags)
               "default they are only reported");
 }
 
+void addChangeOptions(CLI::App& command, ReprocessWords& words)
+{
+    command.add_flag("--reprocess", words.reprocess,
+                     "if the job or sink has changed, rebuild the state from the stored rows and "
+                     "rewrite the sink");
+    command.add_flag("--accept-partial", words.acceptPartial,
+                     "reprocess although retention has deleted the oldest rows");
+    command.add_flag("--dry-run", words.dryRun,
+                     "only print whether the job is new, resumes, or needs --reprocess");
+}
+
 // Where others come to it.
 void addDoorOptions(CLI::App& command, RunFlags& flags)
 {
@@ -422,6 +448,7 @@ void addRunCommand(CLI::App& app, int& exitCode)
     };
     CLI::App* command = app.add_subcommand("run", "process a stream; resumes if --data exists");
     addEngineOptions(*command, flags->words);
+    addChangeOptions(*command, flags->change);
     addLimitOptions(*command, *flags);
     addDoorOptions(*command, *flags);
     addOption(*command, "--report FILE|-", flags->report, "write the final status as JSON");

@@ -111,7 +111,7 @@ Status checkOperators(const ClusterSnapshot& last, const RowLimit& late)
         return Error{Errc::kIo, "operator " + one.name + ": " + to_string(one.figures.late) + " of "
                                     + to_string(last.recordsApplied)
                                     + " records were late, more than --max-late " + late.text
-                                    + ": increase its &lateness=, and use a new --data"};
+                                    + ": increase its &lateness=, and run with --reprocess"};
     }
     return {};
 }

@@ -1,12 +1,10 @@
 #include "engine/archive/rejects.h"
 
+#include "engine/archive/stored_batch.h"
 #include "engine/format/row_reader.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/more_values.h"
 #include "engine/operator/lateness.h"
-#include "engine/source/file_ledger.h"
-#include "engine/source/merged_source.h"
-#include "engine/wire/record_codec.h"
 
 #include <span>
 
@@ -30,16 +28,10 @@ public:
                       const std::function<Status(const RejectedRow&)>& visit);
 
 private:
-    struct Origin {
-        std::uint64_t number = 0;  // the same for all of its rows
-        std::string name;
-        std::uint64_t lines = 0;
-    };
     struct Memory {
         Bytes header;
         bool insideLongLine = false;
     };
-    Origin originOf(const SourcePosition& after, std::size_t source) const;
 
     const Archive& archive_;
     const StreamSchema& schema_;
@@ -64,16 +56,6 @@ Status RejectWalk::survey()
     return archive_.rebuild(archive_.begin(), archive_.end(), note);
 }
 
-RejectWalk::Origin RejectWalk::originOf(const SourcePosition& after, std::size_t source) const
-{
-    if (source < schema_.sources.size())
-        return {source, schema_.sources[source].name, linesOfSource(after.cursor, source)};
-    // A single file that becomes a set is its first mark.
-    if (kind_ != SourceKind::kFile || after.cursor.empty()) return {1, {}, after.line};
-    const auto [number, mark] = FileLedger::currentOf(after.cursor);
-    return {number, mark.file.path, mark.line};
-}
-
 Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
                               const std::function<Status(const RejectedRow&)>& visit)
 {
@@ -84,25 +66,17 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
         return range != notable_.end() && range->first <= frame.lastOffset;
     };
     if (std::none_of(entries.begin(), entries.end(), isNotable)) return {};
-    std::vector<Frame> frames(entries.size());
-    std::vector<RecordView> records;
-    for (std::size_t i = 0; i < entries.size(); ++i) {
-        FS_TRY(frames[i], archive_.read(entries[i]));
-        RecordUnpacker unpacker(frames[i].records);
-        for (RecordView record; unpacker.next(record);)
-            records.push_back(record);
-    }
-    std::sort(records.begin(), records.end(),
-              [](const RecordView& a, const RecordView& b) { return a.offset < b.offset; });
-    std::map<std::uint8_t, Origin> origins;
+    FS_TRY(const StoredBatch batch, readBatch(archive_, entries));
+    const std::vector<RecordView>& records = batch.records;
+    std::map<std::uint8_t, RowOrigin> origins;
     for (const RecordView& record : records) {
         if (!origins.contains(record.source))
-            origins[record.source] = originOf(frames.back().header.sourceAfter, record.source);
+            origins[record.source] = batch.originOf(schema_, kind_, record.source);
         origins[record.source].lines -= lineFeeds(record.raw);
     }
     const bool messages = kind_ == SourceKind::kKafka || kind_ == SourceKind::kNats;
     for (const RecordView& record : records) {
-        Origin& origin = origins[record.source];
+        RowOrigin& origin = origins[record.source];
         const std::uint64_t before =
             std::exchange(origin.lines, origin.lines + lineFeeds(record.raw));
         Memory& memory = memory_[origin.number];
@@ -130,14 +104,8 @@ Status forSelectedRows(const Archive& archive, const StreamSchema& schema,
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
     RejectWalk walk(archive, schema, uri.kind, std::move(wanted));
     FS_TRY_STATUS(walk.survey());
-    const std::vector<FrameEntry>& frames = archive.frames();
-    for (auto first = frames.begin(); first != frames.end();) {
-        const auto end = std::find_if(first, frames.end(), [first](const FrameEntry& frame) {
-            return frame.batch != first->batch;
-        });
-        FS_TRY_STATUS(walk.visitBatch({first, end}, visit));
-        first = end;
-    }
+    for (std::span<const FrameEntry> frames = archive.frames(); !frames.empty();)
+        FS_TRY_STATUS(walk.visitBatch(takeBatch(frames), visit));
     return {};
 }
 

@@ -1,6 +1,7 @@
 # What a data directory is bound to, and how an engine opens it.
 fs_add_module(engine_directory
-    SOURCES data_format.cpp format_detection.cpp job_meaning.cpp member_binding.cpp
+    SOURCES data_format.cpp format_detection.cpp job_meaning.cpp job_switch.cpp replay_source.cpp
+        member_binding.cpp
         open_directory.cpp rebuilt_stream.cpp
         repository_binding.cpp resink.cpp sink_binding.cpp sink_name.cpp source_binding.cpp
         source_guard.cpp stream_words.cpp unused_directory.cpp

@@ -1,5 +1,6 @@
 #include "engine/directory/data_format.h"
 
+#include "engine/directory/job_switch.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/system_random.h"
 #include "engine/migration/migration.h"
@@ -46,6 +47,7 @@ Status prepareDataFormat(const DataDirectory& data, const LogSink& log)
 {
     PosixDisk disk;
     FS_TRY(const std::uint32_t format, stampedFormat(disk, data));
+    FS_TRY_STATUS(finishJobSwitch(disk, data));
     if (format != 0 || !needsMigration(disk, data)) return {};
     if (log) log(LogLevel::kInfo, data.path() + " has data format 1: migrating it");
     disk.keepPrivate(data.path());

@@ -82,7 +82,8 @@ Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uin
             options.dataDirectory + " was created with " + wordsOf(made.uri, made.mode)
                 + ", not with " + wordsOf(name, wanted.mode)
                 + ": outputs would be missing or duplicated: use the same --sink, or another --data"
-                + (made.stream == 0 ? "" : "; `foreshard resink --sink` changes the sink")};
+                + (made.stream == 0 ? "; `run --reprocess` adds a sink"
+                                    : "; `foreshard resink --sink` changes the sink")};
     FS_TRY_STATUS(checkSink(disk, options, made.stream));
     if (made.stream != 0 && (!bytes.ok() || (isOnDisk(wanted) && made.uri != name)))
         FS_TRY_STATUS(disk.writeWhole(path, encodeSinkBinding({name, made.mode, made.stream})));

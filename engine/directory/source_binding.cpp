@@ -65,7 +65,8 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
               "another --data"};
     return Error{Errc::kInvalid, data + " was created with " + describe(stored) + ", not with "
                                      + describe(wanted) + mixed
-                                     + "use the same arguments, or another --data"};
+                                     + "use the same arguments, or another --data; `run "
+                                       "--reprocess` changes the job of the same source"};
 }
 
 }  // namespace

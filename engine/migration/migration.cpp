@@ -1,10 +1,10 @@
 #include "engine/migration/migration.h"
 
 #include "engine/base/crash_point.h"
+#include "engine/env/real/remove_tree.h"
 #include "engine/migration/directory_conversion.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -30,15 +30,6 @@ bool hasAssignmentLog(Disk& disk, const DataDirectory& data)
     return names.ok() && std::ranges::any_of(*names, [](const std::string& name) {
                return name.ends_with(".seg");
            });
-}
-
-Status removeTree(const std::string& path)
-{
-    std::error_code error;
-    std::filesystem::remove_all(path, error);
-    if (!error) return {};
-    return Error{Errc::kIo, "remove " + path + ": " + error.message()
-                                + ": fix the cause, and run the command again"};
 }
 
 // Files that another user creates, root for example, would lock the owner's engine out.

@@ -1,0 +1,71 @@
+#include "engine/directory/job_switch.h"
+
+#include "engine/directory/resink.h"
+#include "engine/env/real/remove_tree.h"
+
+#include <vector>
+
+namespace foreshard {
+namespace {
+
+constexpr char kCommittedFolder[] = "reprocess.committed";
+constexpr char kInstallingFolder[] = "reprocess.installing";
+
+bool isPresent(const std::string& path)
+{
+    std::error_code unknown;
+    return std::filesystem::exists(path, unknown);
+}
+
+// What belongs to a job. The source's positions and the history stay.
+std::vector<std::string> jobEntries()
+{
+    const DataDirectory names = DataDirectory::names();
+    return {names.controlLog(),  names.replication(), names.boxes(),
+            names.checkpoints(), names.deadLetters(), names.schema(),
+            names.sinkBinding(), kResinkMarker,       "stream.migrated"};
+}
+
+// May be repeated after any step.
+Status installBuiltJob(Disk& disk, const DataDirectory& data)
+{
+    const DataDirectory installing = data.at(kInstallingFolder);
+    if (isPresent(data.at(kCommittedFolder))) {
+        FS_TRY_STATUS(removeTree(data.seal()));
+        for (const std::string& name : jobEntries())
+            FS_TRY_STATUS(removeTree(data.at(name)));
+        FS_TRY_STATUS(disk.syncDirectory(data.path()));
+        FS_TRY_STATUS(disk.rename(data.at(kCommittedFolder), installing.path()));
+        FS_TRY_STATUS(disk.syncDirectory(data.path()));
+    }
+    std::vector<std::string> names = jobEntries();
+    names.push_back(DataDirectory::names().formatStamp());
+    for (const std::string& name : names) {
+        if (isPresent(installing.at(name)))
+            FS_TRY_STATUS(disk.rename(installing.at(name), data.at(name)));
+    }
+    FS_TRY_STATUS(disk.syncDirectory(data.path()));
+    FS_TRY_STATUS(removeTree(installing.path()));
+    return disk.syncDirectory(data.path());
+}
+
+}  // namespace
+
+DataDirectory buildFolderOf(const DataDirectory& data) { return data.at("reprocess.building"); }
+
+Status switchToBuiltJob(Disk& disk, const DataDirectory& data)
+{
+    FS_TRY_STATUS(disk.rename(buildFolderOf(data).path(), data.at(kCommittedFolder)));
+    FS_TRY_STATUS(disk.syncDirectory(data.path()));
+    return installBuiltJob(disk, data);
+}
+
+Status finishJobSwitch(Disk& disk, const DataDirectory& data)
+{
+    if (!isPresent(data.at(kCommittedFolder)) && !isPresent(data.at(kInstallingFolder))) return {};
+    const std::string step = "switch " + data.path() + " to its reprocessed job";
+    FS_TRY(const std::shared_ptr<void> lock, disk.lock(data.lock()).during(step));
+    return installBuiltJob(disk, data).during(step);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,134 @@
+"""A reprocessed job equals a fresh run of that job, also through kills."""
+import contextlib
+import random
+import shutil
+import sqlite3
+import subprocess
+import time
+import unittest
+
+from program import PROGRAM, ProgramTest
+
+SMALL = ["--nodes", "2", "--shards", "4", "--predictor", "off", "--until-end"]
+OLD = ["--key", "k", "--agg", "count", "--where", "v > 50"]
+NEW_JOBS = [
+    ["--key", "k", "--agg", "count, sum(v), last(c)"],
+    ["--key", "c,k", "--agg", "min(v)", "--where", "v % 2 = 0"],
+    ["--key", "c", "--time", "at", "--agg", "sum(v)", "--operator", "window:tumbling?size=1m"],
+    ["--key", "k", "--time", "at", "--operator", "dedup?within=30s"],
+]
+
+
+def rows(first, count, seed=1):
+    draw = random.Random(seed + first)
+    return [f"{1_700_000_000 + i},k{draw.randrange(20)},{draw.choice('xyz')},"
+            + ("bad" if i % 97 == 96 else str(draw.randrange(100)))
+            for i in range(first, first + count)]
+
+
+class ReprocessTest(ProgramTest):
+    source = ["--source", "csv:in.csv"]
+
+    def run_job(self, job, *more, data="data", code=0):
+        return self.call("run", "--data", data, *self.source, *SMALL, *job, *more, code=code)
+
+    def fresh(self, job):
+        shutil.rmtree(self.folder / "fresh", ignore_errors=True)
+        self.run_job(job, data="fresh")
+        return self.call("results", "--data", "fresh").stdout
+
+    def stored(self):
+        return self.call("results", "--data", "data").stdout
+
+    def begin(self, count=500, *more):
+        self.append("in.csv", "at,k,c,v", *rows(0, count))
+        self.run_job(OLD, *more)
+
+    def test_each_change_equals_a_fresh_run_and_continues_in_the_source(self):
+        self.begin()
+        for number, job in enumerate(NEW_JOBS):
+            self.append("in.csv", *rows(500 + 100 * number, 100))
+            self.assertIn("--reprocess", self.run_job(job, code=2).stderr)
+            self.assertTrue(self.run_job(job, "--dry-run").stdout.startswith("reprocess:"))
+            self.run_job(job, "--reprocess")
+            self.assertEqual(self.stored(), self.fresh(job))
+            self.assertTrue(self.run_job(job, "--dry-run").stdout.startswith("resume:"))
+        self.assertEqual(self.call("rebuild", "--data", "data").stdout, self.read("in.csv"))
+        self.call("verify", "--data", "data")
+
+    def test_files_of_a_set_keep_their_headers_and_lines(self):
+        self.source = ["--source", "csv:*.in"]
+        self.append("1.in", "at,k,c,v", *rows(0, 200))
+        self.append("2.in", "v;k;c;at", "7;k1;x;1700000300", "bad;k1;x;1700000301")
+        self.run_job(OLD)
+        self.append("1.in", *rows(400, 10))
+        self.run_job(OLD)
+        self.run_job(["--key", "k", "--agg", "sum(nowhere)"], "--reprocess", code=2)
+        self.run_job(NEW_JOBS[0], "--reprocess")
+        self.assertEqual([line.split(",")[:3] for line in self.stored().splitlines()],
+                         [line.split(",")[:3] for line in self.fresh(NEW_JOBS[0]).splitlines()])
+        self.assertRegex(self.call("rejects", "--data", "data").stdout, "line 3 of .*2.in")
+
+    def test_join_gets_another_span(self):
+        self.source = ["--source", "a=csv:a.csv", "--source", "b=csv:b.csv"]
+        for seed, name in enumerate(("a.csv", "b.csv")):
+            self.append(name, "at,k,c,v", *rows(0, 200, seed))
+        job = ["--key", "k", "--time", "at", "--operator"]
+        self.run_job([*job, "join?within=1s"])
+        self.run_job([*job, "join?within=9s&kind=left"], "--reprocess")
+        self.assertEqual(self.stored(), self.fresh([*job, "join?within=9s&kind=left"]))
+
+    def test_kills_leave_the_old_job_or_the_new_one(self):
+        self.begin(30_000, "--sink", "csv:out.csv")
+        old, new = self.stored(), self.fresh(NEW_JOBS[2])
+        job = [*NEW_JOBS[2], "--sink", "csv:out.csv", "--reprocess"]
+        draw = random.Random(41)
+        for attempt in range(12):
+            engine = subprocess.Popen([PROGRAM, "run", "--data", "data", *self.source, *SMALL, *job],
+                                      cwd=self.folder, stderr=subprocess.DEVNULL)
+            time.sleep(draw.uniform(0, 0.04 * (attempt + 1)))
+            engine.kill()
+            engine.wait()
+            self.assertIn(self.stored(), (old, new))
+        self.run_job(job)
+        self.assertEqual(self.stored(), new)
+        self.assertEqual(self.read("out.csv").count(",final,"), len(new.splitlines()) - 1)
+        self.call("verify", "--data", "data")
+
+    def test_the_next_command_completes_a_committed_switch(self):
+        self.begin()
+        new = self.fresh(NEW_JOBS[0])
+        (self.folder / "fresh").rename(self.folder / "data/reprocess.committed")
+        shutil.rmtree(self.folder / "data/box")
+        self.assertEqual(self.stored(), new)
+
+    def test_sqlite_sink_is_added_and_then_rewritten(self):
+        self.begin()
+        for job, column in (OLD, "count"), (NEW_JOBS[0], "sum(v)"):
+            self.run_job(job, "--sink", "sqlite:out.db?table=t", "--reprocess")
+            header, *wanted = self.results()
+            with contextlib.closing(sqlite3.connect(self.folder / "out.db")) as database:
+                self.assertEqual(dict(database.execute(f'SELECT key, "{column}" FROM t')),
+                                 {row[0]: float(row[header.index(column)]) for row in wanted})
+
+    def test_a_job_that_rejects_most_rows_leaves_the_old_one(self):
+        self.begin()
+        old = self.stored()
+        self.run_job(["--key", "k", "--agg", "sum(c)"], "--reprocess", code=1)
+        self.run_job(["--key", "nowhere"], "--reprocess", code=2)
+        self.assertEqual(self.stored(), old)
+        self.run_job(OLD)
+
+    def test_retention_must_be_confirmed(self):
+        self.begin(6000, "--rate", "4000", "--segment-bytes", "8192", "--retain-bytes", "40000")
+        said = self.run_job(NEW_JOBS[0], "--reprocess", code=3).stderr
+        first = int(said.split("from offset ")[1].split(":")[0])
+        self.append("in.csv", *rows(6000, 10))
+        self.run_job(NEW_JOBS[0], "--reprocess", "--accept-partial")
+        kept = self.read("in.csv").splitlines()[first:]
+        self.assertEqual(sum(int(row[1]) for row in self.results()[1:]),
+                         sum(not line.endswith("bad") for line in kept))
+
+
+if __name__ == "__main__":
+    unittest.main()
