@@ -12,15 +12,18 @@
 #include "engine/directory/source_binding.h"
 #include "engine/directory/source_guard.h"
 #include "engine/directory/unused_directory.h"
-#include "engine/env/real/remove_tree.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/repository.h"
 #include "engine/format/dialect.h"
 #include "engine/journal/clean_seal.h"
+#include "engine/migration/migration.h"
 #include "engine/model/job_rules.h"
 #include "engine/sink/real/targets.h"
+#include "engine/sink/sink_file.h"
 #include "engine/source/source_doors.h"
 #include "engine/wire/codec.h"
+
+#include <filesystem>
 
 namespace foreshard {
 namespace {
@@ -32,10 +35,7 @@ struct JobChange {
     StreamSchema stored;
     SinkBinding sink;  // its stream is 0 where the directory has none
     bool ofJob = false;
-    bool ofRules = false;
     bool ofSink = false;
-
-    bool any() const { return ofJob || ofRules || ofSink; }
 };
 
 bool hasEntry(const DataDirectory& data, const std::string& name)
@@ -64,7 +64,6 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
     }
     FS_TRY(change.stored, bindSource(disk, data.path(), readdressed, options.adoptSource));
     change.ofJob = !hasSameMeaning(change.stored, underStoredRules(wanted, change.stored));
-    change.ofRules = !hasCurrentRules(change.stored);
     change.sink = {SinkUri{}.uri, options.sink.mode, 0};
     if (hasEntry(data, names.sinkBinding())) {
         FS_TRY(const Bytes bytes, disk.readWhole(data.sinkBinding()));
@@ -75,7 +74,23 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
     return std::optional(std::move(change));
 }
 
-Status checkReprocessable(const JobChange& change, const EngineHostOptions& options)
+// A new sink is written only after the switch, so its usual faults are looked for before.
+Status checkNewSink(Disk& disk, const JobChange& change, const SinkUri& sink)
+{
+    if (!change.ofSink || !isOnDisk(sink)) return {};
+    std::error_code unknown;
+    if (!std::filesystem::is_directory(std::filesystem::absolute(sink.target).parent_path(),
+                                       unknown))
+        return Error{Errc::kNotFound, "sink " + sink.target + ": its folder is missing: create it"};
+    const std::uintmax_t bytes = std::filesystem::file_size(sink.target, unknown);
+    if (sink.kind != SinkUri::Kind::kFile || unknown || bytes == 0) return {};
+    const Result<std::uint64_t> owner = sinkStreamOf(disk, sink.target);
+    if (owner.ok() && *owner != 0 && *owner == change.sink.stream) return {};
+    return Error{Errc::kInvalid, "sink " + sink.target + " has other contents: they would be "
+                                 "overwritten: use another --sink, or delete the file"};
+}
+
+Status checkReprocessable(Disk& disk, const JobChange& change, const EngineHostOptions& options)
 {
     const auto refuse = [](const std::string& cause, const char* next = "use another --data") {
         return Error{Errc::kUnsupported, "the job cannot be reprocessed: " + cause + ": " + next};
@@ -100,7 +115,8 @@ Status checkReprocessable(const JobChange& change, const EngineHostOptions& opti
     if (sink.kind == SinkUri::Kind::kZmq
         || (sink.kind != SinkUri::Kind::kNull && !rewritable && !change.ofSink))
         return refuse("its sink cannot take back the old rows", "use another --sink");
-    return refuseTheSource(options.edge.schema, sink);
+    FS_TRY_STATUS(refuseTheSource(options.edge.schema, sink));
+    return checkNewSink(disk, change, sink);
 }
 
 std::string partialNote(const Archive& archive)
@@ -195,6 +211,9 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
         const bool ownTables = !change.ofSink && options.sink.kind != SinkUri::Kind::kFile;
         FS_TRY_STATUS(disk.writeWhole(folder.at(kResinkMarker), ownTables ? kReplaceTables : ""));
     }
+    if (!hasSink && change.sink.stream != 0)
+        say("the job has no sink now: " + change.sink.uri + " keeps the old job's outputs",
+            Tone::kWarning);
     return switchToBuiltJob(disk, data);
 }
 
@@ -208,8 +227,10 @@ Status changeJob(const RunWords& words, const EngineHostOptions& options, bool a
     FS_TRY(const auto lock, disk.lock(data.lock()).during("use data directory " + words.data));
     FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
     FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, options));
-    if (!change || !change->any()) return {};
-    FS_TRY_STATUS(checkReprocessable(*change, options));
+    if (!change) return {};
+    // An earlier run was interrupted after its switch.
+    if (!change->ofJob && !change->ofSink && hasEntry(data, kResinkMarker)) return {};
+    FS_TRY_STATUS(checkReprocessable(disk, *change, options));
     // The switch deletes the old boxes, so they must be whole.
     FS_TRY_STATUS(checkSeal(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
@@ -228,21 +249,22 @@ Status changeJob(const RunWords& words, const EngineHostOptions& options, bool a
 
 }  // namespace
 
-Result<std::string> describeJobChange(const EngineHostOptions& options)
+Result<std::string> describeJobChange(const EngineHostOptions& options, bool reprocess)
 {
     PosixDisk disk;
     EngineHostOptions unchanging = options;
     unchanging.adoptSource = false;
     FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, unchanging));
     if (!change) return std::string("new: the data directory holds no records");
-    if (!change->ofJob && !change->ofSink)
-        return std::string("resume: the job is unchanged")
-               + (change->ofRules ? "; --reprocess would apply the current rules" : "");
-    FS_TRY_STATUS(checkReprocessable(*change, options));
+    if (!change->ofJob && !change->ofSink && !reprocess)
+        return std::string("resume: the job is unchanged");
+    FS_TRY_STATUS(checkReprocessable(disk, *change, options));
     FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
-    return std::string("reprocess: the ") + (change->ofJob ? "job" : "sink")
-           + " has changed: add --reprocess"
-           + (archive.begin() > 0 ? " and --accept-partial; " + partialNote(archive) : "");
+    return std::string(change->ofJob    ? "reprocess: the job has changed"
+                       : change->ofSink ? "reprocess: the sink has changed"
+                                        : "reprocess: as requested")
+           + (reprocess ? "" : "; this needs --reprocess")
+           + (archive.begin() > 0 ? "; " + partialNote(archive) : "");
 }
 
 Status reprocessJob(const RunWords& words, const EngineHostOptions& options, bool acceptPartial,

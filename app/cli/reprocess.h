@@ -15,10 +15,9 @@ struct ReprocessWords {
 };
 
 // For --dry-run: a line that says what a run with these options needs. Changes nothing.
-Result<std::string> describeJobChange(const EngineHostOptions& options);
+Result<std::string> describeJobChange(const EngineHostOptions& options, bool reprocess);
 
-// Does nothing where the directory is new or already has this job and sink. The old job stays if
-// the new one exceeds `rejects`.
+// Does nothing where the directory is new. The old job stays if the new one exceeds `rejects`.
 Status reprocessJob(const RunWords& words, const EngineHostOptions& options, bool acceptPartial,
                     RejectLimit rejects);
 

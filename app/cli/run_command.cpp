@@ -330,9 +330,9 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     return engineOptions(flags.words);
 }
 
-int printJobChange(const EngineHostOptions& options)
+int printJobChange(const EngineHostOptions& options, bool reprocess)
 {
-    const Result<std::string> needs = describeJobChange(options);
+    const Result<std::string> needs = describeJobChange(options, reprocess);
     if (!needs.ok()) return reportError(needs.error());
     return writeOut(*needs + '\n') ? 0 : 1;
 }
@@ -353,7 +353,7 @@ int run(RunFlags& flags)
     // The engine would do it too, but silently and with signals blocked.
     if (const Status format = prepareDataFormatAloud(flags.words.data); !format.ok())
         return reportError(format.error());
-    if (flags.change.dryRun) return printJobChange(*options);
+    if (flags.change.dryRun) return printJobChange(*options, flags.change.reprocess);
     if (flags.change.reprocess) {
         const Status changed =
             reprocessJob(flags.words, *options, flags.change.acceptPartial, flags.rejectLimit);
@@ -418,8 +418,8 @@ void addLimitOptions(CLI::App& command, RunFlags& flags)
 void addChangeOptions(CLI::App& command, ReprocessWords& words)
 {
     command.add_flag("--reprocess", words.reprocess,
-                     "if the job or sink has changed, rebuild the state from the stored rows and "
-                     "rewrite the sink");
+                     "rebuild the state from the stored rows and rewrite the sink; needed after a "
+                     "change of the job or sink");
     command.add_flag("--accept-partial", words.acceptPartial,
                      "reprocess although retention has deleted the oldest rows");
     command.add_flag("--dry-run", words.dryRun,

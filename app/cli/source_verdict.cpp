@@ -36,8 +36,7 @@ Error mostRejectedError(const SourceSnapshot& source)
                            + std::to_string(source.recordsRejected) + " of "
                            + std::to_string(rows)
                            + ": the field flags or the format do not match the source: correct "
-                             "them and use a new data directory; this one keeps the rows read so "
-                             "far"};
+                             "them, and run with --reprocess or a new data directory"};
 }
 
 // Only where the comma cannot be the row's delimiter.

@@ -176,9 +176,9 @@ Status fitToJob(const RunWords& words, EdgeOptions& edge)
     if (words.routing == "class" && !job.mergesKeys())
         return invalid("--routing", "class",
                        "keyed, because this operator needs all records of a key in one shard");
+    edge.idleMs = job.idleMs;
     std::uint64_t rows = 0;
     for (const OperatorPlan& plan : job.operators) {
-        edge.idleMs = std::max(edge.idleMs, plan.idleMs);
         if (plan.kind == OperatorKind::kJoin) rows += kRowsOfAJoin;
         if (plan.timed()) rows += static_cast<std::uint64_t>(plan.spanMs / plan.everyMs);
     }

@@ -37,7 +37,6 @@ auto meaningOfCall(const AggregateCall& call, const OperatorPlan& plan)
                       call.aliased ? call.name : "");
 }
 
-// Without `idle`, which only decides when results appear.
 auto meaningOfOperator(const OperatorPlan& plan)
 {
     std::vector<decltype(meaningOfCall({}, plan))> calls;

@@ -1,8 +1,9 @@
 #include "engine/directory/job_switch.h"
 
 #include "engine/directory/resink.h"
-#include "engine/env/real/remove_tree.h"
+#include "engine/migration/migration.h"
 
+#include <filesystem>
 #include <vector>
 
 namespace foreshard {

@@ -40,7 +40,7 @@ public:
     std::string describe() const override { return "the buffer boxes"; }
     std::uint64_t openRowLine() const override { return 0; }
     bool replayable() const override { return true; }
-    bool comparable() const override { return parts_.hasFingerprint; }
+    bool comparable() const override { return parts_.hasFingerprint && isWholeSource_; }
     bool continues() const override { return false; }
 
 private:
@@ -49,7 +49,11 @@ private:
         std::unique_ptr<RecordParser> parser;
     };
 
-    Result<Bytes> headerInFile(const RecordParser& parser, const std::string& path,
+    bool isOfSet(const RowOrigin& origin) const
+    {
+        return parts_.stored.sources.empty() && !origin.name.empty();
+    }
+    Result<Bytes> headerInFile(const RecordParser& parser, const RowOrigin& origin,
                                std::size_t source) const;
     Result<RecordParser*> parserFor(const RowOrigin& origin, std::size_t source);
     Status parseRun(std::span<const RecordView> run, const RowOrigin& origin, ParsedBatch& out);
@@ -61,16 +65,24 @@ private:
     std::map<std::size_t, Reader> readers_;             // by source
     std::map<std::uint64_t, Bytes> headers_;            // by origin
     std::optional<std::vector<std::string>> inNoFile_;  // columns that every file so far lacks
+    std::uint64_t bytes_ = 0;                           // handed out
+    bool isWholeSource_ = false;                        // those are all bytes before the position
+    std::optional<SourcePosition> lastPosition_;        // for one more batch
     Offset nextExpected_ = parts_.archive.begin();      // in the archive
 };
 
-Result<Bytes> ReplaySource::headerInFile(const RecordParser& parser, const std::string& path,
+// Empty where the format has no header.
+Result<Bytes> ReplaySource::headerInFile(const RecordParser& parser, const RowOrigin& origin,
                                          std::size_t source) const
 {
     constexpr std::size_t kHeadBytes = 1U << 20U;
+    FS_TRY(const Dialect dialect, dialectOf(parts_.wanted, source));
+    if (!parser.needsHeader() || !dialect.header) return Bytes();
     if (parts_.kind != SourceKind::kFile)
         return Error{Errc::kGap, "retention has deleted the csv header: use another --data"};
-    FS_TRY(const Dialect dialect, dialectOf(parts_.wanted, source));
+    FS_TRY(const StreamSchema own, schemaOfSource(parts_.wanted, source));
+    FS_TRY(const SourceUri uri, parseSourceUri(own.source));
+    const std::string& path = isOfSet(origin) ? origin.name : uri.path;
     FS_TRY(auto file, parts_.disk.openInput(path).during("read the header that retention deleted"));
     TextInput input(std::move(file), {dialect.encoding}, true);
     FS_TRY(const Bytes text, readExactly(input, 0, kHeadBytes));
@@ -84,17 +96,10 @@ Result<RecordParser*> ReplaySource::parserFor(const RowOrigin& origin, std::size
     StreamSchema schema = parts_.wanted;
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     FS_TRY(const SourceUri uri, parseSourceUri(own.source));
-    const bool ofSet = schema.sources.empty() && !origin.name.empty();
-    if (ofSet) schema.dialect.emplace_back("union-by-name=true");
+    if (isOfSet(origin)) schema.dialect.emplace_back("union-by-name=true");
     reader.origin = origin.number;
     FS_TRY(reader.parser, makeParser(schema, uri.format, source));
-    Bytes& header = headers_[origin.number];
-    // origin.lines is 0 where the first row of the origin is at hand.
-    if (header.empty() && origin.lines > 0 && parts_.archive.begin() > 0
-        && reader.parser->needsHeader()) {
-        FS_TRY(header, headerInFile(*reader.parser, ofSet ? origin.name : uri.path, source));
-    }
-    FS_TRY_STATUS(reader.parser->resumeAt({}, header, Before::kOtherLines));
+    FS_TRY_STATUS(reader.parser->resumeAt({}, headers_[origin.number], Before::kOtherLines));
     return reader.parser.get();
 }
 
@@ -103,13 +108,17 @@ Status ReplaySource::parseRun(std::span<const RecordView> run, const RowOrigin& 
 {
     const std::uint8_t source = run.front().source;
     FS_TRY(RecordParser* const parser, parserFor(origin, source));
+    Bytes& header = headers_[origin.number];
     Bytes text;
+    // The new stream gets a header where retention has deleted the old one.
+    if (header.empty() && origin.lines > 0 && run.front().kind != RecordKind::kHeader) {
+        FS_TRY(text, headerInFile(*parser, origin, source));
+    }
     for (const RecordView& record : run)
         text += record.raw;
     RecordColumns& records = out.records;
     const std::size_t first = records.size();
     FS_TRY_STATUS(parser->feed(text, true, out));
-    Bytes& header = headers_[origin.number];
     const bool holdsBack = parts_.keepsHeldTimes && records.size() - first == run.size();
     for (std::size_t row = first; row < records.size(); ++row) {
         records.sources.set(row, source);
@@ -172,6 +181,13 @@ Result<Source::Batch> ReplaySource::read(std::size_t bytesMax, Instant now)
 {
     Batch batch;
     batch.due = {now};
+    if (lastPosition_) {
+        RecordView note;
+        reject(note, RejectReason::kComment);
+        batch.parsed.records.append(note);
+        batch.parsed.lines = {0};
+        batch.after = *std::exchange(lastPosition_, std::nullopt);
+    }
     // Small batches are joined, but a batch of a file set has the rows of one file.
     std::optional<std::uint64_t> origin;
     for (std::size_t bytes = 0; !frames_.empty() && bytes < bytesMax / 4;) {
@@ -190,9 +206,15 @@ Result<Source::Batch> ReplaySource::read(std::size_t bytesMax, Instant now)
         }
         frames_ = rest;
     }
+    for (const BytesView piece : batch.parsed.pieces)
+        bytes_ += piece.size();
+    isWholeSource_ = bytes_ == batch.after.byte;
     batch.parsed.records.renumber(parts_.progress.records);
     batch.after.nextOffset = parts_.progress.records += batch.parsed.records.size();
-    if (frames_.empty()) FS_TRY_STATUS(finish());
+    // A resumed source compares the last batch with its file, so an inserted header must not be in
+    // that batch: an empty record follows.
+    if (origin && frames_.empty() && !isWholeSource_) lastPosition_ = batch.after;
+    if (frames_.empty() && !lastPosition_) FS_TRY_STATUS(finish());
     return batch;
 }
 

@@ -107,7 +107,7 @@ RejectReason Expression::evaluate(std::span<const FieldText> row,
     bool mayBeNull = statement_.meansNull;
     int index = 0;
     int former = SQLITE_NULL;
-    for (const auto& [field, use, likeFormer, marker] : statement_.parameters) {
+    for (const auto& [field, use, likeFormer, marker, castToNumber] : statement_.parameters) {
         const FieldText text = row[places[field]];
         ++index;
         if (!text) {
@@ -119,8 +119,13 @@ RejectReason Expression::evaluate(std::span<const FieldText> row,
         BytesView number = numbers.empty() ? *text : *numbers[places[field]];
         if (dashIsZero && use == FieldUse::kNumber && number == "-") number = "0";
         const bool marked = !marker.empty() && text == marker;
-        const int type =
-            !marked && bindNumber(statement, index, number, use) ? SQLITE_FLOAT : SQLITE_TEXT;
+        // SQLite would stop reading 19,90 at its comma.
+        const bool converts = castToNumber && use == FieldUse::kAny && !numbers.empty();
+        const int type = !marked
+                                 && bindNumber(statement, index, number,
+                                               converts ? FieldUse::kNumberOrText : use)
+                             ? SQLITE_FLOAT
+                             : SQLITE_TEXT;
         const bool unlike = likeFormer && former != SQLITE_NULL && former != type;
         former = type;
         if (unlike || (type == SQLITE_TEXT && use == FieldUse::kNumber && !marked))

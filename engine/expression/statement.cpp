@@ -114,8 +114,8 @@ public:
     }
     // The text literals that token i is compared with.
     std::vector<int> comparedTexts(int i) const;
-    // What a date function, or a comparison with its result, needs of token i.
-    std::optional<TimeForm> dateFormOf(int i) const;
+    // Token i is the time that a date function reads, or is compared with the result of one.
+    bool isReadAsDate(int i) const;
 
 private:
     // IS DISTINCT FROM is IS NOT, and IS NOT DISTINCT FROM is IS.
@@ -339,22 +339,25 @@ std::vector<int> Tokens::comparedTexts(int i) const
     return isAlone(i) && std::ranges::all_of(others, isText) ? others : std::vector<int>{};
 }
 
-std::optional<TimeForm> Tokens::dateFormOf(int i) const
+bool Tokens::isReadAsDate(int i) const
 {
     const Tokens& at = *this;
-    if (at[i + 1].is(kOrder) && at[i + 2].is(" date datetime ") && at[i + 3].is(" ( "))
-        return TimeForm::kLocal;
+    if (at[i + 1].is(kOrder) && at[i + 2].is(" date datetime ") && at[i + 3].is(" ( ")) return true;
     const int open = around(i, -1);
     const Token& function = at[open - 1];
     const bool formats = function.is(" strftime ");
     if (!function.is(kOfTimes) || i != open + (formats ? 3 : 1) || !at[i + 1].is(" , ) "))
-        return std::nullopt;
+        return false;
     // These modifiers say how to read the field as it is written.
-    if (at[i + 1].is(" , ") && among(lowered(at[i + 2].value), " unixepoch julianday auto "))
-        return std::nullopt;
-    const bool absolute =
-        function.is(" unixepoch julianday ") || (formats && among(at[open + 1].value, " %s %J "));
-    return absolute ? TimeForm::kUtc : TimeForm::kLocal;
+    return !at[i + 1].is(" , ") || !among(lowered(at[i + 2].value), " unixepoch julianday auto ");
+}
+
+// '2026' or '2026-04'.
+bool isYearOrMonth(BytesView text)
+{
+    return text.size() >= 4
+           && text.find_first_not_of("0123456789") == (text.size() > 4 ? 4 : BytesView::npos)
+           && (text.size() == 4 || text[4] == '-');
 }
 
 std::string quotedName(BytesView name)
@@ -380,8 +383,10 @@ std::string withTimestamps(BytesView expression, const std::string& field,
     std::map<int, std::string> replaced;
     for (int i = 0; i < tokens.size(); ++i) {
         if (!tokens.isField(i) || tokens.fieldName(i) != field) continue;
-        std::optional<TimeForm> form = tokens.dateFormOf(i);
         const std::vector<int> texts = tokens.comparedTexts(i);
+        const auto isPrefix = [&](int j) { return isYearOrMonth(tokens[j].value); };
+        std::optional<TimeForm> form;
+        if (tokens.isReadAsDate(i) || std::ranges::any_of(texts, isPrefix)) form = TimeForm::kIso;
         const auto isTime = [&](int j) { return millisOf(tokens[j].value).has_value(); };
         if (!texts.empty() && std::ranges::all_of(texts, isTime)) {
             form = TimeForm::kMillis;
@@ -438,6 +443,7 @@ Result<Statement> statementOf(BytesView expression)
         statement.parameters.push_back({placeField(statement.fields, name), tokens.useOf(i, i)});
         Statement::Parameter& parameter = statement.parameters.back();
         parameter.likeFormer = tokens[i - 1].is(kOrder) && tokens.isField(i - 2);
+        parameter.castToNumber = tokens[i + 1].is(" as ") && !tokens[i + 2].is(" text blob ");
         if (tokens[i - 2].is(" nullif ") && tokens[i + 2].kind == Token::kText)
             parameter.marker = tokens[i + 2].value;
         statement.sql += "? ";

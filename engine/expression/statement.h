@@ -26,6 +26,7 @@ struct Statement {
         FieldUse use = FieldUse::kAny;
         bool likeFormer = false;  // ordered against the one before: both are numbers, or neither
         std::string marker = {};  // a text in any case: nullif(total, 'n/a')
+        bool castToNumber = false;
     };
     std::string sql;
     std::vector<std::string> fields;  // each once
@@ -39,8 +40,7 @@ Result<Statement> statementOf(BytesView expression);
 // How an expression needs the event time.
 enum class TimeForm : std::uint8_t {
     kMillis,  // since 1970
-    kUtc,     // ISO 8601, without a zone
-    kLocal
+    kIso      // as SQLite's date functions read it
 };
 
 // The field name that stands for a form of the time field.

@@ -164,7 +164,11 @@ Result<CsvDetection> detectCsv(const StreamSchema& schema, std::size_t source, B
                && (isIn(job.fields.texts) || isIn(keyFieldsOf(own)) || name == own.timeField
                    || name == own.typeField);
     });
-    if (dialect.hasPlainNumbers()) detectNumbers(sampleOf(rows, *header, dialect, columns), found);
+    const auto setsNumbers = [](const std::string& word) {
+        return word.starts_with("decimal=") || word.starts_with("thousands=");
+    };
+    if (std::ranges::none_of(own.dialect, setsNumbers))
+        detectNumbers(sampleOf(rows, *header, dialect, columns), found);
     return found;
 }
 

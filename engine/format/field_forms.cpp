@@ -159,6 +159,18 @@ std::optional<std::int64_t> FieldForms::timeOfLiteral(BytesView text) const
     return iso ? iso : time(text);
 }
 
+bool FieldForms::isLocal(BytesView text) const
+{
+    if (!zone_) return false;
+    for (const std::string& format : dialect_.timeFormats) {
+        if (!timeAs(format, text)) continue;
+        if (format == "auto") return readTime(text)->local;
+        return unitOf(format) == 0 && format.find("%Ez") == std::string::npos
+               && format.find("%s") == std::string::npos;
+    }
+    return false;
+}
+
 bool FieldForms::convertTime(BytesView& text, TimeForm form, ByteArena& arena) const
 {
     const std::optional<std::int64_t> ms = time(text);
@@ -167,8 +179,8 @@ bool FieldForms::convertTime(BytesView& text, TimeForm form, ByteArena& arena) c
         text = arena.store(std::to_string(*ms));
         return true;
     }
-    std::string iso =
-        isoMoment(form == TimeForm::kLocal && zone_ ? zone_->clock.localOf(*ms) : *ms);
+    if (text.size() >= 10 && text[4] == '-' && text[7] == '-' && parseEventTime(text)) return true;
+    std::string iso = isoMoment(isLocal(trimmed(text)) ? zone_->clock.localOf(*ms) : *ms);
     std::ranges::replace(iso, 'T', ' ');
     iso.resize(iso.size() - (iso.ends_with(".000Z") ? 5 : 1));
     text = arena.store(iso);

@@ -31,6 +31,8 @@ public:
 
 private:
     struct Zone;
+    // The time is a reading of the dialect's clock, not an instant.
+    bool isLocal(BytesView text) const;
     std::optional<std::int64_t> timeAs(const std::string& format, BytesView text) const;
 
     Dialect dialect_;

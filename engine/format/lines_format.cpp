@@ -182,7 +182,8 @@ std::string expandPreset(const std::string& pattern)
     static const std::string kCommon =
         R"re(^(?P<client>\S+) (?P<ident>\S+) (?P<user>.+?) \[(?P<time>[^\]]+)\] )re"
         R"re("(?P<request>(?:(?P<method>[A-Z]+) (?P<path>(?:[^ ?"\\]|\\.)*))re"
-        R"re((?:\?(?P<query>(?:[^ "\\]|\\.)*))?(?: (?P<protocol>HTTP/[\d.]+))?)?(?:[^"\\]|\\.)*)" )re"
+        R"re((?:\?(?P<query>(?:[^ "\\]|\\.)*))?)re"
+        R"re((?: (?P<protocol>HTTP/[\d.]+))?)?(?:[^"\\]|\\.)*)" )re"
         R"re((?P<status>\d{3}) (?P<bytes>\d+|-))re";
     if (pattern == "common") return kCommon;
     if (pattern == "combined")

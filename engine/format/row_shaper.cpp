@@ -30,7 +30,7 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     FS_TRY(shaper.forms_, FieldForms::of(dialect));
     shaper.timed_ = job.reachMs() > 0;
     const auto keepsNullKeys = [](const OperatorPlan& plan) {
-        return plan.followsSql
+        return plan.followsSql()
                && (plan.kind == OperatorKind::kJoin || plan.kind == OperatorKind::kDedup);
     };
     shaper.nullKeyIsEmpty_ =
@@ -132,7 +132,7 @@ std::size_t RowShaper::placeOf(const std::string& name, std::size_t lets)
 {
     while (lets-- > 0)
         if (lets_[lets].name == name) return lets;
-    for (const TimeForm form : {TimeForm::kMillis, TimeForm::kUtc, TimeForm::kLocal}) {
+    for (const TimeForm form : {TimeForm::kMillis, TimeForm::kIso}) {
         if (timestampField_.empty() || name != timeAlias(timestampField_, form)) continue;
         const auto known = std::ranges::find(timeCopies_, form, &ColumnPlan::TimeCopy::form);
         if (known != timeCopies_.end()) return known->place;

@@ -1,10 +1,10 @@
 #include "engine/migration/migration.h"
 
 #include "engine/base/crash_point.h"
-#include "engine/env/real/remove_tree.h"
 #include "engine/migration/directory_conversion.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -104,6 +104,15 @@ Status migrate(Disk& disk, Random& random, const DataDirectory& data)
 }
 
 }  // namespace
+
+Status removeTree(const std::string& path)
+{
+    std::error_code error;
+    std::filesystem::remove_all(path, error);
+    if (!error) return {};
+    return Error{Errc::kIo, "remove " + path + ": " + error.message()
+                                + ": fix the cause, and run the command again"};
+}
 
 bool needsMigration(Disk& disk, const DataDirectory& data)
 {

@@ -14,4 +14,7 @@ bool needsMigration(Disk& disk, const DataDirectory& data);
 // failed, and the old files are unchanged. REQUIRES: `disk` is the real file system.
 Status migrateDataDirectory(Disk& disk, Random& random, const DataDirectory& data);
 
+// Removes a file, or a folder with everything in it. A path that does not exist is no error.
+Status removeTree(const std::string& path);
+
 }  // namespace foreshard

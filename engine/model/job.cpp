@@ -86,6 +86,7 @@ private:
     const Form* form_ = nullptr;
     std::map<std::string, std::string> parameters_;  // that were not taken yet
     OperatorPlan plan_;
+    std::int64_t idleMs_ = 0;
 };
 
 Status PlanReader::outline()
@@ -174,7 +175,7 @@ Status PlanReader::readTimes(const StreamSchema& schema)
         plan_.latenessMs = plan_.everyMs = plan_.spanMs;
     }
     FS_TRY_STATUS(readSpan("lateness", plan_.latenessMs, false));
-    FS_TRY_STATUS(readSpan("idle", plan_.idleMs, false));
+    FS_TRY_STATUS(readSpan("idle", idleMs_, false));
     FS_TRY_STATUS(readSpan("early", plan_.earlyMs, false));
     FS_TRY_STATUS(readSpan("keep", plan_.keepMs, false));
     if (plan_.everyMs > plan_.spanMs)
@@ -297,6 +298,7 @@ Status PlanReader::complete(const StreamSchema& schema, Job& job)
         case OperatorKind::kPlugin:
             break;
     }
+    job.idleMs = std::max(job.idleMs, idleMs_);
     if (parameters_.empty()) return {};
     return wrong(parameters_.begin()->first + " conflicts with its other parameters: remove it");
 }
@@ -308,8 +310,8 @@ Status addOperator(Job& job, const StreamSchema& schema, const OperatorText& tex
     FS_TRY_STATUS(reader.complete(schema, job));
     OperatorPlan& plan = reader.plan();
     plan.code = text.code;
-    plan.followsSql = hasCurrentRules(schema);
-    plan.compositeKey = job.keyFields.size() > 1;
+    if (hasCurrentRules(schema))
+        plan.nullKeys = job.keyFields.size() > 1 ? NullKeys::kWithEmptyPart : NullKeys::kEmpty;
     for (const std::string& field : text.numbers)
         plan.numbers.push_back(placeField(job.fields.numbers, field));
     for (const std::string& field : text.texts)

@@ -34,6 +34,13 @@ struct SelectedField {
     std::uint8_t source = 0;          // of a join
 };
 
+// Which keys are NULL, and so match nothing.
+enum class NullKeys : std::uint8_t {
+    kNone,  // the job has the rules of data format 2
+    kEmpty,
+    kWithEmptyPart
+};
+
 struct OperatorPlan {
     std::string name;
     std::string text;  // as given, without the name
@@ -44,15 +51,12 @@ struct OperatorPlan {
     std::int64_t everyMs = 0;   // between the starts of two windows
     WindowAlignment alignment;  // where it has months, spanMs and everyMs count 31 days for each
     std::int64_t latenessMs = 0;
-    std::int64_t idleMs = 0;         // without records, until event time advances; 0: it never does
     std::int64_t earlyMs = 0;        // 0: no early results
     std::int64_t keepMs = kNeverMs;  // final rows stay in the results for so long
     std::size_t top = 0;             // k of topk; else 0
     std::string by;                  // the column that topk goes by
     bool left = false;  // a join puts out records of its first source without a partner
-    // As in SQL, a key with an empty part matches nothing, and a late record still joins.
-    bool followsSql = false;
-    bool compositeKey = false;
+    NullKeys nullKeys = NullKeys::kNone;
     std::vector<SelectedField> selected;
     std::string file;    // of a script or plug-in
     std::string config;  // for it
@@ -62,6 +66,8 @@ struct OperatorPlan {
     std::vector<std::size_t> texts;
 
     bool timed() const { return spanMs > 0; }
+    // Some keys are NULL, and a late record still joins.
+    bool followsSql() const { return nullKeys != NullKeys::kNone; }
     // The stream time up to which a row is kept that became final at `closedMs`.
     std::int64_t keptUntil(std::int64_t closedMs) const
     {
@@ -81,6 +87,7 @@ struct Job {
     AggregateList fields;
     std::vector<std::string> keyFields;
     std::vector<std::string> sources;  // their names, if there are several
+    std::int64_t idleMs = 0;  // without records, until event time advances; 0: it never does
 
     // So far behind the latest event time everything is closed; 0: nothing goes by event time.
     std::int64_t reachMs() const;

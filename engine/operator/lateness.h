@@ -10,8 +10,8 @@ namespace foreshard {
 // An empty key, or one with an empty part, is NULL and equals no other.
 inline bool isNullKey(const OperatorPlan& plan, BytesView key)
 {
-    if (!plan.followsSql) return false;
-    if (!plan.compositeKey) return key.empty();
+    if (!plan.followsSql()) return false;
+    if (plan.nullKeys == NullKeys::kEmpty) return key.empty();
     if (key.starts_with(',') || key.ends_with(',')) return true;
     return key.find(",,") != BytesView::npos && std::ranges::count(splitList(key), "") > 0;
 }

@@ -91,7 +91,7 @@ public:
         if (isNullKey(plan_, record.key())) return isKept ? putUnmatched(record, out) : void();
         if (isLate(record)) {
             out->put({RowKind::kLate}, {});
-            if (!plan_.followsSql) return;
+            if (!plan_.followsSql()) return;
         }
         SortedItems own(layout_, state, side);
         const std::size_t at = own.from(time + 1);

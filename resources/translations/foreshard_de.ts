@@ -1555,15 +1555,15 @@
     <message><source>%1 needs two or more arguments here: to aggregate over rows, use --agg</source><translation>%1 nimmt hier zwei oder mehr Argumente aus einer Zeile: über viele Zeilen rechnet --agg</translation></message>
     <message><source>--agg %1: %2: the functions are %3</source><translation>--agg %1: %2: bekannt sind %3</translation></message>
     <message><source>unknown function</source><translation>diese Funktion gibt es nicht</translation></message>
-    <message><source>count takes no field: it counts the key's records</source><translation>count nimmt kein Feld, es zählt die Records des Schlüssels</translation></message>
-    <message><source>aliases are not supported: a column is named after its function</source><translation>eine Spalte heißt, wie ihre Funktion geschrieben ist, und nimmt keinen Aliasnamen</translation></message>
+    <message><source>the closing parenthesis is missing</source><translation>die schließende Klammer fehlt</translation></message>
+    <message><source>only FILTER (WHERE ...) and AS NAME may follow a call</source><translation>auf eine Funktion dürfen nur FILTER (WHERE ...) und AS NAME folgen</translation></message>
     <message><source>it needs a field</source><translation>ein Feld fehlt</translation></message>
     <message><source>it needs a number from 0 to 1 after the field</source><translation>hinter dem Feld fehlt eine Zahl von 0 bis 1</translation></message>
     <message><source>unexpected text after the field</source><translation>hinter dem Feld steht Text</translation></message>
     <message><source>a function is missing</source><translation>eine Funktion fehlt</translation></message>
     <message><source>it appears twice, but column names must be unique</source><translation>es steht doppelt, und Spalten brauchen verschiedene Namen</translation></message>
     <message><source>%1: it needs event time, and a source has none: specify the field with --time</source><translation>%1: er richtet sich nach der Ereigniszeit, und eine Quelle hat keine: ihr Feld mit --time nennen</translation></message>
-    <message><source>%1 is not a duration: use a whole number with ms, s, m, h or d, from 1ms to 36600d (a year is 365d)</source><translation>%1 ist keine Dauer: eine ganze Zahl mit ms, s, m, h oder d angeben, von 1ms bis 36600d (ein Jahr ist 365d)</translation></message>
+    <message><source>%1 is not a duration: use a whole number with ms, s, m, h, d or w, from 1ms to 36600d (a year is 365d); a window's size also takes mo or y</source><translation>%1 ist keine Dauer: eine ganze Zahl mit ms, s, m, h, d oder w angeben, von 1ms bis 36600d (ein Jahr ist 365d); die Größe eines Fensters kann auch mo oder y haben</translation></message>
     <message><source>%1 is out of range: use 1 to 100000</source><translation>%1 liegt außerhalb des Bereichs: 1 bis 100000 angeben</translation></message>
     <message><source>%1 is missing: write it as '%2', in quotes</source><translation>%1 fehlt: wie '%2' schreiben, in Anführungszeichen</translation></message>
     <message><source>%1: every is longer than size: records between two windows would be lost: swap the values</source><translation>%1: every ist länger als size: Records zwischen zwei Fenstern zählten für keines: beide vertauschen</translation></message>

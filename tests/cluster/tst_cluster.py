@@ -183,8 +183,8 @@ class Cluster(ClusterTest):
 
     def test_who_may_join_and_as_what(self):
         hosts = self.hosts(2)
-        self.append("in.csv", "vendorID,rating", "1,2")
-        with self.assertRaisesRegex(AssertionError, "vendorID"):
+        self.append("in.csv", "vendor_id,rating", "1,2")
+        with self.assertRaisesRegex(AssertionError, "vendor_id"):
             self.add(hosts[0], ALL, source=f"csv:{self.folder}/in.csv")
         self.found(hosts[:1], [ALL], nodes=7)
         first, late = self.machines[0], Machine(hosts[1], "late", "node")

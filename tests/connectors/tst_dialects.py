@@ -183,7 +183,7 @@ class Dialects(CountingTest):
                             ("--record-start", "a"),
                             ("--max-rejects", "few"), ("--file-order", "size")):
             self.assertIn(flag, self.anew("csv", TEXT, flag, value, code=2).stderr)
-        self.assertIn("--delimiter ';'", self.anew("csv", "k;v\n", code=2).stderr)
+        self.assertIn("--delimiter ';'", self.anew("csv", "k;v\n", "--delimiter", ",", code=2).stderr)
 
 
 if __name__ == "__main__":

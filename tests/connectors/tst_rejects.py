@@ -4,7 +4,7 @@ import unittest
 
 from counting import CountingTest, rows
 
-TEXT = 'k,v\na,1\n"x\ny",\x1b[2J\na,"2,5"\nb,$4\nb\na,1\nb,1\nb,1\n'
+TEXT = 'k,v\na,1\n"x\ny",\x1b[2J\na,"2,500"\nb,$4\nb\na,1\nb,1\nb,1\n'
 
 
 class Rejects(CountingTest):

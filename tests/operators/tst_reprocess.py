@@ -84,8 +84,8 @@ class ReprocessTest(ProgramTest):
         job = [*NEW_JOBS[2], "--sink", "csv:out.csv", "--reprocess"]
         draw = random.Random(41)
         for attempt in range(12):
-            engine = subprocess.Popen([PROGRAM, "run", "--data", "data", *self.source, *SMALL, *job],
-                                      cwd=self.folder, stderr=subprocess.DEVNULL)
+            command = [PROGRAM, "run", "--data", "data", *self.source, *SMALL, *job]
+            engine = subprocess.Popen(command, cwd=self.folder, stderr=subprocess.DEVNULL)
             time.sleep(draw.uniform(0, 0.04 * (attempt + 1)))
             engine.kill()
             engine.wait()
@@ -111,13 +111,23 @@ class ReprocessTest(ProgramTest):
                 self.assertEqual(dict(database.execute(f'SELECT key, "{column}" FROM t')),
                                  {row[0]: float(row[header.index(column)]) for row in wanted})
 
-    def test_a_job_that_rejects_most_rows_leaves_the_old_one(self):
+    def test_a_change_that_cannot_work_leaves_the_old_job(self):
         self.begin()
         old = self.stored()
         self.run_job(["--key", "k", "--agg", "sum(c)"], "--reprocess", code=1)
         self.run_job(["--key", "nowhere"], "--reprocess", code=2)
+        self.append("other.csv", "precious")
+        self.run_job(NEW_JOBS[0], "--reprocess", "--sink", "csv:other.csv", code=2)
         self.assertEqual(self.stored(), old)
         self.run_job(OLD)
+
+    def test_rows_that_were_late_after_the_end_of_a_run_are_recovered(self):
+        self.append("in.csv", "at,k,c,v", *rows(0, 10))
+        self.run_job(NEW_JOBS[2])
+        self.append("in.csv", *rows(10, 10))
+        self.assertIn("--reprocess", self.run_job(NEW_JOBS[2]).stderr)
+        self.run_job(NEW_JOBS[2], "--reprocess", "--keep-open")
+        self.assertEqual(self.stored(), self.fresh(NEW_JOBS[2]))
 
     def test_retention_must_be_confirmed(self):
         self.begin(6000, "--rate", "4000", "--segment-bytes", "8192", "--retain-bytes", "40000")
@@ -125,6 +135,7 @@ class ReprocessTest(ProgramTest):
         first = int(said.split("from offset ")[1].split(":")[0])
         self.append("in.csv", *rows(6000, 10))
         self.run_job(NEW_JOBS[0], "--reprocess", "--accept-partial")
+        self.run_job(NEW_JOBS[0], "--reprocess")
         kept = self.read("in.csv").splitlines()[first:]
         self.assertEqual(sum(int(row[1]) for row in self.results()[1:]),
                          sum(not line.endswith("bad") for line in kept))

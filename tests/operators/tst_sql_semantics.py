@@ -68,7 +68,19 @@ class SqlSemanticsTest(ProgramTest):
         self.finish("--source", "csv:in.csv", "--time", "at", "--time-zone", "Europe/Berlin",
                     "--let", "day=date(at)", "--key", "day", "--agg", "count",
                     "--where", "at BETWEEN '2026-03-01 12:00' AND '2026-03-03'")
-        self.assertEqual(self.results()[1:], [["2026-03-01", "1"], ["2026-03-02", "1"]])
+        self.assertEqual(self.results()[1:], [["2026-03-01", "2"]])
+
+    def test_date_functions_treat_the_time_field_like_other_fields(self):
+        self.append("in.csv", "at,k,end", "13.03.2026 10:00,a,",
+                    "13.04.2026 10:00,a,2026-04-13 10:10")
+        self.finish(*TIMED, "--time-zone", "Europe/Berlin", "--where", "at >= '2026-04'",
+                    "--let", 'took=unixepoch("end") - unixepoch(at)', "--agg", "count, sum(took)")
+        self.assertEqual(self.results()[1:], [["a", "1", "600"]])
+
+    def test_cast_reads_decimal_commas(self):
+        self.append("in.csv", "k;v", "a;19,90", "a;1.234,50")
+        self.finish(*TIMED[:4], "--let", "c=CAST(v AS REAL)", "--agg", "sum(c)")
+        self.assertEqual(self.results()[1:], [["a", "1254.4"]])
 
     def test_json_containers_are_text(self):
         self.append("in", '{"k":"a","items":[1,[2],{"x":3}],"after":{"id":1}}',

@@ -109,7 +109,9 @@ private Q_SLOTS:
         row("sum()", "it needs a field");
         row("sum(a", "the closing parenthesis is missing");
         row("sum(a,b)", "text after the field");
-        row("count(a)", "count takes no field");
+        row("count(a), COUNT(*) FILTER (WHERE a > 1) AS b", "");
+        row("count(DISTINCT a)", "distinct(F)");
+        row("sum(a) FILTER (a > 1)", "its filter is incomplete");
         row("quantile(a)", "a number from 0 to 1");
         row("quantile(a,1.5)", "a number from 0 to 1");
         row("quantile(a,x)", "a number from 0 to 1");
