@@ -48,8 +48,8 @@ std::string hitLines(const CommandReply& reply)
         }
         char text[256];
         std::snprintf(text, sizeof text,
-                      "%-8s shard %u, box %u, n %llu, offsets %llu..%llu (%llu records), "
-                      "checkpoint %llu, at %llu of ",
+                      "%-8s shard %u, box %u, frame %llu, offsets %llu..%llu (%llu records), "
+                      "checkpoint %llu, at byte %llu of ",
                       hit.verified ? "verified" : "maybe", hit.shard.value, hit.box.value,
                       static_cast<unsigned long long>(hit.n),
                       static_cast<unsigned long long>(hit.firstOffset),

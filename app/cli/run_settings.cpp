@@ -109,8 +109,7 @@ void addMemberOptions(CLI::App& command, RunWords& words)
               "this process");
     addOption(command, "--standby none|high|all", words.standby,
               "shards with a live copy on a second node for fast failover (default: none); high: "
-              "shards of "
-              "load class high");
+              "only heavily loaded shards");
     addOption(command, "--balance off|propose|auto", words.balance,
               "response to a forecast overload (default: propose): propose suggests a plan, auto "
               "moves and "

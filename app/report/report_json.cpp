@@ -563,7 +563,7 @@ std::string summaryLine(const ClusterSnapshot& s)
         : over           ? " over the run"
                          : " over 10 s",
         static_cast<unsigned long long>(s.source.recordsRejected),
-        s.source.startOffset > 0 ? " since this start" : "",
+        s.source.startOffset > 0 ? " since start-up" : "",
         static_cast<unsigned long long>(s.checkpointCount),
         static_cast<unsigned long long>(s.movesDone),
         static_cast<unsigned long long>(s.recoveriesDone));

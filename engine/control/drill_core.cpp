@@ -29,7 +29,7 @@ Result<std::string> DrillCore::describeMember(const DrillCommand& drill) const
                             "--members 3; in a cluster, stop a machine"};
     const std::uint32_t member = drill.node.value;
     if (drill.kind == DrillKind::kKillLeader)
-        return std::string("the control log's leader is killed abruptly");
+        return std::string("the control log's leader was killed");
     if (drill.kind == DrillKind::kPartitionLeader)
         return std::string("the control log's leader is partitioned for two seconds");
     if (member >= life_.members) return noSuch(what + " " + std::to_string(member), life_.members);
@@ -79,7 +79,7 @@ Result<std::string> DrillCore::describe(const DrillCommand& drill, Instant now) 
         Nanos longest{0};
         for (const auto& [shard, is] : away)
             longest = std::max(longest, is.time);
-        return nameOf(node) + " is killed abruptly: " + std::to_string(away.size())
+        return nameOf(node) + " was killed: " + std::to_string(away.size())
                + " shards are forecast to recover within " + millisText(longest);
     }
     if (drill.kind == DrillKind::kFreezeNode)

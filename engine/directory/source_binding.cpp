@@ -57,7 +57,7 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
         if (('\0' + known).find('\0' + placesOf(wanted)) != Bytes::npos) return {};
         if (adopt) return disk.writeWhole(path, known + placesOf(wanted));
     }
-    const std::string mixed = ": results would mix two streams: ";
+    const std::string mixed = ": the directory belongs to a different job: ";
     if (moved)
         return Error{Errc::kInvalid, data + " was created with --source "
             + sourcesOf(stored, " --source ") + mixed

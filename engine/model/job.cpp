@@ -191,7 +191,7 @@ Status PlanReader::readTimes(const StreamSchema& schema)
         known = known && !own.timeField.empty();
     }
     if (known) return {};
-    return wrong("it needs event time, and a source has none: specify the field with --time");
+    return wrong("the operator needs event time: specify the time field with --time");
 }
 
 Status PlanReader::readTop(Job& job)

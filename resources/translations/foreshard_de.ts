@@ -78,7 +78,7 @@
     <message><source>%1 shards on %2 nodes; data directory: %3</source><translation>%1 Shards auf %2 Knoten; Datenverzeichnis: %3</translation></message>
     <message><source>%1 shards would miss the recovery target</source><translation>%1 Shards würden das Wiederherstellungsziel verfehlen</translation></message>
     <message><source>%1 shards, %2 checkpoints from %3 to %4 UTC. Show as table lists them.</source><translation>%1 Shards, %2 Checkpoints von %3 bis %4 UTC. „Als Tabelle“ listet sie auf.</translation></message>
-    <message><source>%1 since this start</source><translation>%1 seit diesem Start</translation></message>
+    <message><source>%1 since start-up</source><translation>%1 seit diesem Start</translation></message>
     <message><source>1 slot</source><translation>1 Slot</translation></message>
     <message><source>%1 slots</source><translation>%1 Slots</translation></message>
     <message><source>1 step</source><translation>1 Schritt</translation></message>
@@ -494,7 +494,7 @@
     <message><source>; its node is at %1</source><translation>; sein Knoten liegt bei %1</translation></message>
     <message><source>its result is waiting for a checkpoint</source><translation>sein Ergebnis wartet auf einen Checkpoint</translation></message>
     <message><source>its result was sent to the sink with that checkpoint</source><translation>sein Ergebnis ging mit diesem Checkpoint an die Senke</translation></message>
-    <message><source>Its shards are restored from their checkpoints, and the node is restarted.</source><translation>Seine Shards werden aus ihren Checkpoints wiederhergestellt, und er startet neu.</translation></message>
+    <message><source>Its shards are being restored from their checkpoints, and the node is restarted.</source><translation>Seine Shards werden aus ihren Checkpoints wiederhergestellt, und er startet neu.</translation></message>
     <message><source>Loads this checkpoint and replays the records after it</source><translation>Sein Zustand wird geladen, und die Records danach werden erneut angewendet</translation></message>
     <message><source>Add a standby for %1</source><translation>Standby für %1 hinzufügen</translation></message>
     <message><source>Remove the standby of %1</source><translation>Standby von %1 entfernen</translation></message>
@@ -510,7 +510,7 @@
     <message><source>Kill %1</source><translation>%1 hart beenden</translation></message>
     <message><source>Kill %1 (drill)</source><translation>%1 hart beenden (Übung)</translation></message>
     <message><source>Kill %1 (drill)…</source><translation>%1 hart beenden (Übung)…</translation></message>
-    <message><source>Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are restored and replay about %3 records. No records are lost.</source><translation>%1 zur Übung hart beenden? Er stoppt sofort und startet neu; seine %2 Shards werden geladen, mit Replay von etwa %3 Records. Kein Record geht verloren.</translation></message>
+    <message><source>Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are being restored and replay about %3 records. No records are lost.</source><translation>%1 zur Übung hart beenden? Er stoppt sofort und startet neu; seine %2 Shards werden geladen, mit Replay von etwa %3 Records. Kein Record geht verloren.</translation></message>
     <message><source>Kill a node…</source><translation>Einen Knoten hart beenden…</translation></message>
     <message><source>Kill node (drill)…</source><translation>Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kill the selected node (drill)…</source><translation>Gewählten Knoten hart beenden (Übung)…</translation></message>
@@ -970,7 +970,7 @@
     <message><source>Drain…</source><translation>Leeren…</translation></message>
     <message><source>Cordon</source><translation>Sperren</translation></message>
     <message><source>Uncordon</source><translation>Freigeben</translation></message>
-    <message><source>The node is down: its shards are restored on the other nodes, and it is restarted.</source><translation>Der Knoten ist ausgefallen: seine Shards werden auf den anderen Knoten wiederhergestellt, und er startet neu.</translation></message>
+    <message><source>The node is down: its shards are being restored on the other nodes, and it is restarted.</source><translation>Der Knoten ist ausgefallen: seine Shards werden auf den anderen Knoten wiederhergestellt, und er startet neu.</translation></message>
     <message><source>The node has no shards, and gets none until you uncordon it.</source><translation>Der Knoten hat keine Shards und bekommt keine, bis er freigegeben wird.</translation></message>
     <message><source>The node has no shards: drag one here, or balance the nodes.</source><translation>Der Knoten hat keine Shards: einen hierher ziehen oder die Knoten ausgleichen.</translation></message>
     <message><source>%1 with %2</source><translation>%1 mit %2</translation></message>
@@ -1118,7 +1118,7 @@
     <message><source>%1 is down: %2: %3 shards fail over to their standbys</source><translation>%1 ist ausgefallen: %2: %3 Shards wechseln auf ihre Standbys</translation></message>
     <message><source>%1 has a newer term</source><translation>%1 ist in einem neueren Term</translation></message>
     <message><source>%1 is invalid, so the previous one is used: %2</source><translation>%1 gilt nicht mehr, es zählt der davor: %2</translation></message>
-    <message><source>%1 is killed abruptly: %2 shards are forecast to recover within %3</source><translation>%1 wird abrupt beendet: laut Prognose sind %2 Shards in %3 wiederhergestellt</translation></message>
+    <message><source>%1 was killed: %2 shards are forecast to recover within %3</source><translation>%1 wird abrupt beendet: laut Prognose sind %2 Shards in %3 wiederhergestellt</translation></message>
     <message><source>%1 is live on %2 after a pause of %3 ms, committed at index %4</source><translation>%1 ist aktiv auf %2 nach %3 ms Pause, festgeschrieben bei Index %4</translation></message>
     <message><source>%1 is merged and removed</source><translation>%1 ist zusammengelegt und weg</translation></message>
     <message><source>%1 is restored to %2 at epoch %3, requested by %4</source><translation>%1 ist zurückgesetzt auf %2 in Epoche %3, Auftrag von %4</translation></message>
@@ -1154,7 +1154,7 @@
     <message><source>%1 is not accepting rows: %2; nothing is lost, but shards pause when their output buffers are full</source><translation>%1 nimmt keine Zeilen an: %2; nichts geht verloren, doch Shards halten an, wenn ihre Ausgabepuffer voll sind</translation></message>
     <message><source>%1 takes over the slots and the state of %2</source><translation>%1 übernimmt Slots und Zustand von %2</translation></message>
     <message><source>%1 has since been changed by a later plan or a recovery: undo the later change first, or move the shard</source><translation>%1 wurde seither geändert, durch einen späteren Plan oder eine Wiederherstellung: erst das Spätere rückgängig machen, oder den Shard verschieben</translation></message>
-    <message><source>%1 was restarted (%2), %3 shards are restored</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
+    <message><source>%1 was restarted (%2), %3 shards are being restored</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
     <message><source>%1 was restarted (%2), and has no shards to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
     <message><source>%1 was restarted: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
     <message><source>%1 would take %2 to recover if %3 failed now; the target is %4: its backlog is %5: move or split shards, add nodes, or add a standby</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 jetzt aus; das Ziel ist %4: sein Rückstand beträgt %5: Shards verschieben oder teilen, Knoten oder einen Standby hinzufügen</translation></message>
@@ -1169,7 +1169,7 @@
     <message><source>%1: %2 requests `%3`, which reduces it to %4</source><translation>%1: %2 verlangt `%3`, das bringt es auf %4</translation></message>
     <message><source>%1: %2 to %3, %4</source><translation>%1: %2 → %3, %4</translation></message>
     <message><source>%1: %2 to %3, requested by %4</source><translation>%1: %2 → %3, Auftrag von %4</translation></message>
-    <message><source>%1: %2 to %3, replays at most %4 records</source><translation>%1: %2 → %3, Replay von höchstens %4 Records</translation></message>
+    <message><source>%1: %2 to %3, replaying at most %4 records</source><translation>%1: %2 → %3, Replay von höchstens %4 Records</translation></message>
     <message><source>%1: `%2` would reduce it to %3: `accept` proposal %4, or apply proposals automatically with `balance auto`</source><translation>%1: `%2` brächte es auf %3: Vorschlag %4 mit `accept` annehmen oder Vorschläge mit `balance auto` automatisch anwenden</translation></message>
     <message><source>%1: checkpoint requested; it is skipped if the state has not changed</source><translation>%1: Checkpoint verlangt; ohne Neues wird keiner geschrieben</translation></message>
     <message><source>%1: standby on</source><translation>%1: Standby an</translation></message>
@@ -1480,7 +1480,7 @@
     <message><source>the busiest node is at %1 (predicted: %2); without the plan it would be at %3</source><translation>der vollste Knoten liegt bei %1 (Prognose: %2); ohne Plan wären es %3</translation></message>
     <message><source>the cluster does not list it</source><translation>der Cluster führt die Partition nicht</translation></message>
     <message><source>the connection is lost</source><translation>die Verbindung ist abgerissen</translation></message>
-    <message><source>the control log's leader is killed abruptly</source><translation>der Leader des Control-Logs wird abrupt beendet</translation></message>
+    <message><source>the control log's leader was killed</source><translation>der Leader des Control-Logs wird abrupt beendet</translation></message>
     <message><source>the customer who requested %1 has stopped</source><translation>der Kunde, der nach %1 fragte, ist weg</translation></message>
     <message><source>the disk is full: the reserve was released so that checkpoints can finish</source><translation>die Platte ist voll: die Reserve wurde freigegeben, damit Checkpoints fertig werden</translation></message>
     <message><source>the disk of member %1 has a latency of 900 ms for ten seconds</source><translation>die Platte von Mitglied %1 braucht zehn Sekunden lang 900 ms</translation></message>
@@ -1562,7 +1562,7 @@
     <message><source>unexpected text after the field</source><translation>hinter dem Feld steht Text</translation></message>
     <message><source>a function is missing</source><translation>eine Funktion fehlt</translation></message>
     <message><source>it appears twice, but column names must be unique</source><translation>es steht doppelt, und Spalten brauchen verschiedene Namen</translation></message>
-    <message><source>%1: it needs event time, and a source has none: specify the field with --time</source><translation>%1: er richtet sich nach der Ereigniszeit, und eine Quelle hat keine: ihr Feld mit --time nennen</translation></message>
+    <message><source>%1: the operator needs event time: specify the time field with --time</source><translation>%1: er richtet sich nach der Ereigniszeit, und eine Quelle hat keine: ihr Feld mit --time nennen</translation></message>
     <message><source>%1 is not a duration: use a whole number with ms, s, m, h, d or w, from 1ms to 36600d (a year is 365d); a window's size also takes mo or y</source><translation>%1 ist keine Dauer: eine ganze Zahl mit ms, s, m, h, d oder w angeben, von 1ms bis 36600d (ein Jahr ist 365d); die Größe eines Fensters kann auch mo oder y haben</translation></message>
     <message><source>%1 is out of range: use 1 to 100000</source><translation>%1 liegt außerhalb des Bereichs: 1 bis 100000 angeben</translation></message>
     <message><source>%1 is missing: write it as '%2', in quotes</source><translation>%1 fehlt: wie '%2' schreiben, in Anführungszeichen</translation></message>

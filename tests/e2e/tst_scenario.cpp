@@ -55,7 +55,7 @@ void ScenarioTest::kill_isRecoveredFrom_andNamesItsReason()
     Demo demo(u"kill"_s);
     QTRY_VERIFY_WITH_TIMEOUT(demo.status()[u"recovery_count"].toInteger() > 0, 60'000);
     const QByteArray events = demo.ctl({u"events"_s});
-    QVERIFY2(events.contains("scenario: node 1 is killed"), events.constData());
+    QVERIFY2(events.contains("scenario: node 1 was killed"), events.constData());
     QCOMPARE(demo.end(), 0);
 }
 

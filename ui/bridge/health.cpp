@@ -87,10 +87,9 @@ void addNodes(const ClusterSnapshot& snapshot, const HealthLimits& limits,
     if (!dead.empty()) {
         const QString which = dead.size() == 1 ? tr("%1 is down").arg(nodeName(dead.front()))
                                                : tr("%1 nodes are down").arg(dead.size());
-        parts.push_back(failure(
-            which, {.node = dead.front(), .page = boardPage()},
-            {"dead",
-             tr("Its shards are restored from their checkpoints, and the node is restarted.")}));
+        parts.push_back(failure(which, {.node = dead.front(), .page = boardPage()},
+                                {"dead", tr("Its shards are being restored from their checkpoints, "
+                                            "and the node is restarted.")}));
     }
     if (busiest != nullptr && busiest->load >= limits.nodeLoad)
         parts.push_back({tr("%1 is at %2").arg(nodeName(busiest->id), formatPercent(busiest->load)),

@@ -311,10 +311,9 @@ void OperatorsView::showChosen(const ClusterSnapshot& snapshot)
                            whatIsOpen(one)});
     // Only an engine knows these.
     stream_->setVisible(!fromFiles());
-    stream_->setFigures(
-        {formatEventTime(snapshot.source.streamTimeMs),
-         tr("%1 since this start").arg(formatCount(snapshot.source.recordsFiltered)),
-         bridge_.live() ? closingOf(snapshot) : unknownText()});
+    stream_->setFigures({formatEventTime(snapshot.source.streamTimeMs),
+                         tr("%1 since start-up").arg(formatCount(snapshot.source.recordsFiltered)),
+                         bridge_.live() ? closingOf(snapshot) : unknownText()});
 }
 
 void OperatorsView::drawCharts()

@@ -166,7 +166,7 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
     source_->setFigures(
         {plainText(source.uri), stateOf(snapshot, live), lagOf(source.sight),
          live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
-         tr("%1 since this start").arg(formatCount(source.recordsIn)),
+         tr("%1 since start-up").arg(formatCount(source.recordsIn)),
          tr("started at %1, next %2")
              .arg(formatOffset(source.startOffset), formatOffset(source.nextOffset)),
          source.note.empty() ? unknownText() : engineText(source.note),

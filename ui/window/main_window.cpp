@@ -72,7 +72,7 @@ QString killQuestion(const ClusterSnapshot& snapshot, NodeId node)
     }
     return QObject::tr(
                "Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are "
-               "restored and replay about %3 records. No records are lost.")
+               "being restored and replay about %3 records. No records are lost.")
         .arg(nodeName(node))
         .arg(shards)
         .arg(formatCount(records));

@@ -48,7 +48,8 @@ QString answerOf(const NodeSnapshot& node, const ClusterSnapshot& snapshot)
 {
     if (node.state == NodeState::kDead)
         return QObject::tr(
-            "The node is down: its shards are restored on the other nodes, and it is restarted.");
+            "The node is down: its shards are being restored on the other nodes, and it is "
+            "restarted.");
     std::vector<const ShardSnapshot*> shards;
     std::uint64_t records = 0;
     std::int64_t awayMs = 0;

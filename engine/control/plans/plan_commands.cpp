@@ -138,7 +138,7 @@ Result<PlanCommands::Outcome> PlanCommands::move(const MoveCommand& move) const
             outcome.text += "it is already on " + nameOf(move.to);
             continue;
         }
-        outcome.text += nameOf(owner.node) + " to " + nameOf(move.to) + ", replays at most "
+        outcome.text += nameOf(owner.node) + " to " + nameOf(move.to) + ", replaying at most "
                         + std::to_string(view_.edge.of(id).bufferedRecords) + " records";
         steps.push_back({PlanStepKind::kMove, id, move.to});
     }

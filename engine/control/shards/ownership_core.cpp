@@ -163,8 +163,8 @@ std::pair<RestoreCause, std::string> whySpread(const ControlView& view, const Pl
         from.size() == 1 ? " remains" : " and " + std::to_string(from.size() - 1) + " more remain";
     const std::string where =
         to.size() == 1 ? nameOf(*to.begin()) : std::to_string(to.size()) + " other nodes";
-    return {cause, nameOf(*from.begin()) + stay + " unavailable (" + nameOf(cause)
-                       + "): " + std::to_string(homes.size()) + " shards are restored on " + where};
+    return {cause, nameOf(*from.begin()) + stay + " unavailable (" + nameOf(cause) + "): "
+                       + std::to_string(homes.size()) + " shards are being restored on " + where};
 }
 
 }  // namespace
@@ -312,7 +312,7 @@ void OwnershipCore::nodeReturned(Instant now, const NodeTable::Return& back, Eff
     effects.say(EventSeverity::kWarning, EventCode::kNodeRestarted,
                 again + " (" + nameOf(back.cause) + "), "
                     + (lost.empty() ? "and has no shards to restore"
-                                    : std::to_string(lost.size()) + " shards are restored"));
+                                    : std::to_string(lost.size()) + " shards are being restored"));
     takeOver(std::move(lost), back.cause, again + ": " + nameOf(back.cause), effects);
 }
 

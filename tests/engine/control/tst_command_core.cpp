@@ -86,7 +86,7 @@ private Q_SLOTS:
         Rig rig;
         rig.heardEdge(3);
         const CommandReply tried = rig.take(MoveCommand{{kShard, kShard}, kOther}, true);
-        QVERIFY(rig.has(tried, "node 0 to node 1, replays at most 7 records"));
+        QVERIFY(rig.has(tried, "node 0 to node 1, replaying at most 7 records"));
         static_cast<void>(rig.take(MoveCommand{{kShard, kShard}, kOther}));
         const std::vector<ProposeAssignment> proposed = all<ProposeAssignment>(rig.effects);
         QCOMPARE(proposed.size(), std::size_t{1});

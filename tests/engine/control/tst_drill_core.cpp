@@ -147,7 +147,7 @@ private Q_SLOTS:
         Command command;
         command.actor = "scenario";
         QVERIFY(rig.core.take(kNow, command, {DrillKind::kKillNode, kNode}, rig.effects).ok());
-        QVERIFY(says(rig.effects, "scenario: node 0 is killed"));
+        QVERIFY(says(rig.effects, "scenario: node 0 was killed"));
     }
 
     void whatCannotBe_isRefused_andADryRunDoesNothing()

@@ -183,7 +183,7 @@ private Q_SLOTS:
         QCOMPARE(exported(view), table);
         QCOMPARE(figure(view, QStringLiteral("Closing windows")), closing);
         QCOMPARE(figure(view, QStringLiteral("Filtered out by --where")),
-                 formatCount(then->source.recordsFiltered) + QStringLiteral(" since this start"));
+                 formatCount(then->source.recordsFiltered) + QStringLiteral(" since start-up"));
         QCOMPARE(bench.bridge.snapshot()->source.nextOffset, then->source.nextOffset);
     }
 

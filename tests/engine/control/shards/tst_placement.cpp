@@ -223,9 +223,10 @@ private Q_SLOTS:
         QCOMPARE(cluster.counts(), (Counts{6, 0, 6, 0}));
         QCOMPARE(cluster.log.assignment.version, before + 1);
         QVERIFY(cluster.allLive());
-        QCOMPARE(cluster.said(
-                     "node 1 and 1 more remain unavailable (node silent): 6 shards are restored"),
-                 1);
+        QCOMPARE(
+            cluster.said(
+                "node 1 and 1 more remain unavailable (node silent): 6 shards are being restored"),
+            1);
         QCOMPARE(cluster.recoveries.size(), std::size_t{6});
         QCOMPARE(cluster.recoveries.front().detectMs, std::int64_t{800});
         QCOMPARE(cluster.recoveries.front().totalMs, std::int64_t{1100});
