@@ -228,7 +228,9 @@ Outcome TimeTravelTest::restoreOldest(int shard, const QString& more) const
     Outcome outcome;
     for (int i = 0; i < 20 && outcome.exitCode != 0; ++i) {
         outcome = ctl(QStringLiteral("restore %1 %2").arg(shard).arg(oldestListed(shard)) + more);
-        if (!outcome.err.contains("is not retained")) break;
+        // The oldest checkpoint may expire before the command arrives, or while it runs.
+        if (!outcome.err.contains("is not retained") && !outcome.err.contains("has just expired"))
+            break;
     }
     return outcome;
 }
