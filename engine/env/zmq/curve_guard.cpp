@@ -78,8 +78,10 @@ std::optional<PeerKey> CurveGuard::holderOf(const std::string& key)
 
 std::optional<PeerKey> CurveGuard::admit(const std::string& key)
 {
-    // It may have been allowed a moment ago.
-    if (!byKey_.contains(key) && Clock::now() - read_ >= kReadAgain / 10) damage_ = readList();
+    // It may have been allowed a moment ago. A refusal is never reported from an old list.
+    const bool wouldReport = security_.refused && Clock::now() - strangerReported_ >= kReportAgain;
+    if (!byKey_.contains(key) && (wouldReport || Clock::now() - read_ >= kReadAgain / 10))
+        damage_ = readList();
     if (auto peer = holderOf(key)) return peer;
     const auto listed = byKey_.find(key);
     const bool known = listed != byKey_.end();

@@ -1,2 +1,3 @@
 fs_add_test(tst_zmq_network SOURCES tst_zmq_network.cpp DEPENDS fs_engine_env_zmq)
 fs_add_test(tst_zmtp_check SOURCES tst_zmtp_check.cpp DEPENDS fs_engine_env_zmq)
+fs_add_test(tst_curve_guard SOURCES tst_curve_guard.cpp DEPENDS fs_engine_env_zmq)
