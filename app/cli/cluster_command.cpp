@@ -100,7 +100,7 @@ Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster&
     for (const std::string& key : unused)
         say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
     FS_TRY(EngineHostOptions options, clusterEngineOptions(words, roster, flags.folder.path));
-    if (!roster.replica.empty() && isOnDisk(options.sink))
+    if (!roster.replica.empty() && std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
         say("the sink is a file: failover works only to an edge that can reach the same file",
             Tone::kWarning);
     return options;

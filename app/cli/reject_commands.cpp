@@ -196,8 +196,9 @@ void addRejectCommands(CLI::App& app, int& exitCode)
               "correct or add a field: \"total=ltrim(total, '$')\"; repeatable")
         ->allow_extra_args(false);
     addDialectOptions(command, changes.dialect);
-    addOption(command, "--sink URI", changes.sink,
-              "the run's sink; required only for a server or a rotated file");
+    addOption(command, "--sink URI", changes.sinks,
+              "the run's sinks; required only with a server or a rotated file; repeatable")
+        ->allow_extra_args(false);
 }
 
 }  // namespace foreshard

@@ -2,15 +2,15 @@
 
 #include "app/cli/commands.h"
 #include "engine/archive/proof_range.h"
+#include "engine/archive/replay_source.h"
+#include "engine/broker/message_rows.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/format_detection.h"
 #include "engine/directory/job_meaning.h"
 #include "engine/directory/job_switch.h"
-#include "engine/directory/replay_source.h"
-#include "engine/directory/resink.h"
-#include "engine/directory/sink_name.h"
+#include "engine/directory/repository_binding.h"
+#include "engine/directory/sink_change.h"
 #include "engine/directory/source_binding.h"
-#include "engine/directory/source_guard.h"
 #include "engine/directory/unused_directory.h"
 #include "engine/env/real/system_random.h"
 #include "engine/env/repository.h"
@@ -18,24 +18,20 @@
 #include "engine/journal/clean_seal.h"
 #include "engine/migration/migration.h"
 #include "engine/model/job_rules.h"
-#include "engine/sink/real/targets.h"
-#include "engine/sink/sink_file.h"
-#include "engine/source/source_doors.h"
-#include "engine/wire/codec.h"
+#include "engine/source/file_set_source.h"
 
 #include <filesystem>
 
 namespace foreshard {
 namespace {
 
-// In the resink marker: the sink's tables are those of the old job, with other columns.
-constexpr char kReplaceTables[] = "replace tables\n";
-
 struct JobChange {
     StreamSchema stored;
-    SinkBinding sink;  // its stream is 0 where the directory has none
+    SinkDifference sinks;
+    bool ofLimits = false;  // lateness or keep, and nothing else
     bool ofJob = false;
-    bool ofSink = false;
+
+    bool needsReprocessing() const { return ofJob || !appliesAtOnce(sinks); }
 };
 
 bool hasEntry(const DataDirectory& data, const std::string& name)
@@ -63,31 +59,28 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
         readdressed.sources[i].uri = wanted.sources[i].uri;
     }
     FS_TRY(change.stored, bindSource(disk, data.path(), readdressed, options.adoptSource));
-    change.ofJob = !hasSameMeaning(change.stored, underStoredRules(wanted, change.stored));
-    change.sink = {SinkUri{}.uri, options.sink.mode, 0};
-    if (hasEntry(data, names.sinkBinding())) {
-        FS_TRY(const Bytes bytes, disk.readWhole(data.sinkBinding()));
-        FS_TRY(change.sink, decodeSinkBinding(bytes).during("read " + data.sinkBinding()));
-    }
-    change.ofSink = change.sink.mode != options.sink.mode
-                    || !isSameSink(change.sink.uri, storedSinkName(options.sink.uri));
+    const StreamSchema comparable = underStoredRules(wanted, change.stored);
+    change.ofLimits = differsInLimitsOnly(change.stored, comparable);
+    change.ofJob = !change.ofLimits && !hasSameMeaning(change.stored, comparable);
+    FS_TRY(change.sinks, compareSinks(disk, sinkSettingsOf(options)));
     return std::optional(std::move(change));
 }
 
-// A new sink is written only after the switch, so its usual faults are looked for before.
-Status checkNewSink(Disk& disk, const JobChange& change, const SinkUri& sink)
+// Nothing: the source is not a broker.
+Result<std::optional<MessageRows>> messageRowsOf(const StreamSchema& schema)
 {
-    if (!change.ofSink || !isOnDisk(sink)) return {};
-    std::error_code unknown;
-    if (!std::filesystem::is_directory(std::filesystem::absolute(sink.target).parent_path(),
-                                       unknown))
-        return Error{Errc::kNotFound, "sink " + sink.target + ": its folder is missing: create it"};
-    const std::uintmax_t bytes = std::filesystem::file_size(sink.target, unknown);
-    if (sink.kind != SinkUri::Kind::kFile || unknown || bytes == 0) return {};
-    const Result<std::uint64_t> owner = sinkStreamOf(disk, sink.target);
-    if (owner.ok() && *owner != 0 && *owner == change.sink.stream) return {};
-    return Error{Errc::kInvalid, "sink " + sink.target + " has other contents: they would be "
-                                 "overwritten: use another --sink, or delete the file"};
+    if (!isBrokerUri(schema.source)) return std::optional<MessageRows>();
+    FS_TRY(const FeedOptions feed, parseFeedOptions(schema.source));
+    FS_TRY(MessageRows rows, MessageRows::make(feed, schema));
+    return std::optional(std::move(rows));
+}
+
+// With a new one for the reprocessed job.
+Result<std::vector<std::uint64_t>> nextStreamNumbers(Disk& disk, const DataDirectory& data)
+{
+    FS_TRY(std::vector<std::uint64_t> numbers, streamNumbersOf(disk, data));
+    numbers.push_back(SystemRandom().next() | 1U);
+    return numbers;
 }
 
 Status checkReprocessable(Disk& disk, const JobChange& change, const EngineHostOptions& options)
@@ -98,9 +91,12 @@ Status checkReprocessable(Disk& disk, const JobChange& change, const EngineHostO
     const DataDirectory data = options.control.dataDirectory;
     const DataDirectory names = DataDirectory::names();
     FS_TRY(const SourceUri uri, parseSourceUri(change.stored.source));
-    if (uri.kind == SourceKind::kKafka || uri.kind == SourceKind::kNats
-        || uri.kind == SourceKind::kSynth)
-        return refuse("its source is a broker or a generator", "read it again into another --data");
+    if (uri.kind == SourceKind::kSynth) return refuse("its source is a generator");
+    FS_TRY(const auto storedRows, messageRowsOf(change.stored));
+    FS_TRY(const auto wantedRows, messageRowsOf(options.edge.schema));
+    if (storedRows && wantedRows && !wantedRows->canReadRowsOf(*storedRows))
+        return refuse("it uses other message fields than the buffer boxes have",
+                      "read the source again into another --data");
     if (hasEntry(data, names.members()) || hasEntry(data, names.membersElsewhere())
         || hasEntry(data, kRepositoryNote) || hasEntry(data, "roster"))
         return refuse("it has several control log members, or a checkpoint repository");
@@ -110,13 +106,14 @@ Status checkReprocessable(Disk& disk, const JobChange& change, const EngineHostO
         if (before.encoding != now.encoding)
             return refuse("--encoding has changed, and the buffer boxes hold decoded text");
     }
-    const SinkUri& sink = options.sink;
-    const bool rewritable = isOnDisk(sink) || sink.uri.starts_with("postgres");
-    if (sink.kind == SinkUri::Kind::kZmq
-        || (sink.kind != SinkUri::Kind::kNull && !rewritable && !change.ofSink))
-        return refuse("its sink cannot take back the old rows", "use another --sink");
-    FS_TRY_STATUS(refuseTheSource(options.edge.schema, sink));
-    return checkNewSink(disk, change, sink);
+    if (options.sink.kind == SinkUri::Kind::kZmq)
+        return refuse("a zmq: sink cannot be rewritten", "use another --sink");
+    // Sinks are written only after the switch, so their usual faults are looked for before.
+    FS_TRY(const std::vector<std::uint64_t> numbers, nextStreamNumbers(disk, data));
+    const SinkSettings settings = sinkSettingsOf(options);
+    for (const SinkUri& sink : settings.sinks)
+        FS_TRY_STATUS(checkAddable(disk, settings, sink, numbers));
+    return {};
 }
 
 std::string partialNote(const Archive& archive)
@@ -125,7 +122,8 @@ std::string partialNote(const Archive& archive)
            + std::to_string(archive.begin());
 }
 
-// The engine numbers outputs only where it has a sink, so the build writes to a scratch file.
+// The engine limits the outputs of a frame only where it has a sink, so the build writes to a
+// scratch file.
 Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamSchema& stored,
                                        StreamSchema schema, bool hasSink)
 {
@@ -135,7 +133,9 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
         words.shards = static_cast<std::uint32_t>(known.assignment.shards.size());
     if (words.nodes == 0) words.nodes = known.assignment.nodes;
     const auto explicitWords = [](std::vector<std::string> all) {
-        std::erase_if(all, isImplicitWord);
+        std::erase_if(all, [](const std::string& word) {
+            return isImplicitWord(word) || word.starts_with("max-future=");
+        });
         return all;
     };
     for (const std::string& note : detectSourceFormats(disk, folder.path(), schema))
@@ -145,9 +145,9 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     RunWords build;
     build.data = folder.path();
     build.predictor = "off";
-    if (hasSink) build.sink = "jsonl:" + folder.at("outputs.jsonl");
-    for (const auto member :
-         {&RunWords::policy, &RunWords::routing, &RunWords::balance, &RunWords::onPoison})
+    if (hasSink) build.sinks = {"jsonl:" + folder.at("outputs.jsonl")};
+    for (const auto member : {&RunWords::policy, &RunWords::routing, &RunWords::balance,
+                              &RunWords::onPoison, &RunWords::fileOrder})
         build.*member = words.*member;
     build.shards = words.shards;
     build.nodes = words.nodes;
@@ -160,12 +160,15 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     return options;
 }
 
-Status buildState(Disk& disk, const Archive& archive, const StreamSchema& stored,
-                  EngineHostOptions options, RejectLimit& rejects)
+Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& rejects)
 {
-    ReplayProgress progress;
-    options.edge.doors->openInstead = [&](const SourceRequest& request) {
-        return openReplay(disk, archive, stored, request.schema, progress);
+    const ReplayProgress& progress = replay.progress;
+    replay.mergesFiles = mergesFiles(replay.wanted, *options.edge.doors);
+    FS_TRY(const auto messages, messageRowsOf(replay.wanted));
+    if (messages) replay.messageHeader = messages->headerLine();
+    options.edge.doors->openInstead = [&replay](const SourceRequest& request) {
+        replay.nowMs = request.help.wallNow();
+        return openReplay(replay);
     };
     FS_TRY(const auto host, EngineHost::start(std::move(options)));
     while (!host->waitUntilOver(std::chrono::milliseconds(20)))
@@ -198,39 +201,22 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     const bool hasSink = options.sink.kind != SinkUri::Kind::kNull;
     FS_TRY(EngineHostOptions build,
            buildOptions(disk, words, change.stored, options.edge.schema, hasSink));
-    // With the same stream number, the sink is recognised as this directory's own.
-    SinkBinding binding{storedSinkName(build.sink.uri), options.sink.mode,
-                        change.sink.stream != 0 ? change.sink.stream : SystemRandom().next() | 1U};
-    build.sink.mode = binding.mode;
-    FS_TRY_STATUS(disk.createDirectories(folder.path()));
-    if (hasSink) FS_TRY_STATUS(disk.writeWhole(folder.sinkBinding(), encodeSinkBinding(binding)));
-    FS_TRY_STATUS(buildState(disk, archive, change.stored, std::move(build), rejects));
-    if (hasSink) {
-        binding.uri = storedSinkName(options.sink.uri);
-        FS_TRY_STATUS(disk.writeWhole(folder.sinkBinding(), encodeSinkBinding(binding)));
-        const bool ownTables = !change.ofSink && options.sink.kind != SinkUri::Kind::kFile;
-        FS_TRY_STATUS(disk.writeWhole(folder.at(kResinkMarker), ownTables ? kReplaceTables : ""));
-    }
-    if (!hasSink && change.sink.stream != 0)
-        say("the job has no sink now: " + change.sink.uri + " keeps the old job's outputs",
-            Tone::kWarning);
+    ReplayProgress progress;
+    ReplayRequest replay{disk, data, archive, change.stored, build.edge.schema, progress};
+    replay.finishAtEnd = words.untilEnd;
+    FS_TRY_STATUS(buildState(std::move(replay), std::move(build), rejects));
+    FS_TRY(const std::vector<std::uint64_t> numbers, nextStreamNumbers(disk, data));
+    FS_TRY_STATUS(storeStreamNumbers(disk, folder, numbers));
+    for (const auto& [slot, sink] : change.sinks.omitted)
+        say("sink " + sink.uri + " is detached and keeps the old job's outputs", Tone::kWarning);
     return switchToBuiltJob(disk, data);
 }
 
-Status changeJob(const RunWords& words, const EngineHostOptions& options, bool acceptPartial,
-                 RejectLimit& rejects)
+Status reprocessJob(Disk& disk, const RunWords& words, const EngineHostOptions& options,
+                    const JobChange& change, bool acceptPartial, RejectLimit& rejects)
 {
-    PosixDisk disk;
     const DataDirectory data = words.data;
-    if (!hasEntry(data, DataDirectory::names().schema())) return {};
-    disk.keepPrivate(words.data);
-    FS_TRY(const auto lock, disk.lock(data.lock()).during("use data directory " + words.data));
-    FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
-    FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, options));
-    if (!change) return {};
-    // An earlier run was interrupted after its switch.
-    if (!change->ofJob && !change->ofSink && hasEntry(data, kResinkMarker)) return {};
-    FS_TRY_STATUS(checkReprocessable(disk, *change, options));
+    FS_TRY_STATUS(checkReprocessable(disk, change, options));
     // The switch deletes the old boxes, so they must be whole.
     FS_TRY_STATUS(checkSeal(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
@@ -242,9 +228,23 @@ Status changeJob(const RunWords& words, const EngineHostOptions& options, bool a
     if (archive.begin() > 0 && !acceptPartial)
         return Error{Errc::kGap, "the job was not reprocessed: " + partialNote(archive)
                                      + ": confirm that with --accept-partial"};
-    const Status switched = rebuildAndSwitch(disk, words, options, *change, rejects, archive);
+    const Status switched = rebuildAndSwitch(disk, words, options, change, rejects, archive);
     FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
     return switched.during("reprocess " + words.data);
+}
+
+constexpr char kLimitsNote[] =
+    "the new lateness and keep apply from now on; --reprocess also applies them to earlier rows";
+
+std::string describeImmediate(const JobChange& change)
+{
+    std::string text;
+    for (const SinkUri& sink : change.sinks.added)
+        text += "; sink " + sink.uri + " is added";
+    for (const auto& [slot, sink] : change.sinks.omitted)
+        text += "; sink " + sink.uri + " is detached";
+    if (change.ofLimits) text.append("; ").append(kLimitsNote);
+    return text.empty() ? "resume: the job is unchanged" : "apply:" + text.substr(1);
 }
 
 }  // namespace
@@ -256,26 +256,42 @@ Result<std::string> describeJobChange(const EngineHostOptions& options, bool rep
     unchanging.adoptSource = false;
     FS_TRY(const std::optional<JobChange> change, jobChangeOf(disk, unchanging));
     if (!change) return std::string("new: the data directory holds no records");
-    if (!change->ofJob && !change->ofSink && !reprocess)
-        return std::string("resume: the job is unchanged");
+    if (!change->needsReprocessing() && !reprocess) return describeImmediate(*change);
     FS_TRY_STATUS(checkReprocessable(disk, *change, options));
     FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
-    return std::string(change->ofJob    ? "reprocess: the job has changed"
-                       : change->ofSink ? "reprocess: the sink has changed"
-                                        : "reprocess: as requested")
+    return std::string(change->ofJob                 ? "reprocess: the job has changed"
+                       : change->needsReprocessing() ? "reprocess: the sink has changed"
+                                                     : "reprocess: as requested")
            + (reprocess ? "" : "; this needs --reprocess")
            + (archive.begin() > 0 ? "; " + partialNote(archive) : "");
 }
 
-Status reprocessJob(const RunWords& words, const EngineHostOptions& options, bool acceptPartial,
-                    RejectLimit rejects)
+Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
+                      const ReprocessWords& asked, RejectLimit rejects)
 {
-    FS_TRY_STATUS(changeJob(words, options, acceptPartial, rejects));
-    if (!hasEntry(words.data, kResinkMarker)) return {};
-    FS_TRY(const Bytes marker, PosixDisk().readWhole(DataDirectory(words.data).at(kResinkMarker)));
-    FS_TRY(const ResinkReport report, resink({words.data, words.sink, marker == kReplaceTables}));
-    say("sink " + report.sink + " was rewritten with the outputs of the new job");
-    return {};
+    PosixDisk disk;
+    const DataDirectory data = words.data;
+    if (!hasEntry(data, DataDirectory::names().schema())) return {};
+    disk.keepPrivate(words.data);
+    FS_TRY(const auto lock, disk.lock(data.lock()).during("use data directory " + words.data));
+    FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));
+    const Result<std::optional<JobChange>> found = jobChangeOf(disk, options);
+    if (!found.ok() && asked.reprocess) return found.error();
+    if (!found.ok() || !*found) return {};
+    const JobChange& change = **found;
+    if (asked.reprocess) {
+        FS_TRY_STATUS(reprocessJob(disk, words, options, change, asked.acceptPartial, rejects));
+    } else {
+        if (change.needsReprocessing() || hasEntry(data, "roster")) return {};
+        if (change.ofLimits) say(kLimitsNote, Tone::kNote);
+        if (!change.sinks.any()) return {};
+        FS_TRY_STATUS(checkSeal(disk, data));
+        FS_TRY_STATUS(attachRepository(disk, words.data));
+    }
+    SystemRandom random;
+    return changeSinks(disk, random, sinkSettingsOf(options), [](LogLevel level, auto text) {
+        say(std::string(text), level == LogLevel::kWarning ? Tone::kWarning : Tone::kNote);
+    });
 }
 
 }  // namespace foreshard

@@ -1,6 +1,6 @@
 #pragma once
-// `run --reprocess`: changes the job of a data directory, and builds its state from the buffer
-// boxes. Runs before the engine starts, and blocks.
+// Changes the job of a data directory; with `run --reprocess`, the new state is built from the
+// buffer boxes. Runs before the engine starts, and blocks.
 #include "app/cli/source_verdict.h"
 #include "app/host/run_options.h"
 
@@ -17,8 +17,9 @@ struct ReprocessWords {
 // For --dry-run: a line that says what a run with these options needs. Changes nothing.
 Result<std::string> describeJobChange(const EngineHostOptions& options, bool reprocess);
 
-// Does nothing where the directory is new. The old job stays if the new one exceeds `rejects`.
-Status reprocessJob(const RunWords& words, const EngineHostOptions& options, bool acceptPartial,
-                    RejectLimit rejects);
+// Does nothing where the directory is new, and leaves refusals of a changed job to the engine. The
+// old job stays if a reprocessed one exceeds `rejects`.
+Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
+                      const ReprocessWords& asked, RejectLimit rejects);
 
 }  // namespace foreshard

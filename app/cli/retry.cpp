@@ -9,6 +9,7 @@
 #include "engine/model/job.h"
 #include "engine/model/more_values.h"
 #include "engine/source/source_doors.h"
+#include "engine/source/time_check.h"
 #include "engine/wire/codec.h"
 
 #include <deque>
@@ -39,6 +40,7 @@ public:
         position_.nextOffset += batch.parsed.records.size();
         batch.after = position_;
         batch.due = {now};
+        batch.timesChecked = true;
         return batch;
     }
     std::string describe() const override { return "rejected rows"; }
@@ -91,7 +93,11 @@ Result<StreamSchema> changed(const StreamSchema& stored, const RunWords& words)
 
 class RowRereader {
 public:
-    explicit RowRereader(StreamSchema schema) : schema_(std::move(schema)) {}
+    // `latestMs`: the latest event time of the stream.
+    RowRereader(StreamSchema schema, std::int64_t latestMs)
+        : schema_(std::move(schema)), latestMs_(latestMs)
+    {
+    }
 
     // kNone: it is a record of `out` now.
     Result<RejectReason> read(const RejectedRow& row, ParsedBatch& out);
@@ -100,10 +106,12 @@ private:
     struct Reader {
         std::unique_ptr<RecordParser> parser;
         Dialect dialect;
+        TimeCheck times;
     };
     Result<Reader*> readerFor(const RejectedRow& row);
 
     StreamSchema schema_;
+    std::int64_t latestMs_;
     std::map<std::pair<std::size_t, Bytes>, Reader> readers_;  // by source and header
 };
 
@@ -123,6 +131,8 @@ Result<RowRereader::Reader*> RowRereader::readerFor(const RejectedRow& row)
     FS_TRY(const StreamSchema own, schemaOfSource(schema_, source));
     FS_TRY(const SourceUri uri, parseSourceUri(own.source));
     FS_TRY(reader.dialect, dialectOf(schema_, source));
+    FS_TRY(reader.times, TimeCheck::of(schema_, source));
+    reader.times.setLatest(latestMs_);
     FS_TRY(reader.parser, makeParser(schema_, uri.format, source));
     if (reader.parser->needsHeader() && row.header.empty())
         return Error{Errc::kInvalid, "the columns of the row at offset "
@@ -144,6 +154,13 @@ Result<RejectReason> RowRereader::read(const RejectedRow& row, ParsedBatch& out)
     FS_TRY_STATUS(reader->parser->feed(text, true, parsed));
     if (parsed.records.size() != 1 || parsed.records[0].kind == RecordKind::kHeader)
         return row.record.reason;
+    // The rows after it have already contradicted this jump.
+    TimeCheck& times = reader->times;
+    if (row.record.reason == RejectReason::kFutureTime && times.latestMs() != kNoTime
+        && times.isJump(parsed.records.timeOf(0) - times.latestMs()))
+        return RejectReason::kFutureTime;
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    times.check(parsed, 0, 1, {{}, true, now / 1ms});
     RecordView record = parsed.records[0];
     if (record.kind != RecordKind::kData) return record.reason;
     Bytes values(record.moreValues);
@@ -170,7 +187,9 @@ Result<RetryOutcome> collect(const Archive& archive, const StreamSchema& stored,
                              const RetryWords& words, Batches& batches)
 {
     FS_TRY(StreamSchema schema, changed(stored, words.changes));
-    RowRereader rows(std::move(schema));
+    if (archive.frames().empty()) return RetryOutcome{};
+    FS_TRY(const Frame last, archive.read(archive.frames().back()));
+    RowRereader rows(std::move(schema), last.header.sourceAfter.latestMs);
     RetryOutcome outcome;
     std::size_t bytes = kBatchBytes;  // of the last batch
     FS_TRY_STATUS(forRejectedRows(archive, stored, [&](const RejectedRow& row) -> Status {
@@ -196,13 +215,14 @@ Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, con
 {
     RunWords words;
     words.data = given.data;
-    words.sink = given.sink;
+    words.sinks = given.sinks;
     words.security = given.security;
     words.predictor = words.balance = "off";
-    const Result<Bytes> bound = disk.readWhole(DataDirectory(words.data).sinkBinding());
-    if (bound.ok() && words.sink == RunWords{}.sink) {
-        FS_TRY(const SinkBinding sink, decodeSinkBinding(*bound));
-        FS_TRY(words.sink, boundSinkWords(sink));
+    FS_TRY(const auto bound, boundSinks(disk, words.data));
+    for (const auto& [slot, sink] : bound) {
+        if (!given.sinks.empty() && given.sinks.front() != SinkUri{}.uri) break;
+        if (slot == 0) words.sinks.clear();
+        FS_TRY(words.sinks.emplace_back(), boundSinkWords(sink));
     }
     return engineOptions(words, stored);
 }

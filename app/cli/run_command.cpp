@@ -354,11 +354,8 @@ int run(RunFlags& flags)
     if (const Status format = prepareDataFormatAloud(flags.words.data); !format.ok())
         return reportError(format.error());
     if (flags.change.dryRun) return printJobChange(*options, flags.change.reprocess);
-    if (flags.change.reprocess) {
-        const Status changed =
-            reprocessJob(flags.words, *options, flags.change.acceptPartial, flags.rejectLimit);
-        if (!changed.ok()) return reportError(changed.error());
-    }
+    const Status changed = applyJobChange(flags.words, *options, flags.change, flags.rejectLimit);
+    if (!changed.ok()) return reportError(changed.error());
     blockSignals();  // not before: a script may hang when it is tried
     // A service has no end, and other lines say more.
     const bool seen = flags.words.untilEnd && !flags.summary && !flags.verbose;
@@ -418,12 +415,13 @@ void addLimitOptions(CLI::App& command, RunFlags& flags)
 void addChangeOptions(CLI::App& command, ReprocessWords& words)
 {
     command.add_flag("--reprocess", words.reprocess,
-                     "rebuild the state from the stored rows and rewrite the sink; needed after a "
-                     "change of the job or sink");
+                     "rebuild the state from the stored rows and rewrite the sinks; needed after "
+                     "a change of key, filter, aggregates or operator");
     command.add_flag("--accept-partial", words.acceptPartial,
                      "reprocess although retention has deleted the oldest rows");
     command.add_flag("--dry-run", words.dryRun,
-                     "only print whether the job is new, resumes, or needs --reprocess");
+                     "only print whether the job is new, resumes, has a change that applies at "
+                     "once, or needs --reprocess");
 }
 
 // Where others come to it.

@@ -58,8 +58,9 @@ void addStreamOptions(CLI::App& command, RunWords& words)
     command.add_flag("--follow", words.follow,
                      "keep reading across file rotation (rename or copy and truncate), and after a "
                      "FIFO's writers close it");
-    addOption(command, "--file-order name|time|found", words.fileOrder,
-              "order in which pending files are read (default: name)");
+    addOption(command, "--file-order event-time|name|time|found", words.fileOrder,
+              "order in which several files are read (default: merged by event-time if the job "
+              "uses it, else name)");
     command.add_flag("--adopt-source", words.adoptSource,
                      "resume from a source that was moved or renamed");
 }
@@ -172,7 +173,9 @@ void addEngineOptions(CLI::App& command, RunWords& words)
               "--sink "
               "null:|jsonl:FILE|csv:FILE|sqlite:FILE|postgres:CONNINFO|kafka:ADDRESS|nats:ADDRESS|"
               "zmq:ENDPOINT",
-              words.sink, "the output (null:), with ?mode=committed (default) or ?mode=immediate");
+              words.sinks,
+              "the output (null:), with ?mode=committed (default) or ?mode=immediate; repeatable")
+        ->allow_extra_args(false);
     addOption(command, "--durability sync|interval:MS|none", words.durability,
               "when records are synced to disk (default: sync)");
     addOption(command, "--predictor off|ENDPOINT", words.predictor,

@@ -178,6 +178,9 @@ void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& d
     if (const std::string row = sampleOf(RejectReason::kTimeNotATime); !row.empty())
         say("the time cannot be read in " + row
             + ": specify its --time-format, and --time-year if it has no year");
+    if (const std::string row = sampleOf(RejectReason::kFutureTime); !row.empty())
+        say("this row would make the following rows late: " + row
+            + ": if its time is correct, raise --max-future or set it to off");
     if (const std::string row = sampleOf(RejectReason::kValueNotANumber);
         hasCommaInNumber(row) && !isGiven("decimal=") && !isGiven("thousands="))
         say("a number may contain a comma in " + row + ": specify --decimal , or --thousands ,");

@@ -11,6 +11,7 @@
 #include "app/links/stream_preview.h"
 #include "app/links/stream_trial.h"
 #include "engine/base/check.h"
+#include "engine/directory/format_detection.h"
 #include "engine/env/zmq/last_words.h"
 #include "engine/model/endpoint_list.h"
 #include "engine/model/plain_text.h"
@@ -122,6 +123,8 @@ Status startInside(const ui::SavedCluster& cluster, Backend& backend)
     }
     backend.data = words.data = backend.folder->path().toStdString();
     FS_TRY(EngineHostOptions options, engineOptions(words));
+    PosixDisk sampled;
+    detectSourceFormats(sampled, words.data, options.edge.schema);  // as the preview does
     backend.modelWaits = options.predictorWaits = true;
     FS_TRY(backend.engine, EngineHost::start(std::move(options)));
     if (demo) backend.scenario = std::make_unique<ScenarioPlayer>(*backend.engine, words.source);

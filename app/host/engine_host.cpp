@@ -55,6 +55,14 @@ std::uint64_t batchBytes(std::uint32_t shards)
     return std::clamp(shards * kForEach, kMin, kMax);
 }
 
+std::string sinkNamesOf(const EngineHostOptions& options)
+{
+    std::string names = options.sink.uri;
+    for (const SinkUri& sink : options.moreSinks)
+        names += ", " + sink.uri;
+    return names;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
@@ -242,7 +250,7 @@ EngineOptions EngineHost::engineOptions()
     control.keptFiles = {names.lock(), names.schema()};
     if (disk_->repository() != nullptr) control.keptFiles.emplace_back(kRepositoryNote);
     if (directory_.stream != 0) control.keptFiles.push_back(names.sinkBinding());
-    if (directory_.stream != 0) control.sinkUri = options_.sink.uri;
+    if (directory_.stream != 0) control.sinkUri = sinkNamesOf(options_);
     control.sinkMode = options_.sink.mode;
     control.onState = [this](EngineState s, const Error* e) { stateChanged(s, e); };
     if (witness_) {
@@ -423,14 +431,13 @@ Status EngineHost::startSink()
     if (sink.kind == SinkUri::Kind::kNull) return {};
     if (sink.kind == SinkUri::Kind::kZmq)
         return network_->dial(sink.target, "sink", "control", PeerRole::kSink);
-    FS_TRY(const StreamDescription stream,
-           describeForSink(*disk_, sinkSettingsOf(options_), directory_.stream));
+    const SinkSettings settings = sinkSettingsOf(options_);
+    FS_TRY(const StreamDescription stream, describeForSink(*disk_, settings, directory_.stream));
     sinkStrand_ = std::make_unique<StrandThread>("fs-sink");
     sinkEnv_ = envOn(*sinkStrand_);
     return runOn(*sinkEnv_, [&] {
         SinkDriver::Options options;
-        options.open =
-            std::bind_front(openTarget, TargetOptions{sink, stream, options_.control.log});
+        options.open = std::bind_front(openTargets, settings.sinks, stream, options_.control.log);
         options.onFailure = [this](const Error& e) { stateChanged(EngineState::kFailed, &e); };
         sink_ = std::make_unique<SinkDriver>(*sinkEnv_, std::move(options));
         return sink_->start();

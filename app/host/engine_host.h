@@ -37,6 +37,7 @@ struct EngineHostOptions {
     // When the operator ends the process: why it is not to be started again; empty: it is.
     std::string noRestart = "restart it";
     SinkUri sink;
+    std::vector<SinkUri> moreSinks;  // with the same mode
     std::string repository;         // of checkpoints; empty: none, or what the data directory has
     bool adoptSource = false;       // the source of the data directory has another name now
     std::uint32_t members = 0;      // of the control log; 0: 1, or as many as it has
@@ -61,8 +62,9 @@ struct EngineHostOptions {
 
 inline SinkSettings sinkSettingsOf(const EngineHostOptions& options)
 {
-    return {options.control.dataDirectory, options.edge.schema, options.sink,
-            options.control.routing};
+    std::vector<SinkUri> sinks = options.moreSinks;
+    if (options.sink.kind != SinkUri::Kind::kNull) sinks.insert(sinks.begin(), options.sink);
+    return {options.control.dataDirectory, options.edge.schema, sinks, options.control.routing};
 }
 
 class EngineHost {

@@ -4,6 +4,7 @@
 #include "app/host/program_paths.h"
 #include "engine/broker/broker_source.h"
 #include "engine/broker/feed_options.h"
+#include "engine/directory/sink_name.h"
 #include "engine/directory/stream_words.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_file_tree.h"
@@ -182,7 +183,7 @@ Status fitToJob(const RunWords& words, EdgeOptions& edge)
         if (plan.kind == OperatorKind::kJoin) rows += kRowsOfAJoin;
         if (plan.timed()) rows += static_cast<std::uint64_t>(plan.spanMs / plan.everyMs);
     }
-    if (words.sink != RunWords{}.sink)
+    if (!words.sinks.empty() && words.sinks.front() != SinkUri{}.uri)
         edge.frameBytes = edge.frameBytes * kFewRows / std::max(kFewRows, rows);
     return {};
 }
@@ -208,17 +209,49 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
                            "engine with SIGTERM"};
     }
     const std::optional<FileOrder> order = named<FileOrder>(words.fileOrder);
-    if (!order) return invalid("--file-order", words.fileOrder, "name, time or found");
+    if (!order && !words.fileOrder.empty())
+        return invalid("--file-order", words.fileOrder, "event-time, name, time or found");
+    if (order == FileOrder::kEventTime && edge.schema.timeField.empty())
+        return invalid("--file-order", words.fileOrder, "it together with --time");
     edge.doors = std::make_shared<SourceDoors>();
     edge.doors->files = makePosixFileTree();
     edge.doors->dataDirectory = words.data;
-    edge.doors->order = *order;
+    edge.doors->order = order;
     edge.doors->follow = words.follow;
     edge.doors->adopt = words.adoptSource;
     // Only the door has the passwords: the schema is stored and shown.
     edge.doors->openBroker = [given = splitName(words.source).second](const auto& request) {
         return openBrokerSource(given, request);
     };
+    return {};
+}
+
+Status chooseSinks(const RunWords& words, EngineHostOptions& options)
+{
+    std::vector<SinkUri> all;
+    for (const std::string& text : words.sinks) {
+        FS_TRY(const SinkUri sink, resolveSinkUri(text));
+        const auto refuse = [&sink](const std::string& why) {
+            return Error{Errc::kInvalid, "--sink " + sink.uri + ": " + why};
+        };
+        const bool alone = sink.kind == SinkUri::Kind::kNull || sink.kind == SinkUri::Kind::kZmq;
+        if (alone && words.sinks.size() > 1)
+            return refuse("this kind cannot be combined with other sinks: remove it");
+        if (all.size() == kSinksMax) return refuse("a job supports up to 8 sinks: remove one");
+        for (const SinkUri& other : all) {
+            if (other.mode != sink.mode)
+                return refuse("the sinks of a job share one mode: give each the same mode=");
+            const bool hasFile =
+                sink.kind == SinkUri::Kind::kFile || other.kind == SinkUri::Kind::kFile;
+            if (isSameSink(other.uri, sink.uri)
+                || (hasFile && isSameSink("csv:" + other.target, "csv:" + sink.target)))
+                return refuse("another sink has the same file, table or topic: rename one");
+        }
+        all.push_back(sink);
+    }
+    if (all.empty()) return {};
+    options.sink = all.front();
+    options.moreSinks.assign(all.begin() + 1, all.end());
     return {};
 }
 
@@ -325,7 +358,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     edge.boxes.compress = words.compress;
     FS_TRY(edge.boxes.syncEvery, parseDurability(words.durability));
     edge.lowSpaceBytes = words.diskReserve;
-    FS_TRY(options.sink, resolveSinkUri(words.sink));
+    FS_TRY_STATUS(chooseSinks(words, options));
     FS_TRY(options.operatorSpec, operatorOf(words));
     FS_TRY(control.policy, parsePolicy(words.policy));
     if (words.routing != "keyed" && words.routing != "class") {

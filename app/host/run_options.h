@@ -18,7 +18,7 @@ struct RunWords {
     std::vector<std::string> moreSources;    // behind `source`; all are NAME=URI then
     std::vector<std::string> sourceOptions;  // NAME.key=FIELD
     std::vector<std::string> dialect;        // OPTION=VALUE: source/dialect.h
-    std::string fileOrder = "name";
+    std::string fileOrder;                   // empty: see mergesFiles()
     bool follow = false;
     bool adoptSource = false;
     std::string data;
@@ -32,7 +32,7 @@ struct RunWords {
     std::string policy = "promise";
     std::string routing = "keyed";
     std::string rate = "max";
-    std::string sink = "null:";
+    std::vector<std::string> sinks;
     std::string durability = "sync";
     std::string listen;
     WireSecurity security;

@@ -68,6 +68,22 @@ Row columnsOf(BytesView body, const Dialect& dialect)
     return names;
 }
 
+// Without a title or a `sep=` line: the first lines, as long as they have only one cell.
+BytesView tableOf(BytesView body, const Dialect& dialect)
+{
+    constexpr int kTitleLinesMax = 10;
+    BytesView rest = body;
+    for (int line = 0; dialect.header && line < kTitleLinesMax && !rest.empty(); ++line) {
+        const Row cells = columnsOf(rest, dialect);
+        // A table's first column may have no name.
+        if (cells.size() > 1
+            && std::count(cells.begin() + 1, cells.end(), "") + 1 < std::ssize(cells))
+            return rest;
+        rest.remove_prefix(std::min(rest.find('\n'), rest.size() - 1) + 1);
+    }
+    return body;
+}
+
 void addPaths(const Json& value, const std::string& path, int depthLeft, Row& paths)
 {
     if (paths.size() == kPathsMax || depthLeft == 0) return;
@@ -133,13 +149,17 @@ Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form)
     schema.dialect = form.dialect;
     FS_TRY(const Dialect dialect, dialectOf(schema));
     FS_TRY(const Bytes text, firstText(path, dialect.encoding));
-    const BytesView body = bodyOf(text, dialect.comment);
+    const BytesView start = bodyOf(text, dialect.comment);
+    const BytesView body = form.format == "csv" ? tableOf(start, dialect) : start;
     const Row all = form.format == "csv"     ? columnsOf(body, dialect)
                     : form.format == "lines" ? groupsOf(form.pattern)
                                              : pathsOf(body);
     const std::multiset<std::string> names(all.begin(), all.end());
     FileStart file{form.format + ':' + path, form.pattern, all, text,
                    text.size() < kRead,      form.dialect};
+    // The parser finds a header by the job's columns, which are not chosen yet.
+    const BytesView title = start.substr(0, start.size() - body.size());
+    file.bytes.replace(text.size() - start.size(), title.size(), lineFeeds(title), '\n');
     std::erase_if(file.fields, [&names](const std::string& name) {
         return name.empty() || names.count(name) > 1;
     });
@@ -190,7 +210,7 @@ std::optional<Row> guessCsv(const std::string& path, BytesView body, const Row& 
             Row& words = schema.dialect = known;
             words.insert(words.begin(), {delimiter, quoting});
             std::erase(words, "");
-            const Row names = columnsOf(body, *dialectOf(schema));
+            const Row names = columnsOf(tableOf(body, *dialectOf(schema)), *dialectOf(schema));
             if (names.size() < 2) continue;
             const auto isValue = [](const std::string& name) {
                 return parseEventTime(name).has_value();

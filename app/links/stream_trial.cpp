@@ -3,9 +3,11 @@
 #include "app/links/result_rows.h"
 #include "engine/archive/results.h"
 #include "engine/format/field_values.h"
+#include "engine/format/form_detection.h"
 #include "engine/format/record_parser.h"
 #include "engine/model/more_values.h"
 #include "engine/operator/operator_set.h"
+#include "engine/source/time_check.h"
 
 #include <algorithm>
 #include <utility>
@@ -27,7 +29,11 @@ Result<StreamSchema> schemaOf(const FileStart& file, const ui::JobWords& job)
         words.key = "_all_rows";
         words.lets.push_back(words.key + "=0");
     }
-    return streamSchema(words);
+    FS_TRY(StreamSchema schema, streamSchema(words));
+    if (job.key.empty()) return schema;
+    if (const auto found = detectForms(schema, 0, file.bytes, file.whole); found.ok())
+        schema.dialect.insert(schema.dialect.end(), found->words.begin(), found->words.end());
+    return schema;
 }
 
 bool isRow(const RecordView& record)
@@ -41,6 +47,9 @@ Result<ParsedBatch> parse(const FileStart& file, const StreamSchema& schema, std
     FS_TRY(const auto parser, makeParser(schema, uri.format));
     ParsedBatch batch;
     FS_TRY_STATUS(parser->feed(file.bytes, file.whole, batch, rows + FileStart::kRowsMax));
+    FS_TRY(TimeCheck times, TimeCheck::of(schema));
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    times.check(batch, 0, batch.records.size(), {{}, true, now / 1ms});
     const auto beyond =
         std::find_if(batch.records.begin(), batch.records.end(),
                      [&rows](const RecordView& record) { return isRow(record) && rows-- == 0; });
@@ -83,9 +92,10 @@ std::int64_t applyRows(const ParsedBatch& batch, KeyedState& state, ui::StreamTr
         ui::TriedRow& row = trial.rows.emplace_back();
         row.line = batch.lines[i];
         row.reason = record.reason;
+        timeMs = std::max(timeMs, record.streamTimeMs);
         if (record.kind != RecordKind::kData) continue;
         trial.disorderMs = std::max(trial.disorderMs, timeMs - record.streamTimeMs);
-        record.streamTimeMs = timeMs = std::max(timeMs, record.streamTimeMs);
+        record.streamTimeMs = timeMs;
         const OperatorFigures before = state.figures().front();
         state.beginFrame();
         state.apply(record, nullptr);

@@ -31,9 +31,9 @@ std::string latenessAdvice(const std::string& data)
     bool closedEarly = false;  // the stream time was ahead of every record
     const auto behind = [](const RecordView& one) { return one.streamTimeMs - one.eventTimeMs; };
     const auto look = [&](const RecordView& record) {
-        if (record.kind != RecordKind::kData) return Status{};
-        latestMs = std::max(latestMs, record.eventTimeMs);
-        if (behind(record) <= behind(worst)) return Status{};
+        const bool isData = record.kind == RecordKind::kData;
+        if (isData || record.eventTimeMs != 0) latestMs = std::max(latestMs, record.eventTimeMs);
+        if (!isData || behind(record) <= behind(worst)) return Status{};
         worst = record;
         closedEarly = record.streamTimeMs > latestMs;
         return Status{};
@@ -52,6 +52,9 @@ std::string latenessAdvice(const std::string& data)
         return "the end of an earlier run, or &idle=, had closed their windows: use --keep-open "
                "for a source that grows between runs, or a longer &idle="
                + next;
+    if (behind(worst) > kSpanMaxMs)
+        return "the times " + isoMoment(worst.eventTimeMs) + " and " + isoMoment(worst.streamTimeMs)
+               + " are too far apart: exclude the wrong one with --where or --max-future" + next;
     return "the worst had event time " + isoMoment(worst.eventTimeMs) + " at stream time "
            + isoMoment(worst.streamTimeMs) + ": add &lateness=" + spanText(behind(worst))
            + " to --operator" + next;

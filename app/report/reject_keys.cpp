@@ -36,7 +36,8 @@ constexpr std::array kRejectKeys = {
     "line is a comment",
     "row was not finished when its file was given up",
     "message has no value",
-    "input was gone or damaged before it was read"};
+    "input was gone or damaged before it was read",
+    "time is too far in the future"};
 static_assert(kRejectKeys.size() == kRejectReasonCount);
 
 }  // namespace

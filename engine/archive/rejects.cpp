@@ -68,15 +68,11 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
     if (std::none_of(entries.begin(), entries.end(), isNotable)) return {};
     FS_TRY(const StoredBatch batch, readBatch(archive_, entries));
     const std::vector<RecordView>& records = batch.records;
-    std::map<std::uint8_t, RowOrigin> origins;
-    for (const RecordView& record : records) {
-        if (!origins.contains(record.source))
-            origins[record.source] = batch.originOf(schema_, kind_, record.source);
-        origins[record.source].lines -= lineFeeds(record.raw);
-    }
+    RowOrigins from = batch.origins(schema_, kind_);
     const bool messages = kind_ == SourceKind::kKafka || kind_ == SourceKind::kNats;
-    for (const RecordView& record : records) {
-        RowOrigin& origin = origins[record.source];
+    for (std::size_t i = 0; i < records.size(); ++i) {
+        const RecordView& record = records[i];
+        RowOrigin& origin = from.origins[from.ofRow[i]];
         const std::uint64_t before =
             std::exchange(origin.lines, origin.lines + lineFeeds(record.raw));
         Memory& memory = memory_[origin.number];

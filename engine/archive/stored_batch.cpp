@@ -1,20 +1,40 @@
 #include "engine/archive/stored_batch.h"
 
+#include "engine/format/row_reader.h"
 #include "engine/source/file_ledger.h"
 #include "engine/source/merged_source.h"
 #include "engine/wire/record_codec.h"
 
 namespace foreshard {
 
-RowOrigin StoredBatch::originOf(const StreamSchema& schema, SourceKind kind,
-                                std::size_t source) const
+RowOrigins StoredBatch::origins(const StreamSchema& schema, SourceKind kind) const
 {
-    if (source < schema.sources.size())
-        return {source, schema.sources[source].name, linesOfSource(after().cursor, source)};
-    // A single file that becomes a set is its first mark.
-    if (kind != SourceKind::kFile || after().cursor.empty()) return {1, {}, after().line};
-    const auto [number, mark] = FileLedger::currentOf(after().cursor);
-    return {number, mark.file.path, mark.line};
+    if (records.empty()) return {};
+    const Bytes& cursor = after().cursor;
+    const Offset first = records.front().offset;
+    const std::optional<RowOrigins> listed = rowOriginsIn(cursor, first, first + records.size());
+    if (listed && !listed->ofRow.empty()) return *listed;
+    RowOrigins all{{}, std::vector<std::uint32_t>(records.size())};
+    if (listed) {
+        all.origins = listed->origins;
+    } else if (!schema.sources.empty()) {
+        for (std::size_t i = 0; i < schema.sources.size(); ++i)
+            all.origins.push_back({i, schema.sources[i].name, positionOfSource(cursor, i).line});
+    } else if (kind != SourceKind::kFile || cursor.empty()) {
+        // A single file that becomes a set is its first mark.
+        all.origins = {{1, {}, after().line}};
+    } else if (withoutRowOrigins(cursor).size() < cursor.size()) {
+        all.origins.resize(1);  // retried rows, or what retention has left of a batch
+    } else {
+        const auto [number, mark] = FileLedger::currentOf(cursor);
+        all.origins = {{number, mark.file.path, mark.line}};
+    }
+    // Without a table, lines are counted back from the end of the batch.
+    for (std::size_t row = 0; row < records.size(); ++row) {
+        if (records[row].source < all.origins.size()) all.ofRow[row] = records[row].source;
+        if (!listed) all.origins[all.ofRow[row]].lines -= lineFeeds(records[row].raw);
+    }
+    return all;
 }
 
 std::span<const FrameEntry> takeBatch(std::span<const FrameEntry>& frames)

@@ -47,7 +47,8 @@ public:
         }
         checkSchema();
         checkFingerprint();
-        checkSinkBinding();
+        for (std::size_t slot = 0; slot < kSinksMax; ++slot)
+            checkSinkBinding(data_.sinkBinding(slot));
         FS_TRY_STATUS(checkControl());
         checkMembers();
         checkStream();
@@ -190,9 +191,8 @@ private:
         if (!known.ok()) problem(path, 0, known.error().message);
     }
 
-    void checkSinkBinding()
+    void checkSinkBinding(const std::string& path)
     {
-        const std::string path = data_.sinkBinding();
         const Result<Bytes> bytes = disk_.readWhole(path);
         if (!bytes.ok() && bytes.error().code == Errc::kNotFound) return;  // there is no sink
         ++report_.files;

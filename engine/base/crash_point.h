@@ -22,7 +22,8 @@ struct CrashPointName {
 };
 
 // Every point there is. tests/e2e/tst_crash_points kills a process at each of them, and
-// tests/compatibility/tst_migration at those of the migration.
+// tests/compatibility/tst_migration at those of the migration. tests/operators/tst_reprocess covers
+// those of a job change.
 inline constexpr auto kCrashPoints = std::to_array<CrashPointName>({
     {"write.before", "a file is about to be appended to"},
     {"write.half", "half of the bytes of an append are in the file"},
@@ -76,6 +77,11 @@ inline constexpr auto kCrashPoints = std::to_array<CrashPointName>({
     {"migration.new.moved", "a converted file is in place"},
     {"migration.installed", "all converted files are in place, the old ones are not removed"},
     {"migration.old.removed", "the old files are removed, the work folder is not"},
+    {"change.built", "a reprocessed job is complete and not committed"},
+    {"change.committed", "a reprocessed job is committed, the old job's files are still there"},
+    {"change.old.removed", "a file of the old job is removed"},
+    {"change.new.moved", "a file of the reprocessed job is in place"},
+    {"change.sink.filled", "an added sink has the earlier outputs and is not bound"},
 });
 
 // Made from a literal while compiling; a name that is not in the table does not compile.

@@ -6,6 +6,7 @@
 #include "engine/format/row_reader.h"
 #include "engine/model/job.h"
 #include "engine/source/pacer.h"
+#include "engine/source/time_check.h"
 
 #include <algorithm>
 #include <span>
@@ -42,11 +43,39 @@ Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, Val
     return format == ValueFormat::kCsv ? makeCsvFormat(schema, 0) : makeJsonlFormat(schema, 0);
 }
 
+// Checks each run of one partition's rows. A broker's rows are never held back for later ones.
+class PartitionTimeChecks {
+public:
+    PartitionTimeChecks(const TimeCheck& first, std::function<WallMillis()> wallNow)
+        : first_(first), wallNow_(std::move(wallNow))
+    {
+    }
+
+    void check(std::span<const FeedChunk::Entry> entries, std::size_t row, ParsedBatch& out)
+    {
+        const TimeCheck::Outlook outlook{{}, true, wallNow_()};
+        for (auto entry = entries.begin(); entry != entries.end();) {
+            const std::size_t partition = entry->partition;
+            const std::size_t first = row;
+            for (; entry != entries.end() && entry->partition == partition; ++entry)
+                row += entry->rowBytes > 0 ? 1U : 0U;
+            checks_.try_emplace(partition, first_).first->second.check(out, first, row, outlook);
+        }
+    }
+
+private:
+    TimeCheck first_;
+    std::function<WallMillis()> wallNow_;
+    std::map<std::size_t, TimeCheck> checks_;
+};
+
 class BrokerSource final : public Source {
 public:
-    BrokerSource(const SourceRequest& request, std::unique_ptr<RecordFormat> format)
+    BrokerSource(const SourceRequest& request, std::unique_ptr<RecordFormat> format,
+                 const TimeCheck& check)
         : uri_(request.schema.source),
           reader_(std::move(format)),
+          times_(check, request.help.wallNow),
           pacer_(request.ratePerSecond),
           position_(request.resumeAt),
           newestMs_(position_.latestMs),
@@ -77,6 +106,7 @@ private:
 
     std::string uri_;
     RowReader reader_;
+    PartitionTimeChecks times_;
     Pacer pacer_;
     SourcePosition position_;
     std::int64_t newestMs_;      // of all records
@@ -154,6 +184,7 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     }
     if (!records.empty()) position_.cursor = encodeCursor(state_.partitions);
     batch.after = position_;
+    batch.timesChecked = true;
     batch.parsed.absentField = reader_.format().absentField();
     if (now >= nextSight_ || batch.end) {
         nextSight_ = now + kSightEvery;
@@ -204,6 +235,7 @@ void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
                                   : out.arena.store(rowsLeft_.substr(0, bytes));
     const std::size_t firstRow = out.records.size();
     reader_.read(block, cuts_, position_, out);
+    times_.check(entriesLeft_.first(count), firstRow, out);
     follow(entriesLeft_.first(count), firstRow, out);
     entriesLeft_ = entriesLeft_.subspan(count);
     rowsLeft_.remove_prefix(bytes);
@@ -254,7 +286,7 @@ void BrokerSource::follow(Entries entries, std::size_t firstRow, ParsedBatch& ou
             raw = out.arena.store(named);
         }
         const std::int64_t ms = records.streamTimes[row];
-        if (!records.isData(row) || ms == kNoTime) continue;
+        if (ms == kNoTime) continue;
         if (std::exchange(heldFor, entry.partition) != entry.partition)
             heldAtMs = heldBackAt(heldFor);
         latestMs_[heldFor] = std::max(latestMs_[heldFor], ms);
@@ -307,7 +339,9 @@ Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
     FS_TRY_STATUS(checkDialectOfMessages(request.schema));
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema));
     FS_TRY(std::unique_ptr<RecordFormat> format, makeFormat(request.schema, options.format));
-    auto source = std::make_unique<BrokerSource>(request, std::move(format));
+    FS_TRY(TimeCheck check, TimeCheck::of(request.schema));
+    check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));
+    auto source = std::make_unique<BrokerSource>(request, std::move(format), check);
     FS_TRY_STATUS(source->start(std::move(options), std::move(rows)));
     return std::unique_ptr<Source>(std::move(source));
 }

@@ -1,33 +1,14 @@
 #include "engine/broker/cursor_core.h"
 
 #include "engine/format/readable.h"
-#include "engine/wire/little_endian.h"
+#include "engine/wire/varint.h"
 
 namespace foreshard {
 namespace {
 
 constexpr std::uint8_t kVersion = 1;
-constexpr std::uint8_t kMore = 0x80;
 
 // LEB128.
-void appendVarint(Bytes& out, std::uint64_t number)
-{
-    for (; number >= kMore; number >>= 7U)
-        out.push_back(static_cast<char>(number | kMore));
-    out.push_back(static_cast<char>(number));
-}
-
-std::uint64_t takeVarint(NumberReader& reader)
-{
-    std::uint64_t number = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-        const std::uint64_t byte = reader.take<std::uint8_t>();
-        number |= (byte % kMore) << shift;
-        if (byte < kMore) break;
-    }
-    return number;
-}
-
 }  // namespace
 
 std::string PartitionId::name() const

@@ -105,6 +105,14 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     return rows;
 }
 
+bool MessageRows::canReadRowsOf(const MessageRows& stored) const
+{
+    const auto isStored = [&stored](const Field& field) {
+        return std::ranges::count(stored.fields_, field.name, &Field::name) > 0;
+    };
+    return headerLine_ == stored.headerLine_ && std::ranges::all_of(fields_, isStored);
+}
+
 bool MessageRows::addField(const std::string& name)
 {
     static const std::map<std::string, Kind> kKinds = {

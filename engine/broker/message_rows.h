@@ -33,6 +33,8 @@ public:
     static Result<MessageRows> make(const FeedOptions& options, const StreamSchema& schema);
 
     const std::vector<std::string>& headerNames() const { return headerNames_; }
+    // Rows that `stored` wrote can be parsed in place of these.
+    bool canReadRowsOf(const MessageRows& stored) const;
     // Of CSV; else empty.
     const Bytes& headerLine() const { return headerLine_; }
     // Appends the row with its line feed, and says why it is not to be parsed, if so.

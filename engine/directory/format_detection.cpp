@@ -2,8 +2,8 @@
 
 #include "engine/directory/unused_directory.h"
 #include "engine/env/real/posix_file_tree.h"
-#include "engine/format/csv_detection.h"
 #include "engine/format/dialect.h"
+#include "engine/format/form_detection.h"
 #include "engine/model/job.h"
 #include "engine/model/job_rules.h"
 #include "engine/source/file_names.h"
@@ -17,22 +17,22 @@ namespace {
 constexpr std::size_t kSampleBytes = 128U << 10U;
 
 // The largest file of a set has the most evidence.
-Result<CsvDetection> sampleSource(const StreamSchema& schema, std::size_t source)
+Result<DetectedForms> sampleSource(const StreamSchema& schema, std::size_t source)
 {
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     FS_TRY(const SourceUri uri, parseSourceUri(own.source));
-    if (uri.kind != SourceKind::kFile || uri.format != RecordFormatKind::kCsv || uri.path == "-")
-        return CsvDetection{};
+    if (uri.kind != SourceKind::kFile || uri.format == RecordFormatKind::kLines || uri.path == "-")
+        return DetectedForms{};
     const auto tree = makePosixFileTree();
     const FilePattern pattern = FilePattern::of(*tree, uri.path);
     FS_TRY(FileTree::Listing listing, tree->list(pattern.folders));
     std::erase_if(listing.files, [&](const FileFacts& one) { return !pattern.matches(one.path); });
-    if (listing.files.empty()) return CsvDetection{};
+    if (listing.files.empty()) return DetectedForms{};
     FS_TRY(auto file, tree->open(std::ranges::max(listing.files, {}, &FileFacts::size)));
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     TextInput input(std::move(file), {dialect.encoding}, true);
     FS_TRY(const Bytes text, readExactly(input, 0, kSampleBytes));
-    return detectCsv(schema, source, text, text.size() < kSampleBytes);
+    return detectForms(schema, source, text, text.size() < kSampleBytes);
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data
         return messages;
     const bool several = !schema.sources.empty();
     for (std::size_t i = 0; i < std::max<std::size_t>(1, schema.sources.size()); ++i) {
-        const Result<CsvDetection> found = sampleSource(schema, i);
+        const Result<DetectedForms> found = sampleSource(schema, i);
         if (!found.ok()) continue;
         for (const std::string& word : found->words)
             (several ? schema.sources[i].options : schema.dialect)

@@ -17,7 +17,8 @@ using DialectWords = std::vector<std::string>;
 
 bool mayChangeBetweenRuns(const std::string& word)
 {
-    return word.starts_with("time-year=") || word.starts_with("union-by-name=");
+    return word.starts_with("time-year=") || word.starts_with("union-by-name=")
+           || word.starts_with("max-future=");
 }
 
 void inheritDetected(DialectWords& wanted, const DialectWords& stored)
@@ -54,6 +55,7 @@ auto meaningOfOperator(const OperatorPlan& plan)
 auto meaningOfSource(const StreamSchema& own, Dialect dialect)
 {
     dialect.timeYear.clear();
+    dialect.futureMaxMs.reset();
     dialect.unionByName = dialect.delimiterGiven = false;
     std::ranges::sort(dialect.nulls);
     std::vector<std::pair<std::string, std::string>> lets;
@@ -66,10 +68,17 @@ auto meaningOfSource(const StreamSchema& own, Dialect dialect)
                       own.valueField, own.recordBytesMax, normalFormOf(own.where), lets, dialect);
 }
 
+Result<Job> currentJobOf(StreamSchema schema)
+{
+    std::erase_if(schema.dialect,
+                  [](auto& word) { return word.starts_with(kEarlierLimitsPrefix); });
+    return jobOf(schema);
+}
+
 Result<bool> compareMeanings(const StreamSchema& one, const StreamSchema& other)
 {
-    FS_TRY(const Job first, jobOf(one));
-    FS_TRY(const Job second, jobOf(other));
+    FS_TRY(const Job first, currentJobOf(one));
+    FS_TRY(const Job second, currentJobOf(other));
     if (first.sources != second.sources
         || !std::ranges::equal(first.operators, second.operators, {}, meaningOfOperator,
                                meaningOfOperator))
@@ -102,6 +111,12 @@ bool hasSameMeaning(const StreamSchema& one, const StreamSchema& other)
     if (one == other) return true;
     const Result<bool> same = compareMeanings(one, other);
     return same.ok() && *same;
+}
+
+bool differsInLimitsOnly(const StreamSchema& stored, const StreamSchema& wanted)
+{
+    return jobOf(stored).ok() && !hasSameMeaning(stored, wanted)
+           && hasSameMeaning(withLimitsOf(stored, wanted, kNoTime), wanted);
 }
 
 StreamSchema resumedJob(StreamSchema stored, const StreamSchema& wanted)

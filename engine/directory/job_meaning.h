@@ -10,6 +10,10 @@ StreamSchema underStoredRules(StreamSchema wanted, const StreamSchema& stored);
 // Both give the same results for the same input. Source addresses are compared as written.
 bool hasSameMeaning(const StreamSchema& one, const StreamSchema& other);
 
+// They differ in lateness or keep, and in nothing else. REQUIRES: `wanted` is under the stored
+// rules.
+bool differsInLimitsOnly(const StreamSchema& stored, const StreamSchema& wanted);
+
 // The job that the engine runs: the stored spelling, so that column names stay as they are, with
 // what may change between runs. REQUIRES: both have the same meaning, except for their addresses.
 StreamSchema resumedJob(StreamSchema stored, const StreamSchema& wanted);

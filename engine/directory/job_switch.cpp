@@ -1,5 +1,6 @@
 #include "engine/directory/job_switch.h"
 
+#include "engine/base/crash_point.h"
 #include "engine/directory/resink.h"
 #include "engine/migration/migration.h"
 
@@ -22,9 +23,9 @@ bool isPresent(const std::string& path)
 std::vector<std::string> jobEntries()
 {
     const DataDirectory names = DataDirectory::names();
-    return {names.controlLog(),  names.replication(), names.boxes(),
-            names.checkpoints(), names.deadLetters(), names.schema(),
-            names.sinkBinding(), kResinkMarker,       "stream.migrated"};
+    return {names.controlLog(),    names.replication(), names.boxes(),
+            names.checkpoints(),   names.deadLetters(), names.schema(),
+            names.streamNumbers(), kResinkMarker,       "stream.migrated"};
 }
 
 // May be repeated after any step.
@@ -33,8 +34,13 @@ Status installBuiltJob(Disk& disk, const DataDirectory& data)
     const DataDirectory installing = data.at(kInstallingFolder);
     if (isPresent(data.at(kCommittedFolder))) {
         FS_TRY_STATUS(removeTree(data.seal()));
-        for (const std::string& name : jobEntries())
+        // The new job starts without sinks: see sink_change.h.
+        for (std::size_t slot = 0; slot < kSinksMax; ++slot)
+            FS_TRY_STATUS(disk.remove(data.sinkBinding(slot)));
+        for (const std::string& name : jobEntries()) {
             FS_TRY_STATUS(removeTree(data.at(name)));
+            crashPoint("change.old.removed");
+        }
         FS_TRY_STATUS(disk.syncDirectory(data.path()));
         FS_TRY_STATUS(disk.rename(data.at(kCommittedFolder), installing.path()));
         FS_TRY_STATUS(disk.syncDirectory(data.path()));
@@ -44,6 +50,7 @@ Status installBuiltJob(Disk& disk, const DataDirectory& data)
     for (const std::string& name : names) {
         if (isPresent(installing.at(name)))
             FS_TRY_STATUS(disk.rename(installing.at(name), data.at(name)));
+        crashPoint("change.new.moved");
     }
     FS_TRY_STATUS(disk.syncDirectory(data.path()));
     FS_TRY_STATUS(removeTree(installing.path()));
@@ -56,8 +63,10 @@ DataDirectory buildFolderOf(const DataDirectory& data) { return data.at("reproce
 
 Status switchToBuiltJob(Disk& disk, const DataDirectory& data)
 {
+    crashPoint("change.built");
     FS_TRY_STATUS(disk.rename(buildFolderOf(data).path(), data.at(kCommittedFolder)));
     FS_TRY_STATUS(disk.syncDirectory(data.path()));
+    crashPoint("change.committed");
     return installBuiltJob(disk, data);
 }
 

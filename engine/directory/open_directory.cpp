@@ -105,6 +105,7 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
     FS_TRY_STATUS(breakSeal(disk, data));
     directory.wasSealed = sealed;
     FS_TRY_STATUS(bindOwnRepository(disk, data, wanted.repository, random.next() | 1U));
+    FS_TRY_STATUS(bindTimeLimits(disk, data, wanted.job.schema, wanted.adoptSource));
     if (Status bound = bindDirectory(disk, random, wanted, directory); !bound.ok()) {
         // An earlier start with other settings does not count if it stored nothing.
         if (bound.error().code != Errc::kInvalid || !holdsNothing(disk, data)) return bound;

@@ -4,6 +4,7 @@
 #include "engine/archive/proof_range.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/repository_binding.h"
+#include "engine/directory/sink_binding.h"
 #include "engine/directory/sink_name.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/posix_disk.h"
@@ -164,10 +165,10 @@ Status removeSinkFile(Disk& disk, const SinkUri& uri, std::uint64_t stream, bool
 }
 
 Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& description,
-                       const ResinkOptions& options)
+                       const ResinkOptions& options, const SinkFilling& filling)
 {
     if (uri.kind == SinkUri::Kind::kFile) {
-        FS_TRY_STATUS(removeSinkFile(disk, uri, description.stream, options.force));
+        FS_TRY_STATUS(removeSinkFile(disk, uri, filling.owner, options.force));
         const auto file = std::make_shared<FileWriter>();
         FS_TRY_STATUS(file->open({uri, {}, options.log, std::chrono::days(1)}, description));
         return Write([file](const auto& batches) { return file->write(batches); });
@@ -175,19 +176,13 @@ Result<Write> openAnew(Disk& disk, const SinkUri& uri, const StreamDescription& 
     FS_TRY(std::unique_ptr<Store> store, makeStore(uri, description.layout));
     const auto session =
         std::make_shared<StoreSession>(std::move(store), description, SystemRandom().next() | 1U);
-    FS_TRY_STATUS(session->openAnew(options.force));
+    if (filling.resumes) {
+        return Write(
+            [session](std::vector<OutputBatch> batches) { return session->write(batches); });
+    }
+    // The tables of an earlier job have other columns.
+    FS_TRY_STATUS(session->openAnew(options.force || filling.owner != filling.stream));
     return Write([session](const auto& batches) { return session->commit(batches); });
-}
-
-Result<SinkBinding> bindingOf(Disk& disk, const DataDirectory& data)
-{
-    const Result<Bytes> bytes = disk.readWhole(data.sinkBinding());
-    if (bytes.ok()) return decodeSinkBinding(*bytes).during("read " + data.sinkBinding());
-    if (bytes.error().code != Errc::kNotFound) return bytes.error();
-    return Error{
-        Errc::kInvalid,
-        data.path()
-            + " has no outputs: it was created without --sink: use `foreshard results` instead"};
 }
 
 Result<SinkUri> targetOf(const ResinkOptions& options, const SinkBinding& binding)
@@ -227,9 +222,29 @@ Result<std::uint64_t> pour(const std::function<Status(const OutputReplay::Take&)
     return rows;
 }
 
-// `inUse`: the next engine would write to it, whether this ends or not.
-Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
-                                std::uint64_t stream, bool inUse)
+// Gives the sink the progress of the newest checkpoints, without any rows.
+Status skipToCheckpoints(Disk& disk, const SinkUri& uri, const ControlState& known, Write write)
+{
+    std::vector<OutputBatch> empty;
+    for (const auto& [id, shard] : known.assignment.shards) {
+        const CheckpointInfo* const newest = known.checkpoints.newest(id);
+        if (newest == nullptr) continue;
+        empty.emplace_back().shard = id;
+        empty.back().n = newest->n;
+    }
+    if (uri.kind != SinkUri::Kind::kFile) return write(empty);
+    write = nullptr;  // closes the file, which notes progress only with rows
+    FS_TRY(const Bytes bytes, disk.readWhole(sinkProgressPath(uri.target)));
+    FS_TRY(SinkProgress progress, decodeSinkProgress(bytes));
+    for (const OutputBatch& batch : empty)
+        progress.shards.push_back({batch.shard, {}, batch.n});
+    return disk.writeWhole(sinkProgressPath(uri.target), encodeSinkProgress(progress));
+}
+
+}  // namespace
+
+Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
+                               const SinkFilling& filling)
 {
     const DataDirectory data = options.data;
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
@@ -242,7 +257,7 @@ Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const 
     const OutputReplay replay(*keyed, known);
     std::optional<Archive> archive;
     // A start that its sink has refused has left neither shards nor boxes.
-    if (!options.fromCheckpoints && !known.assignment.shards.empty()) {
+    if (filling.content == SinkFilling::Content::kOutputs && !known.assignment.shards.empty()) {
         FS_TRY(archive, Archive::open(disk, data));
     }
     FS_TRY_STATUS(archive ? replay.checkFrames(*archive) : replay.checkSettled());
@@ -250,8 +265,12 @@ Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const 
     if (archive) {
         FS_TRY(raised, framesToRaise(disk, data, known, replay, *archive));
     }
-    FS_TRY(const Write write, openAnew(disk, uri, {stream, layout, {}}, options));
-    if (inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
+    FS_TRY(Write write, openAnew(disk, uri, {filling.stream, layout, {}}, options, filling));
+    if (filling.inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
+    if (filling.content == SinkFilling::Content::kNothing) {
+        FS_TRY_STATUS(skipToCheckpoints(disk, uri, known, std::move(write)));
+        return std::uint64_t{0};
+    }
     WorkCount work(options.watch);
     const auto outputs = [&](const OutputReplay::Take& take) {
         const auto renumbered = [&](OutputBatch batch) {
@@ -265,8 +284,6 @@ Result<std::uint64_t> writeAnew(Disk& disk, const ResinkOptions& options, const 
     return pour(outputs, layout, write);
 }
 
-}  // namespace
-
 Result<ResinkReport> resink(const ResinkOptions& options)
 {
     const DataDirectory data = options.data;
@@ -277,14 +294,22 @@ Result<ResinkReport> resink(const ResinkOptions& options)
            disk.lock(data.lock()).during("use data directory " + options.data));
     // Only then are checkpoints read.
     if (options.fromCheckpoints) FS_TRY_STATUS(attachRepository(disk, options.data));
-    FS_TRY(SinkBinding binding, bindingOf(disk, data));
-    FS_TRY(const SinkUri uri, targetOf(options, binding));
+    FS_TRY(const auto bound, boundSinks(disk, data));
+    if (bound.empty())
+        return Error{Errc::kInvalid, data.path()
+            + " has no outputs: it was created without --sink: add one with `foreshard run --sink`"};
+    FS_TRY(const SinkUri uri, targetOf(options, bound.at(0)));
+    const auto named =
+        std::ranges::find_if(bound, [&](auto& one) { return isSameSink(one.second.uri, uri.uri); });
+    auto [slot, binding] = *(named == bound.end() ? bound.begin() : named);
     const bool apart = binding.uri.starts_with("zmq:");
-    const bool inUse = apart || isSameSink(binding.uri, uri.uri);
+    SinkFilling filling{binding.stream, binding.stream};
+    if (options.fromCheckpoints) filling.content = SinkFilling::Content::kResults;
+    filling.inUse = apart || named != bound.end();
     FS_TRY(const std::uint64_t rows,
-           writeAnew(disk, options, uri, binding.stream, inUse).during("resink " + uri.uri));
+           fillSink(disk, options, uri, filling).during("resink " + uri.uri));
     binding.uri = storedSinkName(uri.uri);
-    if (!apart) FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(), encodeSinkBinding(binding)));
+    if (!apart) FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(slot), encodeSinkBinding(binding)));
     FS_TRY_STATUS(disk.remove(data.at(kResinkMarker)));
     FS_TRY_STATUS(disk.syncDirectory(options.data));
     return ResinkReport{uri.uri, rows};

@@ -4,6 +4,8 @@
 #include "engine/base/log.h"
 #include "engine/base/result.h"
 #include "engine/base/work_count.h"
+#include "engine/env/env.h"
+#include "engine/sink/sink_uri.h"
 
 #include <string>
 
@@ -29,5 +31,23 @@ struct ResinkReport {
 // Blocks; a server that is away is kUnavailable. kBusy: an engine runs. kGap: records are gone, and
 // the sink was not touched.
 Result<ResinkReport> resink(const ResinkOptions& options);
+
+struct SinkFilling {
+    enum class Content : std::uint8_t {
+        kOutputs,  // all of them
+        kResults,  // of the newest checkpoints
+        kNothing   // the sink starts at the newest checkpoints
+    };
+
+    std::uint64_t stream = 0;
+    std::uint64_t owner = 0;  // the stream whose rows may be replaced
+    Content content = Content::kOutputs;
+    bool inUse = false;    // the next engine would write to the sink, whether this ends or not
+    bool resumes = false;  // a broker keeps what it has of the stream
+};
+
+// The part of resink() that writes; returns the number of rows. REQUIRES: the directory is locked.
+Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const SinkUri& uri,
+                               const SinkFilling& filling);
 
 }  // namespace foreshard

@@ -17,18 +17,18 @@ namespace foreshard {
 namespace {
 
 // Checked before any record is taken: the sink itself would refuse only with the first outputs.
-Status checkSink(Disk& disk, const SinkSettings& options, std::uint64_t stream)
+Status checkSink(Disk& disk, const SinkSettings& options, const SinkUri& sink, std::uint64_t stream)
 {
     if (disk.readWhole(DataDirectory(options.dataDirectory).at(kResinkMarker)).ok())
-        return Error{Errc::kGap,
-                     "sink " + options.sink.uri
-                         + " is incomplete: `foreshard resink` did not finish: run it again"};
-    FS_TRY_STATUS(refuseTheSource(options.schema, options.sink));
-    if (options.sink.kind != SinkUri::Kind::kFile) return {};
-    FS_TRY(const std::uint64_t owner, sinkStreamOf(disk, options.sink.target));
+        return Error{
+            Errc::kGap,
+            "sink " + sink.uri + " is incomplete: `foreshard resink` did not finish: run it again"};
+    FS_TRY_STATUS(refuseTheSource(options.schema, sink));
+    if (sink.kind != SinkUri::Kind::kFile) return {};
+    FS_TRY(const std::uint64_t owner, sinkStreamOf(disk, sink.target));
     if (owner == 0 || owner == stream) return {};
     return Error{Errc::kInvalid,
-        "sink " + options.sink.target
+        "sink " + sink.target
         + " contains the outputs of another data directory, according to its .progress file: "
           "the outputs would be mixed: use a separate file, or delete both files to start from "
           "scratch; "
@@ -36,58 +36,104 @@ Status checkSink(Disk& disk, const SinkSettings& options, std::uint64_t stream)
 }
 
 // The file was moved, perhaps with the data directory: its progress names the stream.
-bool hasMoved(Disk& disk, const SinkSettings& options, const SinkBinding& binding)
+bool hasMoved(Disk& disk, const SinkSettings& options, const SinkUri& sink,
+              const SinkBinding& binding)
 {
-    const SinkUri& sink = options.sink;
     if (!isOnDisk(sink) || placelessSinkName(sink.uri) != placelessSinkName(binding.uri))
         return false;
-    const auto ownerOf = [&]() -> Result<std::uint64_t> {
-        if (sink.kind == SinkUri::Kind::kFile) return sinkStreamOf(disk, sink.target);
-        FS_TRY_STATUS(disk.open(sink.target, OpenMode::kAppend));
-        FS_TRY(const StreamDescription stream, describeForSink(disk, options, binding.stream));
-        FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, stream.layout));
-        FS_TRY_STATUS(store->connect());
-        FS_TRY(const std::string text, store->read());
-        FS_TRY(const StoreProgress progress, parseProgress(text));
-        return progress.stream;
-    };
-    const Result<std::uint64_t> owner = ownerOf();
+    const Result<std::uint64_t> owner = ownerOfSink(disk, options, sink);
     return owner.ok() && *owner == binding.stream;
 }
 
-std::string wordsOf(const std::string& uri, SinkMode mode)
+template <class Sinks>
+std::string wordsOf(const Sinks& sinks)
 {
-    return uri == SinkUri{}.uri ? "no --sink" : "--sink " + sinkWords(uri, mode);
+    std::string words;
+    for (const auto& sink : sinks)
+        words += " --sink " + sinkWords(storedSinkName(sink.uri), sink.mode);
+    return words.empty() ? " no --sink" : words;
 }
 
 }  // namespace
 
+Result<std::map<std::size_t, SinkBinding>> boundSinks(Disk& disk, const DataDirectory& data)
+{
+    std::map<std::size_t, SinkBinding> all;
+    for (std::size_t slot = 0; slot < (all.empty() ? 1 : kSinksMax); ++slot) {
+        const std::string path = data.sinkBinding(slot);
+        const Result<Bytes> bytes = disk.readWhole(path);
+        if (!bytes.ok() && bytes.error().code == Errc::kNotFound) continue;
+        if (!bytes.ok()) return bytes.error();
+        FS_TRY(all[slot], decodeSinkBinding(*bytes).during("read " + path));
+    }
+    return all;
+}
+
+Result<SinkDifference> compareSinks(Disk& disk, const SinkSettings& options)
+{
+    SinkDifference difference{{}, {}, options.sinks};
+    FS_TRY(difference.omitted, boundSinks(disk, options.dataDirectory));
+    // By name first, because all sinks of a directory have the same owner.
+    for (const bool moved : {false, true}) {
+        std::erase_if(difference.added, [&](const SinkUri& sink) {
+            const auto bound = std::ranges::find_if(difference.omitted, [&](const auto& one) {
+                return one.second.mode == sink.mode
+                       && (moved ? hasMoved(disk, options, sink, one.second)
+                                 : isSameSink(one.second.uri, sink.uri));
+            });
+            if (bound == difference.omitted.end()) return false;
+            if (isOnDisk(sink)) bound->second.uri = storedSinkName(sink.uri);
+            difference.kept.insert(difference.omitted.extract(bound));
+            return true;
+        });
+    }
+    return difference;
+}
+
+Result<std::uint64_t> ownerOfSink(Disk& disk, const SinkSettings& options, const SinkUri& sink)
+{
+    if (sink.kind == SinkUri::Kind::kFile) return sinkStreamOf(disk, sink.target);
+    if (isOnDisk(sink) && !disk.open(sink.target, OpenMode::kAppend).ok()) return std::uint64_t{0};
+    FS_TRY(const Job job, jobOf(options.schema));
+    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(options.schema));
+    FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, layoutOf(job, *keyed)));
+    FS_TRY_STATUS(store->connect());
+    FS_TRY(const std::string text, store->read());
+    FS_TRY(const StoreProgress progress, text.empty() ? StoreProgress{} : parseProgress(text));
+    return progress.stream;
+}
+
 Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uint64_t fresh)
 {
-    const std::string path = DataDirectory(options.dataDirectory).sinkBinding();
-    const SinkUri& wanted = options.sink;
-    const std::string name = storedSinkName(wanted.uri);
-    SinkBinding made{SinkUri{}.uri, wanted.mode, 0};
-    const Result<Bytes> bytes = disk.readWhole(path);
-    if (bytes.ok()) {
-        FS_TRY(made, decodeSinkBinding(*bytes).during("read " + path));
-    } else if (bytes.error().code != Errc::kNotFound) {
-        return bytes.error();
-    } else if (fresh != 0 && wanted.kind != SinkUri::Kind::kNull) {
-        made = {name, wanted.mode, fresh};
+    const DataDirectory data = options.dataDirectory;
+    FS_TRY(const auto bound, boundSinks(disk, data));
+    FS_TRY(SinkDifference sinks, compareSinks(disk, options));
+    if (bound.empty() && fresh != 0) {
+        for (const SinkUri& sink : std::exchange(sinks.added, {}))
+            sinks.kept.emplace(sinks.kept.size(),
+                               SinkBinding{storedSinkName(sink.uri), sink.mode, fresh});
     }
-    if (made.mode != wanted.mode || !(isSameSink(made.uri, name) || hasMoved(disk, options, made)))
+    if (sinks.any()) {
+        std::vector<SinkBinding> stored;
+        for (const auto& [slot, sink] : bound)
+            stored.push_back(sink);
         return Error{
             Errc::kInvalid,
-            options.dataDirectory + " was created with " + wordsOf(made.uri, made.mode)
-                + ", not with " + wordsOf(name, wanted.mode)
+            options.dataDirectory + " was created with" + wordsOf(stored) + ", not with"
+                + wordsOf(options.sinks)
                 + ": outputs would be missing or duplicated: use the same --sink, or another --data"
-                + (made.stream == 0 ? "; `run --reprocess` adds a sink"
-                                    : "; `foreshard resink --sink` changes the sink")};
-    FS_TRY_STATUS(checkSink(disk, options, made.stream));
-    if (made.stream != 0 && (!bytes.ok() || (isOnDisk(wanted) && made.uri != name)))
-        FS_TRY_STATUS(disk.writeWhole(path, encodeSinkBinding({name, made.mode, made.stream})));
-    return made.stream;
+                + (bound.empty() ? "" : "; `foreshard resink --sink` changes the sink")};
+    }
+    const std::uint64_t stream = sinks.kept.empty() ? 0 : sinks.kept.at(0).stream;
+    for (const SinkUri& sink : options.sinks)
+        FS_TRY_STATUS(checkSink(disk, options, sink, stream));
+    // Slot 0 comes last: it makes the others count.
+    for (auto one = sinks.kept.rbegin(); one != sinks.kept.rend(); ++one) {
+        const auto& [slot, sink] = *one;
+        if (bound.empty() || bound.at(slot).uri != sink.uri)
+            FS_TRY_STATUS(disk.writeWhole(data.sinkBinding(slot), encodeSinkBinding(sink)));
+    }
+    return stream;
 }
 
 Result<StreamDescription> describeForSink(Disk& disk, const SinkSettings& options,
@@ -106,7 +152,7 @@ Result<StreamDescription> describeForSink(Disk& disk, const SinkSettings& option
         if (newest == nullptr) continue;
         // Damage is for the node that restores the shard to deal with.
         const Result<Bytes> packed = CheckpointStore::loadOutputs(disk, data, *newest);
-        OutputCore outputs(options.sink.mode, 0);
+        OutputCore outputs(SinkMode::kCommitted, 0);
         if (packed.ok() && outputs.load(*packed).ok()) description.confirmed[id] = outputs.floor();
     }
     return description;

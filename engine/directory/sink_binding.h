@@ -1,7 +1,8 @@
 #pragma once
-// A data directory keeps to one sink, as it keeps to one stream.
+// A data directory keeps to its sinks, as it keeps to one stream.
 #include "engine/env/env.h"
 #include "engine/model/assignment.h"
+#include "engine/model/data_directory.h"
 #include "engine/model/record.h"
 #include "engine/sink/sink_uri.h"
 #include "engine/sink/stream_description.h"
@@ -12,9 +13,24 @@ namespace foreshard {
 struct SinkSettings {
     std::string dataDirectory;
     StreamSchema schema;
-    SinkUri sink;
+    std::vector<SinkUri> sinks;                 // all with one mode; without null:
     RoutingMode routing = RoutingMode::kKeyed;  // of a directory that has no shard map yet
 };
+
+// By slot; empty unless slot 0 has one.
+Result<std::map<std::size_t, SinkBinding>> boundSinks(Disk& disk, const DataDirectory& data);
+
+struct SinkDifference {
+    std::map<std::size_t, SinkBinding> kept;  // by slot, under their present names
+    std::map<std::size_t, SinkBinding> omitted;
+    std::vector<SinkUri> added;
+
+    bool any() const { return !omitted.empty() || !added.empty(); }
+};
+Result<SinkDifference> compareSinks(Disk& disk, const SinkSettings& options);
+
+// The stream whose outputs the sink has; 0: none. Connects to a server, and changes nothing.
+Result<std::uint64_t> ownerOfSink(Disk& disk, const SinkSettings& options, const SinkUri& sink);
 
 // The number by which the sink knows the stream; 0: there is no sink. `fresh`: the one for a
 // directory that has taken nothing yet, else 0. kInvalid: it was made with another sink.

@@ -1,9 +1,11 @@
 #include "engine/directory/source_binding.h"
 
+#include "engine/archive/archive.h"
 #include "engine/directory/job_meaning.h"
 #include "engine/directory/stream_words.h"
 #include "engine/directory/unused_directory.h"
 #include "engine/format/source_uri.h"
+#include "engine/model/job.h"
 #include "engine/wire/codec.h"
 
 #include <filesystem>
@@ -89,6 +91,25 @@ Result<StreamSchema> bindSource(Disk& disk, const std::string& data, const Strea
         FS_TRY_STATUS(disk.writeWhole(DataDirectory(data).at(kSourcePlaces), placesOf(wanted)));
     FS_TRY_STATUS(disk.writeWhole(path, encodeSchema(wanted)));
     return wanted;
+}
+
+Status bindTimeLimits(Disk& disk, const std::string& data, const StreamSchema& wanted, bool adopt)
+{
+    const std::string path = DataDirectory(data).schema();
+    const Result<Bytes> bytes = disk.readWhole(path);
+    const Result<StreamSchema> stored = decodeSchema(bytes.ok() ? *bytes : Bytes());
+    // bindSource() reports every other difference, and a damaged file.
+    if (!stored.ok() || !jobOf(*stored).ok()) return {};
+    const StreamSchema changed = withLimitsOf(*stored, wanted, kNoTime);
+    if (hasSameMeaning(*stored, changed) || holdsNothing(disk, data)
+        || !checkStream(disk, data, changed, wanted, adopt).ok())
+        return {};
+    FS_TRY(const Archive archive, Archive::open(disk, data));
+    FS_TRY_STATUS(archive.endHolds());
+    if (archive.frames().empty()) return {};
+    FS_TRY(const Frame last, archive.read(archive.frames().back()));
+    const std::int64_t streamMs = last.header.sourceAfter.streamTimeMs;
+    return disk.writeWhole(path, encodeSchema(withLimitsOf(*stored, wanted, streamMs)));
 }
 
 }  // namespace foreshard

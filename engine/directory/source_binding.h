@@ -11,4 +11,8 @@ namespace foreshard {
 Result<StreamSchema> bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted,
                                 bool adopt);
 
+// Stores a changed lateness or keep, if nothing else differs. The new values apply after the stream
+// time that the buffer boxes have reached. REQUIRES: the directory is locked and not sealed.
+Status bindTimeLimits(Disk& disk, const std::string& data, const StreamSchema& wanted, bool adopt);
+
 }  // namespace foreshard

@@ -35,7 +35,7 @@ bool holdsNoRecord(Disk& disk, const std::string& journal)
     bool found = false;
     const auto visit = [&found](JournalPosition, BytesView) -> Status {
         found = true;
-        return {};
+        return Error{Errc::kInvalid, "the first record ends the scan"};
     };
     return std::all_of(segments->begin(), segments->end(), [&](const SegmentFile& segment) {
         const std::string path = segmentPath(journal, segment.number);
@@ -100,6 +100,8 @@ Status forgetStart(Disk& disk, const DataDirectory& dataDirectory)
     }
     for (const std::string& folder : {data.controlLog(), data.deadLetters()})
         FS_TRY_STATUS(emptyFolder(disk, folder));
+    for (std::size_t slot = 1; slot < kSinksMax; ++slot)
+        FS_TRY_STATUS(disk.remove(data.sinkBinding(slot)));
     for (const std::string& file :
          {data.sourcePrefix(), data.sourceFingerprint(), FileLedger::beginningPath(data),
           data.sinkBinding(), data.membersElsewhere(), data.schema()})

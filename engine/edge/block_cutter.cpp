@@ -287,25 +287,24 @@ BlockTimes accumulateStreamTimes(RecordColumns& records)
     const std::size_t rows = records.size();
     std::int64_t* const streamTimes = records.streamTimes.materialize(rows);
     const std::int64_t* const eventTimes = records.eventTimes.materialize(rows);
-    std::int64_t latestMs = kNoTime;
+    std::int64_t firstMs = kNoTime;
+    for (std::size_t row = 0; row < rows && firstMs == kNoTime; ++row)
+        firstMs = records.timeOf(row);
+    std::int64_t latestMs = firstMs;
     std::int64_t streamMs = kNoTime;
-    // Selects without a branch, because a filter's decisions are hard to predict.
-    const auto timeIf = [](bool wanted, std::int64_t ms) {
-        return kNoTime ^ ((kNoTime ^ ms) & -static_cast<std::int64_t>(wanted));
-    };
-    records.kinds.withReader(rows, [&](auto kindOf) {
-        records.reasons.withReader(rows, [&](auto reasonOf) {
-            for (std::size_t row = 0; row < rows; ++row) {
-                const bool data = kindOf(row) == RecordKind::kData;
-                // A source releases a time that it has held back with a blank line.
-                const bool blank = reasonOf(row) == RejectReason::kBlankLine;
-                latestMs = std::max(latestMs, timeIf(data, eventTimes[row]));
-                streamMs = std::max(streamMs, timeIf(data || blank, streamTimes[row]));
-                streamTimes[row] = streamMs;
-            }
-        });
-    });
-    return {latestMs, streamMs};
+    std::int64_t stepMaxMs = 0;
+    for (std::size_t row = 0; row < rows; ++row) {
+        const bool timed = eventTimes[row] != 0 || records.isData(row);
+        if (timed) {
+            stepMaxMs = std::max(stepMaxMs, eventTimes[row] - latestMs);
+            latestMs = std::max(latestMs, eventTimes[row]);
+        }
+        // A source releases a time that it has held back with a blank line.
+        if (timed || records.reasons[row] == RejectReason::kBlankLine)
+            streamMs = std::max(streamMs, streamTimes[row]);
+        streamTimes[row] = streamMs;
+    }
+    return {latestMs, streamMs, firstMs, stepMaxMs};
 }
 
 CutBlock cutBlock(RecordColumns& records, const Routing& routing)

@@ -42,6 +42,8 @@ struct SlotSample {
 struct BlockTimes {
     std::int64_t latestMs = kNoTime;  // the latest event time
     std::int64_t streamMs = kNoTime;  // the stream time at its end
+    std::int64_t firstMs = kNoTime;   // the first event time
+    std::int64_t stepMaxMs = 0;       // by which a later row advances the latest event time
 };
 
 struct CutBlock {

@@ -9,6 +9,7 @@ namespace foreshard {
 
 BlockPipeline::BlockPipeline(Env& env, const EdgeOptions& options, Heard heard)
     : strand_(env.strand),
+      options_(options),
       heard_(std::move(heard)),
       reader_(env.disk, options),
       workers_(options.makeWorkers ? options.makeWorkers(env)
@@ -17,6 +18,15 @@ BlockPipeline::BlockPipeline(Env& env, const EdgeOptions& options, Heard heard)
 }
 
 BlockPipeline::~BlockPipeline() { workers_->cancel(); }
+
+Status BlockPipeline::open(BoxStore& boxes, PushQueue* pushed)
+{
+    FS_TRY_STATUS(reader_.open(boxes, pushed, [this] { return strand_.wallNow(); }));
+    FS_TRY(TimeCheck check, TimeCheck::of(options_.schema));
+    check.setLatest(boxes.sourcePosition().latestMs);
+    times_ = BlockTimeCheck(check, options_.finishAtEnd && reader_.replayable());
+    return {};
+}
 
 void BlockPipeline::betweenReads(Strand::Task task)
 {
@@ -41,7 +51,8 @@ void BlockPipeline::readBlock(const Routing& routing)
                   std::move(read.heldFor),
                   read.openRowLine,
                   read.continues,
-                  std::move(read.batch.sight)};
+                  std::move(read.batch.sight),
+                  read.batch.hasBacklog};
     std::shared_ptr<Block> block;
     if (records > 0 || news.last)
         block = std::make_shared<Block>(Block{std::move(read.batch), std::move(read.status)});
@@ -61,7 +72,8 @@ void BlockPipeline::cut(const std::shared_ptr<Block>& block, const Routing& rout
 
 void BlockPipeline::onRead(ReadNews news, std::shared_ptr<Block> block)
 {
-    if (block) blocks_.push_back({std::move(block), news.records == 0});
+    if (block) blocks_.push_back({std::move(block), news.records == 0, news.records == 0});
+    times_.noteRead(news.records == 0);
     reading_ = false;
     for (const Strand::Task& task : std::exchange(betweenReads_, {}))
         betweenReads(task);
@@ -75,6 +87,30 @@ void BlockPipeline::onCut(const Block* block)
     FS_CHECK(found != blocks_.end());
     found->finished = true;
     heard_.cut();
+}
+
+bool BlockPipeline::checkFront(bool over)
+{
+    Block* const block = front();
+    if (block == nullptr) return false;
+    bool& checked = blocks_.front().checked;
+    if (checked || block->batch.timesChecked) return true;
+    std::vector<const RecordColumns*> following;
+    for (std::size_t i = 1; i < blocks_.size() && blocks_[i].finished; ++i)
+        following.push_back(&blocks_[i].block->batch.parsed.records);
+    const bool complete = over && !reading_ && following.size() + 1 == blocks_.size();
+    // After a failed read, the next run decides with the rows that this one lacks.
+    const bool failed = complete && !blocks_.back().block->status.ok() && reader_.replayable();
+    checked = times_.check(block->batch.parsed, block->cut,
+                           {following, complete && !failed, strand_.wallNow()}, strand_.now());
+    if (checked || !failed) return checked;
+    blocks_.erase(blocks_.begin(), blocks_.end() - 1);
+    return true;
+}
+
+bool BlockPipeline::needsLookahead() const
+{
+    return times_.isWaiting() && !reading_ && std::ranges::all_of(blocks_, &Entry::finished);
 }
 
 BlockPipeline::Block* BlockPipeline::front()

@@ -2,7 +2,7 @@
 // BlockPipeline runs the per-record work of the edge on workers and returns the results in stream
 // order. One worker at a time reads a block from the source; that worker then parses and cuts the
 // block while the next one reads. Lives on the edge's strand.
-#include "engine/edge/block_cutter.h"
+#include "engine/edge/block_time_check.h"
 #include "engine/edge/source_reader.h"
 #include "engine/env/workers.h"
 
@@ -31,6 +31,7 @@ public:
         std::uint64_t openRowLine = 0;
         bool continues = false;
         std::optional<SourceSight> sight;
+        bool hasBacklog = false;
     };
     // Called on the strand.
     struct Heard {
@@ -45,6 +46,8 @@ public:
     BlockPipeline(const BlockPipeline&) = delete;
     BlockPipeline& operator=(const BlockPipeline&) = delete;
 
+    // As SourceReader::open().
+    Status open(BoxStore& boxes, PushQueue* pushed);
     // REQUIRES: !reading().
     SourceReader& reader() { return reader_; }
     bool reading() const { return reading_; }
@@ -58,6 +61,11 @@ public:
     // REQUIRES: !reading().
     void read(Routing routing);
 
+    // Checks the event times of the oldest block. `over`: nothing more will be read. True if
+    // front() has a block that may be taken.
+    bool checkFront(bool over);
+    // The oldest block waits for rows that have not been read.
+    bool needsLookahead() const;
     // The oldest block if it is finished, else null.
     Block* front();
     // REQUIRES, of both: front() is not null.
@@ -69,6 +77,7 @@ private:
     struct Entry {
         std::shared_ptr<Block> block;
         bool finished = false;
+        bool checked = false;
     };
 
     // On a worker.
@@ -79,7 +88,9 @@ private:
     void onCut(const Block* block);
 
     Strand& strand_;
+    const EdgeOptions& options_;
     Heard heard_;
+    BlockTimeCheck times_;
     Lifetime lifetime_;
     SourceReader reader_;
     std::unique_ptr<Workers> workers_;

@@ -3,6 +3,7 @@
 #include "engine/base/crash_point.h"
 #include "engine/model/job.h"
 #include "engine/source/pipe_resume.h"
+#include "engine/source/row_origins.h"
 
 #include <algorithm>
 #include <utility>
@@ -73,7 +74,7 @@ Ingest::Ingest(Env& env, const EdgeOptions& options, BoxStore& boxes, BacklogCor
 Status Ingest::open(PushQueue* pushed)
 {
     position_ = boxes_.sourcePosition();
-    FS_TRY_STATUS(pipeline_.reader().open(boxes_, pushed));
+    FS_TRY_STATUS(pipeline_.open(boxes_, pushed));
     notes_.begin(options_.schema.source, position_.nextOffset);
     FS_TRY(const Job job, jobOf(options_.schema));
     time_ = StreamTimeCore(job.reachMs(), position_);
@@ -114,7 +115,7 @@ void Ingest::goOn()
     if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
     // A sharder that counts keys must see one block after the other.
     Routing routing = routingOf(batches_, time_, options_, boxes_.span().last < compressUntil_);
-    const std::size_t blocks = pipeline_.blocks();
+    const std::size_t blocks = pipeline_.needsLookahead() ? 0 : pipeline_.blocks();
     const std::size_t blocksMax = routing.sharder->isSequential() ? 1 : pipeline_.workers() + 1;
     if (pipeline_.reading() || blocks >= blocksMax) return;
     const ReadState state{routed_,
@@ -159,7 +160,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     reading_.openRowLine = news.openRowLine;
     if (news.sight) notes_.saw(std::move(*news.sight));
     const bool waits = reading_.holds || !notes_.report().sight.waitingFor.empty();
-    reading_.quiet.noteRead(news.records == 0 && !waits, env_.strand.now());
+    reading_.quiet.noteRead(news.records == 0 && !waits && !news.hasBacklog, env_.strand.now());
     if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
@@ -175,7 +176,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
 
 void Ingest::appendBlocks()
 {
-    while (!halted_ && pipeline_.front() != nullptr && batchesInFlight() < kBatchesInFlightMax) {
+    while (!halted_ && pipeline_.checkFront(isOver()) && batchesInFlight() < kBatchesInFlightMax) {
         const CutBlock& cut = pipeline_.front()->cut;
         if (!cut.frames.empty() && !batches_.isCurrent(cut))
             return pipeline_.cutAgain(
@@ -184,6 +185,7 @@ void Ingest::appendBlocks()
             return heard_.fail(status.error());
         if (!readScheduled_) readSoon(Nanos{0});
     }
+    if (!halted_ && !readScheduled_ && pipeline_.needsLookahead()) readSoon(kIdle);
     if (heard_.finished && isOver()) heard_.finished();
 }
 
@@ -226,6 +228,7 @@ void Ingest::bringTime()
     const std::vector<ShardId> shards = time_.waiting(now, backlog_.bytes() == 0);
     if (shards.empty() || backlog_.bytes() > options_.backlogBytesMax || spaceIsLow()) return;
     time_.note(position_);
+    position_.cursor = Bytes(withoutRowOrigins(position_.cursor));
     const Status status =
         append(batches_.cutTime(shards, position_), {now}, position_.nextOffset - 1);
     if (!status.ok()) heard_.fail(status.error().during("close windows"));

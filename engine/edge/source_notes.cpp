@@ -23,7 +23,7 @@ void addSample(std::vector<RejectSample>& samples, const ParsedBatch& parsed, st
     const auto first = std::find_if(samples.begin(), samples.end(), same);
     if (first != samples.end())
         samples.erase(std::remove_if(first + 1, samples.end(), same), samples.end());
-    samples.push_back({record.offset, parsed.lines[i], record.reason, parsed.origin,
+    samples.push_back({record.offset, parsed.lines[i], record.reason, parsed.originOf(i),
                        readable(lineOf(record), kSampleBytes)});
 }
 
@@ -79,6 +79,11 @@ void SourceNotes::taken(const ParsedBatch& parsed)
     records_ += parsed.records.size();
     absentField_ = parsed.absentField;
     sayAbsent();
+    if (parsed.hasRepeatedHour)
+        continues(
+            "some local times occur twice because daylight saving time ends: rows after a step "
+            "back of 10 minutes or more count for the second hour: times with a UTC offset avoid "
+            "this ambiguity");
     report_.slowRows += parsed.slowRows;
     report_.recordsRejected += parsed.rejected;
     report_.rejectedLines += parsed.rejectedLines;
@@ -91,18 +96,21 @@ void SourceNotes::taken(const ParsedBatch& parsed)
     for (std::size_t reason = 0; reason < parsed.byReason.size(); ++reason)
         report_.rejectsByReason[reason] += parsed.byReason[reason];
     std::array<std::uint64_t, kRejectReasonCount> seen{};
+    std::size_t newest = 0;
     for (std::size_t i = 0; i < parsed.records.size(); ++i) {
         const RejectReason reason = parsed.records.reasons[i];
         if (!isFault(reason)) continue;
         const auto r = static_cast<std::size_t>(reason);
         if (++seen[r] == 1 || seen[r] == parsed.byReason[r])
             addSample(report_.rejectSamples, parsed, i);
+        newest = i;
         report_.newestReject = {parsed.lines[i], reason};
         if (report_.firstReject.line == 0) report_.firstReject = report_.newestReject;
     }
+    const std::string& origin = parsed.originOf(newest);
     report_.lastReject = "line " + std::to_string(report_.newestReject.line)
-                         + (parsed.origin.empty() ? "" : " of " + readable(parsed.origin, 256))
-                         + ": " + rejectReasonText(report_.newestReject.reason);
+                         + (origin.empty() ? "" : " of " + readable(origin, 256)) + ": "
+                         + rejectReasonText(report_.newestReject.reason);
 }
 
 void SourceNotes::durable(std::uint64_t records, const SourcePosition& after)

@@ -10,14 +10,15 @@ SourceReader::SourceReader(Disk& disk, const EdgeOptions& options)
 {
 }
 
-Status SourceReader::open(BoxStore& boxes, PushQueue* pushed)
+Status SourceReader::open(BoxStore& boxes, PushQueue* pushed, std::function<WallMillis()> wallNow)
 {
     // The fields of a smaller block are not worth a copy of the parser.
     constexpr std::size_t kDeferredShare = 16;
     const SourcePosition& position = boxes.sourcePosition();
     byte_ = position.byte;
     FS_TRY_STATUS(memory_.load(boxes, options_.schema.recordBytesMax));
-    const SourceHelp help{pushed, options_.batchBytes / kDeferredShare, {}, options_.doors.get()};
+    const SourceHelp help{
+        pushed, options_.batchBytes / kDeferredShare, {}, options_.doors.get(), std::move(wallNow)};
     FS_TRY(source_, openSource(options_.schema, disk_, position, options_.ratePerSecond,
                                &memory_.stored(), options_.finishAtEnd, help));
     if (options_.wrapSource) source_ = options_.wrapSource(std::move(source_));

@@ -27,7 +27,8 @@ public:
     SourceReader(Disk& disk, const EdgeOptions& options);
 
     // Opens the source after what the boxes have. `pushed`: see openSource().
-    Status open(BoxStore& boxes, PushQueue* pushed);
+    Status open(BoxStore& boxes, PushQueue* pushed, std::function<WallMillis()> wallNow);
+    bool replayable() const { return source_->replayable(); }
     // The batch's fields may be deferred.
     Read read(Instant now);
     void durable(const SourcePosition& position) { source_->durable(position); }

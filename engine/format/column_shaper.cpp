@@ -73,6 +73,8 @@ void ColumnShaper::shape(const RowRun& run, ParsedBatch& out)
         });
     }
     computeLets(true, target);
+    const bool timesFirst = plan_.timeUse == TimeUse::kDataAndFiltered;
+    if (timesFirst) readTimes(target);
     if (plan_.where) plan_.where->expression.filter(fieldsOf(*plan_.where), run.paths);
     computeLets(false, target);
 
@@ -80,7 +82,7 @@ void ColumnShaper::shape(const RowRun& run, ParsedBatch& out)
         readKeys(target);
     else
         joinKeys(target);
-    readTimes(target);
+    if (!timesFirst) readTimes(target);
     readTexts(plan_.type, UINT8_MAX, out.records.types, target);
     for (std::size_t field = 0; field < plan_.numbers.size(); ++field)
         readNumbers(field, target);
@@ -148,21 +150,25 @@ void ColumnShaper::joinKeys(const Target& target)
 
 void ColumnShaper::readTimes(const Target& target)
 {
+    const bool timed = plan_.timeUse != TimeUse::kNone;
     if (plan_.time == ColumnPlan::kAbsent) {
-        if (plan_.timed) forFastRows(target.paths, [](std::size_t) { return false; });
+        if (timed) forFastRows(target.paths, [](std::size_t) { return false; });
         return;
     }
     RecordColumns& records = target.out.records;
     const BytesView* const from = columns_[plan_.time].data();
     std::int64_t* const to = target.cellsOf(records.eventTimes);
-    std::int64_t* const streamTimes = plan_.timed ? target.cellsOf(records.streamTimes) : nullptr;
+    std::int64_t* const streamTimes = timed ? target.cellsOf(records.streamTimes) : nullptr;
     const bool usualForms = plan_.forms.hasPlainTimes();
-    forFastRows(target.paths, [=, &forms = plan_.forms](std::size_t row) {
+    std::int64_t plainMinute = kNoTime;
+    forFastRows(target.paths, [=, &plainMinute, &forms = plan_.forms](std::size_t row) {
         std::int64_t ms = 0;
         if (!usualForms || !readShortEpoch(from[row], ms)) {
             const auto time = isNull(from[row]) ? std::nullopt : forms.time(from[row]);
             if (!time) return false;
             ms = *time;
+            if (timed && !usualForms && forms.repeatsAfter(from[row], ms, plainMinute) != 0)
+                return false;
         }
         to[row] = ms;
         if (streamTimes == nullptr) return true;

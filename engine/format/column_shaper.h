@@ -16,13 +16,20 @@
 
 namespace foreshard {
 
+// Which rows advance the stream time.
+enum class TimeUse : std::uint8_t {
+    kNone,  // no operator goes by event time
+    kData,  // the job has the rules of data format 2
+    kDataAndFiltered
+};
+
 // Where each part of a record comes from. A place counts the lets first, then the inputs.
 struct ColumnPlan {
     static constexpr std::size_t kAbsent = SIZE_MAX;
     struct Step {
         ColumnExpression expression;
         std::vector<std::size_t> places;  // of its fields
-        bool forWhere = false;            // the filter needs it
+        bool forWhere = false;            // the filter needs it, or the time of a filtered row
     };
 
     // An input that repeats the time field, and is converted before any expression runs.
@@ -38,7 +45,7 @@ struct ColumnPlan {
     std::vector<std::size_t> key, numbers, texts;
     std::size_t time = kAbsent;
     std::size_t type = kAbsent;
-    bool timed = false;           // an operator goes by event time
+    TimeUse timeUse = TimeUse::kNone;
     bool required = false;        // every record must have the first number
     bool nullKeyIsEmpty = false;  // else the row is rejected
     FieldForms forms;

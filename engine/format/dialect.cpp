@@ -39,6 +39,9 @@ constexpr DialectOption kOptions[] = {
     {"time-year", "YEAR",
      "year for times without one, as in syslog; 2026-07 means the twelve months from July. You may "
      "change it when resuming"},
+    {"max-future", "DURATION|off",
+     "reject a row whose time is this far ahead of the rows around it (default: 1d plus window "
+     "size and lateness). You may change it when resuming"},
 };
 
 Error invalid(const std::string& name, const std::string& value, const std::string& what)
@@ -75,6 +78,13 @@ std::vector<std::string> columnsIn(BytesView list)
     return names;
 }
 
+Status readFutureMax(const std::string& value, Dialect& dialect)
+{
+    dialect.futureMaxMs = value == "off" ? kNeverMs : parseSpanMs(value).value_or(0);
+    if (dialect.futureMaxMs > 0) return {};
+    return invalid("max-future", value, "invalid value: use a duration such as 1h or 30d, or off");
+}
+
 Status readOption(const std::string& name, const std::string& value, Dialect& dialect)
 {
     const std::map<std::string, std::string*> texts = {{"record-start", &dialect.recordStart},
@@ -84,6 +94,7 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
                                                        {"time-year", &dialect.timeYear}};
     dialect.delimiterGiven = dialect.delimiterGiven || name == "delimiter";
     if (name == "delimiter") return readCharacter(name, value, dialect.delimiter);
+    if (name == "max-future") return readFutureMax(value, dialect);
     if (name == "escape") return readCharacter(name, value, dialect.escape);
     if (name == "decimal") return readCharacter(name, value, dialect.decimal);
     if (name == "quote" && value != "none") return readCharacter(name, value, dialect.quote);
@@ -119,7 +130,7 @@ Result<Dialect> dialectOf(const StreamSchema& schema, std::size_t source)
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     Dialect dialect;
     for (const std::string& word : own.dialect) {
-        if (word == kCurrentRulesWord) continue;
+        if (isImplicitWord(word) && !isDetectedWord(word)) continue;
         const auto [name, value] =
             splitName(word.substr(isDetectedWord(word) ? kDetectedPrefix.size() : 0));
         FS_TRY_STATUS(readOption(name, value, dialect));

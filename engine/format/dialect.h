@@ -34,6 +34,8 @@ struct Dialect {
     std::string timeZone;                  // of times that name none; empty: UTC
     std::string timeYear;                  // likewise
 
+    std::optional<std::int64_t> futureMaxMs;  // --max-future; kNeverMs for off
+
     friend bool operator==(const Dialect&, const Dialect&) = default;
 
     bool hasPlainNumbers() const { return decimal == '.' && thousands.empty(); }

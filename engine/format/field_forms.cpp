@@ -152,6 +152,16 @@ std::optional<std::int64_t> FieldForms::time(BytesView text) const
     return std::nullopt;
 }
 
+std::int32_t FieldForms::repeatsAfter(BytesView text, std::int64_t ms,
+                                      std::int64_t& plainMinute) const
+{
+    const std::int64_t minute = floorTo(ms, 60'000);
+    if (dialect_.timeZone.empty() || minute == plainMinute) return 0;
+    const auto span = static_cast<std::int32_t>(zone_->clock.repeatsAfter(ms));
+    if (span == 0) plainMinute = minute;
+    return span != 0 && isLocal(trimmed(text)) ? span : 0;
+}
+
 std::optional<std::int64_t> FieldForms::timeOfLiteral(BytesView text) const
 {
     if (text.empty() || parseNumber(text)) return std::nullopt;  // '2026' is a prefix, not seconds

@@ -24,6 +24,9 @@ public:
     // Milliseconds since 1970. A local time that occurs twice is the earlier one; one that is
     // skipped is read as if the clocks had not been set yet.
     std::optional<std::int64_t> time(BytesView text) const;
+    // See RecordView::repeatsAfterMs. `ms` is time(text). `plainMinute` remembers the last minute
+    // that is not repeated, which saves most lookups.
+    std::int32_t repeatsAfter(BytesView text, std::int64_t ms, std::int64_t& plainMinute) const;
     // Of a time in an expression: ISO 8601 in the dialect's zone, or as the dialect writes it.
     std::optional<std::int64_t> timeOfLiteral(BytesView text) const;
     // Replaces a written time with another form of it. False: the text is not a time.

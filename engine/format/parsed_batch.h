@@ -13,6 +13,7 @@
 #include <cstring>
 #include <functional>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -47,6 +48,16 @@ struct ParsedBatch {
     // See SourceHelp::deferBytesMin. Until readFields() has run these steps, only offsets, raw
     // bytes, lines and the reasons that cutting found are there.
     std::vector<std::function<void(ParsedBatch&)>> deferred = {};
+    // Rows and their RecordView::repeatsAfterMs, until a TimeCheck has chosen their times.
+    std::map<std::size_t, std::int32_t> repeatedTimes = {};
+    bool hasRepeatedHour = false;
+    std::map<std::size_t, std::string> rejectOrigins = {};  // by row, where files were merged
+
+    const std::string& originOf(std::size_t rejectedRow) const
+    {
+        const auto found = rejectOrigins.find(rejectedRow);
+        return found == rejectOrigins.end() ? origin : found->second;
+    }
 
     // Any thread, also while the source reads on.
     void readFields()

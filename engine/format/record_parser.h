@@ -62,6 +62,12 @@ public:
     Status feedBehind(Bytes buffer, std::size_t known, bool end, ParsedBatch& out,
                       std::size_t recordsMax);
 
+    // For rows whose ends are known, such as a broker's messages: `text` is those rows, joined.
+    void feedRows(BytesView text, std::span<const RowCut> cuts, ParsedBatch& out)
+    {
+        rows_.read(out.pieces.emplace_back(out.arena.store(text)), cuts, position_, out);
+    }
+
     // Takes all that is pending, though more may come: a row that lacks its end is kTornRow.
     Status flush(ParsedBatch& out);
     // What is pending may be a whole record, which only the beginning of the next one would prove.

@@ -75,6 +75,10 @@ void reject(RecordView& record, RejectReason reason)
     record.kind = RecordKind::kRejected;
     record.reason = reason;
     record.raw = row.raw;
+    if (reason != RejectReason::kFiltered) return;
+    record.eventTimeMs = row.eventTimeMs;
+    record.streamTimeMs = row.streamTimeMs;
+    record.repeatsAfterMs = row.repeatsAfterMs;
 }
 
 void pass(SourcePosition& position, BytesView raw, const RowCut& cut)
@@ -187,6 +191,7 @@ void RowReader::readSlowRow(std::size_t row, bool rowStart, ParsedBatch& out)
         countRejected(record, rowStart, out);
     }
     out.records.setParsed(row, record);
+    if (record.repeatsAfterMs != 0) out.repeatedTimes[row] = record.repeatsAfterMs;
     ++out.slowRows;
 }
 

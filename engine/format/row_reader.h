@@ -20,7 +20,7 @@ bool endsInsideLongLine(const RecordView& record);
 // Moves `position` behind the row `raw`.
 void pass(SourcePosition& position, BytesView raw, const RowCut& cut);
 
-// Leaves the record its offset and its text.
+// Leaves the record its offset and its text, and a filtered one its time.
 void reject(RecordView& record, RejectReason reason);
 // `rowStart`: see RowCut.
 void countRejected(const RecordView& record, bool rowStart, ParsedBatch& out);

@@ -28,7 +28,8 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     shaper.empty_ = empty;
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     FS_TRY(shaper.forms_, FieldForms::of(dialect));
-    shaper.timed_ = job.reachMs() > 0;
+    if (job.reachMs() > 0)
+        shaper.timeUse_ = hasCurrentRules(schema) ? TimeUse::kDataAndFiltered : TimeUse::kData;
     const auto keepsNullKeys = [](const OperatorPlan& plan) {
         return plan.followsSql()
                && (plan.kind == OperatorKind::kJoin || plan.kind == OperatorKind::kDedup);
@@ -48,6 +49,11 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     for (const std::string& name : keyFieldsOf(own))
         shaper.key_.push_back(shaper.placeOf(name, shaper.lets_.size()));
     if (!own.timeField.empty()) shaper.time_ = place(own.timeField);
+    std::vector<Step>& lets = shaper.lets_;
+    if (shaper.time_ < lets.size()) lets[shaper.time_].forTime = true;
+    for (auto let = lets.rbegin(); let != lets.rend(); ++let)
+        for (const std::size_t used : let->places)
+            if (let->forTime && used < lets.size()) lets[used].forTime = true;
     if (!own.typeField.empty()) shaper.type_ = place(own.typeField);
     for (const std::string& name : job.fields.numbers)
         shaper.numbers_.push_back(place(name));
@@ -61,7 +67,8 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
 ColumnPlan RowShaper::columnPlan() const
 {
     const auto columnStep = [](const Step& step) {
-        return ColumnPlan::Step{ColumnExpression(step.expression), step.places, step.forWhere};
+        return ColumnPlan::Step{ColumnExpression(step.expression), step.places,
+                                step.forWhere || step.forTime};
     };
     ColumnPlan plan;
     plan.inputs = inputs_;
@@ -74,7 +81,7 @@ ColumnPlan RowShaper::columnPlan() const
     plan.texts = texts_;
     plan.time = time_;
     plan.type = type_;
-    plan.timed = timed_;
+    plan.timeUse = timeUse_;
     plan.required = required_;
     plan.nullKeyIsEmpty = nullKeyIsEmpty_;
     plan.forms = forms_;
@@ -163,20 +170,48 @@ RejectReason RowShaper::evaluate(Step& step)
     return step.expression.evaluate(row_, step.places, empty_ == EmptyFields::kDash, plainRow_);
 }
 
+RejectReason RowShaper::evaluateLet(std::size_t index, ByteArena& arena)
+{
+    Step& let = lets_[index];
+    const RejectReason reason = evaluate(let);
+    if (reason != RejectReason::kNone) return reason;
+    row_[index] = let.expression.text();
+    if (row_[index]) row_[index] = arena.store(*row_[index]);
+    // A text is made of fields as they are written.
+    if (!plainRow_.empty())
+        plainRow_[index] = let.expression.isNumber() ? row_[index] : plainOf(row_[index], arena);
+    return RejectReason::kNone;
+}
+
 RejectReason RowShaper::evaluateLets(bool forWhere, ByteArena& arena)
 {
-    for (std::size_t i = 0; i < lets_.size(); ++i) {
-        Step& let = lets_[i];
-        if (let.forWhere != forWhere) continue;
-        const RejectReason reason = evaluate(let);
-        if (reason != RejectReason::kNone) return reason;
-        row_[i] = let.expression.text();
-        if (row_[i]) row_[i] = arena.store(*row_[i]);
-        // A text is made of fields as they are written.
-        if (!plainRow_.empty())
-            plainRow_[i] = let.expression.isNumber() ? row_[i] : plainOf(row_[i], arena);
-    }
+    RejectReason reason = RejectReason::kNone;
+    for (std::size_t i = 0; i < lets_.size() && reason == RejectReason::kNone; ++i)
+        if (lets_[i].forWhere == forWhere) reason = evaluateLet(i, arena);
+    return reason;
+}
+
+RejectReason RowShaper::readEventTime(RecordView& record)
+{
+    const bool timed = timeUse_ != TimeUse::kNone;
+    const std::optional<std::int64_t> time = at(time_) ? forms_.time(*at(time_)) : std::nullopt;
+    timeUnreadable_ = time_ != kAbsent && !time;
+    if (timed && (!time || !isEventTime(*time))) return RejectReason::kTimeNotATime;
+    record.eventTimeMs = time.value_or(0);
+    if (!timed) return RejectReason::kNone;
+    record.streamTimeMs = *time;
+    record.repeatsAfterMs = forms_.repeatsAfter(*at(time_), *time, plainMinute_);
     return RejectReason::kNone;
+}
+
+// A filtered row without a readable time is not an error.
+void RowShaper::readTimeOfFiltered(RecordView& record, ByteArena& arena)
+{
+    for (std::size_t i = 0; i < lets_.size(); ++i) {
+        const bool isMissing = lets_[i].forTime && !lets_[i].forWhere;
+        if (isMissing && evaluateLet(i, arena) != RejectReason::kNone) return;
+    }
+    readEventTime(record);
 }
 
 RejectReason RowShaper::shape(RecordView& record, ByteArena& arena)
@@ -189,16 +224,15 @@ RejectReason RowShaper::shape(RecordView& record, ByteArena& arena)
     RejectReason reason = evaluateLets(true, arena);
     if (reason == kFine && where_) {
         reason = evaluate(*where_);
-        if (reason == kFine && !where_->expression.holds()) return RejectReason::kFiltered;
+        if (reason == kFine && !where_->expression.holds()) {
+            if (timeUse_ == TimeUse::kDataAndFiltered) readTimeOfFiltered(record, arena);
+            return RejectReason::kFiltered;
+        }
     }
     if (reason == kFine) reason = evaluateLets(false, arena);
     if (reason == kFine) reason = readKey(record, arena);
+    if (reason == kFine) reason = readEventTime(record);
     if (reason != kFine) return reason;
-    const std::optional<std::int64_t> time = at(time_) ? forms_.time(*at(time_)) : std::nullopt;
-    timeUnreadable_ = time_ != kAbsent && !time;
-    if (timed_ && (!time || !isEventTime(*time))) return RejectReason::kTimeNotATime;
-    record.eventTimeMs = time.value_or(0);
-    if (timed_) record.streamTimeMs = *time;
     if (at(type_)) record.type = *at(type_);
     reason = readValues(record, arena);
     // What expressions make of a record must fit into a frame, too.

@@ -48,6 +48,7 @@ private:
         Expression expression;
         std::vector<std::size_t> places = {};
         bool forWhere = false;  // else it is not evaluated for a row that is left out
+        bool forTime = false;   // the event time depends on it
     };
     static constexpr std::size_t kAbsent = ColumnPlan::kAbsent;
 
@@ -60,7 +61,10 @@ private:
     // For plainRow_: what is a number only outside of the dialect is none.
     FieldText plainOf(FieldText text, ByteArena& arena) const;
     void makeNumbersPlain(ByteArena& arena);
+    RejectReason evaluateLet(std::size_t index, ByteArena& arena);
     RejectReason evaluateLets(bool forWhere, ByteArena& arena);
+    RejectReason readEventTime(RecordView& record);
+    void readTimeOfFiltered(RecordView& record, ByteArena& arena);
     RejectReason readKey(RecordView& record, ByteArena& arena);
     RejectReason readValues(RecordView& record, ByteArena& arena);
 
@@ -79,7 +83,8 @@ private:
     std::vector<std::size_t> key_, numbers_, texts_;
     std::size_t time_ = kAbsent;
     std::size_t type_ = kAbsent;
-    bool timed_ = false;
+    std::int64_t plainMinute_ = kNoTime;  // see FieldForms::repeatsAfter()
+    TimeUse timeUse_ = TimeUse::kNone;
     bool required_ = false;  // the first number
     Bytes packed_;
 };

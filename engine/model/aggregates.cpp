@@ -153,6 +153,9 @@ Result<AggregateCall> parseCall(BytesView text, const std::string& timeField, Ag
     const std::optional<AggregateFunction> known = named<AggregateFunction>(parts.function);
     if (!known) return wrong(text, "unknown function");
     AggregateCall call{*known, 0, 0, parts.alias.empty() ? std::string(text) : parts.alias};
+    for (const BytesView taken : {"key", "window_start", "window_end"})
+        if (parts.alias == taken)
+            return wrong(text, "the results already have a column of this name");
     call.aliased = !parts.alias.empty();
     const bool counts = call.function == AggregateFunction::kCount;
     BytesView inside = parts.arguments;

@@ -11,6 +11,7 @@ namespace foreshard {
 
 // The newest format of stored data, which this program writes.
 inline constexpr std::uint32_t kDataFormat = 3;
+inline constexpr std::size_t kSinksMax = 8;  // of one data directory
 
 class DataDirectory {
 public:
@@ -52,6 +53,12 @@ public:
     std::string sourceFingerprint() const { return at("source.fingerprint"); }
 
     std::string sinkBinding() const { return at("stream.sink"); }
+    // Slot 0 is sinkBinding(). REQUIRES: slot < kSinksMax.
+    std::string sinkBinding(std::size_t slot) const
+    {
+        return sinkBinding() + (slot == 0 ? "" : "." + std::to_string(slot));
+    }
+    std::string streamNumbers() const { return at("stream.numbers"); }
     std::string sinkSecret() const { return at("stream.secret"); }
     std::string pairedSink() const { return at("stream.paired"); }
 

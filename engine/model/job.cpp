@@ -310,6 +310,7 @@ Status addOperator(Job& job, const StreamSchema& schema, const OperatorText& tex
     FS_TRY_STATUS(reader.complete(schema, job));
     OperatorPlan& plan = reader.plan();
     plan.code = text.code;
+    plan.earlier = earlierLimitsOf(schema, job.operators.size());
     if (hasCurrentRules(schema))
         plan.nullKeys = job.keyFields.size() > 1 ? NullKeys::kWithEmptyPart : NullKeys::kEmpty;
     for (const std::string& field : text.numbers)
@@ -359,6 +360,9 @@ std::int64_t Job::reachMs() const
                                     : plan.kind == OperatorKind::kWindow ? 0
                                                                          : 1;
         if (plan.timed()) reach = std::max(reach, plan.spanMs + plan.latenessMs + beyond);
+        // Timers that were set under a longer lateness may still be waiting.
+        for (const TimeLimits& limits : plan.earlier)
+            reach = std::max(reach, plan.spanMs + limits.latenessMs + beyond);
     }
     return reach;
 }

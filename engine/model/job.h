@@ -5,6 +5,7 @@
 #include "engine/model/aggregates.h"
 #include "engine/model/operator_figures.h"
 #include "engine/model/record.h"
+#include "engine/model/time_limits.h"
 #include "engine/model/window_alignment.h"
 
 #include <cstddef>
@@ -64,14 +65,25 @@ struct OperatorPlan {
     // Where the fields that it asks for stand in Job::fields.
     std::vector<std::size_t> numbers;
     std::vector<std::size_t> texts;
+    std::vector<TimeLimits> earlier;  // before latenessMs and keepMs applied
 
     bool timed() const { return spanMs > 0; }
     // Some keys are NULL, and a late record still joins.
     bool followsSql() const { return nullKeys != NullKeys::kNone; }
-    // The stream time up to which a row is kept that became final at `closedMs`.
-    std::int64_t keptUntil(std::int64_t closedMs) const
+    TimeLimits limitsAt(std::int64_t streamMs) const
     {
-        return keepMs == kNeverMs ? kNeverMs : closedMs + keepMs;
+        if (earlier.empty()) [[likely]]
+            return {latenessMs, keepMs};
+        const TimeLimits& last = earlier.back();
+        if (streamMs > last.untilMs) return {latenessMs, keepMs, last.watermarkAt(last.untilMs)};
+        const TimeLimits* period = earlier.data();
+        while (period->untilMs < streamMs)
+            ++period;
+        return *period;
+    }
+    std::int64_t watermarkAt(std::int64_t streamMs) const
+    {
+        return limitsAt(streamMs).watermarkAt(streamMs);
     }
 };
 

@@ -10,6 +10,7 @@ namespace foreshard {
 
 inline constexpr char kCurrentRulesWord[] = "rules=2";
 inline constexpr BytesView kDetectedPrefix = "detected=";
+inline constexpr BytesView kEarlierLimitsPrefix = "earlier=";  // see time_limits.h
 
 inline bool hasCurrentRules(const StreamSchema& schema)
 {
@@ -21,7 +22,8 @@ inline bool isDetectedWord(const std::string& word) { return word.starts_with(kD
 // True for the words that no flag produces.
 inline bool isImplicitWord(const std::string& word)
 {
-    return word == kCurrentRulesWord || isDetectedWord(word);
+    return word == kCurrentRulesWord || isDetectedWord(word)
+           || word.starts_with(kEarlierLimitsPrefix);
 }
 
 }  // namespace foreshard

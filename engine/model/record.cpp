@@ -67,6 +67,8 @@ const char* rejectReasonText(RejectReason reason)
             return "message has no value";
         case RejectReason::kLostInput:
             return "input was deleted or damaged before it was read";
+        case RejectReason::kFutureTime:
+            return "time is too far in the future";
     }
     return "unknown reason";
 }
@@ -102,7 +104,8 @@ const char* rejectReasonName(RejectReason reason)
                                           "comment",
                                           "torn-row",
                                           "tombstone",
-                                          "lost-input"};
+                                          "lost-input",
+                                          "future-time"};
     static_assert(kWords.size() == kRejectReasonCount);
     return kWords.at(static_cast<std::size_t>(reason));
 }

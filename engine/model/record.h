@@ -47,8 +47,9 @@ enum class RejectReason : std::uint8_t {
     kTornRow,    // without an end, in a file that was cut or replaced
     kTombstone,  // a broker's message without a value; counted with the blank lines
     kLostInput,  // no row of the source, but a note: what could not be read any more
+    kFutureTime,  // see source/time_check.h
 };
-inline constexpr int kRejectReasonCount = 30;
+inline constexpr int kRejectReasonCount = 31;
 
 // There is nothing to read in such a row.
 constexpr bool isEmpty(RejectReason reason)
@@ -86,6 +87,8 @@ struct RecordView {
     // Numbers that have a short decimal form are summed as decimals (model/decimal.h). False for
     // records of format 2 frames, so that a replay repeats their sums of doubles.
     bool decimals = true;
+    // Set by the parser for a local time that the clock shows again after this span. Not stored.
+    std::int32_t repeatsAfterMs = 0;
 };
 
 // How far a source has been consumed; rides in the buffer box, so it is as durable as the records.

@@ -49,6 +49,12 @@ public:
 
     Offset offset(std::size_t row) const { return firstOffset + row + skipped[row]; }
     bool isData(std::size_t row) const { return kinds[row] == RecordKind::kData; }
+    // Of data, and of filtered rows that advance the stream time. kNoTime for all other rows.
+    std::int64_t timeOf(std::size_t row) const
+    {
+        const std::int64_t ms = eventTimes[row];
+        return ms != 0 || isData(row) ? ms : kNoTime;
+    }
     // Numbers the rows without gaps.
     void renumber(Offset first);
     // As numberOf(), textIn() and lineOf() of more_values.h.

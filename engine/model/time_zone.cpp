@@ -64,4 +64,9 @@ std::int64_t TimeZone::instantOf(std::int64_t localMs) const
     return millisOf(rules_.lookup(readingOf(localMs)).pre) + localMs - floorTo(localMs, 1000);
 }
 
+std::int64_t TimeZone::repeatsAfter(std::int64_t ms) const
+{
+    return millisOf(rules_.lookup(readingOf(localOf(ms))).post) - floorTo(ms, 1000);
+}
+
 }  // namespace foreshard

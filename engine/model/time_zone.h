@@ -20,6 +20,8 @@ public:
     std::int64_t firstInstantAt(std::int64_t localMs) const;
     // A repeated reading is the earlier instant; a skipped one uses the offset before the change.
     std::int64_t instantOf(std::int64_t localMs) const;
+    // The span after which the clock shows the reading of `ms` again; 0 if it never does.
+    std::int64_t repeatsAfter(std::int64_t ms) const;
 
 private:
     cctz::time_zone rules_;

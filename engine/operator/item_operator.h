@@ -50,7 +50,11 @@ protected:
     }
     RowMark finalMark(std::int64_t streamTimeMs) const
     {
-        return {RowKind::kFinal, plan_.keepMs == 0 ? kNoTime : plan_.keptUntil(streamTimeMs)};
+        return {RowKind::kFinal, plan_.limitsAt(streamTimeMs).keptUntil(streamTimeMs)};
+    }
+    std::int64_t latenessAt(std::int64_t streamTimeMs) const
+    {
+        return plan_.limitsAt(streamTimeMs).latenessMs;
     }
     // An empty row whose memory is reused: valid until this thread asks again.
     static std::vector<Cell>& scratchRow()

@@ -31,7 +31,7 @@ public:
     {
         if (record.kind != RecordKind::kData) return false;
         return std::ranges::any_of(timed_, [&record](const Timed& one) {
-            const std::int64_t watermark = record.streamTimeMs - one.plan.latenessMs;
+            const std::int64_t watermark = one.plan.watermarkAt(record.streamTimeMs);
             if (record.eventTimeMs >= watermark) return false;
             if (one.grid) return one.grid->placeOf(record.eventTimeMs).firstEnd <= watermark;
             return one.plan.kind == OperatorKind::kSession || !isNullKey(one.plan, record.key);

@@ -54,18 +54,18 @@ protected:
     template <class Record>
     bool isLate(const Record& record) const
     {
-        return record.eventTimeMs() < record.streamTimeMs() - plan_.latenessMs;
+        return record.eventTimeMs() < plan_.watermarkAt(record.streamTimeMs());
     }
     // From a record's time to when no other can come that is near enough to it.
-    std::int64_t stay() const { return plan_.spanMs + plan_.latenessMs + 1; }
+    std::int64_t stay(std::int64_t nowMs) const { return plan_.spanMs + latenessAt(nowMs) + 1; }
     // Forgets the items that have stayed long enough by `ms`, and waits for the next one.
     void expire(const KeyState& state, std::int64_t ms) const
     {
         setTime(state, kWake, kNever);
         for (std::size_t list = 0; list < layout_.lists; ++list) {
             SortedItems items(layout_, state, list);
-            items.erase(0, items.from(ms - stay() + 1));
-            if (items.size() > 0) bringForward(state, kWake, items.order(0) + stay());
+            items.erase(0, items.from(ms - stay(ms) + 1));
+            if (items.size() > 0) bringForward(state, kWake, items.order(0) + stay(ms));
         }
         clearIfSpent(state);
     }
@@ -107,7 +107,8 @@ public:
             if (side == 1) append(own, at, row);
             putFinal(out, record.streamTimeMs(), row);
         }
-        if (time + stay() > record.streamTimeMs()) return bringForward(state, kWake, time + stay());
+        const std::int64_t expiry = time + stay(record.streamTimeMs());
+        if (expiry > record.streamTimeMs()) return bringForward(state, kWake, expiry);
         // The record is too late to wait for a partner.
         if (isKept && *own.body(at) == 0) putUnmatched(record, out);
         own.erase(at, 1);
@@ -118,7 +119,7 @@ public:
     {
         SortedItems left(layout_, state);
         // One row a call, however many records have the same time: the engine decides how many fit.
-        for (bool put = false; plan_.left && left.size() > 0 && left.order(0) + stay() <= ms;
+        for (bool put = false; plan_.left && left.size() > 0 && left.order(0) + stay(ms) <= ms;
              left.erase(0, 1)) {
             if (*left.body(0) != 0) continue;
             if (std::exchange(put, true)) return;
@@ -166,7 +167,7 @@ public:
             if (i < passed.size() && passed.order(i) < time + plan_.spanMs)
                 return out->put({RowKind::kDropped}, {});
             passed.insert(i, time);
-            bringForward(state, kWake, time + stay());
+            bringForward(state, kWake, time + stay(record.streamTimeMs()));
         }
         std::vector<Cell>& row = scratchRow();
         row.emplace_back(EventTime{time});

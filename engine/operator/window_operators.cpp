@@ -108,7 +108,8 @@ public:
     template <class Record>
     void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
-        const std::int64_t watermark = record.streamTimeMs() - plan_.latenessMs;
+        const TimeLimits limits = plan_.limitsAt(record.streamTimeMs());
+        const std::int64_t watermark = limits.watermarkAt(record.streamTimeMs());
         auto [first, firstEnd, last, start] = grid_.placeOf(record.eventTimeMs());
         if (firstEnd <= watermark) {
             out->put({RowKind::kLate}, {});
@@ -121,29 +122,29 @@ public:
         if (i == panes.size() || panes.order(i) != start) open(panes, i, start);
         add(state, i, 0, record);
         bringForward(state, kNextStart, first);
-        bringForward(state, kWake, firstEnd + plan_.latenessMs);
+        bringForward(state, kWake, firstEnd + limits.latenessMs);
     }
 
     void onTime(const KeyState& state, std::int64_t ms, Emitter* out) const override
     {
         SortedItems panes(layout_, state);
         std::int64_t start = timeOf(state.view(), kNextStart);
-        while (panes.size() > 0 && closesAt(start) <= ms) {
+        while (panes.size() > 0 && closesAt(start, ms) <= ms) {
             putWindow(panes, start, finalMark(ms), *out);
             panes.erase(0, panes.from(grid_.after(start)));
             start = behind(panes, start);
         }
         if (clearIfSpent(state)) return;
         setTime(state, kNextStart, start);
-        goOn(state, ms, closesAt(start), out);
+        goOn(state, ms, closesAt(start, ms), out);
     }
 
 private:
     // The start of the first window that has this moment.
     std::int64_t firstWith(std::int64_t ms) const { return grid_.placeOf(ms).first; }
-    std::int64_t closesAt(std::int64_t start) const
+    std::int64_t closesAt(std::int64_t start, std::int64_t nowMs) const
     {
-        return grid_.endOf(start) + plan_.latenessMs;
+        return grid_.endOf(start) + latenessAt(nowMs);
     }
     // The start of the next window with a record; kNever: there is none.
     std::int64_t behind(const ItemsView& panes, std::int64_t start) const
@@ -192,7 +193,7 @@ public:
     void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
         const std::int64_t time = record.eventTimeMs();
-        if (time < record.streamTimeMs() - plan_.latenessMs) return out->put({RowKind::kLate}, {});
+        if (time < plan_.watermarkAt(record.streamTimeMs())) return out->put({RowKind::kLate}, {});
         SortedItems sessions(layout_, state);
         std::int64_t end = time + plan_.spanMs;
         std::size_t i = sessions.from(time + 1);
@@ -210,21 +211,24 @@ public:
             open(sessions, i, time);
         }
         add(state, i, end, record);
-        bringForward(state, kWake, closesAt(end));
+        bringForward(state, kWake, closesAt(end, record.streamTimeMs()));
     }
 
     void onTime(const KeyState& state, std::int64_t ms, Emitter* out) const override
     {
         SortedItems sessions(layout_, state);
-        while (sessions.size() > 0 && closesAt(endOf(sessions, 0)) <= ms) {
+        while (sessions.size() > 0 && closesAt(endOf(sessions, 0), ms) <= ms) {
             putFinal(out, ms, rowAt(sessions, 0));
             sessions.erase(0, 1);
         }
-        if (!clearIfSpent(state)) goOn(state, ms, closesAt(endOf(sessions, 0)), out);
+        if (!clearIfSpent(state)) goOn(state, ms, closesAt(endOf(sessions, 0), ms), out);
     }
 
 private:
-    std::int64_t closesAt(std::int64_t end) const { return end + plan_.latenessMs + 1; }
+    std::int64_t closesAt(std::int64_t end, std::int64_t nowMs) const
+    {
+        return end + latenessAt(nowMs) + 1;
+    }
     const std::vector<Cell>& rowAt(const ItemsView& sessions, std::size_t i) const
     {
         return rowOf(sessions.order(i), endOf(sessions, i), aggregatesOf(sessions, i));

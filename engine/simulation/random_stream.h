@@ -29,6 +29,7 @@ struct RandomStream {
     std::uint64_t records = 0;  // data records
     // Of several sources, by path; `input` is what they are merged to then.
     std::map<std::string, Bytes> files;
+    std::int64_t idleMs = 0;  // see EdgeOptions; such a source pauses now and then
 };
 
 // Csv, jsonl or lines with `rows` rows, now and then broken ones, quotes, CRLF, over-long lines, no

@@ -52,7 +52,9 @@ EngineOptions SimEngine::engineOptions() const
     EdgeOptions& edge = engine.edge;
     edge.schema = options_.schema;
     edge.ratePerSecond = shape.ratePerSecond;
-    edge.finishAtEnd = true;
+    edge.finishAtEnd = !options_.replay;
+    edge.doors = options_.replay;
+    edge.idleMs = options_.idleMs;
     edge.wrapSource = options_.wrapSource;
     edge.boxes.segmentBytesMax = shape.segmentBytesMax;
     edge.boxes.cacheBytesMax = shape.cacheBytesMax;

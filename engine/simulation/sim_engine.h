@@ -48,6 +48,9 @@ public:
         // Of the engine as a whole; an error comes with kFailed only.
         std::function<void(EngineState, const Error*)> onState;
         std::optional<Host> host = {};  // outlives the engine; empty: it has a process of its own
+        std::int64_t idleMs = 0;        // see EdgeOptions
+        // Not null: opens a source without an end, in place of the stream's own.
+        std::shared_ptr<SourceDoors> replay = {};
     };
 
     SimEngine(World& world, Options options);

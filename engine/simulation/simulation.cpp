@@ -20,6 +20,7 @@
 #include "engine/simulation/shard_events.h"
 #include "engine/simulation/sim_engine.h"
 #include "engine/simulation/sim_sink.h"
+#include "engine/simulation/sim_source.h"
 #include "engine/wire/codec.h"
 
 #include <algorithm>
@@ -80,15 +81,16 @@ RandomStream drawStream(SplitMix64& random, std::uint64_t records, const Simulat
 
 class Run {
 public:
-    explicit Run(const SimulationOptions& options)
+    explicit Run(const SimulationOptions& options, Reprocessing* build = nullptr)
         : options_(options),
+          build_(build),
           random_(options.seed ^ 0x72756EULL),
           shape_(drawShape(random_, options.length)),
-          stream_(drawStream(random_, shape_.records, options)),
-          plan_(drawFaults(options.seed, shape_.length)),
+          stream_(build ? build->stream() : drawStream(random_, shape_.records, options)),
+          plan_(drawFaults(build ? ~options.seed - build->attempt() : options.seed, shape_.length)),
           faults_(words(options.faultSet)),
           poisoned_(options.seed, shape_.nodes, stream_,
-                    faults_.contains("all") || faults_.contains("poison")),
+                    !build && (faults_.contains("all") || faults_.contains("poison"))),
           world_(options.seed, worldOptions(options)),
           operator_(world_.env(world_.strand("operator"))),
           watch_(world_, operator_.disk, kData, shape_, stream_,
@@ -133,6 +135,7 @@ public:
         FS_CHECK(open.ok());
         if (shape_.sink) startSink();
         startEngine();
+        if (build_) build_->watch(world_, engine_, [this] { crashEngine(Ending::kKilled, 1ms); });
         applyFaults(world_, plan_, [this](const FaultEvent& event) { act(event); });
         if (faults_.contains("all") || faults_.contains("commands")) planCommands();
         if (faults_.contains("all") || faults_.contains("reshard"))
@@ -148,8 +151,9 @@ public:
         planAbsences();
         world_.runUntil(watch_.deadline(), [this] { return finished_ || watch_.failed(); });
         watch_.checkProgress(finished_);
-        if (!watch_.failed()) checkEnd();
-        return report();
+        if (!watch_.failed() && (!build_ || build_->isBuilt())) checkEnd();
+        const bool changes = faults_.contains("operators") && !build_ && options_.seed % 5 == 0;
+        return changes && shape_.retainBytes == 0 ? reprocess() : report();
     }
 
 private:
@@ -183,8 +187,10 @@ private:
     void letHostileIn();
     void checkEnd();
     SimulationReport report();
+    SimulationReport reprocess();
 
     SimulationOptions options_;
+    Reprocessing* build_;  // null: the first job
     SplitMix64 random_;
     ClusterShape shape_;
     RandomStream stream_;
@@ -221,6 +227,13 @@ void Run::explain()
 void Run::startEngine()
 {
     SimEngine::Options options;
+    if (build_ && !build_->isBuilt()) {
+        finished_ = life_ > 0;  // the attempt is discarded
+        if (finished_) return;
+        build_->replayInto(options);
+    } else {
+        addIdleness(options, stream_);
+    }
     options.dataDirectory = kData;
     options.shape = shape_;
     options.schema = stream_.schema;
@@ -520,8 +533,26 @@ SimulationReport Run::report()
     report_.shape = describe(shape_);
     for (const OperatorText& one : stream_.schema.operators)
         report_.shape += " " + one.text;
+    if (stream_.idleMs > 0) report_.shape += " idle=" + std::to_string(stream_.idleMs) + "ms";
     report_.faultPlan = describe(plan_);
     return report_;
+}
+
+// Another cluster builds another job from this one's boxes, and continues in the source.
+SimulationReport Run::reprocess()
+{
+    SimulationReport all = report();
+    const RandomStream next = withAnotherJob(stream_, random_);
+    for (std::uint64_t attempt = 0; all.ok; ++attempt) {
+        Reprocessing build(operator_.disk, kData, stream_.schema, next, attempt);
+        SimulationReport later = Run(options_, &build).run();
+        later.traceHash ^= all.traceHash;
+        later.crashes += all.crashes;
+        later.shape += " reprocessed";
+        all = std::move(later);
+        if (build.isBuilt()) break;
+    }
+    return all;
 }
 
 }  // namespace

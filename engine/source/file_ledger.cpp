@@ -1,6 +1,7 @@
 #include "engine/source/file_ledger.h"
 
 #include "engine/base/crc32c.h"
+#include "engine/source/row_origins.h"
 #include "engine/source/source_file.h"
 #include "engine/wire/little_endian.h"
 
@@ -16,6 +17,10 @@ constexpr std::uint64_t kGenerationsKept = 16;
 constexpr std::size_t kChangedMin = 16;
 constexpr std::size_t kGoneKept = 10'000;
 constexpr std::size_t kRowBytesMax = 1024;
+// The bits of a mark's last flag byte.
+constexpr unsigned kGoneBit = 1;
+constexpr unsigned kLatestBit = 2;
+constexpr unsigned kUnmergedBit = 4;
 
 template <class Mark, class Visit>
 void forMembers(Mark& m, Visit visit)
@@ -24,7 +29,7 @@ void forMembers(Mark& m, Visit visit)
         m.file.path, m.family, m.file.id.device, m.file.id.inode, m.file.id.bornNs, m.file.size,
         m.file.modifiedNs, m.head.firstRow.bytes, m.head.firstRow.crc, m.head.all.bytes,
         m.head.all.crc, m.byte, m.line, m.hash, m.insideLongLine, m.finished, m.skipped, m.missing,
-        m.cut, m.superseded, m.gone);
+        m.cut, m.superseded);
 }
 
 void write(Bytes& out, FileLedger::Number number, const FileMark& mark)
@@ -38,6 +43,14 @@ void write(Bytes& out, FileLedger::Number number, const FileMark& mark)
             appendNumber(out, member);
         }
     });
+    const bool hasLatest = mark.latestMs != kNoTime;
+    out += static_cast<char>((mark.gone ? kGoneBit : 0) | (hasLatest ? kLatestBit : 0)
+                             | (mark.unmerged ? kUnmergedBit : 0));
+    if (hasLatest) appendNumber(out, mark.latestMs);
+    if (!mark.unmerged) return;
+    appendNumber(out, mark.unmerged->byte);
+    appendNumber(out, mark.unmerged->line);
+    appendNumber(out, mark.unmerged->insideLongLine);
 }
 
 std::pair<FileLedger::Number, FileMark> read(NumberReader& in)
@@ -52,6 +65,13 @@ std::pair<FileLedger::Number, FileMark> read(NumberReader& in)
         else
             member = in.take<Member>();
     });
+    const unsigned bits = in.take<std::uint8_t>();
+    mark.gone = (bits & kGoneBit) != 0;
+    if ((bits & kLatestBit) != 0) mark.latestMs = in.take<std::int64_t>();
+    if ((bits & kUnmergedBit) == 0) return {number, mark};
+    mark.unmerged = FileMark::Unmerged{in.take<std::uint64_t>(), in.take<std::uint64_t>(),
+                                       in.take<std::uint8_t>() != 0};
+    mark.finished = mark.gone = false;  // those rows were only in memory
     return {number, mark};
 }
 
@@ -75,6 +95,15 @@ FileHead FileHead::of(BytesView text, std::size_t header)
     return {prefixOf(text.substr(0, first)), prefixOf(text.substr(0, first + kBehindFirstRow))};
 }
 
+void FileMark::rewind()
+{
+    byte = unmerged->byte;
+    line = unmerged->line;
+    insideLongLine = unmerged->insideLongLine;
+    hash = 0;
+    unmerged.reset();
+}
+
 std::string FileLedger::pathOf(std::uint64_t generation) const
 {
     return data_.at("source.files." + std::to_string(generation % kGenerationsKept));
@@ -82,7 +111,7 @@ std::string FileLedger::pathOf(std::uint64_t generation) const
 
 Status FileLedger::load(BytesView cursor)
 {
-    NumberReader in(cursor);
+    NumberReader in(withoutRowOrigins(cursor));
     generation_ = in.take<std::uint64_t>();
     if (generation_ > 0) {
         const std::string path = pathOf(generation_);
@@ -162,7 +191,7 @@ Status FileLedger::saveAll(Number current)
     std::size_t gone = 0;
     std::vector<Number> forgotten;
     for (auto it = marks_.rbegin(); it != marks_.rend(); ++it) {
-        if (it->second.gone && it->first != current && ++gone > kGoneKept)
+        if (it->second.gone && !it->second.unmerged && it->first != current && ++gone > kGoneKept)
             forgotten.push_back(it->first);
         else
             write(body, it->first, it->second);
@@ -177,7 +206,7 @@ Status FileLedger::saveAll(Number current)
 
 std::pair<FileLedger::Number, FileMark> FileLedger::currentOf(BytesView cursor)
 {
-    NumberReader in(cursor);
+    NumberReader in(withoutRowOrigins(cursor));
     in.take<std::uint64_t>();
     return read(in);
 }

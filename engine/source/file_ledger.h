@@ -4,8 +4,10 @@
 // cursor names (FORMAT.md).
 #include "engine/env/file_tree.h"
 #include "engine/model/data_directory.h"
+#include "engine/model/event_time.h"
 
 #include <map>
+#include <optional>
 #include <set>
 
 namespace foreshard {
@@ -49,6 +51,19 @@ struct FileMark {
     bool superseded = false;  // another content has taken its path
     bool gone = false;        // missing for good; what that may have cost was said
 
+    // Where files are merged by event time, rows are read before they enter the stream.
+    struct Unmerged {
+        std::uint64_t byte = 0;
+        std::uint64_t line = 0;
+        bool insideLongLine = false;
+        bool buffered = false;  // else reading must return there; not stored
+    };
+    std::optional<Unmerged> unmerged = {};  // the first such row
+    std::int64_t latestMs = kNoTime;        // of the merged rows
+
+    bool mustRewind() const { return unmerged && !unmerged->buffered; }
+    // Back to the first unmerged row, where the hash is unknown. REQUIRES: mustRewind().
+    void rewind();
     bool rotated() const { return file.path != family; }
 };
 

@@ -8,6 +8,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kPeekBytes = 32U << 10U;
+constexpr std::size_t kOpenDecodedMax = 512;
 
 FileHead headWith(const RecordParser& parser, BytesView text)
 {
@@ -143,15 +144,51 @@ Result<FileReader*> FileShelf::open(FileLedger::Number number, const FileMark& m
     FS_TRY(auto parser, makeParser(schema_, format_));
     parser->deferFields(help_.deferBytesMin);
     reader->stored_.insideLongLine = mark.insideLongLine;
+    reader->file_ = mark.file.id;
+    if (auto known = evicted_.extract(number); known && known.mapped().first == mark.file.id) {
+        reader->stored_.fingerprint = std::move(known.mapped().second);
+        reader->stored_.readInThisRun = true;
+    }
     FS_TRY(reader->source_,
            TextSource::open({path, 0, finishAtEnd_}, std::move(text), std::move(parser),
                             {mark.byte, mark.line, 0, mark.hash}, &reader->stored_));
-    const auto older = [](const auto& a, const auto& b) {
-        return a.second->used_ < b.second->used_;
-    };
-    if (open_.size() >= kOpenMax) open_.erase(std::min_element(open_.begin(), open_.end(), older));
+    makeRoom();
     open_[number] = std::move(reader);
     return use(number);
+}
+
+void FileShelf::evict(FileLedger::Number number)
+{
+    const std::unique_ptr<FileReader> reader = std::move(open_.extract(number).mapped());
+    SourceFingerprint& known = reader->stored_.fingerprint;
+    known.cutTo(known.bytes() - known.bytes() % SourceFingerprint::kBlockBytes);
+    // A copy does not keep the buffer of the incomplete block.
+    if (known.bytes() > 0 && !reader->source().caughtUp())
+        evicted_[number] = {reader->file_, known};
+}
+
+// A compressed or transcoded file that is closed before its end must be decoded again.
+void FileShelf::makeRoom()
+{
+    if (open_.size() < kOpenMax) return;
+    const auto worth = [](const auto& one) {
+        TextSource& source = one.second->source();
+        return std::pair(!source.input().isPlain() && !source.caughtUp(), one.second->used_);
+    };
+    const auto least = std::ranges::min_element(open_, {}, worth);
+    if (!worth(*least).first || open_.size() >= kOpenDecodedMax) evict(least->first);
+}
+
+Result<FileReader*> FileShelf::rewind(FileLedger::Number number, FileMark& mark)
+{
+    FS_TRY_STATUS(open(number, mark));
+    evict(number);
+    FileMark earlier = mark;
+    earlier.rewind();
+    FS_TRY(FileReader* const reader, open(number, earlier));
+    earlier.hash = reader->stored_.fingerprint.hash();
+    mark = std::move(earlier);
+    return reader;
 }
 
 FileReader* FileShelf::find(FileLedger::Number number) const

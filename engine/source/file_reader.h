@@ -27,6 +27,7 @@ private:
     StoredStream stored_;
     std::unique_ptr<TextSource> source_;
     Bytes head_;
+    FileId file_;
     std::uint64_t used_ = 0;  // a count of all uses
 };
 
@@ -47,13 +48,21 @@ public:
     // Compares all in front of the mark; only then it replaces the reader that was there.
     // kStale, kGap: the file holds something else, or less. kNotFound as above.
     Result<FileReader*> open(FileLedger::Number number, const FileMark& mark);
+    // As open(), and then moves the mark and its reader back to the first unmerged row.
+    Result<FileReader*> rewind(FileLedger::Number number, FileMark& mark);
     // Null: it is not open. Valid until the next open().
     FileReader* find(FileLedger::Number number) const;
     FileReader* use(FileLedger::Number number);
-    void close(FileLedger::Number number) { open_.erase(number); }
+    void close(FileLedger::Number number)
+    {
+        open_.erase(number);
+        evicted_.erase(number);
+    }
 
 private:
     Result<std::unique_ptr<TextInput>> textOf(const FileFacts& file) const;
+    void evict(FileLedger::Number number);
+    void makeRoom();
 
     StreamSchema schema_;
     bool addedUnion_ = false;  // the last word of schema_.dialect is not the job's
@@ -63,6 +72,8 @@ private:
     TextDecoder::Options decoding_;
     std::unique_ptr<RecordParser> headers_;  // finds their ends
     std::map<FileLedger::Number, std::unique_ptr<FileReader>> open_;
+    // Of files that were closed before their end, so that reopening does not read them again.
+    std::map<FileLedger::Number, std::pair<FileId, SourceFingerprint>> evicted_;
     std::uint64_t uses_ = 0;
 };
 

@@ -1,7 +1,10 @@
 #include "engine/source/file_set_source.h"
 
+#include "engine/model/job.h"
+#include "engine/model/job_rules.h"
 #include "engine/model/plain_text.h"
 #include "engine/source/file_census.h"
+#include "engine/source/file_merge.h"
 
 #include <algorithm>
 #include <cstring>
@@ -24,7 +27,7 @@ constexpr Nanos kTryAgain = 30s;
 class FileSetSource final : public Source {
 public:
     FileSetSource(const SourceRequest& request, FileCensus::Rules rules, FileShelf shelf,
-                  FileLedger ledger)
+                  FileLedger ledger, const TimeCheck& check)
         : uri_(request.schema.source),
           doors_(*request.help.doors),
           rules_(std::move(rules)),
@@ -34,6 +37,7 @@ public:
           pacer_(request.ratePerSecond)
     {
         position_.hash = 0;
+        if (mergesFiles(request.schema, doors_)) merge_.emplace(request, check, ledger_, shelf_);
     }
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
@@ -62,6 +66,9 @@ private:
         return !seen_.folderThere || (seen_.wanted == 0 && ledger_.marks().empty());
     }
     bool mayGoOn() const { return !rules_.finishAtEnd && position_.nextOffset > 0; }
+    bool isDrained() const { return round_.empty() && (!merge_ || merge_->isDrained()); }
+    Result<ParsedBatch> readInTurn(std::size_t bytesMax, std::size_t recordsMax, Instant now);
+    Result<ParsedBatch> readMerged(std::size_t bytesMax, std::size_t recordsMax, Instant now);
     Status look(Instant now);
     Status judge(FileCensus::Outcome outcome, Instant now);
     bool isDue(Number number, const FileMark& mark, Instant now);
@@ -82,6 +89,7 @@ private:
     FileCensus::Outcome seen_;
     std::map<Number, Watch> watches_;
     std::deque<Turn> round_;
+    std::optional<FileMerge> merge_;
     std::optional<Instant> lookedAt_;
     bool hinted_ = false;
     bool mustLook_ = false;  // before a missing file is given up
@@ -93,23 +101,18 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
 {
     Batch batch;
     hinted_ = doors_.files->changed() || hinted_ || mustLook_;
-    const Nanos pause = (hinted_ && round_.empty() ? kLookSoon : kLookAnyway) + lookCost();
-    if (!lookedAt_ || now - *lookedAt_ >= pause || (rules_.finishAtEnd && round_.empty())) {
+    const Nanos pause = (hinted_ && isDrained() ? kLookSoon : kLookAnyway) + lookCost();
+    if (!lookedAt_ || now - *lookedAt_ >= pause || (rules_.finishAtEnd && isDrained())) {
         FS_TRY_STATUS(look(now));
         if (round_.empty()) planRound(now);
-        batch.end = rules_.finishAtEnd && round_.empty() && !mustLook_;
+        batch.end = rules_.finishAtEnd && isDrained() && !mustLook_;
     }
     const std::size_t recordsMax = pacer_.allowed(now);
     batch.due = pacer_.due(now);
-    for (std::size_t turns = 0; turns < FileShelf::kOpenMax && recordsMax > 0 && !round_.empty();
-         ++turns) {
-        const Number number = round_.front().number;
-        FS_TRY(batch.parsed, takeTurn(bytesMax, recordsMax, now));
-        if (batch.parsed.records.empty()) continue;
-        batch.parsed.origin = ledger_.at(number).file.path;
-        FS_TRY(position_.cursor, ledger_.cursor(number));
-        break;
-    }
+    FS_TRY(batch.parsed,
+           merge_ ? readMerged(bytesMax, recordsMax, now) : readInTurn(bytesMax, recordsMax, now));
+    batch.timesChecked = merge_.has_value();
+    batch.hasBacklog = merge_ && !merge_->isDrained();
     batch.parsed.records.renumber(position_.nextOffset);
     position_.nextOffset += batch.parsed.records.size();
     for (const BytesView raw : batch.parsed.records.raw)
@@ -118,6 +121,40 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
     batch.after = position_;
     if (now >= nextSight_ || batch.end) batch.sight = sight(now);
     return batch;
+}
+
+Result<ParsedBatch> FileSetSource::readInTurn(std::size_t bytesMax, std::size_t recordsMax,
+                                              Instant now)
+{
+    for (std::size_t turns = 0; turns < FileShelf::kOpenMax && recordsMax > 0 && !round_.empty();
+         ++turns) {
+        const Number number = round_.front().number;
+        FS_TRY(ParsedBatch parsed, takeTurn(bytesMax, recordsMax, now));
+        if (parsed.records.empty()) continue;
+        parsed.origin = ledger_.at(number).file.path;
+        FS_TRY(position_.cursor, ledger_.cursor(number));
+        return parsed;
+    }
+    return ParsedBatch{};
+}
+
+Result<ParsedBatch> FileSetSource::readMerged(std::size_t bytesMax, std::size_t recordsMax,
+                                              Instant now)
+{
+    using Next = MergeInputs::Next;
+    for (; !round_.empty(); round_.pop_back())
+        merge_->wake(round_.back().number);
+    const auto readOne = [this, now](Number number,
+                                     std::size_t bytes) -> Result<MergeInputs::Rows> {
+        round_ = {{number, UINT64_MAX}};
+        FS_TRY(ParsedBatch parsed, takeTurn(bytes, RecordParser::kNoLimit, now));
+        const Next next = !round_.empty() ? Next::kMore
+                          : mustLook_     ? Next::kBlocked
+                                          : Next::kCaughtUp;
+        round_.clear();
+        return MergeInputs::Rows{std::move(parsed), 0, next};
+    };
+    return merge_->read(readOne, bytesMax, recordsMax, position_);
 }
 
 Status FileSetSource::look(Instant now)
@@ -167,7 +204,7 @@ bool FileSetSource::isDue(Number number, const FileMark& mark, Instant now)
     const Nanos quiet = now - watch.changedAt;
     if (mark.missing) return open || rules_.finishAtEnd || quiet >= kMayComeBack;
     if (watch.failure) return quiet >= kTryAgain;
-    return !watch.caughtUp
+    return !watch.caughtUp || mark.mustRewind()
            || (!rules_.finishAtEnd && (open || (mark.rotated() && quiet >= kWriterHasLeft)));
 }
 
@@ -175,7 +212,7 @@ void FileSetSource::planRound(Instant now)
 {
     for (const auto& [number, mark] : ledger_.marks())
         if (isDue(number, mark, now)) round_.push_back({number, mark.file.size});
-    if (doors_.order == FileOrder::kFound) return;
+    if (merge_ || doors_.order == FileOrder::kFound) return;
     std::stable_sort(round_.begin(), round_.end(), [this](const Turn& one, const Turn& other) {
         const FileMark& a = ledger_.at(one.number);
         const FileMark& b = ledger_.at(other.number);
@@ -216,7 +253,9 @@ Result<ParsedBatch> FileSetSource::readFile(Turn turn, std::size_t bytesMax, std
 {
     FileMark& mark = ledger_.change(turn.number);
     FileReader* reader = shelf_.use(turn.number);
-    if (reader == nullptr) {
+    if (mark.mustRewind()) {
+        FS_TRY(reader, shelf_.rewind(turn.number, mark));
+    } else if (reader == nullptr) {
         FS_TRY(reader, shelf_.open(turn.number, mark));
     }
     FS_TRY(ParsedBatch parsed,
@@ -242,7 +281,7 @@ Result<ParsedBatch> FileSetSource::readFile(Turn turn, std::size_t bytesMax, std
         RecordView note;
         reject(note, RejectReason::kComment);
         parsed.records.append(note);
-        parsed.lines = {mark.line};
+        parsed.lines = {mark.line + 1};
     }
     return parsed;
 }
@@ -251,6 +290,7 @@ ParsedBatch FileSetSource::giveUp(Number number)
 {
     FileMark& mark = ledger_.change(number);
     mark.gone = true;
+    if (mark.mustRewind()) mark.rewind();
     watches_.erase(number);
     ParsedBatch parsed;
     // Only a file that was being written can have grown unseen.
@@ -280,12 +320,17 @@ SourceSight FileSetSource::sight(Instant now)
         part.state = mark.skipped   ? "skipped: rotated, with no new rows"
                      : mark.missing ? "deleted or truncated"
                                     : "at its end";
+        if (mark.unmerged && mark.finished) {
+            part.position = std::min(part.end, mark.unmerged->byte);
+            part.state = "reading";
+        }
         if (mark.skipped || mark.finished || mark.missing) continue;
         FileReader* const reader = shelf_.find(number);
         const Watch& watch = watches_.try_emplace(number, Watch{now}).first->second;
         part.position = std::min(
             part.end, reader != nullptr ? reader->source().input().placeOf(mark.byte) : mark.byte);
         part.state = watch.failure       ? "cannot be read"
+                     : mark.mustRewind() ? "queued"
                      : watch.caughtUp    ? "its last row is incomplete"
                      : reader != nullptr ? "reading"
                                          : "queued";
@@ -315,6 +360,15 @@ bool isFileSet(const SourceRequest& request, const SourceUri& uri)
     return doors->follow || FilePattern::of(*doors->files, uri.path).many;
 }
 
+bool mergesFiles(const StreamSchema& schema, const SourceDoors& doors)
+{
+    if (doors.order) return doors.order == FileOrder::kEventTime;
+    const Result<Job> job = jobOf(schema);
+    const Result<SourceUri> uri = parseSourceUri(schema.source);
+    return job.ok() && uri.ok() && job->reachMs() > 0 && hasCurrentRules(schema)
+           && uri->kind == SourceKind::kFile && FilePattern::of(*doors.files, uri->path).many;
+}
+
 Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& disk,
                                             const SourceUri& uri)
 {
@@ -337,8 +391,9 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
     FileCensus::Rules rules{FilePattern::of(*doors.files, uri.path), doors.follow,
                             request.finishAtEnd};
     rules.first = at.cursor.empty() && (at.byte > 0 || !ledger.loadBeginning());
+    FS_TRY(const TimeCheck check, TimeCheck::of(request.schema));
     return {std::make_unique<FileSetSource>(request, std::move(rules), std::move(shelf),
-                                            std::move(ledger))};
+                                            std::move(ledger), check)};
 }
 
 }  // namespace foreshard

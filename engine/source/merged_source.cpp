@@ -2,9 +2,10 @@
 
 #include "engine/format/row_reader.h"
 #include "engine/format/source_uri.h"
-#include "engine/model/record_gather.h"
+#include "engine/model/job.h"
 #include "engine/source/pacer.h"
-#include "engine/source/read_ahead.h"
+#include "engine/source/source_doors.h"
+#include "engine/source/time_merge.h"
 #include "engine/wire/little_endian.h"
 
 #include <algorithm>
@@ -17,31 +18,25 @@ struct Feed {
     StoredStream stored;
     std::unique_ptr<Source> source;
     SourcePosition position;  // behind what was taken; `latestMs` is its own
-    // Shared with the merged batches, whose records point into it.
-    ReadAhead::Batch batch = std::make_shared<Source::Batch>();
-    ReadAhead ahead;
-    std::size_t next = 0;      // in `batch`
-    std::uint32_t picked = 0;  // its number in the merge under way
-    BytesView unhashed;        // taken, and not yet in the fingerprint
+    TimeCheck check;
     SourcePart part;
+    bool ended = false;
+    std::optional<Instant> quietSince;
 
-    const RecordColumns& records() const { return batch->parsed.records; }
-    bool hasRecord() const { return next < records().size(); }
-    bool silent() const { return !hasRecord() && !batch->end; }
-    // What is not applied need not wait for its turn.
-    std::int64_t turn() const
+    // Moves the position past rows that were merged, and returns the number of their lines.
+    std::uint64_t pass(const MergedRows::Part& rows)
     {
-        if (!hasRecord()) return kNeverMs;
-        return records().isData(next) ? records().eventTimes[next] : kNoTime;
+        const ParsedBatch& parsed = rows.chunk->parsed;
+        const std::vector<BytesView>& raw = parsed.records.raw;
+        // Adjacent rows are hashed together.
+        for (std::size_t row = rows.first, first = row; row < rows.end; ++row) {
+            if (row + 1 < rows.end && raw[row + 1].begin() == raw[row].end()) continue;
+            stored.fingerprint.add({raw[std::exchange(first, row + 1)].begin(), raw[row].end()});
+        }
+        position.byte = stored.fingerprint.bytes();
+        const std::uint64_t line = parsed.lines[rows.end - 1] - 1 + lineFeeds(raw[rows.end - 1]);
+        return line - std::exchange(position.line, line);
     }
-
-    // Adjacent rows are hashed together.
-    void hashLater(BytesView raw)
-    {
-        if (raw.begin() != unhashed.end()) hashNow();
-        unhashed = unhashed.empty() ? raw : BytesView(unhashed.begin(), raw.end());
-    }
-    void hashNow() { stored.fingerprint.add(std::exchange(unhashed, {})); }
 
     void readCursor(NumberReader& cursor)
     {
@@ -59,41 +54,19 @@ struct Feed {
     }
 };
 
-// What one merged batch is made of.
-struct Merge {
-    void add(Feed& feed, std::size_t source)
-    {
-        feed.picked = static_cast<std::uint32_t>(batches.size());
-        batches.push_back(&feed.records());
-        sources.push_back(static_cast<std::uint8_t>(source));
-    }
-    void fill(RecordColumns& records) const
-    {
-        gatherFields(batches, picks, records);
-        std::ranges::transform(picks, records.sources.materialize(picks.size()),
-                               [this](PickedRow pick) { return sources[pick.batch]; });
-        if (heldBackAtMs == kNeverMs) return;
-        for (std::int64_t& ms :
-             std::span(records.streamTimes.materialize(0), records.streamTimes.stored()))
-            ms = std::min(ms, heldBackAtMs);
-    }
-
-    std::vector<const RecordColumns*> batches;
-    std::vector<std::uint8_t> sources;  // of each of them
-    std::vector<PickedRow> picks;
-    std::int64_t heldBackAtMs = kNeverMs;
-};
-
-class MergedSource final : public Source {
+class MergedSource final : public Source, private MergeInputs {
 public:
-    MergedSource(std::vector<Feed> feeds, SourcePosition position, double rate, bool waits,
-                 std::size_t deferBytesMin)
+    MergedSource(std::vector<Feed> feeds, const SourceRequest& request, std::int64_t idleMs)
         : feeds_(std::move(feeds)),
-          position_(std::move(position)),
-          pacer_(rate),
-          waits_(waits),
-          deferBytesMin_(deferBytesMin)
+          position_(request.resumeAt),
+          pacer_(request.ratePerSecond),
+          waits_(request.finishAtEnd),
+          help_(request.help),
+          idleMs_(idleMs),
+          merge_(*this, TimeMerge::Kind::kSources, position_.latestMs)
     {
+        for (std::size_t i = 0; i < feeds_.size(); ++i)
+            merge_.add(i, feeds_[i].check).setInsideLongLine(feeds_[i].stored.insideLongLine);
     }
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
@@ -109,116 +82,86 @@ public:
     bool continues() const override { return false; }
 
 private:
-    Status refill(Feed& feed, std::size_t bytesMax, Instant now, ParsedBatch& out);
-    void borrow(Feed& feed, Merge& merge, ParsedBatch& out);
-    void take(Feed& feed, Merge& merge, ParsedBatch& out);
+    Result<Rows> readInput(std::uint64_t input, std::size_t bytesMax) override;
+    bool rewindInput(std::uint64_t /*input*/) override { return false; }
+    std::int64_t heldBackAtMs() const;
 
     std::vector<Feed> feeds_;
     SourcePosition position_;
     Pacer pacer_;
     bool waits_;  // for a file that has nothing for now
-    std::size_t deferBytesMin_;
+    SourceHelp help_;
+    std::int64_t idleMs_;
+    Instant now_;
+    TimeMerge merge_;
 };
 
-Status MergedSource::refill(Feed& feed, std::size_t bytesMax, Instant now, ParsedBatch& out)
+Result<MergeInputs::Rows> MergedSource::readInput(std::uint64_t input, std::size_t bytesMax)
 {
-    feed.hashNow();
-    FS_TRY(feed.batch, feed.ahead.next([&] { return feed.source->read(bytesMax, now); }, out));
-    feed.next = 0;
-    if (feed.batch->sight) feed.part = feed.batch->sight->parts.front();
-    out.invalidUtf8 += feed.batch->parsed.invalidUtf8;
-    out.slowRows += feed.batch->parsed.slowRows;
-    return {};
+    Feed& feed = feeds_[input];
+    FS_TRY(Batch batch, feed.source->read(bytesMax, now_));
+    if (batch.sight) feed.part = batch.sight->parts.front();
+    feed.ended = batch.end;
+    const bool empty = batch.parsed.records.empty();
+    feed.quietSince = empty ? std::optional(feed.quietSince.value_or(now_)) : std::nullopt;
+    const Next next = batch.end || (empty && !waits_) ? Next::kCaughtUp
+                      : empty                         ? Next::kBlocked
+                                                      : Next::kMore;
+    return Rows{std::move(batch.parsed), 0, next};
 }
 
-void MergedSource::borrow(Feed& feed, Merge& merge, ParsedBatch& out)
+std::int64_t MergedSource::heldBackAtMs() const
 {
-    out.borrowed.push_back(feed.batch);
-    merge.add(feed, static_cast<std::size_t>(&feed - feeds_.data()));
-    if (out.absentField.empty()) out.absentField = feed.batch->parsed.absentField;
+    std::int64_t ms = kNeverMs;
+    for (std::size_t i = 0; i < feeds_.size(); ++i) {
+        const Feed& feed = feeds_[i];
+        const bool idle = idleMs_ > 0 && (now_ - feed.quietSince.value_or(now_)) / 1ms >= idleMs_;
+        if (merge_.isDrained(i) && !feed.ended && !idle) ms = std::min(ms, feed.position.latestMs);
+    }
+    return ms;
 }
 
 Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
 {
     Batch batch;
-    std::size_t recordsMax = pacer_.allowed(now);
+    now_ = now;
+    const TimeMerge::Limits limits{bytesMax, pacer_.allowed(now), help_.wallNow()};
     batch.due = pacer_.due(now);
-    Merge merge;
-    for (Feed& feed : feeds_) {
-        const bool ready = !feed.silent() || feed.ahead.makeReady();
-        if (ready && feed.silent()) FS_TRY_STATUS(refill(feed, bytesMax, now, batch.parsed));
-        borrow(feed, merge, batch.parsed);
-        if (!feed.silent()) continue;
-        merge.heldBackAtMs = std::min(merge.heldBackAtMs, feed.position.latestMs);
-        if (waits_ || !ready) recordsMax = 0;
-    }
-    const auto earlier = [](const Feed& a, const Feed& b) { return a.turn() < b.turn(); };
-    const std::uint64_t begin = position_.byte;
+    for (std::size_t i = feeds_.size(); i-- > 0;)
+        if (!feeds_[i].ended) merge_.wake(i);
+    FS_TRY(MergedRows rows, merge_.merge(limits, batch.parsed));
     batch.parsed.records.renumber(position_.nextOffset);
-    while (merge.picks.size() < recordsMax && position_.byte - begin < bytesMax) {
-        Feed& feed = *std::min_element(feeds_.begin(), feeds_.end(), earlier);
-        if (!feed.hasRecord()) break;
-        take(feed, merge, batch.parsed);
-        if (!feed.silent()) continue;
-        if (!feed.ahead.hasRecords() || !feed.ahead.makeReady()) break;
-        FS_TRY_STATUS(refill(feed, bytesMax, now, batch.parsed));
-        borrow(feed, merge, batch.parsed);
-    }
-    if (position_.byte - begin < deferBytesMin_) {
-        merge.fill(batch.parsed.records);
-    } else {
-        batch.parsed.deferred.emplace_back(
-            [whole = std::move(merge)](ParsedBatch& out) { whole.fill(out.records); });
-    }
-    pacer_.take(batch.parsed.records.size());
-    batch.end = true;
+    position_.nextOffset += rows.picks.size();
+    position_.byte += rows.bytes;
+    for (const MergedRows::Part& part : rows.parts)
+        position_.line += feeds_[part.input].pass(part);
+    pacer_.take(rows.picks.size());
     position_.cursor.clear();
     batch.sight.emplace().unit = "bytes";
-    for (Feed& feed : feeds_) {
-        feed.hashNow();
+    for (std::size_t i = 0; i < feeds_.size(); ++i) {
+        Feed& feed = feeds_[i];
+        feed.position.latestMs = merge_.queue(i).latestMs();
+        feed.stored.insideLongLine = merge_.queue(i).insideLongLine();
         feed.writeCursor(position_.cursor);
         batch.sight->parts.push_back(feed.part);
-        batch.end = batch.end && feed.batch->end && !feed.hasRecord();
     }
+    std::move(rows).finish(batch.parsed, heldBackAtMs(), help_.deferBytesMin);
+    batch.timesChecked = true;
+    batch.hasBacklog = !merge_.isDrained();
+    batch.end = !batch.hasBacklog && std::ranges::all_of(feeds_, &Feed::ended);
     batch.after = position_;
     return batch;
 }
 
-void MergedSource::take(Feed& feed, Merge& merge, ParsedBatch& out)
-{
-    const RecordColumns& from = feed.records();
-    const std::vector<std::uint64_t>& lines = feed.batch->parsed.lines;
-    const std::size_t row = feed.next++;
-    merge.picks.push_back({feed.picked, static_cast<std::uint32_t>(row)});
-    out.records.raw.push_back(from.raw[row]);
-    out.lines.push_back(lines[row]);
-    feed.position.latestMs = std::max(feed.position.latestMs, from.streamTimes[row]);
-
-    const bool rowStart = !std::exchange(feed.stored.insideLongLine, false);
-    if (!from.isData(row)) {
-        const RecordView record = from[row];
-        countRejected(record, rowStart, out);
-        feed.stored.insideLongLine = endsInsideLongLine(record);
-    }
-    const BytesView raw = from.raw[row];
-    feed.hashLater(raw);
-    const std::uint64_t passed = feed.hasRecord() ? lines[row + 1] - lines[row] : lineFeeds(raw);
-    for (SourcePosition* position : {&feed.position, &position_}) {
-        position->byte += raw.size();
-        position->line += passed;
-        ++position->nextOffset;
-    }
-}
-
 }  // namespace
 
-std::uint64_t linesOfSource(BytesView cursor, std::size_t source)
+SourcePosition positionOfSource(BytesView cursor, std::size_t source)
 {
-    NumberReader reader(cursor);
+    NumberReader reader(withoutRowOrigins(cursor));
     Feed feed;
     for (std::size_t i = 0; i <= source; ++i)
         feed.readCursor(reader);
-    return feed.position.line;
+    return feed.position;
 }
 
 Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& disk,
@@ -226,7 +169,7 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
                                            bool finishAtEnd, SourceHelp help)
 {
     std::vector<Feed> feeds(schema.sources.size());
-    NumberReader cursor(resumeAt.cursor);
+    NumberReader cursor(withoutRowOrigins(resumeAt.cursor));
     for (std::size_t i = 0; i < feeds.size(); ++i) {
         Feed& feed = feeds[i];
         if (resumeAt.byte > 0) feed.readCursor(cursor);
@@ -243,9 +186,13 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
         FS_TRY(feed.source,
                openSource(schema, disk, feed.position, 0, &feed.stored, finishAtEnd, help));
         if (!feed.source->replayable()) return noFile;
+        FS_TRY(feed.check, TimeCheck::of(schema, i));
+        // After reprocessing, the cursor has the times of the old job.
+        feed.check.setLatest(std::min(feed.position.latestMs, resumeAt.latestMs));
     }
-    return {std::make_unique<MergedSource>(std::move(feeds), resumeAt, ratePerSecond, finishAtEnd,
-                                           help.deferBytesMin)};
+    FS_TRY(const Job job, jobOf(schema));
+    const SourceRequest request{schema, resumeAt, ratePerSecond, finishAtEnd, help};
+    return {std::make_unique<MergedSource>(std::move(feeds), request, job.idleMs)};
 }
 
 }  // namespace foreshard

@@ -15,7 +15,7 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
                                            const SourcePosition& resumeAt, double ratePerSecond,
                                            bool finishAtEnd, SourceHelp help);
 
-// How many lines of one of them lie in front of a position with this cursor.
-std::uint64_t linesOfSource(BytesView cursor, std::size_t source);
+// Where one of them stands at a position with this cursor.
+SourcePosition positionOfSource(BytesView cursor, std::size_t source);
 
 }  // namespace foreshard

@@ -33,6 +33,7 @@ struct StoredStream {
     // openSource() compares it and sets it to the position; the caller adds what is read from
     // there. Of standard input the stored part is compared while it is skipped.
     SourceFingerprint fingerprint;
+    bool readInThisRun = false;  // the fingerprint's whole blocks need not be compared again
 };
 
 // What a source may use beside the disk; all outlives it.
@@ -42,6 +43,8 @@ struct SourceHelp {
     std::size_t deferBytesMin = SIZE_MAX;
     std::optional<std::size_t> only = {};  // of several sources this one alone
     const SourceDoors* doors = nullptr;    // null: one file, by its position, and no broker
+    // For any thread.
+    std::function<WallMillis()> wallNow = [] { return WallMillis{0}; };
 };
 
 class Source {
@@ -52,6 +55,8 @@ public:
         bool end = false;      // nothing will ever follow
         SourceTiming due;
         std::optional<SourceSight> sight = {};  // about ten times a second, and at the end
+        bool timesChecked = false;              // the edge need not apply a TimeCheck
+        bool hasBacklog = false;                // more input waits, even if this batch is empty
     };
 
     virtual ~Source() = default;

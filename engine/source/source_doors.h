@@ -22,10 +22,11 @@ struct SourceRequest {
 enum class FileOrder : std::uint8_t {
     kName,
     kTime,
-    kFound
+    kFound,
+    kEventTime
 };
 template <>
-inline constexpr std::array kNames<FileOrder> = {"name", "time", "found"};
+inline constexpr std::array kNames<FileOrder> = {"name", "time", "found", "event-time"};
 
 struct SourceDoors {
     // kafka: and nats:.
@@ -36,7 +37,7 @@ struct SourceDoors {
     // See file_set_source.h.
     std::shared_ptr<FileTree> files = {};
     std::string dataDirectory = {};
-    FileOrder order = FileOrder::kName;
+    std::optional<FileOrder> order = {};  // see mergesFiles()
     bool follow = false;
     bool adopt = false;  // the files may lie elsewhere than before
 };

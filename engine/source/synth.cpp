@@ -335,6 +335,7 @@ Result<Source::Batch> SynthSource::read(std::size_t bytesMax, Instant now)
     batch.due = dueOf(first, now);
     pacer_.take(batch.parsed.records.size());
     batch.after = position_;
+    batch.timesChecked = true;
     batch.end = ended();
     return batch;
 }

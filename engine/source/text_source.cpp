@@ -61,7 +61,7 @@ Status checkUnchanged(TextSource::Parts& parts, const SourcePosition& at, Stored
     for (std::uint64_t i = 0; i < blocks; ++i) {
         const bool whole = (i + 1) * kBlock <= at.byte;
         const bool known = whole && stored.fingerprint.hasWholeBlock(i);
-        if (known && !isCompared(i, blocks)) {
+        if (known && (stored.readInThisRun || !isCompared(i, blocks))) {
             taken.takeFrom(stored.fingerprint);
             continue;
         }

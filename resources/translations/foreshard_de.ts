@@ -1279,6 +1279,7 @@
     <message><source>info</source><translation>Info</translation></message>
     <message><source>    previously: %1 (%2)</source><translation>    zuvor: %1 (%2)</translation></message>
     <message><source>input was deleted or damaged before it was read</source><translation>Eingabe war fort oder beschädigt, bevor sie gelesen war</translation></message>
+    <message><source>time is too far in the future</source><translation>Zeit liegt zu weit in der Zukunft</translation></message>
     <message><source>integer above 2^53 cannot be represented exactly</source><translation>ganze Zahl über 2^53 lässt sich nicht genau halten</translation></message>
     <message><source>interval policy %1</source><translation>Intervallstrategie %1</translation></message>
     <message><source>interval policy classes</source><translation>Intervallstrategie nach Klasse</translation></message>

@@ -45,6 +45,8 @@ CASES = {
     "compressed": Case("--value total --compress --segment-bytes 16384", first_run="--rate 2000"),
     "windows-killed": Case("--time at --agg count,sum(total),distinct(item),last(item) "
                            "--operator window:sliding?size=2m&every=1m&lateness=2s", killed=True),
+    "merged-killed": Case("--source csv:in*.csv --time at --value total --sink jsonl:out.jsonl "
+                          "--sink sqlite:out.db --operator window:tumbling?size=1m", killed=True),
     "sessions": Case("--time at --value total --members 3 "
                      "--operator window:session?gap=20s&lateness=5s"),
 }

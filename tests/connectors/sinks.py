@@ -150,6 +150,31 @@ class SinkTest(ProgramTest):
 
 
 class OfEverySink:
+    def test_added_as_a_second_sink_it_gets_each_output_once_through_kills(self):
+        first = (*STREAM, "--sink", immediate("jsonl:first.txt"))
+        self.feed(300)
+        self.finish(*first)
+        killed = self.spawn("run", "--data", "data", *first, "--sink", immediate(self.sink),
+                            FORESHARD_CRASH_AT="change.sink.filled:1")
+        self.assertEqual(killed.wait(60), -9, self.read("said"))
+        self.engine(stream=first)
+        self.kill_often(lambda: self.replace(lambda: self.engine(stream=first)))
+        self.stop(self.process)
+        self.assert_each_once()
+        self.assertEqual(len(self.read("first.txt").splitlines()), self.fed)
+
+    def test_reprocessing_replaces_its_rows_unless_it_is_a_broker(self):
+        is_broker = self.sink.startswith(("kafka:", "nats:"))
+        sink = ("--sink", self.sink)
+        self.feed(300)
+        self.finish(*STREAM[:4], "--agg", "avg(v)", *STREAM[6:], *(() if is_broker else sink))
+        self.feed(100)
+        self.finish(*STREAM, *sink, "--reprocess")
+        if is_broker:
+            self.assertIn("take them back",
+                          self.finish(*STREAM, *sink, "--reprocess", code=2).stderr)
+        self.assert_each_once()
+
     def test_each_output_is_there_once_after_kills_of_the_engine(self):
         self.survive(lambda: self.replace(self.engine))
 

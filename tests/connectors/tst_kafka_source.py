@@ -38,6 +38,27 @@ class KafkaSource(BrokerSourceTest):
         taken = self.assert_each_once(range(KILLS * 2000))
         self.assertEqual([n for n in taken if n % 5 == 3], list(range(3, KILLS * 2000, 5)))
 
+    def test_reprocessing_makes_no_partition_late_and_resumes_in_the_topic(self):
+        self.cluster(3)
+        self.send(rows(START, START + 600))
+        self.take(self.source)
+        self.assertIn("message fields",
+                      self.take(self.source, "--key", "_key", "--reprocess", code=2).stderr)
+        self.send([row(3 * START), *rows(START + 600, START + 900)])
+        for _ in range(2):
+            self.take(self.source, *MINUTES, "--reprocess")
+            self.assertEqual(sum(int(line[3]) for line in self.results()[1:]), 900)
+            self.assertIn("future-time", self.call("rejects", "--data", "data").stdout)
+
+    def test_csv_messages_are_reprocessed(self):
+        self.cluster()
+        self.send(["a,1", '"b\nc",2', None, "a,4"])
+        source = self.source + "&format=csv&columns=key,n"
+        self.take(source, "--agg", "count")
+        self.send(["a,8"])
+        self.take(source, "--agg", "sum(n)", "--reprocess")
+        self.assertEqual(self.counts(), {"a": 13, "b\nc": 2})
+
     def test_offsets_of_the_group_are_committed_and_not_trusted(self):
         self.cluster(2)
         self.send(rows(5))

@@ -87,6 +87,11 @@ class SavedFilesTest(ProgramTest):
         self.finish(*flags, "sum(v), sum(discount), count(discount)")
         self.assertEqual(self.results()[1:], [["a", "3", "3", "1"]])
 
+    def test_dates_of_a_json_file_are_detected(self):
+        self.append("in.jsonl", '{"k":"a","at":"03/13/2026 10:00"}', '{"k":"a","at":"04/01/2026"}')
+        self.finish("--source", "jsonl:in.jsonl", "--key", "k", "--time", "at", "--agg", "max(at)")
+        self.assertEqual(self.results()[1], ["a", "2026-04-01T00:00:00.000Z"])
+
     def test_access_log_preset(self):
         self.append("log", '::1 - ann [13/Mar/2026:10:00:00 +0100] "GET /a?q=1 HTTP/1.1" 200 12 '
                     '"-" "Bot \\"x\\""', '::1 - - [13/Mar/2026:10:00:01 +0100] "-" 408 - "-" "-"')

@@ -156,6 +156,7 @@ void CrashPointsTest::point_whereTheProcessIsKilled_losesAndRepeatsNothing_data(
         // Only the file of a sink is made in place; tst_sinks kills the program there.
         if (point.name.starts_with("create.")) continue;
         if (point.name.starts_with("migration.")) continue;  // tst_migration covers each of them
+        if (point.name.starts_with("change.")) continue;     // tst_reprocess does
         std::set<int> passings{laterPassing(point.name)};
         if (qEnvironmentVariableIsSet("FORESHARD_E2E_FULL")) passings.insert(1);
         for (const int passing : passings) {

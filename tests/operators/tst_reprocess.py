@@ -1,5 +1,6 @@
 """A reprocessed job equals a fresh run of that job, also through kills."""
 import contextlib
+import os
 import random
 import shutil
 import sqlite3
@@ -94,6 +95,25 @@ class ReprocessTest(ProgramTest):
         self.assertEqual(self.stored(), new)
         self.assertEqual(self.read("out.csv").count(",final,"), len(new.splitlines()) - 1)
         self.call("verify", "--data", "data")
+
+    def test_each_crash_point_leaves_the_old_job_or_the_new_one(self):
+        sinks = ["--sink", "csv:out.csv", "--sink", "jsonl:out.jsonl"]
+        self.begin(500, *sinks)
+        old, new = self.stored(), self.fresh(NEW_JOBS[0])
+        points = [word for word in self.call("crash-points").stdout.split()
+                  if word.startswith("change.")]
+        self.assertTrue(points)
+        for point in [f"{name}:1" for name in points] + ["change.new.moved:4"]:
+            killed = subprocess.run(
+                [PROGRAM, "run", "--data", "data", *self.source, *SMALL, *NEW_JOBS[0], *sinks,
+                 "--reprocess"], cwd=self.folder, env={**os.environ, "FORESHARD_CRASH_AT": point},
+                capture_output=True)
+            self.assertEqual(killed.returncode, -9, point)
+            self.assertEqual(self.stored(), old if point == "change.built:1" else new)
+            self.run_job(OLD if point == "change.built:1" else NEW_JOBS[0], *sinks)
+            self.assertEqual(len(self.read("out.jsonl").splitlines()),
+                             sum(int(row[1]) for row in self.results()[1:]))
+            self.run_job(OLD, *sinks, "--reprocess")
 
     def test_the_next_command_completes_a_committed_switch(self):
         self.begin()

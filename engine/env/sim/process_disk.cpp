@@ -94,6 +94,7 @@ public:
         return chunk;
     }
     bool seekable() const override { return !pipe_; }
+    std::uint64_t size() override { return pipe_ ? 0 : state_->content.size(); }
 
 private:
     World& world_;

@@ -40,6 +40,15 @@ std::string wantedFor(const std::string& column, const ExpectedValue& value)
     return {};
 }
 
+LoggedTimes storedTimes(Disk& disk, const DataDirectory& dataDirectory)
+{
+    LoggedTimes times;
+    const Archive archive = Archive::open(disk, dataDirectory).value();
+    for (const FrameEntry& entry : archive.frames())
+        if (const Result<Frame> frame = archive.read(entry); frame.ok()) times.add(*frame);
+    return times;
+}
+
 }  // namespace
 
 void RecordChecker::report(ShardId shard, const std::string& text)
@@ -65,6 +74,7 @@ bool RecordChecker::onFrame(const Frame& frame)
                                  + std::to_string(ledger_.newest(header.shard)));
         return false;
     }
+    if (header.timers > 0) delivered_.add(frame);
     RecordUnpacker records(frame.records);
     RecordView record;
     const auto known = slots_.find(header.shard);
@@ -134,12 +144,16 @@ void RecordChecker::checkOperators(Disk& disk, const DataDirectory& dataDirector
                                    const RandomStream& stream, std::optional<Offset> asOf)
 {
     const std::vector<OperatorSnapshot> all = operatorsIn(operator_);
+    // After a crash, the boxes may have frames that were never delivered.
+    const LoggedTimes logged = stream.idleMs == 0 ? LoggedTimes{}
+                               : asOf             ? storedTimes(disk, dataDirectory)
+                                                  : delivered_;
     for (std::size_t i = 0; i < all.size(); ++i) {
         const std::string name =
             "operator " + all[i].name + (asOf ? " as of " + std::to_string(*asOf) : "");
         const auto table = readResults(disk, dataDirectory, operator_, {asOf, {}, all[i].name});
         if (!table.ok()) return violations_.report("records", name + ": " + table.error().message);
-        const ResultTable reference = referenceResults(stream, operator_, i, asOf);
+        const ResultTable reference = referenceResults(stream, operator_, i, asOf, logged);
         const auto text = [&](const ResultTable& one) {
             const OperatorFigures& figures = one.operators()[i].figures;
             std::string rows = formatCsv(one);

@@ -11,6 +11,7 @@
 #include "engine/model/message.h"
 #include "engine/simulation/checkers/frame_ledger.h"
 #include "engine/simulation/checkers/violations.h"
+#include "engine/simulation/operator_stream.h"
 #include "engine/simulation/random_stream.h"
 
 #include <map>
@@ -51,6 +52,7 @@ private:
     // By the epoch since which the shard has them; empty unless keyed.
     std::map<ShardId, std::map<Epoch, std::vector<SlotRange>>> slots_;
     std::set<ShardId> splitOff_;
+    LoggedTimes delivered_;
 };
 
 }  // namespace foreshard::sim

@@ -2,6 +2,7 @@
 
 #include "engine/model/byte_size.h"
 #include "engine/model/event_time.h"
+#include "engine/sink/fan_out_target.h"
 #include "engine/sink/file_target.h"
 #include "engine/sink/real/file_publisher.h"
 #include "engine/sink/real/kafka_store.h"
@@ -177,6 +178,18 @@ Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env
         return makeStore(uri, layout);
     };
     return openStoreTarget(env, options.uri.uri, make, options.description, std::move(events));
+}
+
+Result<std::unique_ptr<SinkTarget>> openTargets(const std::vector<SinkUri>& uris,
+                                                const StreamDescription& description,
+                                                const LogSink& log, Env& env,
+                                                const SinkTarget::Events& events)
+{
+    std::vector<std::unique_ptr<SinkTarget>> targets;
+    for (const SinkUri& uri : uris) {
+        FS_TRY(targets.emplace_back(), openTarget({uri, description, log}, env, events));
+    }
+    return fanOut(std::move(targets));
 }
 
 }  // namespace foreshard

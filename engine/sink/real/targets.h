@@ -32,5 +32,10 @@ struct TargetOptions {
 // On the strand of `env`, which outlives the target.
 Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env& env,
                                                SinkTarget::Events events);
+// The same for several sinks, as one target. REQUIRES: at least one.
+Result<std::unique_ptr<SinkTarget>> openTargets(const std::vector<SinkUri>& uris,
+                                                const StreamDescription& description,
+                                                const LogSink& log, Env& env,
+                                                const SinkTarget::Events& events);
 
 }  // namespace foreshard

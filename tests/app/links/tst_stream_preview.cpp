@@ -69,6 +69,17 @@ private Q_SLOTS:
         QCOMPARE(look("[\n{\"items\":\n[{\"sku\":7}]}]")->fields, (Row{"items[0].sku"}));
     }
 
+    void trial_readsASavedFileAsTheEngineDoes()
+    {
+        const auto preview = look("Sales;\n\nat;shop\n13.03.2026;a\n13.03.2062;a\n14.03.2026;a\n");
+        QCOMPARE(preview->fields, (Row{"at", "shop"}));
+        const ui::StreamTrial trial =
+            preview->tryOut({.key = "shop", .time = "at", .operation = "window:tumbling?size=1d"});
+        QCOMPARE(trial.rows.at(1).reason, RejectReason::kFutureTime);
+        QCOMPARE(trial.rows.at(1).line, 5U);
+        QCOMPARE(trial.results.rows.size(), 2U);
+    }
+
     void log_hasTheFieldsOfItsForm()
     {
         const auto preview =

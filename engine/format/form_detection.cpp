@@ -1,10 +1,10 @@
-#include "engine/format/csv_detection.h"
+#include "engine/format/form_detection.h"
 
 #include "engine/format/csv_header.h"
 #include "engine/format/csv_syntax.h"
 #include "engine/format/field_forms.h"
 #include "engine/format/readable.h"
-#include "engine/format/row_reader.h"
+#include "engine/format/record_parser.h"
 #include "engine/format/value_fields.h"
 
 #include <algorithm>
@@ -39,7 +39,7 @@ SampleValues sampleOf(BytesView rows, const CsvHeader& header, Dialect dialect,
     return values;
 }
 
-void detectNumbers(const SampleValues& values, CsvDetection& found)
+void detectNumbers(const SampleValues& values, DetectedForms& found)
 {
     const auto hasComma = [](BytesView value) { return value.find(',') != BytesView::npos; };
     if (std::ranges::none_of(values, hasComma)) return;
@@ -93,7 +93,7 @@ std::size_t countReadable(const SampleValues& values, const std::string& date)
         values, [&forms](BytesView value) { return forms.time(value).has_value(); }));
 }
 
-void detectDates(const SampleValues& values, CsvDetection& found)
+void detectDates(const SampleValues& values, DetectedForms& found)
 {
     if (values.empty() || parseEventTime(values.front())) return;
     std::string between, year;
@@ -128,7 +128,7 @@ void detectDates(const SampleValues& values, CsvDetection& found)
 }
 
 void describeLayout(BytesView text, const CsvHeader& header, const Dialect& dialect,
-                    CsvDetection& found)
+                    DetectedForms& found)
 {
     if (header.delimiter != dialect.delimiter)
         found.findings.push_back(header.delimiter == '\t'
@@ -140,17 +140,15 @@ void describeLayout(BytesView text, const CsvHeader& header, const Dialect& dial
     if (header.padded) found.findings.emplace_back("blanks around fields");
 }
 
-}  // namespace
-
-Result<CsvDetection> detectCsv(const StreamSchema& schema, std::size_t source, BytesView text,
-                               bool complete)
+Result<DetectedForms> detectCsv(const StreamSchema& schema, std::size_t source, BytesView text,
+                                bool complete)
 {
     FS_TRY(const Job job, jobOf(schema));
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     FS_TRY(const ValueFields fields, ValueFields::of(schema, source, EmptyFields::kEmptyText));
     std::vector<std::string> columns = fields.sourceFields(schema);
-    CsvDetection found;
+    DetectedForms found;
     const auto header = findCsvHeader(text, complete, dialect, columns);
     if (!header || !dialect.detectsLayout) return found;
     describeLayout(text, *header, dialect, found);
@@ -170,6 +168,42 @@ Result<CsvDetection> detectCsv(const StreamSchema& schema, std::size_t source, B
     if (std::ranges::none_of(own.dialect, setsNumbers))
         detectNumbers(sampleOf(rows, *header, dialect, columns), found);
     return found;
+}
+
+Result<DetectedForms> detectJson(const StreamSchema& own, RecordFormatKind format, BytesView text,
+                                 bool complete)
+{
+    // A job that is keyed by the time field yields its values as they are written.
+    StreamSchema byTime;
+    byTime.keyField = own.timeField;
+    byTime.aggregates = "count";
+    FS_TRY(const auto parser, makeParser(byTime, format));
+    ParsedBatch rows;
+    FS_TRY_STATUS(parser->feed(text, complete, rows));
+    SampleValues values;
+    for (const RecordView& record : rows.records)
+        if (record.kind == RecordKind::kData) values.emplace_back(trimmed(record.key));
+    DetectedForms found;
+    detectDates(values, found);
+    return found;
+}
+
+}  // namespace
+
+Result<DetectedForms> detectForms(const StreamSchema& schema, std::size_t source, BytesView text,
+                                  bool complete)
+{
+    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
+    FS_TRY(const SourceUri uri, parseSourceUri(own.source));
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
+    if (uri.format == RecordFormatKind::kCsv) return detectCsv(schema, source, text, complete);
+    const auto definesTime = [&own](BytesView let) {
+        return trimmed(let.substr(0, let.find('='))) == own.timeField;
+    };
+    if (uri.format == RecordFormatKind::kLines || own.timeField.empty()
+        || !dialect.timeFormats.empty() || std::ranges::any_of(own.lets, definesTime))
+        return DetectedForms{};
+    return detectJson(own, uri.format, text, complete);
 }
 
 }  // namespace foreshard

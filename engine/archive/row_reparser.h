@@ -1,0 +1,54 @@
+#pragma once
+// RowReparser parses stored rows for another job, each with the header of its file.
+#include "engine/archive/replay_source.h"
+#include "engine/archive/stored_batch.h"
+#include "engine/format/record_parser.h"
+
+#include <map>
+
+namespace foreshard {
+
+class RowReparser {
+public:
+    // REQUIRES: both jobs are valid.
+    explicit RowReparser(ReplayRequest request);
+
+    const ReplayRequest& request() const { return request_; }
+    SourceKind kind() const { return kind_; }
+    bool readsMessages() const { return kind_ == SourceKind::kKafka || kind_ == SourceKind::kNats; }
+
+    // Takes the next batch with records off `frames`; it is empty at their end. `taken` gets its
+    // frames. kGap: a record is missing.
+    Result<StoredBatch> nextBatch(std::span<const FrameEntry>& frames,
+                                  std::span<const FrameEntry>* taken = nullptr);
+    // Appends consecutive rows of one origin to `out`, and moves origin.lines past them.
+    Status parse(std::span<const RecordView> rows, RowOrigin& origin, ParsedBatch& out);
+    // The origin's rows will be parsed from the first one again.
+    void restart(std::uint64_t origin) { headers_.erase(origin); }
+    // After the last row. kInvalid: no file had a column that the job needs.
+    Status finish() const;
+
+private:
+    bool isOfSet(const RowOrigin& origin) const
+    {
+        return request_.stored.sources.empty() && !origin.name.empty();
+    }
+    Result<std::unique_ptr<RecordParser>> newParser(const RowOrigin& origin, std::size_t source);
+    Result<Bytes> deletedHeader(const RecordParser& parser, const RowOrigin& origin,
+                                std::size_t source) const;
+    Status parseWithHeader(std::span<const RecordView> rows, const RowOrigin& origin,
+                           ParsedBatch& out);
+    Status parseWholeRows(std::span<const RecordView> rows, const RowOrigin& origin,
+                          ParsedBatch& out);
+
+    ReplayRequest request_;
+    SourceKind kind_;
+    std::vector<bool> hasHeader_;             // by source
+    std::map<std::uint64_t, Bytes> headers_;  // by origin
+    // By source and header.
+    std::map<std::pair<std::size_t, Bytes>, std::unique_ptr<RecordParser>> parsers_;
+    std::optional<std::vector<std::string>> inNoFile_;  // columns that every file so far lacks
+    Offset nextExpected_;
+};
+
+}  // namespace foreshard

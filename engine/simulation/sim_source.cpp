@@ -1,0 +1,52 @@
+#include "engine/simulation/sim_source.h"
+
+#include "engine/source/source_doors.h"
+#include "engine/source/warped_source.h"
+
+#include <cmath>
+
+namespace foreshard::sim {
+
+void addIdleness(SimEngine::Options& options, const RandomStream& stream)
+{
+    if (stream.idleMs == 0) return;
+    options.idleMs = stream.idleMs;
+    options.wrapSource = [](std::unique_ptr<Source> source) {
+        // Twice as fast for half of each period, and still for the other half.
+        return warpedSource(std::move(source), [](double seconds) {
+            constexpr double kPeriodSeconds = 3;
+            const double start = std::floor(seconds / kPeriodSeconds) * kPeriodSeconds;
+            return start + std::min(2 * (seconds - start), kPeriodSeconds);
+        });
+    };
+}
+
+Reprocessing::Reprocessing(Disk& disk, const DataDirectory& data, const StreamSchema& stored,
+                           RandomStream stream, std::uint64_t attempt)
+    : stream_(std::move(stream)),
+      attempt_(attempt),
+      archive_(Archive::open(disk, data).value()),
+      request_{disk, data, archive_, stored, stream_.schema, progress_}
+{
+    request_.finishAtEnd = true;
+}
+
+void Reprocessing::replayInto(SimEngine::Options& options)
+{
+    options.replay = std::make_shared<SourceDoors>();
+    options.replay->openInstead = [this](const SourceRequest& request) {
+        request_.nowMs = request.help.wallNow();
+        return openReplay(request_);
+    };
+}
+
+void Reprocessing::watch(World& world, const std::unique_ptr<SimEngine>& engine,
+                         const std::function<void()>& onBuilt)
+{
+    if (!engine) return;
+    built_ = progress_.complete && engine->snapshot().source.nextOffset == progress_.records;
+    if (built_) return onBuilt();
+    world.at(world.now() + 100ms, [&, this, onBuilt] { watch(world, engine, onBuilt); });
+}
+
+}  // namespace foreshard::sim

@@ -1,0 +1,14 @@
+#pragma once
+// Several targets as one. Each keeps its own progress and receives every row exactly once; a row is
+// confirmed when all of them have it, so the slowest one sets the pace.
+#include "engine/sink/sink_target.h"
+
+#include <memory>
+#include <vector>
+
+namespace foreshard {
+
+// REQUIRES: at least one target.
+std::unique_ptr<SinkTarget> fanOut(std::vector<std::unique_ptr<SinkTarget>> targets);
+
+}  // namespace foreshard
