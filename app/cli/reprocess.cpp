@@ -164,6 +164,7 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
 {
     const ReplayProgress& progress = replay.progress;
     replay.mergesFiles = mergesFiles(replay.wanted, *options.edge.doors);
+    replay.files = options.edge.doors->files.get();
     FS_TRY(const auto messages, messageRowsOf(replay.wanted));
     if (messages) replay.messageHeader = messages->headerLine();
     options.edge.doors->openInstead = [&replay](const SourceRequest& request) {
@@ -186,9 +187,9 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
                                     + ": correct its flags, or raise --max-rejects"};
     say("reprocessed the stored rows: " + std::to_string(source.recordsIn) + " applied, "
         + std::to_string(source.recordsRejected) + " rejected");
-    if (progress.retried > 0)
-        say("corrections by `foreshard retry` are not repeated: retry the rows that are still "
-            "rejected",
+    if (progress.retried > 0 && source.recordsRejected > 0)
+        say("corrections by `foreshard retry` are not repeated: add the same flags to the job, "
+            "and run with --reprocess again",
             Tone::kWarning);
     return {};
 }
@@ -234,7 +235,7 @@ Status reprocessJob(Disk& disk, const RunWords& words, const EngineHostOptions& 
 }
 
 constexpr char kLimitsNote[] =
-    "the new lateness and keep apply from now on; --reprocess also applies them to earlier rows";
+    "the new lateness or keep applies from now on; --reprocess also applies it to earlier rows";
 
 std::string describeImmediate(const JobChange& change)
 {

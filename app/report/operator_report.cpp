@@ -25,16 +25,23 @@ std::string spanText(std::int64_t ms)
 std::string latenessAdvice(const std::string& data)
 {
     constexpr Offset kLookedAt = 1'000'000;
+    constexpr std::int64_t kLongDelayMs = 3'600'000;
     RecordView worst;
     worst.streamTimeMs = 0;
     std::int64_t latestMs = kNoTime;
+    Offset latestAt = 0;
+    Offset closedBy = 0;       // the record that set the stream time of `worst`
     bool closedEarly = false;  // the stream time was ahead of every record
     const auto behind = [](const RecordView& one) { return one.streamTimeMs - one.eventTimeMs; };
     const auto look = [&](const RecordView& record) {
         const bool isData = record.kind == RecordKind::kData;
-        if (isData || record.eventTimeMs != 0) latestMs = std::max(latestMs, record.eventTimeMs);
+        if ((isData || record.eventTimeMs != 0) && record.eventTimeMs > latestMs) {
+            latestMs = record.eventTimeMs;
+            latestAt = record.offset;
+        }
         if (!isData || behind(record) <= behind(worst)) return Status{};
         worst = record;
+        closedBy = latestAt;
         closedEarly = record.streamTimeMs > latestMs;
         return Status{};
     };
@@ -55,9 +62,12 @@ std::string latenessAdvice(const std::string& data)
     if (behind(worst) > kSpanMaxMs)
         return "the times " + isoMoment(worst.eventTimeMs) + " and " + isoMoment(worst.streamTimeMs)
                + " are too far apart: exclude the wrong one with --where or --max-future" + next;
+    const std::string ofLongDelay = "; if a file arrived late, or the time at offset "
+                                    + std::to_string(closedBy)
+                                    + " is wrong, try --reprocess alone first";
     return "the worst had event time " + isoMoment(worst.eventTimeMs) + " at stream time "
            + isoMoment(worst.streamTimeMs) + ": add &lateness=" + spanText(behind(worst))
-           + " to --operator" + next;
+           + " to --operator" + next + (behind(worst) > kLongDelayMs ? ofLongDelay : "");
 }
 
 }  // namespace

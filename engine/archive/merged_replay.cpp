@@ -2,6 +2,7 @@
 
 #include "engine/archive/row_reparser.h"
 #include "engine/source/file_ledger.h"
+#include "engine/source/file_names.h"
 #include "engine/source/merged_source.h"
 #include "engine/source/time_merge.h"
 
@@ -11,6 +12,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::size_t kBatchCacheBytes = 256U << 20U;
+constexpr std::uint64_t kUnreadOrigin = UINT64_MAX;  // stands for files that have no mark yet
 
 // A stored batch with its records sorted by origin.
 struct SortedBatch {
@@ -48,6 +50,20 @@ bool hasOtherSize(Disk& disk, const std::string& path, std::uint64_t size)
     return file.ok() && (*file)->size() != size;
 }
 
+Result<bool> hasUnreadFile(const ReplayRequest& request, const FileLedger& ledger)
+{
+    if (request.files == nullptr) return false;
+    FS_TRY(const SourceUri uri, parseSourceUri(request.wanted.source));
+    const FilePattern pattern = FilePattern::of(*request.files, uri.path);
+    FS_TRY(const FileTree::Listing listing, request.files->list(pattern.folders));
+    std::set<FileId> known;
+    for (const auto& [number, mark] : ledger.marks())
+        known.insert(mark.file.id);
+    return std::ranges::any_of(listing.files, [&](const FileFacts& file) {
+        return file.size > 0 && pattern.matches(file.path) && !known.contains(file.id);
+    });
+}
+
 // The origins that have rows beyond the archive. Those rows must not become late.
 Result<std::vector<std::uint64_t>> unfinishedOrigins(const ReplayRequest& request, BytesView cursor)
 {
@@ -66,6 +82,8 @@ Result<std::vector<std::uint64_t>> unfinishedOrigins(const ReplayRequest& reques
         if (!mark.finished || hasOtherSize(request.disk, mark.file.path, mark.file.size))
             numbers.push_back(number);
     }
+    FS_TRY(const bool hasUnread, hasUnreadFile(request, ledger));
+    if (hasUnread) numbers.push_back(kUnreadOrigin);
     return numbers;
 }
 

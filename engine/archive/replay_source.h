@@ -2,6 +2,7 @@
 // A source that parses the rows in the buffer boxes again, for another job. Its positions are those
 // of the original source, so that the job can continue there.
 #include "engine/archive/archive.h"
+#include "engine/env/file_tree.h"
 #include "engine/source/source.h"
 
 #include <atomic>
@@ -28,6 +29,7 @@ struct ReplayRequest {
     bool mergesFiles = false;  // the new job merges the files of its set by event time
     bool finishAtEnd = false;  // of the run that continues
     Bytes messageHeader = {};  // of a broker's CSV rows
+    FileTree* files = nullptr;  // finds the files of the set that are still unread
 };
 
 // The source never ends, because an end would close all windows. Offsets start at 0. REQUIRES: the

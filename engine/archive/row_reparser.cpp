@@ -1,7 +1,6 @@
 #include "engine/archive/row_reparser.h"
 
 #include "engine/model/job.h"
-#include "engine/source/text_input.h"
 
 namespace foreshard {
 namespace {
@@ -74,21 +73,6 @@ Result<std::unique_ptr<RecordParser>> RowReparser::newParser(const RowOrigin& or
     return parser;
 }
 
-Result<Bytes> RowReparser::deletedHeader(const RecordParser& parser, const RowOrigin& origin,
-                                         std::size_t source) const
-{
-    constexpr std::size_t kHeadBytes = 1U << 20U;
-    if (kind_ != SourceKind::kFile)
-        return Error{Errc::kGap, "retention has deleted the csv header: use another --data"};
-    const std::string path =
-        isOfSet(origin) ? origin.name : uriOfSource(request_.wanted, source).path;
-    FS_TRY(auto file,
-           request_.disk.openInput(path).during("read the header that retention deleted"));
-    TextInput input(std::move(file), {dialectOf(request_.wanted, source)->encoding}, true);
-    FS_TRY(const Bytes text, readExactly(input, 0, kHeadBytes));
-    return text.substr(0, parser.headerLength(text));
-}
-
 // For the first rows of an origin. The new stream gets a header where retention has deleted it.
 Status RowReparser::parseWithHeader(std::span<const RecordView> rows, const RowOrigin& origin,
                                     ParsedBatch& out)
@@ -97,7 +81,8 @@ Status RowReparser::parseWithHeader(std::span<const RecordView> rows, const RowO
     FS_TRY(const auto parser, newParser(origin, front.source));
     Bytes text;
     if (origin.lines > 0 && front.kind != RecordKind::kHeader && request_.archive.begin() > 0) {
-        FS_TRY(text, deletedHeader(*parser, origin, front.source));
+        FS_TRY(text, heads_.read(request_, origin, front.source));
+        text.resize(std::min(text.size(), parser->headerLength(text)));
     }
     std::size_t row = out.records.size();
     FS_TRY_STATUS(parser->feed(text + joinedRows(rows), true, out));

@@ -1,6 +1,7 @@
 #pragma once
 // RowReparser parses stored rows for another job, each with the header of its file.
 #include "engine/archive/replay_source.h"
+#include "engine/archive/source_heads.h"
 #include "engine/archive/stored_batch.h"
 #include "engine/format/record_parser.h"
 
@@ -34,8 +35,6 @@ private:
         return request_.stored.sources.empty() && !origin.name.empty();
     }
     Result<std::unique_ptr<RecordParser>> newParser(const RowOrigin& origin, std::size_t source);
-    Result<Bytes> deletedHeader(const RecordParser& parser, const RowOrigin& origin,
-                                std::size_t source) const;
     Status parseWithHeader(std::span<const RecordView> rows, const RowOrigin& origin,
                            ParsedBatch& out);
     Status parseWholeRows(std::span<const RecordView> rows, const RowOrigin& origin,
@@ -43,6 +42,7 @@ private:
 
     ReplayRequest request_;
     SourceKind kind_;
+    SourceHeads heads_;
     std::vector<bool> hasHeader_;             // by source
     std::map<std::uint64_t, Bytes> headers_;  // by origin
     // By source and header.

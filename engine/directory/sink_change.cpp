@@ -41,7 +41,7 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
                                 "deleted the records of earlier ones");
     else
         log(LogLevel::kInfo,
-            "sink " + sink.uri + " now has the job's earlier "
+            "sink " + sink.uri + " now has all the job's "
                 + (filling.content == Content::kResults ? "results: " : "outputs: ")
                 + std::to_string(rows) + (rows == 1 ? " row" : " rows"));
     return {};

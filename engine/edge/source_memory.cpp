@@ -20,8 +20,6 @@ constexpr std::uint64_t kLongShare = 8;
 // all those writes, and a start after a kill can hash the unsaved part of the file again.
 constexpr std::uint64_t kBulkBatchBytes = 1U << 20U;
 
-constexpr std::uint32_t kPrefixMagic = 0x58505346;  // "FSPX"
-
 struct KeptRecord {
     Bytes raw;
     RecordKind kind = RecordKind::kData;

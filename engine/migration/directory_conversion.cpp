@@ -117,7 +117,6 @@ private:
         FS_TRY_STATUS(disk_.writeWhole(target_.at(kMigratedMarker), {}));
         const Result<Bytes> prefix = disk_.readWhole(old_.path.sourcePrefix());
         if (!prefix.ok()) return prefix.error().code == Errc::kNotFound ? Status{} : prefix.error();
-        constexpr std::uint32_t kPrefixMagic = 0x58505346;  // "FSPX", see source/FORMAT.md
         return disk_.writeWhole(target_.sourcePrefix(), sealSourceFile(kPrefixMagic, *prefix));
     }
 

@@ -9,6 +9,8 @@
 
 namespace foreshard {
 
+constexpr std::uint32_t kPrefixMagic = 0x58505346;  // "FSPX"
+
 Bytes sealSourceFile(std::uint32_t magic, BytesView body);
 // The body, which lies in `bytes`. kCorrupt, kUnsupported (another version); both name `what`.
 Result<BytesView> openSourceFile(std::uint32_t magic, BytesView bytes, const std::string& what);

@@ -10,8 +10,8 @@ namespace {
 
 constexpr int kDecidingVotes = 5;
 constexpr std::int64_t kImplausibleMs = 366 * kDayMs;
-// In the repeated hour, a smaller step back is ordinary disorder.
 constexpr std::int64_t kClockStepMinMs = 600'000;
+constexpr std::int64_t kClockStepMaxMs = 1'800'000;
 
 // The rows after a jump in time vote on whether the jump is real.
 struct JumpVote {
@@ -48,6 +48,9 @@ Result<TimeCheck> TimeCheck::of(const StreamSchema& schema, std::size_t source)
     TimeCheck made;
     if (job.reachMs() == 0) return made;
     made.placesRepeated_ = hasCurrentRules(schema);
+    for (const OperatorPlan& plan : job.operators)
+        made.clockStepMs_ = std::max(made.clockStepMs_, plan.latenessMs);
+    made.clockStepMs_ = std::clamp(made.clockStepMs_, kClockStepMinMs, kClockStepMaxMs);
     made.boundMs_ =
         dialect.futureMaxMs.value_or(hasCurrentRules(schema) ? kDayMs + job.reachMs() : kNeverMs);
     return made;
@@ -88,7 +91,9 @@ std::optional<bool> TimeCheck::isOutlier(const RecordColumns& records, std::size
     for (const RecordColumns* later : outlook.following)
         vote.count(*later, 0, later->size());
     if (!vote.isOver() && !outlook.complete) return std::nullopt;
-    if (vote.returned != vote.others) return vote.returned > vote.others;
+    // Of the only two rows of an input, either may be the wrong one.
+    const bool isPair = latestMs_ == kNoTime && vote.returned == 1 && vote.others == 0;
+    if (!isPair && vote.returned != vote.others) return vote.returned > vote.others;
     // The clock says nothing about a stream that is already ahead of it.
     return isJump(ms - outlook.nowMs) && !isJump(latestMs_ - outlook.nowMs);
 }
@@ -99,7 +104,7 @@ void TimeCheck::placeRepeated(ParsedBatch& batch, std::size_t row)
     if (repeated.empty()) return;
     batch.hasRepeatedHour = true;
     RecordColumns& records = batch.records;
-    if (latestMs_ - records.eventTimes[row] < kClockStepMinMs) return;
+    if (latestMs_ - records.eventTimes[row] < clockStepMs_) return;
     const std::int64_t secondMs = records.eventTimes[row] + repeated.mapped();
     records.eventTimes.set(row, secondMs);
     records.streamTimes.set(row, secondMs);

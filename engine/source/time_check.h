@@ -49,6 +49,7 @@ private:
 
     std::int64_t boundMs_ = kNeverMs;
     bool placesRepeated_ = false;
+    std::int64_t clockStepMs_ = 0;  // in the repeated hour, a smaller step back is disorder
     std::int64_t latestMs_ = kNoTime;
     std::uint64_t changes_ = 0;
 };

@@ -161,5 +161,35 @@ class ReprocessTest(ProgramTest):
                          sum(not line.endswith("bad") for line in kept))
 
 
+class DeletedHeader(ReprocessTest):
+    JOB = ["--key", "k", "--agg", "count, sum(v)", "--rate", "6000", "--segment-bytes", "8192",
+           "--retain-bytes", "40000"]
+    ROWS = ["k,v,w"] + [f"k{i % 50},1,100" for i in range(9000)]
+
+    def assert_reprocesses(self):
+        self.run_job(self.JOB, "--reprocess", "--accept-partial")
+        results = self.results()[1:]
+        self.assertIn(sum(int(row[1]) for row in results), range(2, 9000))
+        self.assertEqual([row[1] for row in results], [row[2] for row in results])
+
+    def test_a_rotated_file_keeps_its_own_header(self):
+        self.source = ["--source", "csv:in.csv", "--follow"]
+        self.append("in.csv", *self.ROWS)
+        self.run_job(self.JOB)
+        (self.folder / "in.csv").rename(self.folder / "in.csv.1")
+        self.append("in.csv", "k,w,v", "z,100,1")
+        said = self.run_job(self.JOB, "--reprocess", "--accept-partial", code=3).stderr
+        self.assertIn("missing or replaced", said)
+        self.run_job(self.JOB)
+        self.assert_reprocesses()
+
+    def test_standard_input_has_its_header_in_the_directory(self):
+        self.source = ["--source", "csv:-"]
+        subprocess.run([PROGRAM, "run", "--data", "data", *self.source, *SMALL, *self.JOB],
+                       input="\n".join(self.ROWS) + "\n", text=True, cwd=self.folder,
+                       capture_output=True, check=True)
+        self.assert_reprocesses()
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -98,6 +98,13 @@ class MergedFiles(WatermarkTest):
                                              ("c.in", 3, "future-time")])
             self.assertEqual(self.listed("--late"), [("b.in", 5, "late")])
 
+    def test_reprocessing_waits_for_a_file_that_is_still_unread(self):
+        self.write("a.in", range(START, START + 600))
+        self.finish(*self.job("csv:*.in"))
+        self.write("b.in", range(START + 1, START + 601))
+        self.finish(*self.job("csv:*.in"), "--reprocess")
+        self.assertEqual(sum(int(row[3]) for row in self.results()[1:]), 1200)
+
     def test_a_file_that_is_deleted_with_unmerged_rows_is_reported(self):
         self.write("a.in", range(START, START + 9000))
         self.write("b.in", [START, START + 8999])
@@ -127,7 +134,7 @@ class FutureTimes(WatermarkTest):
 
     def test_real_jumps_pass(self):
         for times in ([START + i + 31 * DAY * (i > 9) for i in range(20)],
-                      [START + YEAR * i for i in range(5)],
+                      [START + YEAR * i for i in range(5)], [START, 0],
                       [START + 90 * YEAR + 9 * DAY * i for i in range(5)]):
             self.assertEqual(self.rejected(times, "--max-future", "1d"), [])
 
@@ -147,6 +154,19 @@ class FutureTimes(WatermarkTest):
         self.assertEqual(self.call(*retry).stdout, "0 reprocessed\n")
         self.assertEqual(self.call(*retry, "--dry-run", "--max-future", "off").stdout[0], "1")
         self.call(*retry, "--let", f"at=at - {YEAR}")
+        self.assertEqual([row[3] for row in self.results()[1:]], ["3"])
+
+    def test_reprocessing_counts_a_corrected_row_in_its_closed_window(self):
+        self.assertEqual(self.rejected([START, START + YEAR, START + 1]), [1])
+        corrected = f"at={START} + (at - {START}) % {YEAR}"
+        self.finish(*self.job("csv:in"), "--let", corrected, "--reprocess")
+        self.assertEqual([row[3] for row in self.results()[1:]], ["3"])
+
+    def test_a_wrong_last_row_is_named_once_it_makes_rows_late(self):
+        self.assertEqual(self.rejected([START, START + YEAR], "--keep-open"), [])
+        self.write("in", [START, START + YEAR, START + 1, START + 2])
+        self.assertIn("the time at offset 2 is wrong", self.finish(*self.job("csv:in")).stderr)
+        self.finish(*self.job("csv:in"), "--reprocess")
         self.assertEqual([row[3] for row in self.results()[1:]], ["3"])
 
     def test_a_live_row_is_judged_by_the_clock(self):
@@ -196,6 +216,12 @@ class AdvancingTime(WatermarkTest):
                 got = self.fresh(*self.job(source), "--time-zone", name)
                 self.assertEqual([row[1] for row in got], wanted)
                 self.assertEqual(self.listed("--late"), [])
+
+    def test_disorder_within_the_lateness_does_not_start_the_second_hour(self):
+        self.write("in", [f"2025-10-26 02:{minute:02}:00" for minute in (5, 20, 9, 55, 5, 30)])
+        job = self.job("csv:in", "window:tumbling?size=1h&lateness=30m")
+        got = self.fresh(*job, "--time-zone", "Europe/Berlin")
+        self.assertEqual([row[3] for row in got[1:]], ["4", "2"])
 
 
 if __name__ == "__main__":

@@ -453,7 +453,7 @@ private Q_SLOTS:
             QVERIFY(!chapter.title.isEmpty() && text->toPlainText().startsWith(chapter.title));
             ++pages;
         }
-        QCOMPARE(pages, 30);
+        QCOMPARE(pages, 31);
     }
 
     void guardedCluster_dropsADraft_notACommand()

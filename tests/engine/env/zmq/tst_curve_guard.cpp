@@ -11,7 +11,7 @@ using namespace foreshard;
 class CurveGuardTest : public QObject {
     Q_OBJECT
 
-private slots:
+private Q_SLOTS:
     void key_allowedAMomentAgo_isNotReportedAsRefused()
     {
         const QTemporaryDir folder;
@@ -31,5 +31,5 @@ private slots:
     }
 };
 
-QTEST_APPLESS_MAIN(CurveGuardTest)
+QTEST_GUILESS_MAIN(CurveGuardTest)
 #include "tst_curve_guard.moc"

@@ -1,0 +1,22 @@
+#pragma once
+// SourceHeads reads the beginning of a source's files, for headers that retention has deleted from
+// the buffer boxes. It refuses a file that is not the one that the stored rows came from.
+#include "engine/archive/replay_source.h"
+#include "engine/source/file_ledger.h"
+#include "engine/source/row_origins.h"
+
+namespace foreshard {
+
+class SourceHeads {
+public:
+    // kGap: the beginning no longer exists.
+    Result<Bytes> read(const ReplayRequest& request, const RowOrigin& origin, std::size_t source);
+
+private:
+    // Null: the ledger does not have it.
+    Result<const FileMark*> markOf(const ReplayRequest& request, std::uint64_t number);
+
+    std::optional<FileLedger> ledger_;
+};
+
+}  // namespace foreshard
