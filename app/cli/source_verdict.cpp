@@ -180,7 +180,8 @@ void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& d
             + ": specify its --time-format, and --time-year if it has no year");
     if (const std::string row = sampleOf(RejectReason::kFutureTime); !row.empty())
         say("this row would make the following rows late: " + row
-            + ": if its time is correct, raise --max-future or set it to off; otherwise correct it with --let; then run with --reprocess");
+            + ": if its time is correct, raise --max-future or set it to off; otherwise "
+"correct it with --let; then run with --reprocess");
     if (const std::string row = sampleOf(RejectReason::kValueNotANumber);
         hasCommaInNumber(row) && !isGiven("decimal=") && !isGiven("thousands="))
         say("a number may contain a comma in " + row + ": specify --decimal , or --thousands ,");

@@ -77,7 +77,7 @@ void addFields(const FileStart& file, const std::vector<std::string>& lets,
         if (!isRow(record) || row == trial.rows.end()) continue;
         for (std::size_t i = 0; i < names.size() && record.kind == RecordKind::kData; ++i)
             row->texts[first + i] =
-                textIn(record.moreValues, 0, job->operators[0].texts[i]).value_or("");
+                textIn(record.moreValues, 0, job->operators[0].places.texts[i]).value_or("");
         ++row;
     }
 }

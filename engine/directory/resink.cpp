@@ -297,7 +297,8 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     FS_TRY(const auto bound, boundSinks(disk, data));
     if (bound.empty())
         return Error{Errc::kInvalid, data.path()
-            + " has no outputs: it was created without --sink: add one with `foreshard run --sink`"};
+            + " has no outputs: it was created without --sink: add one with "
+"`foreshard run --sink`"};
     FS_TRY(const SinkUri uri, targetOf(options, bound.at(0)));
     const auto named =
         std::ranges::find_if(bound, [&](auto& one) { return isSameSink(one.second.uri, uri.uri); });

@@ -30,8 +30,8 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
     if (archive.begin() > 0)
         filling.content = holdsResults(sink) ? Content::kResults : Content::kNothing;
     if (filling.content == Content::kNothing && owner == filling.stream)
-        return Error{Errc::kGap, "sink " + sink.uri + " cannot be added again: retention has deleted "
-                                 "records that it may lack: use another --sink"};
+        return Error{Errc::kGap, "sink " + sink.uri + " cannot be added again: retention has "
+"deleted records that it may lack: use another --sink"};
     FS_TRY(
         const std::uint64_t rows,
         fillSink(disk, {options.dataDirectory, {}}, sink, filling).during("add sink " + sink.uri));

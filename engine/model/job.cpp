@@ -204,7 +204,7 @@ Status PlanReader::readTop(Job& job)
     if (parameters_.contains("of")) {
         plan_.kind = OperatorKind::kTopRecords;
         plan_.by = take("of");
-        plan_.numbers = {placeField(job.fields.numbers, plan_.by)};
+        plan_.places.numbers = {placeField(job.fields.numbers, plan_.by)};
         return {};
     }
     plan_.by = take("by");
@@ -314,9 +314,9 @@ Status addOperator(Job& job, const StreamSchema& schema, const OperatorText& tex
     if (hasCurrentRules(schema))
         plan.nullKeys = job.keyFields.size() > 1 ? NullKeys::kWithEmptyPart : NullKeys::kEmpty;
     for (const std::string& field : text.numbers)
-        plan.numbers.push_back(placeField(job.fields.numbers, field));
+        plan.places.numbers.push_back(placeField(job.fields.numbers, field));
     for (const std::string& field : text.texts)
-        plan.texts.push_back(placeField(job.fields.texts, field));
+        plan.places.texts.push_back(placeField(job.fields.texts, field));
     for (const OperatorPlan& other : job.operators) {
         if (other.name != plan.name) continue;
         return Error{Errc::kInvalid,

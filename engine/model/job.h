@@ -63,8 +63,10 @@ struct OperatorPlan {
     std::string config;  // for it
     std::string code;    // see OperatorText
     // Where the fields that it asks for stand in Job::fields.
-    std::vector<std::size_t> numbers;
-    std::vector<std::size_t> texts;
+    struct {
+        std::vector<std::size_t> numbers;
+        std::vector<std::size_t> texts;
+    } places;
     std::vector<TimeLimits> earlier;  // before latenessMs and keepMs applied
 
     bool timed() const { return spanMs > 0; }

@@ -195,7 +195,7 @@ public:
     template <class Record>
     void applyRecord(const KeyState& state, const Record& record, Emitter* out) const
     {
-        const double value = record.number(plan_.numbers.front());
+        const double value = record.number(plan_.places.numbers.front());
         if (std::isnan(value)) return;
         const std::int64_t order = ~sortable(std::bit_cast<std::int64_t>(value + 0.0));
         SortedItems best(layout_, state);

@@ -112,10 +112,11 @@ UserCall::UserCall(const UserShape& shape, const OperatorPlan& plan, const KeySt
     : shape_(shape), state_(state), out_(out)
 {
     shape.read(state.view(), values_.data());
-    for (std::size_t i = 0; i < plan.numbers.size(); ++i)
-        numbers_[i] = numberOf(record, plan.numbers[i]);
-    for (std::size_t i = 0; i < plan.texts.size(); ++i) {
-        const auto text = textIn(record.moreValues, plan.aggregates.numbers.size(), plan.texts[i]);
+    for (std::size_t i = 0; i < plan.places.numbers.size(); ++i)
+        numbers_[i] = numberOf(record, plan.places.numbers[i]);
+    for (std::size_t i = 0; i < plan.places.texts.size(); ++i) {
+        const auto text =
+            textIn(record.moreValues, plan.aggregates.numbers.size(), plan.places.texts[i]);
         texts_[i] = text ? textOf(*text) : ForeshardText{};
     }
     view_ = {.config = plan.config.c_str(),

@@ -99,8 +99,8 @@ Result<OperatorText> describeOperator(Disk& disk, const std::string& text)
 Result<std::unique_ptr<KeyedOperator>> makeUserOperator(const OperatorPlan& plan)
 {
     FS_TRY(std::unique_ptr<UserCode> code, load(plan));
-    if (!areAt(code->shape().numbers, plan.numbers, plan.aggregates.numbers)
-        || !areAt(code->shape().texts, plan.texts, plan.aggregates.texts))
+    if (!areAt(code->shape().numbers, plan.places.numbers, plan.aggregates.numbers)
+        || !areAt(code->shape().texts, plan.places.texts, plan.aggregates.texts))
         return Error{Errc::kInvalid, taskOf(plan) + ": it requests different fields than when "
             "the stream began: select fields from config only"};
     return {std::make_unique<UserOperator>(plan, std::move(code))};

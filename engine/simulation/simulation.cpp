@@ -79,6 +79,10 @@ RandomStream drawStream(SplitMix64& random, std::uint64_t records, const Simulat
     return stream;
 }
 
+// Runs another job on the directory that a run has left, until its state is built.
+SimulationReport reprocess(SimulationReport all, const SimulationOptions& options, Disk& disk,
+                           const RandomStream& stream, SplitMix64& random);
+
 class Run {
 public:
     explicit Run(const SimulationOptions& options, Reprocessing* build = nullptr)
@@ -153,7 +157,8 @@ public:
         watch_.checkProgress(finished_);
         if (!watch_.failed() && (!build_ || build_->isBuilt())) checkEnd();
         const bool changes = faults_.contains("operators") && !build_ && options_.seed % 5 == 0;
-        return changes && shape_.retainBytes == 0 ? reprocess() : report();
+        if (!changes || shape_.retainBytes != 0) return report();
+        return reprocess(report(), options_, operator_.disk, stream_, random_);
     }
 
 private:
@@ -187,7 +192,6 @@ private:
     void letHostileIn();
     void checkEnd();
     SimulationReport report();
-    SimulationReport reprocess();
 
     SimulationOptions options_;
     Reprocessing* build_;  // null: the first job
@@ -539,13 +543,13 @@ SimulationReport Run::report()
 }
 
 // Another cluster builds another job from this one's boxes, and continues in the source.
-SimulationReport Run::reprocess()
+SimulationReport reprocess(SimulationReport all, const SimulationOptions& options, Disk& disk,
+                           const RandomStream& stream, SplitMix64& random)
 {
-    SimulationReport all = report();
-    const RandomStream next = withAnotherJob(stream_, random_);
+    const RandomStream next = withAnotherJob(stream, random);
     for (std::uint64_t attempt = 0; all.ok; ++attempt) {
-        Reprocessing build(operator_.disk, kData, stream_.schema, next, attempt);
-        SimulationReport later = Run(options_, &build).run();
+        Reprocessing build(disk, kData, stream.schema, next, attempt);
+        SimulationReport later = Run(options, &build).run();
         later.traceHash ^= all.traceHash;
         later.crashes += all.crashes;
         later.shape += " reprocessed";

@@ -81,12 +81,8 @@ class ReleasedTest(unittest.TestCase):
         if (self.folder / "sink.count").exists():
             self.assert_sink_is_exact()
 
-    def assert_sink_is_exact(self, more_rows: int = 0) -> None:
+    def assert_rows_count_up(self, rows: list[Any]) -> None:
         """Each record has one row, and the rows of a key count up in stream order."""
-        name = "out.jsonl" if (self.folder / "out.jsonl").exists() else "out.csv"
-        lines = self.read(name).splitlines()
-        self.assertEqual(len(lines), int(self.read("sink.count")) + more_rows)
-        rows = list(map(json.loads, lines) if name == "out.jsonl" else csv.DictReader(lines))
         self.assertEqual(len({row["offset"] for row in rows}), len(rows))
         counts: collections.Counter[str] = collections.Counter()
         sums = {}
@@ -96,6 +92,21 @@ class ReleasedTest(unittest.TestCase):
             sums[row["key"]] = float(row["sum"])
         results = csv.DictReader(io.StringIO(self.call("results").stdout))
         self.assertEqual(sums, {row["key"]: float(row["sum"]) for row in results})
+
+    def assert_windows_are_the_results(self, rows: list[Any]) -> None:
+        lines = self.call("results", "--format", "jsonl").stdout.splitlines()
+        results = list(map(json.loads, lines))
+        self.assertCountEqual([{name: row[name] for name in results[0]} for row in rows], results)
+
+    def assert_sink_is_exact(self, more_rows: int = 0) -> None:
+        name = "out.jsonl" if (self.folder / "out.jsonl").exists() else "out.csv"
+        lines = self.read(name).splitlines()
+        self.assertEqual(len(lines), int(self.read("sink.count")) + more_rows)
+        rows = list(map(json.loads, lines) if name == "out.jsonl" else csv.DictReader(lines))
+        if "window_start" in rows[0]:
+            self.assert_windows_are_the_results(rows)
+        else:
+            self.assert_rows_count_up(rows)
         checked = subprocess.run([PROGRAM, "sink", "--verify", name], cwd=self.folder,
                                  capture_output=True, text=True)
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)

@@ -63,10 +63,19 @@ def by_key(records):
     return groups
 
 
-def with_watermark(records, lateness):
+def filtered(records, condition):
+    """The records that pass, each with the `latest` time so far; the others advance it too."""
     latest = -math.inf
     for record in records:
         latest = max(latest, record["ms"])
+        if condition(record):
+            yield dict(record, latest=latest)
+
+
+def with_watermark(records, lateness):
+    latest = -math.inf
+    for record in records:
+        latest = max(latest, record.get("latest", record["ms"]))
         yield record, latest - lateness
 
 

@@ -154,7 +154,7 @@ class ExactOperators(ProgramTest):
                     self.assertTrue(name == "best" or len(own) == len(records))
 
     def one_source(self, stream):
-        records, u = list(filter(stream.counts, stream.records)), stream.unit
+        records, u = list(reference.filtered(stream.records, stream.counts)), stream.unit
         wait = stream.patience * u
         few = ["count", f"sum({stream.number})", f"last({stream.text})"]
         calls = few + [f"{name}({stream.number})" for name in ("avg", "min", "max", "stddev")] + [
@@ -178,15 +178,15 @@ class ExactOperators(ProgramTest):
         half = len(stream.records) // 2
         self.same_rows(
             self.results("--operator", "sliding", "--as-of", half + len(stream.head))[1:],
-            reference.windows(filter(stream.counts, stream.records[:half]), few,
+            reference.windows(reference.filtered(stream.records[:half], stream.counts), few,
                               5 * u, 2 * u, wait)[0])
 
     def two_sources(self, stream):
         sides = {side: [dict(record, side=side) for record in stream.records[i::2]]
                  for i, side in enumerate("ab")}
         flags = [word for side, own in sides.items() for word in self.write(side, stream, own)]
-        records = list(heapq.merge(*(filter(stream.counts, own) for own in sides.values()),
-                                   key=lambda record: record["ms"]))
+        merged = heapq.merge(*sides.values(), key=lambda record: record["ms"])
+        records = list(reference.filtered(merged, stream.counts))
         within, lateness = min(stream.unit // 5, 600 * SECOND), 2 * stream.patience * stream.unit
         self.check(flags + stream.flags, records, {
             kind: (f"join?within={within}ms&lateness={lateness}ms&kind={kind}",
