@@ -21,6 +21,7 @@
 #include "engine/simulation/sim_engine.h"
 #include "engine/simulation/sim_sink.h"
 #include "engine/simulation/sim_source.h"
+#include "engine/source/time_check.h"
 #include "engine/wire/codec.h"
 
 #include <algorithm>
@@ -101,6 +102,9 @@ public:
                  world_.now() + shape_.length + kProgressMax)
     {
         if (!jobOf(stream_.schema)->mergesKeys()) shape_.routing = RoutingMode::kKeyed;
+        // The new job's input has blank lines, which the rate of a tiny stream does not allow for.
+        if (build && shape_.ratePerSecond > 0)
+            shape_.ratePerSecond += TimeCheck::kLookaheadRows / toSeconds(shape_.length);
         drawSink(shape_, options.seed);
         drawKeep(shape_, options.seed);
         drawLog(shape_, options.seed);
