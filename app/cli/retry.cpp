@@ -219,10 +219,11 @@ Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, con
     words.security = given.security;
     words.predictor = words.balance = "off";
     FS_TRY(const auto bound, boundSinks(disk, words.data));
-    for (const auto& [slot, sink] : bound) {
-        if (!given.sinks.empty() && given.sinks.front() != SinkUri{}.uri) break;
-        if (slot == 0) words.sinks.clear();
-        FS_TRY(words.sinks.emplace_back(), boundSinkWords(sink));
+    if (!bound.empty() && (given.sinks.empty() || given.sinks.front() == SinkUri{}.uri)) {
+        words.sinks.clear();
+        for (const auto& [slot, sink] : bound) {
+            FS_TRY(words.sinks.emplace_back(), boundSinkWords(sink));
+        }
     }
     return engineOptions(words, stored);
 }

@@ -26,9 +26,9 @@ struct ReplayRequest {
     StreamSchema wanted;
     ReplayProgress& progress;
     WallMillis nowMs = 0;
-    bool mergesFiles = false;  // the new job merges the files of its set by event time
-    bool finishAtEnd = false;  // of the run that continues
-    Bytes messageHeader = {};  // of a broker's CSV rows
+    bool mergesFiles = false;   // the new job merges the files of its set by event time
+    bool finishAtEnd = false;   // of the run that continues
+    Bytes messageHeader = {};   // of a broker's CSV rows
     FileTree* files = nullptr;  // finds the files of the set that are still unread
 };
 

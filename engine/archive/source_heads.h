@@ -1,6 +1,6 @@
 #pragma once
 // SourceHeads reads the beginning of a source's files, for headers that retention has deleted from
-// the buffer boxes. It refuses a file that is not the one that the stored rows came from.
+// the buffer boxes. A file that differs from its mark or stored fingerprint is refused.
 #include "engine/archive/replay_source.h"
 #include "engine/source/file_ledger.h"
 #include "engine/source/row_origins.h"

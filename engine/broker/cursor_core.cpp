@@ -8,7 +8,6 @@ namespace {
 
 constexpr std::uint8_t kVersion = 1;
 
-// LEB128.
 }  // namespace
 
 std::string PartitionId::name() const

@@ -81,8 +81,9 @@ void SourceNotes::taken(const ParsedBatch& parsed)
     sayAbsent();
     if (parsed.hasRepeatedHour)
         continues(
-            "some local times occur twice because daylight saving time ends: rows after a step "
-            "back of 10 minutes or more count for the second hour: times with a UTC offset avoid "
+            "some local times occur twice because daylight saving time ends: rows after a large "
+            "step "
+            "back in time count for the second hour: times with a UTC offset avoid "
             "this ambiguity");
     report_.slowRows += parsed.slowRows;
     report_.recordsRejected += parsed.rejected;

@@ -18,7 +18,7 @@ namespace foreshard {
 
 // Which rows advance the stream time.
 enum class TimeUse : std::uint8_t {
-    kNone,  // no operator goes by event time
+    kNone,  // no operator uses event time
     kData,  // the job has the rules of data format 2
     kDataAndFiltered
 };

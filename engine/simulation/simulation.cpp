@@ -546,7 +546,6 @@ SimulationReport Run::report()
     return report_;
 }
 
-// Another cluster builds another job from this one's boxes, and continues in the source.
 SimulationReport reprocess(SimulationReport all, const SimulationOptions& options, Disk& disk,
                            const RandomStream& stream, SplitMix64& random)
 {

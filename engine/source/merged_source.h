@@ -15,7 +15,7 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
                                            const SourcePosition& resumeAt, double ratePerSecond,
                                            bool finishAtEnd, SourceHelp help);
 
-// Where one of them stands at a position with this cursor.
+// The position of one source in this cursor.
 SourcePosition positionOfSource(BytesView cursor, std::size_t source);
 
 }  // namespace foreshard

@@ -1,6 +1,6 @@
 #pragma once
 // RowOrigins says which file and line each record of a batch is from, where the batch mixes files.
-// It is stored in front of the batch's cursor (FORMAT.md). Pure.
+// The table is stored before the batch's cursor (FORMAT.md). Pure.
 #include "engine/base/bytes.h"
 #include "engine/base/ids.h"
 
