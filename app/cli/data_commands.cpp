@@ -20,7 +20,6 @@
 #include <limits>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <numeric>
 #include <optional>
 
 namespace foreshard {
@@ -82,29 +81,19 @@ struct ResultFlags {
     std::string data;
     std::string format = "csv";
     ResultQuery query;
-    std::string where;
-    std::string orderBy;
-    std::optional<std::uint64_t> limit;
+    RowSelection rows;
+    bool escapeFormulas = false;
 };
-
-Status chooseRows(ResultTable& table, const ResultFlags& flags)
-{
-    if (!flags.where.empty()) FS_TRY_STATUS(keepWhere(table, flags.where));
-    const std::size_t most = std::min(table.size(), flags.limit.value_or(table.size()));
-    if (!flags.orderBy.empty()) {
-        FS_TRY(const ResultOrder order, parseOrder(flags.orderBy, table.header()));
-        arrange(table, order, most);
-    } else if (flags.limit) {
-        std::vector<std::size_t> first(most);
-        std::iota(first.begin(), first.end(), std::size_t{0});
-        table.choose(first);
-    }
-    return {};
-}
 
 int results(const ResultFlags& flags)
 {
-    const auto& [data, format, query, where, orderBy, limit] = flags;
+    auto [data, format, query, rows, escapeFormulas] = flags;
+    if (escapeFormulas && format != "csv")
+        return reportError(
+            {Errc::kInvalid,
+             "results --escape-formulas: only CSV has formulas: omit --format " + format});
+    // The rows of one key are selected afterwards, so that an unknown key can be reported.
+    if (!query.key) std::swap(query.rows, rows);
     if (const Status folder = checkDataFolder(data); !folder.ok())
         return reportError(folder.error());
     PosixDisk disk;
@@ -132,7 +121,7 @@ int results(const ResultFlags& flags)
         return reportError({Errc::kNotFound, "results: no " + what + " has the key " + *query.key
                                                  + ": check its spelling" + more});
     }
-    if (const Status chosen = chooseRows(*table, flags); !chosen.ok())
+    if (const Status chosen = selectRows(*table, rows); !chosen.ok())
         return reportError(chosen.error());
     if (query.name.empty() && table->operators().size() > 1) {
         std::string names;
@@ -143,7 +132,12 @@ int results(const ResultFlags& flags)
             Tone::kNote);
     }
     if (format == "jsonl") return printOut(formatJsonl(*table));
-    return printOut(formatCsv(*table, onTerminal() ? For::kTerminal : For::kFile));
+    if (onTerminal()) return printOut(formatCsv(*table, For::kTerminal));
+    if (!escapeFormulas && hasFormula(*table))
+        say("results: a spreadsheet would run some cells as formulas: add --escape-formulas "
+            "before you open this output in one",
+            Tone::kWarning);
+    return printOut(formatCsv(*table, escapeFormulas ? For::kSpreadsheet : For::kFile));
 }
 
 // A range that the stream does not have is no empty stream.
@@ -418,11 +412,13 @@ void addDataCommands(CLI::App& app, int& exitCode)
               "only rows of this key; for a composite key: a,b");
     addOption(*command, "--operator NAME", flags->results.query.name,
               "operator to show, if there are several (the first)");
-    addOption(*command, "--where EXPR", flags->results.where,
+    addOption(*command, "--where EXPR", flags->results.rows.where,
               "only rows that match this SQL condition on the output columns");
-    addOption(*command, "--order-by COLUMN", flags->results.orderBy,
+    addOption(*command, "--order-by COLUMN", flags->results.rows.orderBy,
               "sort by this column (default: key); \"count desc\" sorts in descending order");
-    addOption(*command, "--limit N", flags->results.limit, "the first N rows only");
+    addOption(*command, "--limit N", flags->results.rows.limit, "the first N rows only");
+    command->add_flag("--escape-formulas", flags->results.escapeFormulas,
+                      "in redirected CSV, put ' before text that a spreadsheet would run");
     command->callback([flags, &exitCode] { exitCode = results(flags->results); });
 
     command = app.add_subcommand("rebuild",

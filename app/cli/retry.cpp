@@ -187,8 +187,8 @@ Result<RetryOutcome> collect(const Archive& archive, const StreamSchema& stored,
                              const RetryWords& words, Batches& batches)
 {
     FS_TRY(StreamSchema schema, changed(stored, words.changes));
-    if (archive.frames().empty()) return RetryOutcome{};
-    FS_TRY(const Frame last, archive.read(archive.frames().back()));
+    if (!archive.lastFrame()) return RetryOutcome{};
+    FS_TRY(const Frame last, archive.read(*archive.lastFrame()));
     RowRereader rows(std::move(schema), last.header.sourceAfter.latestMs);
     RetryOutcome outcome;
     std::size_t bytes = kBatchBytes;  // of the last batch

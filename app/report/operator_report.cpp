@@ -127,7 +127,7 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
                               "unless you add &early=1h; `results` also shows open sessions");
         if (plan.timed() && plan.keepMs == kNeverMs && !ends)
             notes.push_back("operator " + plan.name
-                            + ": its final rows stay in memory indefinitely for `results`: "
+                            + ": its final rows stay on disk indefinitely for `results`: "
                               "limit this with &keep=7d, or use &keep=0 to write them only to the "
                               "sink");
     }

@@ -1,7 +1,6 @@
 #include "engine/archive/archive.h"
 
-#include "engine/box/box_store.h"
-#include "engine/box/indexed_segment.h"
+#include "engine/box/batch_survey.h"
 #include "engine/box/whole_batches.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/correlation/reassembler.h"
@@ -17,38 +16,28 @@
 namespace foreshard {
 namespace {
 
-// The index beside a sealed segment when it is sound, else one made from the segment itself.
-// `tornEnd` says where the last record of an unsealed segment breaks off, if it does.
-Result<SegmentIndex> indexOf(Disk& disk, const std::string& directory, BoxId box,
-                             const SegmentFile& file, bool sealed, std::string& tornEnd)
+// From the index of a sealed segment if that is valid, else from the segment itself. `tornEnd` says
+// where the last record of an unsealed segment breaks off, if it does.
+Status describeSegment(const IndexedSegment& files, bool sealed, CatalogSegment& segment,
+                       std::string& tornEnd)
 {
-    const IndexedSegment indexed(disk, directory, box, file);
     if (sealed) {
-        if (Result<SegmentIndex> index = indexed.read(); index.ok()) return index;
+        if (Result<SegmentSummary> summary = files.readSummary(); summary.ok()) {
+            segment.summary = std::move(*summary);
+            return {};
+        }
     }
-    FS_TRY(IndexedSegment::Scanned scanned, indexed.scan());
-    if (sealed && scanned.end.torn) {
+    FrameList frames;
+    FS_TRY(const ScanEnd end, files.scanFrames(frames));
+    if (sealed && end.torn) {
         return Error{Errc::kCorrupt,
-                     indexed.segmentFile() + " is truncated at offset "
-                         + std::to_string(scanned.end.validBytes)
+                     files.segmentFile() + " is truncated at offset "
+                         + std::to_string(end.validBytes)
                          + ": the disk or another program changed it: restore it from a backup"};
     }
-    if (scanned.end.torn)
-        tornEnd = indexed.segmentFile() + " at offset " + std::to_string(scanned.end.validBytes);
-    return std::move(scanned.index);
-}
-
-// The first of the batches that are whole without a gap up to `newest`. `missing` has the parts of
-// each batch that are not there. The newest batches count as whole in any case: retention takes
-// none of them, so what they lack is lost.
-std::uint64_t firstOfWholeRun(const std::map<std::uint64_t, std::uint32_t>& missing,
-                              std::uint64_t newest)
-{
-    std::uint64_t first = newest > kBatchesKept ? newest - kBatchesKept + 1 : 1;
-    for (auto it = missing.find(first - 1); it != missing.end() && it->second == 0;
-         it = missing.find(first - 1))
-        --first;
-    return first;
+    if (end.torn) tornEnd = files.segmentFile() + " at offset " + std::to_string(end.validBytes);
+    segment.setFrames(std::move(frames));
+    return {};
 }
 
 }  // namespace
@@ -67,7 +56,7 @@ Result<Archive> Archive::openOnce(Disk& disk, DataDirectory dataDirectory)
 {
     Archive archive(disk, std::move(dataDirectory));
     FS_TRY_STATUS(checkMadeByThisVersion(disk, archive.dataDirectory_));
-    FS_TRY_STATUS(checkSeal(disk, archive.dataDirectory_));
+    FS_TRY_STATUS(checkSeal(disk, archive.dataDirectory_, SealCheck::kForQuery));
     // The control log is read before the boxes, because a running engine may add to both meanwhile.
     FS_TRY(const ControlState known, SingleControlLog::read(disk, archive.dataDirectory_));
     for (const CheckpointInfo& info : known.checkpoints.all())
@@ -102,7 +91,7 @@ Result<Archive> Archive::openOnce(Disk& disk, DataDirectory dataDirectory)
                          + " contains no stream: it is not a data directory, or is still empty: "
                            "use the directory that was passed to `run --data`"};
     }
-    FS_TRY_STATUS(archive.sortFrames());
+    FS_TRY_STATUS(archive.findRange());
     // After the boxes, so that records that are given up meanwhile are left out.
     FS_TRY(std::vector<DeadLetter> letters,
            SingleControlLog::readLetters(disk, archive.dataDirectory_));
@@ -119,24 +108,27 @@ Status Archive::openBox(BoxId box, const std::vector<SegmentFile>& files)
     std::uint64_t firstBatch = 0;  // that this box still has a part of
     for (const SegmentFile& file : files) {
         const bool sealed = file.number != files.back().number;
-        Result<SegmentIndex> read = indexOf(*disk_, directory, box, file, sealed, tornEnd_);
+        CatalogSegment segment{box, file};
+        const Status read = [&]() -> Status {
+            FS_TRY_STATUS(describeSegment(catalog_.filesOf(segment), sealed, segment, tornEnd_));
+            if (files.front().number == 1 || (first != 0 && file.number > first + 2)) return {};
+            // findOffsets() needs the oldest segments, which retention may delete at any moment.
+            FS_TRY(segment.frames, catalog_.framesOf(segment));
+            return {};
+        }();
         // Listed, and removed since as the oldest one: retention of a running engine.
         const bool removed = !read.ok() && read.error().code == Errc::kNotFound;
         if (removed && first == 0 && sealed) continue;
-        FS_TRY(SegmentIndex index, std::move(read));
+        FS_TRY_STATUS(read);
         if (first == 0) first = file.number;
         if (file.number != next) {
             std::string& gone = next == 1 ? firstSegmentGone_ : lostSegment_;
             if (gone.empty()) gone = segmentPath(directory, next);
         }
         next = file.number + 1;
-        if (firstBatch == 0 && !index.frames().empty()) firstBatch = index.frames().front().batch;
-        std::copy_if(index.frames().begin(), index.frames().end(), std::back_inserter(frames_),
-                     [&](const FrameEntry& frame) {
-                         return sealed || frame.place.position + frame.place.size <= file.bytes;
-                     });
-        segments_.push_back(
-            {box, file.number, segmentPath(directory, file.number), std::move(index)});
+        if (firstBatch == 0 && segment.summary.tally.frames > 0)
+            firstBatch = segment.summary.firstBatch;
+        catalog_.add(std::move(segment));
     }
     if (first <= 1) return {};
     // Retention removes the oldest segments of each box by itself: the stream is complete from the
@@ -146,55 +138,61 @@ Status Archive::openBox(BoxId box, const std::vector<SegmentFile>& files)
     return {};
 }
 
-Status Archive::sortFrames()
+Status Archive::findOffsets()
 {
-    WholeBatches batches;
-    std::map<std::uint64_t, std::uint32_t> missing;  // parts of each batch that are not here
-    std::sort(frames_.begin(), frames_.end(), [](const FrameEntry& a, const FrameEntry& b) {
-        return std::tuple(a.batch, a.shard, a.n) < std::tuple(b.batch, b.shard, b.n);
-    });
-    for (const FrameEntry& frame : frames_) {
-        batches.saw(frame.batch, frame.parts);
-        --missing.try_emplace(frame.batch, frame.parts).first->second;
+    begin_ = beginOffsetOf(*lastFrame_);
+    for (const CatalogSegment& segment : catalog_.segments()) {
+        if (segment.summary.firstBatch >= firstBatch_)
+            begin_ = std::min(begin_, segment.summary.beginOffset);
+        end_ = std::max(end_, segment.summary.endOffset);
     }
-    std::uint64_t whole = batches.last();
+    const auto straddles = [this](const CatalogSegment& segment) {
+        return segment.summary.firstBatch < firstBatch_ && segment.summary.lastBatch >= firstBatch_;
+    };
+    return catalog_.forEachFrame(straddles, [this](const FrameEntry& frame) {
+        if (frame.batch >= firstBatch_) begin_ = std::min(begin_, beginOffsetOf(frame));
+    });
+}
+
+Status Archive::findRange()
+{
+    FS_TRY(std::uint64_t whole, lastUntornBatch(catalog_));
     // A crash leaves an unfinished batch only at the end. Where a segment is lost, or a mark proves
     // a later batch durable, everything up to the newest finished batch was acknowledged: rebuild()
     // will report the gap.
-    const bool lost =
-        !lostSegment_.empty() || whole < provenBatch_
-        || (!firstSegmentGone_.empty() && !frames_.empty() && whole < frames_.front().batch);
+    const bool lost = !lostSegment_.empty() || whole < provenBatch_
+                      || (!firstSegmentGone_.empty() && catalog_.lastBatch() > 0
+                          && whole < catalog_.firstBatch());
     if (lost) {
         whole = 0;
-        for (const auto& [batch, parts] : missing) {
-            if (parts == 0) whole = batch;
-        }
+        FS_TRY_STATUS(catalog_.forEachBatch({}, [&whole](std::span<const FrameEntry> frames) {
+            if (isCompleteBatch(frames)) whole = frames.front().batch;
+            return true;
+        }));
     }
-    std::erase_if(frames_, [whole](const FrameEntry& f) { return f.batch > whole; });
+    FS_TRY_STATUS(catalog_.dropBatchesAfter(whole));
+    FS_TRY(const auto newest, catalog_.framesOfBatches(catalog_.lastBatch(), whole));
     const std::string gone = lostSegment_.empty() ? firstSegmentGone_ : lostSegment_;
-    if (frames_.empty() && lost && !gone.empty()) {
+    if (newest.empty() && lost && !gone.empty()) {
         return Error{
             Errc::kGap,
             gone + " is missing: it was deleted or lost: restore the data directory from a backup"};
     }
-    if (frames_.empty()) {
+    if (newest.empty()) {
         if (whole < provenBatch_) noteLostEnd();
         return {};
     }
-    firstBatch_ = std::max(firstBatch_, frames_.front().batch);
-    if (emptied_ && lostSegment_.empty())
-        firstBatch_ = std::max(firstBatch_, firstOfWholeRun(missing, whole));
-    // A frame of time stands behind the record that it names.
-    const auto beginOf = [](const FrameEntry& f) {
-        return f.firstOffset + (f.records == 0 ? 1 : 0);
-    };
-    begin_ = beginOf(frames_.back());
-    for (const FrameEntry& frame : frames_) {
-        if (frame.batch >= firstBatch_) begin_ = std::min(begin_, beginOf(frame));
-        end_ = std::max(end_, frame.lastOffset + 1);
+    lastFrame_ = newest.back();
+    firstBatch_ = std::max(firstBatch_, catalog_.firstBatch());
+    if (emptied_ && lostSegment_.empty()) {
+        // Retention takes none of the newest batches, so what they lack is lost.
+        const std::uint64_t kept = whole > kBatchesKept ? whole - kBatchesKept + 1 : 1;
+        FS_TRY(const std::uint64_t complete, startOfCompleteBatches(catalog_, kept));
+        firstBatch_ = std::max(firstBatch_, complete);
     }
+    FS_TRY_STATUS(findOffsets());
     if (whole < provenBatch_) noteLostEnd();
-    if (!lostEnd_ && lost) noteLostFrames(missing, whole);
+    if (!lostEnd_ && lost) FS_TRY_STATUS(noteLostFrames());
     // What a checkpoint contains was durable, and so was everything in front of it.
     if (!lostEnd_ && !emptied_ && checkpointedEnd_ > end_) {
         lostEnd_ = Error{
@@ -225,16 +223,11 @@ Status Archive::readNotes(const std::vector<std::string>& boxes)
 
 void Archive::noteLostEnd()
 {
-    std::map<BoxId, std::uint64_t> newest;
-    for (const ArchivedSegment& segment : segments_)
-        newest[segment.box];
-    for (const FrameEntry& frame : frames_)
-        newest[frame.place.box] = std::max(newest[frame.place.box], frame.batch);
     std::map<BoxId, std::string> ends;
-    for (const ArchivedSegment& segment : segments_)
-        ends[segment.box] = segment.path;
+    for (const CatalogSegment& segment : catalog_.segments())
+        ends[segment.box] = catalog_.filesOf(segment).segmentFile();
     std::string files;
-    for (const auto& [box, batch] : newest) {
+    for (const auto& [box, batch] : lastBatchByBox(catalog_)) {
         if (batch < provenBatch_) files += (files.empty() ? "" : " or ") + ends[box];
     }
     lostEnd_ =
@@ -246,27 +239,29 @@ void Archive::noteLostEnd()
 
 // Of a batch only the number of its frames is known, not whose they are. But when more are missing
 // than checkpoints contain, some are in none.
-void Archive::noteLostFrames(const std::map<std::uint64_t, std::uint32_t>& missing,
-                             std::uint64_t whole)
+Status Archive::noteLostFrames()
 {
     std::uint64_t lost = 0;
-    for (const auto& [batch, parts] : missing)
-        if (batch >= firstBatch_ && batch <= whole) lost += parts;
     std::map<ShardId, std::uint64_t> unsaved = saved_;
-    for (const FrameEntry& frame : frames_) {
-        const auto shard = unsaved.find(frame.shard);
-        const bool saved = shard != unsaved.end() && frame.n <= saved_[frame.shard];
-        if (saved && shard->second > 0) --shard->second;
-    }
+    FS_TRY_STATUS(catalog_.forEachBatch({}, [&](std::span<const FrameEntry> frames) {
+        if (frames.front().batch >= firstBatch_) lost += frames.front().parts - frames.size();
+        for (const FrameEntry& frame : frames) {
+            const auto shard = unsaved.find(frame.shard);
+            const bool saved = shard != unsaved.end() && frame.n <= saved_[frame.shard];
+            if (saved && shard->second > 0) --shard->second;
+        }
+        return true;
+    }));
     std::uint64_t contained = 0;
     for (const auto& [id, frames] : unsaved)
         contained += frames;
-    if (saved_.empty() || lost <= contained) return;
+    if (saved_.empty() || lost <= contained) return {};
     lostEnd_ = Error{Errc::kGap,
                      std::to_string(lost - contained)
                          + " frames are neither in " + dataDirectory_.boxes()
                          + " nor in a checkpoint: the end of a buffer box is missing (`verify` "
                            "shows where): restore the files from a backup, or use --as-of"};
+    return {};
 }
 
 std::string Archive::pathOf(const FramePlace& place) const
@@ -287,11 +282,13 @@ Result<Frame> Archive::read(const FrameEntry& frame) const
     return damagedSegment(path, frame.place.position, "a frame that does not match its index");
 }
 
-std::uint64_t Archive::bytesOf(Offset from, Offset to) const
+Result<std::uint64_t> Archive::bytesOf(Offset from, Offset to) const
 {
     std::uint64_t bytes = 0;
-    for (const FrameEntry& frame : frames_)
-        if (frame.lastOffset >= from && frame.firstOffset < to) bytes += frame.place.size;
+    FS_TRY_STATUS(
+        catalog_.forEachFrame(BoxCatalog::withOffsets(from, to), [&](const FrameEntry& frame) {
+            if (frame.lastOffset >= from && frame.firstOffset < to) bytes += frame.place.size;
+        }));
     return bytes;
 }
 
@@ -300,7 +297,10 @@ Status Archive::rebuild(Offset from, Offset to,
                         WorkCount* work) const
 {
     const bool watched = work != nullptr && work->watched();
-    if (watched) work->expect(bytesOf(from, to));
+    if (watched) {
+        FS_TRY(const std::uint64_t bytes, bytesOf(from, to));
+        work->expect(bytes);
+    }
     const bool toTheEnd = to > end_;
     to = std::min(to, promisedEnd());
     const auto gapAt = [this](Offset first, Offset last) {
@@ -318,24 +318,25 @@ Status Archive::rebuild(Offset from, Offset to,
     };
     if (from < begin_ && from < to) return gapAt(from, begin_ - 1);
     Reassembler stream(from);
-    std::size_t i = 0;
-    while (i < frames_.size() && stream.expected() < to) {
-        const std::uint64_t batch = frames_[i].batch;
-        for (; i < frames_.size() && frames_[i].batch == batch; ++i) {
-            if (frames_[i].lastOffset < from) continue;
-            FS_TRY(const Frame frame, read(frames_[i]));
+    const auto addBatch = [&](std::span<const FrameEntry> entries) -> Result<bool> {
+        for (const FrameEntry& entry : entries) {
+            if (entry.lastOffset < from) continue;
+            FS_TRY(const Frame frame, read(entry));
             FS_TRY_STATUS(stream.add(frame));
-            if (watched) work->did(frames_[i].place.size);
+            if (watched) work->did(entry.place.size);
         }
         // Batches follow each other in the stream: no record waits after a whole one.
         RecordView view;
         while (stream.expected() < to && stream.next(view))
             FS_TRY_STATUS(record(view));
-        if (stream.expected() >= to) break;
+        if (stream.expected() >= to) return false;
         if (const auto waiting = stream.firstWaiting(); waiting && *waiting > stream.expected()) {
             return gapAt(stream.expected(), *waiting - 1);
         }
-    }
+        return true;
+    };
+    if (from < to)
+        FS_TRY_STATUS(catalog_.forEachBatch(BoxCatalog::withOffsets(from, end_), addBatch));
     if (stream.expected() < to) return gapAt(stream.expected(), to - 1);
     return toTheEnd ? endHolds() : Status{};
 }

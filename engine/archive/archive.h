@@ -3,7 +3,7 @@
 // frames of all buffer boxes, in the order of the original stream. What a running engine has not
 // yet made whole is left out, so it may be used beside one.
 #include "engine/base/work_count.h"
-#include "engine/correlation/segment_index.h"
+#include "engine/box/box_catalog.h"
 #include "engine/env/env.h"
 #include "engine/journal/segment_reader.h"
 #include "engine/model/data_directory.h"
@@ -19,13 +19,6 @@
 #include <vector>
 
 namespace foreshard {
-
-struct ArchivedSegment {
-    BoxId box;
-    std::uint64_t number = 0;
-    std::string path;
-    SegmentIndex index;  // read, or made from the segment
-};
 
 class Archive {
 public:
@@ -48,7 +41,8 @@ public:
     // The write batch that begin() belongs to.
     std::uint64_t firstBatch() const { return firstBatch_; }
 
-    const std::vector<ArchivedSegment>& segments() const { return segments_; }
+    // Whole batches only.
+    const BoxCatalog& catalog() const { return catalog_; }
     // The dead-letter log, by offset.
     const std::map<Offset, DeadLetter>& deadLetters() const { return deadLetters_; }
     // Whether a replay gives `record` to the operator.
@@ -56,30 +50,38 @@ public:
     {
         return record.kind == RecordKind::kData && !deadLetters_.contains(record.offset);
     }
-    // Whole batches only, by (batch, shard, n).
-    const std::vector<FrameEntry>& frames() const { return frames_; }
+    // The newest frame, which has the position of the source.
+    const std::optional<FrameEntry>& lastFrame() const { return lastFrame_; }
+    // In stream order. Needs memory for the whole history: prefer catalog().
+    Result<std::vector<FrameEntry>> allFrames() const
+    {
+        return catalog_.framesOfBatches(0, UINT64_MAX);
+    }
     Result<Frame> read(const FrameEntry& frame) const;
     std::string pathOf(const FramePlace& place) const;
 
 private:
     Archive(Disk& disk, DataDirectory dataDirectory)
-        : disk_(&disk), dataDirectory_(std::move(dataDirectory))
+        : disk_(&disk),
+          dataDirectory_(std::move(dataDirectory)),
+          catalog_(disk, dataDirectory_.boxes())
     {
     }
     static Result<Archive> openOnce(Disk& disk, DataDirectory dataDirectory);
     Status openBox(BoxId box, const std::vector<SegmentFile>& files);
-    Status sortFrames();
-    std::uint64_t bytesOf(Offset from, Offset to) const;
+    Status findRange();
+    Status findOffsets();
+    Result<std::uint64_t> bytesOf(Offset from, Offset to) const;
     Status readNotes(const std::vector<std::string>& boxes);
     void noteLostEnd();
-    void noteLostFrames(const std::map<std::uint64_t, std::uint32_t>& missing, std::uint64_t whole);
+    Status noteLostFrames();
 
     Disk* disk_;
     DataDirectory dataDirectory_;
     // By box: frames are read in an order that goes through all boxes side by side.
     mutable std::map<BoxId, OpenSegment> reading_;
-    std::vector<ArchivedSegment> segments_;
-    std::vector<FrameEntry> frames_;
+    BoxCatalog catalog_;
+    std::optional<FrameEntry> lastFrame_;
     std::map<Offset, DeadLetter> deadLetters_;
     Offset begin_ = 0;
     Offset end_ = 0;

@@ -111,26 +111,28 @@ ShardSnapshot shardOf(const ShardId id, const ShardAssignment& owner, const Chec
     return shard;
 }
 
-void addShards(const Archive& archive, const ManifestCore& manifest,
-               const AssignmentState& assignment, ClusterSnapshot& snapshot)
+Status addShards(const Archive& archive, const ManifestCore& manifest,
+                 const AssignmentState& assignment, ClusterSnapshot& snapshot)
 {
     std::map<ShardId, ShardSnapshot> shards;
     for (const auto& [id, owner] : assignment.shards)
         shards[id] = shardOf(id, owner, manifest.newest(id));
-    for (const FrameEntry& frame : archive.frames()) {
-        const auto found = shards.find(frame.shard);
-        if (found == shards.end()) continue;
-        ShardSnapshot& shard = found->second;
-        shard.recordsIn += frame.records;
-        if (frame.n <= shard.applied) continue;
-        shard.bufferedBytes += frame.place.size;
-        shard.bufferedRecords += frame.records;
+    for (const CatalogSegment& segment : archive.catalog().segments())
+        for (const FrameRun& run : segment.summary.runs)
+            if (shards.contains(run.shard)) shards[run.shard].recordsIn += run.records;
+    FS_TRY(const auto buffered, archive.catalog().framesAfter([&shards](ShardId id) {
+        return shards.contains(id) ? shards[id].applied : UINT64_MAX;
+    }));
+    for (const FrameEntry& frame : buffered) {
+        shards[frame.shard].bufferedBytes += frame.place.size;
+        shards[frame.shard].bufferedRecords += frame.records;
     }
     for (auto& [id, shard] : shards) {
         snapshot.recordsApplied += shard.recordsApplied;
         if (shard.node.value < assignment.nodes) ++snapshot.nodes[shard.node.value].shards;
         snapshot.shards.push_back(std::move(shard));
     }
+    return {};
 }
 
 void addFromFiles(Disk& disk, const Archive& archive, const AssignmentState& assignment,
@@ -144,10 +146,8 @@ void addFromFiles(Disk& disk, const Archive& archive, const AssignmentState& ass
         if (const Result<StreamSchema> known = decodeSchema(*schema); known.ok())
             snapshot.source.uri = known->source;
     }
-    for (const ArchivedSegment& segment : archive.segments()) {
-        for (const FrameEntry& frame : segment.index.frames())
-            snapshot.boxBytes += frame.place.size;
-    }
+    for (const CatalogSegment& segment : archive.catalog().segments())
+        snapshot.boxBytes += segment.summary.frameBytes;
     snapshot.nodes.resize(assignment.nodes);
     for (std::uint32_t i = 0; i < assignment.nodes; ++i)
         snapshot.nodes[i].id = NodeId{i};
@@ -193,7 +193,7 @@ Result<DirectoryPicture> readPicture(Disk& disk, const DataDirectory& dataDirect
     snapshot.source.end = sight == EngineSight::kEnded && sourceEnded(snapshot.events);
     snapshot.wallMs = lastTrace(snapshot, told.samplesUntilMs);
     addPast(std::move(told.samples), picture);
-    addShards(archive, manifest, assignment, snapshot);
+    FS_TRY_STATUS(addShards(archive, manifest, assignment, snapshot));
     return picture;
 }
 

@@ -7,6 +7,7 @@
 #include "engine/wire/record_codec.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace foreshard {
@@ -54,10 +55,17 @@ bool verifyHit(LocateHit& hit, const Frame& frame, const LocateCommand& what)
     return hit.verified;
 }
 
-bool mayHold(const ArchivedSegment& segment, const LocateCommand& what)
+bool mayHold(const BoxCatalog& catalog, const CatalogSegment& segment, const LocateCommand& what)
 {
-    return what.byKey ? segment.index.mayHoldKey(what.key)
-                      : segment.index.frameOfOffset(what.offset).has_value();
+    if (!what.byKey && !segment.summary.overlapsOffsets(what.offset, what.offset + 1)) return false;
+    const auto ask = [&what](const SegmentIndex& index) {
+        return what.byKey ? index.mayHoldKey(what.key)
+                          : index.frameOfOffset(what.offset).has_value();
+    };
+    const IndexedSegment files = catalog.filesOf(segment);
+    if (const Result<SegmentIndex> index = files.read(); index.ok()) return ask(*index);
+    const Result<IndexedSegment::Scanned> scanned = files.scan();
+    return scanned.ok() ? ask(scanned->index) : scanned.error().code != Errc::kNotFound;
 }
 
 bool frameMayHold(const FrameEntry& frame, const LocateCommand& what)
@@ -152,25 +160,31 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
     CommandReply reply;
-    std::map<std::pair<BoxId, std::uint64_t>, bool> maybe;
-    for (const ArchivedSegment& segment : archive.segments()) {
+    const BoxCatalog& catalog = archive.catalog();
+    std::set<const CatalogSegment*> maybe;
+    for (const CatalogSegment& segment : catalog.segments()) {
         ++reply.segmentsAsked;
-        const bool may = mayHold(segment, what);
-        maybe[{segment.box, segment.number}] = may;
-        if (may) ++reply.segmentsMaybe;
+        if (!mayHold(catalog, segment, what)) continue;
+        maybe.insert(&segment);
+        ++reply.segmentsMaybe;
     }
     WorkCount work(watch);
-    for (const FrameEntry& frame : archive.frames()) {
-        if (!maybe[{frame.place.box, frame.place.segment}] || !frameMayHold(frame, what)) continue;
-        LocateHit hit = hitOf(frame, archive, known.checkpoints);
-        const Result<Frame> read = archive.read(frame);
-        work.did(frame.place.size);
-        // A frame that cannot be read stays a "maybe": the filter matched, and nothing can disprove
-        // it.
-        if (read.ok() && !verifyHit(hit, *read, what)) continue;
-        reply.hits.push_back(hit);
-        if (reply.hits.size() == hitsMax) break;
-    }
+    const auto search = [&](std::span<const FrameEntry> frames) {
+        for (const FrameEntry& frame : frames) {
+            if (!frameMayHold(frame, what)) continue;
+            LocateHit hit = hitOf(frame, archive, known.checkpoints);
+            const Result<Frame> read = archive.read(frame);
+            work.did(frame.place.size);
+            // A frame that cannot be read stays a "maybe": the filter matched, and nothing can
+            // disprove it.
+            if (read.ok() && !verifyHit(hit, *read, what)) continue;
+            reply.hits.push_back(hit);
+            if (reply.hits.size() == hitsMax) return false;
+        }
+        return true;
+    };
+    FS_TRY_STATUS(catalog.forEachBatch(
+        [&maybe](const CatalogSegment& segment) { return maybe.contains(&segment); }, search));
     if (!what.byKey && reply.hits.empty()) return notThere(what.offset, archive, dataDirectory);
     std::string result;
     if (what.byKey && !reply.hits.empty()) {

@@ -124,6 +124,7 @@ private:
     std::int64_t heldBackAtMs() const;
 
     RowReparser rows_;
+    std::vector<FrameEntry> allFrames_;
     SourcePosition end_;
     TimeMerge merge_;
     std::map<std::uint64_t, Track> tracks_;  // by origin
@@ -138,7 +139,8 @@ Status MergedReplay::index()
 {
     const ReplayRequest& request = rows_.request();
     FS_TRY(unfinished_, unfinishedOrigins(request, end_.cursor));
-    for (Frames rest = request.archive.frames(), frames; !rest.empty();) {
+    FS_TRY(allFrames_, request.archive.allFrames());
+    for (Frames rest = allFrames_, frames; !rest.empty();) {
         FS_TRY(StoredBatch batch, rows_.nextBatch(rest, &frames));
         const SortedBatch sorted = sortByOrigin(std::move(batch), rows_);
         for (const auto& [number, rows] : sorted.byOrigin)

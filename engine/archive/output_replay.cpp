@@ -1,5 +1,6 @@
 #include "engine/archive/output_replay.h"
 
+#include "engine/archive/table_builder.h"
 #include "engine/checkpoint/checkpoint_store.h"
 #include "engine/model/plain_text.h"
 #include "engine/operator/keyed_state.h"
@@ -82,9 +83,7 @@ private:
         if (!change.splits) state.unite(stateAt(change.other, other.now.epoch));
         other.state = std::make_unique<KeyedState>(keyed_);
         if (!change.splits) return;
-        const auto leaves = [&other](BytesView key) {
-            return other.first.test(slotOfHash(keyHash(key)));
-        };
+        const SlotFilter leaves{[&other](std::uint32_t slot) { return other.first.test(slot); }};
         for (const Bytes& piece : cutOut(state, leaves)) {
             const Status loaded = other.state->load(piece);
             FS_CHECK(loaded.ok());
@@ -206,8 +205,10 @@ Status OutputReplay::checkFrames(const Archive& archive) const
 {
     bool whole = archive.begin() == 0 && archive.endHolds().ok();
     std::map<ShardId, FrameNo> last;
-    for (const FrameEntry& frame : archive.frames())
+    FS_TRY_STATUS(archive.catalog().forEachInOrder({}, [&](const FrameEntry& frame) {
         whole = whole && frame.n == ++last[frame.shard];
+        return Status{};
+    }));
     for (const auto& [id, shard] : known_.assignment.shards)
         whole = whole && last[id] >= lastOf(id);
     if (whole) return {};
@@ -218,27 +219,28 @@ Status OutputReplay::checkFrames(const Archive& archive) const
 
 Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& work) const
 {
-    std::vector<const FrameEntry*> frames;
-    std::uint64_t bytes = 0;
-    for (const FrameEntry& frame : archive.frames()) {
+    const auto isNeeded = [this](const FrameEntry& frame) {
         const auto owner = known_.assignment.shards.find(frame.shard);
         // Another shard may have saved what this one had at its seam.
         const bool passedOn =
             owner != known_.assignment.shards.end() && frame.epoch < owner->second.slotsSince;
-        if (frame.n > lastOf(frame.shard) && !passedOn) continue;
-        frames.push_back(&frame);
-        bytes += frame.place.size;
-    }
+        return frame.n <= lastOf(frame.shard) || passedOn;
+    };
+    std::uint64_t bytes = 0;
+    FS_TRY_STATUS(archive.catalog().forEachFrame({}, [&](const FrameEntry& frame) {
+        if (isNeeded(frame)) bytes += frame.place.size;
+    }));
     work.expect(bytes);
     Lineage lineage(keyed_, known_.assignment);
-    for (const FrameEntry* entry : frames) {
-        FS_TRY(const Frame frame, archive.read(*entry));
+    return archive.catalog().forEachInOrder({}, [&](const FrameEntry& entry) -> Status {
+        if (!isNeeded(entry)) return {};
+        FS_TRY(const Frame frame, archive.read(entry));
         FS_TRY(OutputBatch batch,
-               applyFrame(lineage.stateAt(entry->shard, entry->epoch), frame, archive));
+               applyFrame(lineage.stateAt(entry.shard, entry.epoch), frame, archive));
         if (batch.rows > 0 && batch.n <= lastOf(batch.shard)) FS_TRY_STATUS(take(std::move(batch)));
-        work.did(entry->place.size);
-    }
-    return {};
+        work.did(entry.place.size);
+        return {};
+    });
 }
 
 Status OutputReplay::checkSettled() const
@@ -265,6 +267,11 @@ Status OutputReplay::results(Disk& disk, const DataDirectory& dataDirectory,
         if (!shard.into.there())
             for (const CheckpointInfo& info : known_.checkpoints.chain(id, newest->id))
                 FS_TRY_STATUS(CheckpointStore::read(disk, dataDirectory, info, load));
+        KeyedState all(keyed_);
+        for (const SpilledRows& rows : state.finalRows().spilled())
+            FS_TRY_STATUS(loadSpilledRows(disk, dataDirectory, rows, all));
+        all.finalRows().unite(state.finalRows());
+        state.finalRows() = std::move(all.finalRows());
         FS_TRY_STATUS(take(resultsOf(state, layout, *newest)));
     }
     return {};

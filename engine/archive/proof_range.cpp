@@ -10,8 +10,8 @@ namespace foreshard {
 Result<std::map<ShardId, ProofShard>> shardsIn(const Archive& archive, Offset from, Offset to)
 {
     std::map<ShardId, ProofShard> shards;
-    for (const FrameEntry& entry : archive.frames()) {
-        if (entry.lastOffset < from || entry.firstOffset >= to) continue;
+    const auto count = [&](const FrameEntry& entry) -> Status {
+        if (entry.lastOffset < from || entry.firstOffset >= to) return {};
         std::uint64_t records = entry.records;
         if (entry.firstOffset < from || entry.lastOffset >= to) {
             FS_TRY(const Frame frame, archive.read(entry));
@@ -21,12 +21,14 @@ Result<std::map<ShardId, ProofShard>> shardsIn(const Archive& archive, Offset fr
             while (unpacker.next(record))
                 records += record.offset >= from && record.offset < to ? 1U : 0U;
         }
-        if (records == 0) continue;
+        if (records == 0) return {};
         ProofShard& shard = shards[entry.shard];
         if (shard.records == 0) shard.firstN = entry.n;
         shard.lastN = std::max(shard.lastN, entry.n);
         shard.records += records;
-    }
+        return {};
+    };
+    FS_TRY_STATUS(archive.catalog().forEachInOrder(BoxCatalog::withOffsets(from, to), count));
     return shards;
 }
 

@@ -100,9 +100,11 @@ Status forSelectedRows(const Archive& archive, const StreamSchema& schema,
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
     RejectWalk walk(archive, schema, uri.kind, std::move(wanted));
     FS_TRY_STATUS(walk.survey());
-    for (std::span<const FrameEntry> frames = archive.frames(); !frames.empty();)
-        FS_TRY_STATUS(walk.visitBatch(takeBatch(frames), visit));
-    return {};
+    return archive.catalog().forEachBatch({},
+                                          [&](std::span<const FrameEntry> frames) -> Result<bool> {
+                                              FS_TRY_STATUS(walk.visitBatch(frames, visit));
+                                              return true;
+                                          });
 }
 
 }  // namespace

@@ -11,9 +11,10 @@ namespace {
 // Keeps the stored order of the rows.
 class OrderedReplay final : public Source {
 public:
-    OrderedReplay(const ReplayRequest& request, bool hasFingerprint)
+    OrderedReplay(const ReplayRequest& request, std::vector<FrameEntry> frames, bool hasFingerprint)
         : rows_(request),
-          frames_(request.archive.frames()),
+          allFrames_(std::move(frames)),
+          frames_(allFrames_),
           check_(TimeCheck::of(request.wanted).value()),
           hasStoredTimes_(jobOf(request.stored)->reachMs() > 0
                           && request.stored.timeField == request.wanted.timeField),
@@ -33,6 +34,7 @@ private:
     void holdBackTimes(const StoredBatch& batch, ParsedBatch& out);
 
     RowReparser rows_;
+    std::vector<FrameEntry> allFrames_;
     std::span<const FrameEntry> frames_;  // still to be read
     TimeCheck check_;                     // of a Kafka source
     bool hasStoredTimes_;
@@ -115,11 +117,12 @@ Result<Source::Batch> OrderedReplay::read(std::size_t bytesMax, Instant now)
 
 Result<std::unique_ptr<Source>> openReplay(const ReplayRequest& request)
 {
-    FS_TRY(const Frame last, request.archive.read(request.archive.frames().back()));
+    FS_TRY(const Frame last, request.archive.read(*request.archive.lastFrame()));
     const SourcePosition& end = last.header.sourceAfter;
     if (!request.stored.sources.empty() || (request.mergesFiles && !end.cursor.empty()))
         return openMergedReplay(request, end);
-    return {std::make_unique<OrderedReplay>(request, end.hash != 0)};
+    FS_TRY(auto frames, request.archive.allFrames());
+    return {std::make_unique<OrderedReplay>(request, std::move(frames), end.hash != 0)};
 }
 
 }  // namespace foreshard

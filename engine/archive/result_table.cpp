@@ -1,9 +1,11 @@
 #include "engine/archive/results.h"
+#include "engine/model/spreadsheet_text.h"
 #include "engine/operator/operator_set.h"
 #include "engine/wire/output_codec.h"
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace foreshard {
@@ -77,10 +79,32 @@ void ResultTable::addRows(const OperatorSet& set, std::size_t member, std::int64
         for (const Bytes& row : open.rows)
             rows_.push_back({key, {nullptr, packed_.store(row)}});
     }
-    if (!plan.timed()) return;
-    std::stable_sort(rows_.begin(), rows_.end(), [](const auto& a, const auto& b) {
+    timed_ = plan.timed();
+    if (timed_) sortByKey();
+}
+
+void ResultTable::append(const ResultTable& other)
+{
+    // Whole words keep the fixed parts aligned.
+    const auto copy = [this](BytesView bytes) {
+        char* const to = packed_.allocate((bytes.size() + 7) / 8 * 8);
+        return BytesView(to, bytes.copy(to, bytes.size()));
+    };
+    for (const auto& [key, state] : other.rows_) {
+        const char* const fixed = state.fixed == nullptr
+                                      ? nullptr
+                                      : copy({state.fixed, operator_->initial().size()}).data();
+        rows_.push_back({copy(key), {fixed, copy(state.rest)}});
+    }
+    for (std::size_t i = 0; i < operators_.size(); ++i)
+        operators_[i].figures.add(other.operators_[i].figures);
+}
+
+void ResultTable::sortByKey()
+{
+    std::stable_sort(rows_.begin(), rows_.end(), [this](const auto& a, const auto& b) {
         const int order = a.key.compare(b.key);
-        return order != 0 ? order < 0 : timeOf(a) < timeOf(b);
+        return order != 0 || !timed_ ? order < 0 : timeOf(a) < timeOf(b);
     });
 }
 
@@ -129,9 +153,9 @@ void ResultTable::choose(const std::vector<std::size_t>& rows)
 
 std::string formatCsv(const ResultTable& table, For reader)
 {
-    const bool shown = reader == For::kTerminal;
-    const auto field = [shown](BytesView text) {
-        return shown ? csvField(printable(text)) : csvField(text);
+    const auto field = [reader](BytesView text) {
+        if (reader == For::kSpreadsheet) return csvField(escapeFormula(text));
+        return reader == For::kTerminal ? csvField(printable(text)) : csvField(text);
     };
     std::string out;
     for (const std::string& column : table.header())
@@ -149,11 +173,31 @@ std::string formatCsv(const ResultTable& table, For reader)
     return out;
 }
 
+bool hasFormula(const ResultTable& table)
+{
+    const auto isFormula = [](const Cell& cell) {
+        const auto* const text = std::get_if<BytesView>(&cell);
+        return text != nullptr && startsFormula(*text);
+    };
+    ResultTable::Line line;
+    for (std::size_t row = 0; row < table.size(); ++row) {
+        table.line(row, line);
+        if (std::ranges::any_of(line.cells, isFormula)) return true;
+    }
+    return std::ranges::any_of(table.header(), startsFormula);
+}
+
 std::string formatJsonl(const ResultTable& table)
 {
     std::vector<std::string> names;
-    for (const std::string& column : table.header())
+    std::set<std::string> taken(table.header().begin(), table.header().end());
+    std::set<std::string> seen;
+    for (std::string column : table.header()) {
+        const bool repeated = !seen.insert(column).second;
+        while (repeated && !taken.insert(column).second)
+            column += '_';
         names.push_back((names.empty() ? '{' : ',') + jsonString(column) + ':');
+    }
     std::string out;
     ResultTable::Line line;
     for (std::size_t row = 0; row < table.size(); ++row) {

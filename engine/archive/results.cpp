@@ -2,7 +2,9 @@
 
 #include "engine/archive/archive.h"
 #include "engine/archive/proof_range.h"
+#include "engine/archive/query_scope.h"
 #include "engine/archive/shard_replay.h"
+#include "engine/archive/table_builder.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/operator/operator_set.h"
 #include "engine/wire/record_codec.h"
@@ -18,12 +20,13 @@ namespace foreshard {
 namespace {
 
 // Every shard that the boxes or the control log know, with its frames.
-std::map<ShardId, ShardReplay> replays(const ShardReplay::Sources& sources, const KeyFilter& wanted)
+std::map<ShardId, ShardReplay> replays(const ShardReplay::Sources& sources, const KeyFilter& wanted,
+                                       const std::vector<FrameEntry>& loaded)
 {
     std::map<ShardId, std::vector<const FrameEntry*>> frames;
     for (const CheckpointInfo& info : sources.manifest.all())
         frames[info.shard];
-    for (const FrameEntry& frame : sources.archive.frames())
+    for (const FrameEntry& frame : loaded)
         frames[frame.shard].push_back(&frame);
     std::map<ShardId, ShardReplay> replays;
     for (auto& [shard, list] : frames)
@@ -229,12 +232,11 @@ std::uint64_t bytesFor(const std::map<ShardId, ShardReplay>& shards, Offset to)
 Result<std::int64_t> streamTimeAt(const Archive& archive, Offset to)
 {
     std::int64_t ms = kNoTime;
-    const std::vector<FrameEntry>& frames = archive.frames();
-    const auto before = [to](const FrameEntry& frame) { return frame.firstOffset < to; };
-    const auto last = std::find_if(frames.rbegin(), frames.rend(), before);
-    for (auto entry = last; entry != frames.rend() && entry->batch == last->batch; ++entry) {
-        FS_TRY(const Frame frame, archive.read(*entry));
-        if (entry->lastOffset < to) ms = std::max(ms, frame.header.eventTimeMs);
+    FS_TRY(const auto frames, lastBatchBefore(archive.catalog(), to));
+    for (const FrameEntry& entry : frames) {
+        if (entry.firstOffset >= to) continue;
+        FS_TRY(const Frame frame, archive.read(entry));
+        if (entry.lastOffset < to) ms = std::max(ms, frame.header.eventTimeMs);
         RecordUnpacker records(frame.records);
         for (RecordView record; records.next(record) && record.offset < to;)
             ms = std::max(ms, record.streamTimeMs);
@@ -254,50 +256,128 @@ Result<std::size_t> memberOf(const KeyedOperator& keyed, const std::string& name
                  "--operator " + printable(name) + ": unknown operator: use " + names};
 }
 
+// Tries the cheapest way to answer a query first. After damage, a more expensive one may succeed.
+class QueryRun {
+public:
+    QueryRun(const TableBuilder::Request& request, const Archive& archive,
+             const ControlState& known, const WorkWatch& watch)
+        : request_(request), archive_(archive), known_(known), work_(watch)
+    {
+    }
+
+    Result<ResultTable> run()
+    {
+        const auto isFinal = [](const auto& result) {
+            return result.ok() || result.error().code == Errc::kInvalid;
+        };
+        if (const ShardGroups groups = groupsToRead(); !groups.empty()) {
+            if (Result<ResultTable> table = byGroups(groups); isFinal(table)) return table;
+        }
+        Result<ShardStates> states =
+            statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to()));
+        if (!states.ok()) states = statesOfAll(archive_.allFrames());
+        const bool mayReplay = states.ok() || request_.query.asOf;
+        Result<ResultTable> table = build(std::move(states));
+        if (isFinal(table)) return table;
+        if (mayReplay) {
+            Result<ResultTable> replayed = build(
+                replayAll(request_.keyed, archive_, request_.wantedKeys(), request_.to(), work_));
+            if (isFinal(replayed)) return replayed;
+        }
+        if (table.error().code != Errc::kGap) return table;
+        return Error{Errc::kGap, table.error().message + ": "
+                                     + firstThatCanBeHad(request_.disk, request_.data, shards_,
+                                                         archive_.end())};
+    }
+
+private:
+    ShardGroups groupsToRead() const
+    {
+        if (request_.query.asOf || (!request_.wantedKeys() && !request_.isLimited())) return {};
+        return independentShards(known_, request_.query.key);
+    }
+
+    Status use(Result<std::vector<FrameEntry>> frames)
+    {
+        FS_TRY(frames_, std::move(frames));
+        shards_ = replays({request_.keyed, archive_, known_.checkpoints, work_},
+                          request_.wantedKeys(), frames_);
+        return {};
+    }
+
+    Result<ResultTable> byGroups(const ShardGroups& groups)
+    {
+        std::set<ShardId> needed;
+        for (const std::set<ShardId>& group : groups)
+            needed.insert(group.begin(), group.end());
+        FS_TRY_STATUS(use(framesToReplay(archive_, known_.checkpoints, request_.to(), needed)));
+        std::erase_if(shards_, [&needed](const auto& one) { return !needed.contains(one.first); });
+        if (work_.watched()) work_.expect(bytesFor(shards_, request_.to()));
+        TableBuilder builder(request_);
+        for (const std::set<ShardId>& group : groups) {
+            ShardStates states;
+            for (const ShardId id : group) {
+                if (!shards_.contains(id)) continue;
+                FS_TRY(states.emplace_back(), stateOf(known_.assignment.shards.at(id)));
+            }
+            FS_TRY_STATUS(builder.add(std::move(states)));
+        }
+        return builder.finish();
+    }
+
+    Result<std::unique_ptr<KeyedState>> stateOf(const ShardAssignment& owner) const
+    {
+        const ShardReplay& shard = shards_.at(owner.shard);
+        FS_TRY(ShardReplay::Replayed replayed,
+               shard.at(request_.disk, request_.data, request_.to()));
+        if (replayed.start.slotsSince < owner.slotsSince
+            || (owner.parent.there() && replayed.start.id.value == 0))
+            return Error{Errc::kGap, "no checkpoint follows the last split or merge"};
+        for (const ShardReplay::Pending& frame : replayed.pending)
+            FS_TRY_STATUS(shard.apply(*replayed.state, frame, request_.to()));
+        return std::move(replayed.state);
+    }
+
+    Result<ShardStates> statesOfAll(Result<std::vector<FrameEntry>> frames)
+    {
+        FS_TRY_STATUS(use(std::move(frames)));
+        if (request_.query.asOf) {
+            noteMerges(shards_, known_.assignment);
+            noteSplits(shards_, known_.assignment);
+        }
+        if (work_.watched()) work_.expect(bytesFor(shards_, request_.to()));
+        return StatesAt(shards_, known_.assignment, request_.to())
+            .read(request_.disk, request_.data);
+    }
+
+    Result<ResultTable> build(Result<ShardStates> states) const
+    {
+        if (!states.ok()) return states.error();
+        TableBuilder builder(request_);
+        FS_TRY_STATUS(builder.add(std::move(*states)));
+        return builder.finish();
+    }
+
+    const TableBuilder::Request& request_;
+    const Archive& archive_;
+    const ControlState& known_;
+    WorkCount work_;
+    std::vector<FrameEntry> frames_;
+    std::map<ShardId, ShardReplay> shards_;  // point into frames_
+};
+
 Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
                             const KeyedOperator& keyed, const Archive& archive,
                             const ControlState& known, const ResultQuery& query,
                             const WorkWatch& watch = {})
 {
-    const std::optional<Offset> asOf = query.asOf;
-    FS_TRY(const std::size_t member, memberOf(keyed, query.name));
-    KeyFilter wanted;
-    // Whether a key is in a top list depends on the others.
-    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
-    if (query.key && (set == nullptr || set->job().operators[member].top == 0))
-        wanted = [&query](BytesView key) { return key == *query.key; };
-    if (!asOf) FS_TRY_STATUS(archive.endHolds());
-    WorkCount work(watch);
-    std::map<ShardId, ShardReplay> shards =
-        replays({keyed, archive, known.checkpoints, work}, wanted);
-    if (asOf) {
-        noteMerges(shards, known.assignment);
-        noteSplits(shards, known.assignment);
+    TableBuilder::Request request{disk, dataDirectory, keyed, query};
+    FS_TRY(request.member, memberOf(keyed, query.name));
+    if (!query.asOf) FS_TRY_STATUS(archive.endHolds());
+    if (!mergesKeys(keyed)) {
+        FS_TRY(request.streamTimeMs, streamTimeAt(archive, request.to()));
     }
-    const Offset to = asOf.value_or(std::numeric_limits<Offset>::max());
-    if (work.watched()) work.expect(bytesFor(shards, to));
-    Result<std::vector<std::unique_ptr<KeyedState>>> states =
-        StatesAt(shards, known.assignment, to).read(disk, dataDirectory);
-    if (!states.ok() && asOf) {
-        Result<std::vector<std::unique_ptr<KeyedState>>> all =
-            replayAll(keyed, archive, wanted, *asOf, work);
-        if (all.ok()) states = std::move(all);
-    }
-    if (!states.ok() && states.error().code == Errc::kGap) {
-        return Error{Errc::kGap,
-                     states.error().message + ": "
-                         + firstThatCanBeHad(disk, dataDirectory, shards, archive.end())};
-    }
-    if (!states.ok()) return states.error();
-    if (mergesKeys(keyed)) return ResultTable(keyed, std::move(*states), member);
-    FS_TRY(const std::int64_t streamTimeMs, streamTimeAt(archive, to));
-    constexpr std::size_t kAtOnce = 4096;  // whose undoing is kept
-    for (const std::unique_ptr<KeyedState>& state : *states) {
-        do
-            state->beginFrame();
-        while (state->passTime(streamTimeMs, to, nullptr, kAtOnce) > 0);
-    }
-    return ResultTable(keyed, std::move(*states), member, streamTimeMs);
+    return QueryRun(request, archive, known, watch).run();
 }
 
 }  // namespace
@@ -317,21 +397,20 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
     // frames lead to the same state.
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     FS_TRY(const ControlState known, SingleControlLog::readHistory(disk, dataDirectory));
-    for (const FrameEntry& frame : archive.frames())
-        FS_TRY_STATUS(checkReaches(known, frame, dataDirectory.controlLog()));
+    for (const CatalogSegment& segment : archive.catalog().segments()) {
+        for (const FrameRun& run : segment.summary.runs) {
+            const FrameEntry first{
+                .shard = run.shard, .epoch = run.epoch, .n = run.first, .place = {}};
+            FS_TRY_STATUS(checkReaches(known, first, dataDirectory.controlLog()));
+        }
+    }
     if (asOf && *asOf > archive.end()) {
         return Error{Errc::kGap, "state as of offset " + std::to_string(*asOf) + ": the stream in "
                                      + dataDirectory.path() + " ends at "
                                      + std::to_string(archive.end())
                                      + ": use --as-of with that offset or an earlier one"};
     }
-    FS_TRY(ResultTable table, tableOf(disk, dataDirectory, keyed, archive, known, query, watch));
-    if (!query.key) return table;
-    std::vector<std::size_t> own;
-    for (std::size_t row = 0; row < table.size(); ++row)
-        if (table.key(row) == *query.key) own.push_back(row);
-    table.choose(own);
-    return table;
+    return tableOf(disk, dataDirectory, keyed, archive, known, query, watch);
 }
 
 Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,

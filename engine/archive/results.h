@@ -43,6 +43,10 @@ public:
     void line(std::size_t row, Line& out) const;
     // From now on the table has these rows, in this order. REQUIRES: each is below size().
     void choose(const std::vector<std::size_t>& rows);
+    // Copies the rows of a table of the same operator, and adds its figures. REQUIRES: this table
+    // was created without states.
+    void append(const ResultTable& other);
+    void sortByKey();
     // Of all operators of the stream.
     const std::vector<OperatorSnapshot>& operators() const { return operators_; }
 
@@ -57,6 +61,7 @@ private:
     std::vector<OperatorSnapshot> operators_;
     std::vector<MergedKeys::Row> rows_;  // without a fixed part, the rest is packed cells
     ByteArena packed_;
+    bool timed_ = false;
 };
 
 // "count desc", "key", "max(price)": a column as the header names it, lowest first unless `desc`
@@ -72,6 +77,14 @@ void arrange(ResultTable& table, const ResultOrder& order, std::size_t most);
 // Leaves the rows for which an SQL expression over the header's columns holds. kInvalid.
 Status keepWhere(ResultTable& table, const std::string& expression);
 
+struct RowSelection {
+    std::string where;
+    std::string orderBy;
+    std::optional<std::uint64_t> limit;
+};
+// kInvalid: see keepWhere() and parseOrder().
+Status selectRows(ResultTable& table, const RowSelection& selection);
+
 // The operator that the data directory was made with.
 Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory);
 
@@ -79,6 +92,7 @@ struct ResultQuery {
     std::optional<Offset> asOf;
     std::optional<Bytes> key;  // the rows of this key only, if there are any
     std::string name = {};     // of the operator; empty: the first one
+    RowSelection rows = {};
 };
 
 // With `asOf`: the state after exactly the records with an offset
@@ -99,9 +113,12 @@ Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirector
 // The header, then the rows; fields are quoted where CSV asks for it.
 enum class For {
     kFile,
+    kSpreadsheet,  // formulas are escaped
     kTerminal  // keys and texts as printable() shows them
 };
 std::string formatCsv(const ResultTable& table, For reader = For::kFile);
+// Whether a spreadsheet would run one of its cells.
+bool hasFormula(const ResultTable& table);
 std::string formatJsonl(const ResultTable& table);
 
 }  // namespace foreshard

@@ -171,4 +171,19 @@ void arrange(ResultTable& table, const ResultOrder& order, std::size_t most)
     table.choose(rows);
 }
 
+Status selectRows(ResultTable& table, const RowSelection& selection)
+{
+    if (!selection.where.empty()) FS_TRY_STATUS(keepWhere(table, selection.where));
+    const std::size_t most = std::min(table.size(), selection.limit.value_or(table.size()));
+    if (!selection.orderBy.empty()) {
+        FS_TRY(const ResultOrder order, parseOrder(selection.orderBy, table.header()));
+        arrange(table, order, most);
+    } else if (selection.limit) {
+        std::vector<std::size_t> first(most);
+        std::iota(first.begin(), first.end(), std::size_t{0});
+        table.choose(first);
+    }
+    return {};
+}
+
 }  // namespace foreshard

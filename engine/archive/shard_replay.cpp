@@ -135,7 +135,7 @@ std::vector<ShardReplay::Pending> ShardReplay::behind(const Start& start, Offset
     for (std::size_t i = indexBehind(start.n); i < frames_.size() && frames_[i]->firstOffset < to;
          ++i) {
         const bool before = cut != nullptr && frames_[i]->epoch < cut->since;
-        pending.push_back({frames_[i], before ? cut->keys : KeyFilter{}});
+        pending.push_back({frames_[i], before ? KeyFilter(cut->keys) : KeyFilter{}});
     }
     return pending;
 }

@@ -61,7 +61,7 @@ public:
     // What is gone from the shard where it was split: a new one has begun with it.
     struct Cut {
         Epoch since;
-        KeyFilter keys;
+        SlotFilter keys;
     };
     // From that epoch of its slots on, what it has saved holds another shard's records, up to
     // `end`.

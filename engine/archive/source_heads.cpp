@@ -41,7 +41,7 @@ bool fitsFingerprint(const ReplayRequest& request, BytesView text)
 Result<const FileMark*> SourceHeads::markOf(const ReplayRequest& request, std::uint64_t number)
 {
     if (!ledger_) {
-        FS_TRY(const Frame last, request.archive.read(request.archive.frames().back()));
+        FS_TRY(const Frame last, request.archive.read(*request.archive.lastFrame()));
         const Bytes& cursor = last.header.sourceAfter.cursor;
         ledger_.emplace(request.disk, request.data);
         if (request.stored.sources.empty() && !cursor.empty()) FS_TRY_STATUS(ledger_->load(cursor));

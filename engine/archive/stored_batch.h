@@ -16,7 +16,7 @@ struct StoredBatch {
     RowOrigins origins(const StreamSchema& schema, SourceKind kind) const;
 };
 
-// Takes the frames of the first batch off `frames`. REQUIRES: they are from Archive::frames().
+// Takes the frames of the first batch off `frames`. REQUIRES: they are in stream order.
 std::span<const FrameEntry> takeBatch(std::span<const FrameEntry>& frames);
 
 Result<StoredBatch> readBatch(const Archive& archive, std::span<const FrameEntry> entries);

@@ -1,6 +1,8 @@
 #include "engine/archive/verify.h"
 
 #include "engine/archive/archive.h"
+#include "engine/archive/proof_range.h"
+#include "engine/archive/results.h"
 #include "engine/base/crc32c.h"
 #include "engine/box/indexed_segment.h"
 #include "engine/checkpoint/checkpoint_store.h"
@@ -8,6 +10,7 @@
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/journal/journal.h"
+#include "engine/model/job.h"
 #include "engine/source/source_fingerprint.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/record_codec.h"
@@ -57,6 +60,8 @@ public:
     }
 
 private:
+    using LetterFrames = std::map<std::pair<ShardId, FrameNo>, std::optional<FrameEntry>>;
+
     void problem(const std::string& file, std::uint64_t position, const std::string& text)
     {
         const bool known = std::any_of(
@@ -221,6 +226,37 @@ private:
             if (status.error().code == Errc::kUnavailable) return status.error();
             problem(data_.at(info.file), info.position, status.error().message);
         }
+        return checkRowFiles(*known);
+    }
+
+    Status checkRowFiles(const ControlState& known)
+    {
+        const Result<StreamSchema> schema = schemaOf(disk_, data_);
+        if (!schema.ok()) return {};
+        if (const Result<Job> job = jobOf(*schema); !job.ok() || job->reachMs() == 0) return {};
+        const auto keyed = operatorOf(disk_, data_);
+        if (!keyed.ok()) return {};
+        std::set<std::string> names;
+        for (const auto& [id, shard] : known.assignment.shards) {
+            KeyedState state(**keyed);
+            const auto load = [&state](const CheckpointData& part) {
+                return state.load(part.state, [](BytesView) { return false; });
+            };
+            for (const CheckpointInfo& info : known.checkpoints.chain(id))
+                static_cast<void>(
+                    CheckpointStore::read(disk_, data_, info, load));  // reported above
+            for (const SpilledRows& rows : state.finalRows().spilled())
+                names.insert(rows.file);
+        }
+        for (const std::string& name : names) {
+            const Result<Bytes> rows = readRowFile(disk_, data_, name);
+            if (!rows.ok() && rows.error().code == Errc::kUnavailable) return rows.error();
+            ++report_.files;
+            if (rows.ok())
+                report_.bytes += rows->size();
+            else
+                problem(rowFilePath(data_, name), 0, rows.error().message);
+        }
         return {};
     }
 
@@ -247,10 +283,15 @@ private:
         if (Result<ControlState> known = SingleControlLog::read(disk_, data_); known.ok())
             control_ = std::move(*known);
         std::map<ShardId, FrameNo> last;
-        for (const FrameEntry& frame : archive->frames()) {
+        LetterFrames letterFrames;
+        for (const auto& [offset, letter] : archive->deadLetters())
+            letterFrames[{letter.place.shard, letter.place.n}];
+        const Status walked = archive->catalog().forEachInOrder({}, [&](const FrameEntry& frame) {
             ++report_.frames;
+            const auto ofLetter = letterFrames.find({frame.shard, frame.n});
+            if (ofLetter != letterFrames.end()) ofLetter->second = frame;
             // Older frames that retention has left may have gaps.
-            if (frame.batch < archive->firstBatch()) continue;
+            if (frame.batch < archive->firstBatch()) return Status{};
             FrameNo& n = last[frame.shard];
             if (n != 0 && frame.n != n + 1) {
                 report_.gap = true;
@@ -260,8 +301,13 @@ private:
             }
             n = frame.n;
             checkEpoch(frame);
-        }
-        checkLetters(*archive);
+            return Status{};
+        });
+        // kNotFound: the retention of a running engine was faster.
+        if (walked.ok())
+            checkLetters(*archive, letterFrames);
+        else if (walked.error().code != Errc::kNotFound)
+            problemOf(data_.boxes(), walked.error());
         const Status status = countRecords(*archive);
         if (status.ok()) return;
         report_.gap = report_.gap || status.error().code == Errc::kGap;
@@ -303,15 +349,12 @@ private:
     }
 
     // Every letter must hold the record that lies at its place in the boxes.
-    void checkLetters(const Archive& archive)
+    void checkLetters(const Archive& archive, const LetterFrames& frames)
     {
-        std::map<std::pair<ShardId, FrameNo>, const FrameEntry*> frames;
-        for (const FrameEntry& frame : archive.frames())
-            frames[{frame.shard, frame.n}] = &frame;
         for (const auto& [offset, letter] : archive.deadLetters()) {
             ++report_.deadLetters;
             const auto entry = frames.find({letter.place.shard, letter.place.n});
-            if (entry == frames.end()) {  // removed by retention; or it was never there
+            if (!entry->second) {  // removed by retention; or it was never there
                 if (offset >= archive.begin())
                     wrongLetter(letter, "no buffer box contains its frame");
                 continue;

@@ -2,6 +2,7 @@
 // One buffer box as BoxStore, which opens and fills it, and BoxRetention, which takes its oldest
 // segments away, see it.
 #include "engine/box/box_core.h"
+#include "engine/box/frame_list.h"
 #include "engine/correlation/segment_index.h"
 #include "engine/journal/journal.h"
 #include "engine/model/frame.h"
@@ -25,6 +26,8 @@ struct Box {
         indexWhole = whole;
         indexSegment = segment;
     }
+    std::map<std::uint64_t, FrameList> unindexed;        // by segment, until its index is written
+    std::size_t framesInSegment = 0;                     // of the current one
     std::map<std::uint64_t, std::uint64_t> lastBatchOf;  // segment -> newest batch in it
     // segment -> when its newest frame was cut; read from the segment when first asked for
     std::map<std::uint64_t, WallMillis> newestOf;

@@ -2,21 +2,20 @@
 
 #include "engine/base/crash_point.h"
 #include "engine/base/mutant.h"
-#include "engine/box/indexed_segment.h"
+#include "engine/box/batch_survey.h"
 #include "engine/wire/codec.h"
 
 #include <algorithm>
+#include <set>
 
 namespace foreshard {
 namespace {
 
 // REQUIRES: a part of the batch, which was durable once, is not found.
-Error batchLost(const std::string& directory, const Boxes& boxes,
-                const std::vector<FrameEntry>& found, std::uint64_t batch)
+Error batchLost(const std::string& directory, const Boxes& boxes, const BoxCatalog& catalog,
+                std::uint64_t batch)
 {
-    std::map<BoxId, std::uint64_t> ends;
-    for (const FrameEntry& frame : found)
-        ends[frame.place.box] = std::max(ends[frame.place.box], frame.batch);
+    std::map<BoxId, std::uint64_t> ends = lastBatchByBox(catalog);
     std::string files;
     for (const auto& [id, box] : boxes) {
         if (ends[id] >= batch) continue;  // this box still has its part of the batch
@@ -29,19 +28,15 @@ Error batchLost(const std::string& directory, const Boxes& boxes,
                                  + " is missing: restore the file from a backup"};
 }
 
-// kGap when a batch up to `upTo` has lost a part.
-Status checkWhole(const std::string& directory, const Boxes& boxes,
-                  const std::vector<FrameEntry>& found, std::uint64_t upTo)
+// From the returned batch to `upTo`, no batch may lack a part.
+std::uint64_t firstRequiredBatch(const Boxes& boxes, const BoxCatalog& catalog, std::uint64_t upTo)
 {
     // Retention has removed the oldest segments of each box, to a different batch in each: batches
     // must be complete only from the youngest beginning of any box on.
     std::map<BoxId, std::uint64_t> begins;
-    std::map<std::uint64_t, std::uint32_t> missing;
-    for (const FrameEntry& frame : found) {
-        const auto [it, first] = begins.emplace(frame.place.box, frame.batch);
-        if (!first) it->second = std::min(it->second, frame.batch);
-        --missing.try_emplace(frame.batch, frame.parts).first->second;
-    }
+    for (const CatalogSegment& segment : catalog.segments())
+        if (segment.summary.tally.frames > 0)
+            begins.emplace(segment.box, segment.summary.firstBatch);
     std::uint64_t batch = 1;
     for (const auto& [id, box] : boxes) {
         if (box.journal->segmentBytes().begin()->first == 1) continue;
@@ -52,12 +47,7 @@ Status checkWhole(const std::string& directory, const Boxes& boxes,
                                                          : 1;
         batch = std::max(batch, from);
     }
-    for (; batch <= upTo; ++batch) {
-        const auto it = missing.find(batch);
-        if (it == missing.end() || it->second != 0)
-            return batchLost(directory, boxes, found, batch);
-    }
-    return {};
+    return batch;
 }
 
 // What a killed process had not finished: nobody else would come back to it.
@@ -71,57 +61,85 @@ Status removeRests(Disk& disk, const std::string& directory)
 }
 
 // The frames of the newest batch; and of the newest with records, as time says nothing of a source.
-std::vector<FrameEntry> lastBatches(const std::vector<const FrameEntry*>& frames)
+Result<std::vector<FrameEntry>> lastBatches(const BoxCatalog& catalog)
 {
     std::uint64_t withRecords = 0;
-    for (const FrameEntry* frame : frames)
-        if (frame->records > 0) withRecords = frame->batch;
+    for (const CatalogSegment& segment : catalog.segments())
+        withRecords = std::max(withRecords, segment.summary.lastBatchWithRecords);
     std::vector<FrameEntry> last;
-    for (const FrameEntry* frame : frames)
-        if (frame->batch == frames.back()->batch || frame->batch == withRecords)
-            last.push_back(*frame);
+    for (const std::uint64_t batch : std::set{withRecords, catalog.lastBatch()}) {
+        FS_TRY(const auto frames, catalog.framesOfBatches(batch, batch));
+        last.insert(last.end(), frames.begin(), frames.end());
+    }
     return last;
+}
+
+// For each shard, the frame after which the core's sequence starts.
+std::map<ShardId, FrameNo> floorsOf(const BoxCatalog& catalog, const BoxStore::Truncated& truncated)
+{
+    std::map<ShardId, std::vector<std::pair<FrameNo, FrameNo>>> runs;
+    for (const CatalogSegment& segment : catalog.segments())
+        for (const FrameRun& run : segment.summary.runs)
+            runs[run.shard].emplace_back(run.first, run.last);
+    std::map<ShardId, FrameNo> floors;
+    for (auto& [shard, own] : runs) {
+        std::ranges::sort(own);
+        // Retention may have removed segments of one box and left older ones of another, which
+        // tears a hole into the sequence of a shard that changed its box. Only the gap-free end of
+        // each sequence counts; a subscriber that asks for an earlier frame is refused.
+        std::size_t first = own.size() - 1;
+        while (first > 0 && own[first - 1].second + 1 == own[first].first)
+            --first;
+        // Duplicates are loaded, so that adopt() names them.
+        const bool duplicates = first > 0 && own[first - 1].second >= own[first].first;
+        const FrameNo unneeded = truncated && !duplicates ? truncated(shard) : 0;
+        const FrameNo last = own.back().second;
+        floors[shard] = unneeded == BoxStore::kAllFrames
+                            ? last
+                            : std::max(own[first].first - 1, std::min(unneeded, last - 1));
+    }
+    return floors;
 }
 
 class Opening {
 public:
     Opening(Env& env, const BoxStore::Options& options, BoxCore& core, Boxes& boxes)
-        : env_(env), options_(options), core_(core), boxes_(boxes)
+        : env_(env),
+          options_(options),
+          core_(core),
+          boxes_(boxes),
+          catalog_(env.disk, options.directory)
     {
     }
-    Result<FoundBoxes> run();
+    Result<FoundBoxes> run(const BoxStore::Truncated& truncated);
 
 private:
-    Status openBox(BoxId id, std::vector<FrameEntry>& found);
-    Status noteScanned(BoxId id, JournalPosition at, BytesView envelope,
-                       std::vector<FrameEntry>& found);
-    Status cutTornBatches(std::vector<FrameEntry>& found);
+    Status openBox(BoxId id);
+    Status noteScanned(BoxId id, JournalPosition at, BytesView envelope, FrameList& found);
+    Status cutTornBatches();
     Status cutBox(BoxId id, JournalPosition at);
-    Status adopt(std::vector<FrameEntry> found);
-    // `kept` ends with the frames of the newest batch.
-    Status adoptNewest(const std::vector<const FrameEntry*>& kept);
+    Status adopt(const BoxStore::Truncated& truncated);
+    Status adoptNewest();
     Status sealIndex(BoxId id, std::uint64_t segment, const SegmentIndex& index);
-    void findWholeFrom(const std::vector<FrameEntry>& found);
 
     Env& env_;
     const BoxStore::Options& options_;
     BoxCore& core_;
     Boxes& boxes_;
+    BoxCatalog catalog_;
     FoundBoxes result_;
 };
 
-Result<FoundBoxes> Opening::run()
+Result<FoundBoxes> Opening::run(const BoxStore::Truncated& truncated)
 {
-    std::vector<FrameEntry> found;
     for (std::uint32_t i = 0; i < options_.boxes; ++i)
-        FS_TRY_STATUS(openBox(BoxId{i}, found).during("open buffer box " + std::to_string(i)));
-    FS_TRY_STATUS(cutTornBatches(found));
-    findWholeFrom(found);
-    FS_TRY_STATUS(adopt(std::move(found)));
+        FS_TRY_STATUS(openBox(BoxId{i}).during("open buffer box " + std::to_string(i)));
+    FS_TRY_STATUS(cutTornBatches());
+    FS_TRY_STATUS(adopt(truncated));
     return std::move(result_);
 }
 
-Status Opening::openBox(BoxId id, std::vector<FrameEntry>& found)
+Status Opening::openBox(BoxId id)
 {
     const std::string directory = options_.directory + "/" + std::to_string(id.value);
     Box& box = boxes_[id];
@@ -130,27 +148,34 @@ Status Opening::openBox(BoxId id, std::vector<FrameEntry>& found)
     FS_TRY(const std::vector<SegmentFile> segments, listSegments(env_.disk, directory));
     // A sealed segment with a sound index is not scanned; for one with an unsound index the scan
     // makes a new index.
-    std::map<std::uint64_t, bool> scanned;
+    std::map<std::uint64_t, SegmentSummary> indexed;
     for (const SegmentFile& segment : segments) {
         box.foundBytes[segment.number] = segment.bytes;
         if (segment.number == segments.back().number) break;
-        const Result<SegmentIndex> index = IndexedSegment(env_.disk, directory, id, segment).read();
-        if (!index.ok()) continue;
-        found.insert(found.end(), index->frames().begin(), index->frames().end());
-        scanned[segment.number] = false;
+        Result<SegmentSummary> summary =
+            IndexedSegment(env_.disk, directory, id, segment).readSummary();
+        if (summary.ok()) indexed[segment.number] = std::move(*summary);
     }
+    std::map<std::uint64_t, FrameList> scanned;
     const auto visit = [&](JournalPosition at, BytesView envelope) {
-        return noteScanned(id, at, envelope, found);
+        return noteScanned(id, at, envelope, scanned[at.segment]);
     };
-    const auto wanted = [&](std::uint64_t segment) { return !scanned.contains(segment); };
+    const auto wanted = [&](std::uint64_t segment) { return !indexed.contains(segment); };
     FS_TRY(box.journal,
            Journal::open(env_, {directory, options_.segmentBytesMax, false, options_.syncEvery},
                          visit, wanted));
+    for (const SegmentFile& file : segments) {
+        CatalogSegment segment{id, file};
+        if (wanted(file.number))
+            segment.setFrames(std::move(scanned[file.number]));
+        else
+            segment.summary = std::move(indexed[file.number]);
+        catalog_.add(std::move(segment));
+    }
     return {};
 }
 
-Status Opening::noteScanned(BoxId id, JournalPosition at, BytesView envelope,
-                            std::vector<FrameEntry>& found)
+Status Opening::noteScanned(BoxId id, JournalPosition at, BytesView envelope, FrameList& found)
 {
     Box& box = boxes_[id];
     if (box.indexSegment != at.segment) {
@@ -164,36 +189,37 @@ Status Opening::noteScanned(BoxId id, JournalPosition at, BytesView envelope,
     const FramePlace place{id, at.segment, at.position, envelope.size()};
     if (!box.indexWhole) {
         FS_TRY(const FrameHeader header, decodeFrameHeader(envelope));
-        found.push_back(entryOf(header, place));
+        found.add(entryOf(header, place));
         return {};
     }
     FS_TRY(const Frame frame, decodeFrame(envelope));
     box.index.add(frame.header, place, frame.records);
-    found.push_back(entryOf(frame.header, place));
+    found.add(entryOf(frame.header, place));
     return {};
 }
 
-Status Opening::cutTornBatches(std::vector<FrameEntry>& found)
+Status Opening::cutTornBatches()
 {
-    WholeBatches batches;
-    for (const FrameEntry& frame : found)
-        batches.saw(frame.batch, frame.parts);
-    const std::uint64_t whole = batches.last();
+    FS_TRY(const std::uint64_t whole, lastUntornBatch(catalog_));
     std::uint64_t proven = whole;
     for (const auto& [id, box] : boxes_)
         proven = std::max(proven, box.journal->foundDurableBatch());
-    FS_TRY_STATUS(checkWhole(options_.directory, boxes_, found, proven));
+    const std::uint64_t required = firstRequiredBatch(boxes_, catalog_, proven);
+    FS_TRY(const std::uint64_t lost, firstIncompleteBatch(catalog_, required, proven));
+    if (lost != 0) return batchLost(options_.directory, boxes_, catalog_, lost);
+    FS_TRY(const auto torn, catalog_.framesOfBatches(whole + 1, UINT64_MAX));
+    FS_TRY_STATUS(catalog_.dropBatchesAfter(whole));
     for (auto& [id, box] : boxes_) {
         const FrameEntry* first = nullptr;
-        for (const FrameEntry& frame : found) {
-            if (frame.place.box != id || frame.batch <= whole) continue;
+        for (const FrameEntry& frame : torn) {
+            if (frame.place.box != id) continue;
             const bool earlier = first == nullptr || startOf(frame.place) < startOf(first->place);
             if (earlier) first = &frame;
         }
         if (first == nullptr) continue;
         FS_TRY_STATUS(cutBox(id, startOf(first->place)));
     }
-    std::erase_if(found, [&](const FrameEntry& frame) { return frame.batch > whole; });
+    FS_TRY(result_.wholeFrom, startOfCompleteBatches(catalog_, std::min(required, whole + 1)));
     result_.lastBatch = whole;
     return {};
 }
@@ -216,59 +242,50 @@ Status Opening::cutBox(BoxId id, JournalPosition at)
     return {};
 }
 
-Status Opening::adoptNewest(const std::vector<const FrameEntry*>& kept)
+Status Opening::adoptNewest()
 {
-    const FrameEntry& newest = *kept.back();  // by batch, shard and n: it alone has the cursor
+    FS_TRY(result_.lastFrames, lastBatches(catalog_));
+    if (result_.lastFrames.empty()) return {};
+    const FrameEntry& newest = result_.lastFrames.back();  // it alone has the cursor
     Box& box = boxes_[newest.place.box];
     FS_TRY(const Bytes sealed, box.journal->read(startOf(newest.place), newest.place.size));
     FS_TRY(const FrameHeader header, decodeFrameHeader(sealed));
     result_.source = header.sourceAfter;
-    result_.lastFrames = lastBatches(kept);
     if (mutant(Mutant::kLoseSourcePosition)) result_.source.byte = 0;
     return {};
 }
 
-Status Opening::adopt(std::vector<FrameEntry> found)
+Status Opening::adopt(const BoxStore::Truncated& truncated)
 {
-    std::sort(found.begin(), found.end(), [](const FrameEntry& a, const FrameEntry& b) {
-        return std::pair(a.shard, a.n) < std::pair(b.shard, b.n);
-    });
-    // Retention may have removed segments of one box and left older ones of another, which tears a
-    // hole into the sequence of a shard that changed its box. Only the gap-free end of each
-    // sequence counts; a subscriber that asks for an earlier frame is refused.
-    std::map<ShardId, FrameNo> first;
-    for (std::size_t i = 0; i < found.size(); ++i) {
-        const FrameEntry& frame = found[i];
-        const bool follows =
-            i > 0 && found[i - 1].shard == frame.shard && found[i - 1].n + 1 == frame.n;
-        if (!follows) first[frame.shard] = frame.n;
+    std::map<ShardId, FrameNo> floors = floorsOf(catalog_, truncated);
+    for (const auto& [shard, n] : floors)
+        core_.startBehind(shard, n);
+    for (const CatalogSegment& segment : catalog_.segments()) {
+        Box& box = boxes_[segment.box];
+        const std::uint64_t number = segment.file.number;
+        if (segment.summary.tally.frames == 0 || number > box.journal->currentSegment()) continue;
+        box.lastBatchOf[number] = segment.summary.lastBatch;
+        if (number != box.journal->currentSegment()) continue;
+        FS_TRY(const auto frames, catalog_.framesOf(segment));
+        box.unindexed[number] = *frames;
+        box.framesInSegment = frames->size();
     }
-    for (const auto& [shard, n] : first)
-        core_.startBehind(shard, n - 1);
-    std::vector<const FrameEntry*> kept;
-    for (const FrameEntry& frame : found) {
-        boxes_[frame.place.box].lastBatchOf[frame.place.segment] =
-            std::max(boxes_[frame.place.box].lastBatchOf[frame.place.segment], frame.batch);
-        if (frame.n >= first[frame.shard]) kept.push_back(&frame);
-    }
-    std::sort(kept.begin(), kept.end(), [](const FrameEntry* a, const FrameEntry* b) {
-        return std::tuple(a->batch, a->shard, a->n) < std::tuple(b->batch, b->shard, b->n);
-    });
-    for (const FrameEntry* frame : kept) {
-        if (frame->n != core_.lastAppended(frame->shard) + 1) {
-            const FramePlace& place = frame->place;
+    FS_TRY(const auto kept, catalog_.framesAfter([&floors](ShardId id) { return floors[id]; }));
+    for (const FrameEntry& frame : kept) {
+        if (frame.n != core_.lastAppended(frame.shard) + 1) {
+            const FramePlace& place = frame.place;
             return Error{Errc::kCorrupt,
                          boxes_[place.box].journal->pathOf(place.segment) + " at offset "
                              + std::to_string(place.position) + " contains frame "
-                             + std::to_string(frame->n) + " of shard "
-                             + std::to_string(frame->shard.value)
+                             + std::to_string(frame.n) + " of shard "
+                             + std::to_string(frame.shard.value)
                              + " twice or out of order: files from different runs are mixed: "
                                "restore the data directory from a backup"};
         }
-        core_.add(*frame);
+        core_.add(frame);
     }
     core_.batchesDurable(result_.lastBatch);
-    if (!kept.empty()) FS_TRY_STATUS(adoptNewest(kept));
+    FS_TRY_STATUS(adoptNewest());
     for (auto& [id, box] : boxes_) {
         const std::uint64_t current = box.journal->currentSegment();
         if (box.indexSegment == current) continue;
@@ -286,30 +303,15 @@ Status Opening::sealIndex(BoxId id, std::uint64_t segment, const SegmentIndex& i
 {
     crashPoint("box.seal");
     const std::string directory = options_.directory + "/" + std::to_string(id.value);
-    return env_.disk.writeWhole(indexPath(directory, segment), index.encode());
-}
-
-void Opening::findWholeFrom(const std::vector<FrameEntry>& found)
-{
-    const auto lostSome = [](const auto& box) {
-        return box.second.journal->segmentBytes().begin()->first != 1;
-    };
-    if (std::none_of(boxes_.begin(), boxes_.end(), lostSome)) return;
-    std::map<std::uint64_t, std::uint32_t> missing;
-    for (const FrameEntry& frame : found)
-        --missing.try_emplace(frame.batch, frame.parts).first->second;
-    std::uint64_t from = result_.lastBatch + 1;
-    for (auto it = missing.rbegin(); it != missing.rend(); ++it, --from)
-        if (it->first + 1 != from || it->second != 0) break;
-    result_.wholeFrom = from;
+    return env_.disk.writeWhole(indexPath(directory, segment), encodeIndexFile(index));
 }
 
 }  // namespace
 
-Result<FoundBoxes> openBoxes(Env& env, const BoxStore::Options& options, BoxCore& core,
-                             Boxes& boxes)
+Result<FoundBoxes> openBoxes(Env& env, const BoxStore::Options& options,
+                             const BoxStore::Truncated& truncated, BoxCore& core, Boxes& boxes)
 {
-    return Opening(env, options, core, boxes).run();
+    return Opening(env, options, core, boxes).run(truncated);
 }
 
 }  // namespace foreshard

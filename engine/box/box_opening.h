@@ -16,7 +16,7 @@ struct FoundBoxes {
 };
 
 // Fills `core` and `boxes`, which are empty. kGap, kCorrupt: name the file.
-Result<FoundBoxes> openBoxes(Env& env, const BoxStore::Options& options, BoxCore& core,
-                             Boxes& boxes);
+Result<FoundBoxes> openBoxes(Env& env, const BoxStore::Options& options,
+                             const BoxStore::Truncated& truncated, BoxCore& core, Boxes& boxes);
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "engine/base/crash_point.h"
 #include "engine/box/box_opening.h"
+#include "engine/box/frame_search.h"
 #include "engine/box/indexed_segment.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -50,6 +51,13 @@ std::uint64_t segmentBytesFor(const BoxStore::Options& options)
     return std::min(options.segmentBytesMax, std::max(part, BoxStore::kRetainedSegmentMin));
 }
 
+// A start scans the current segment of every box, at a cost that depends on the number of frames.
+std::size_t segmentFramesFor(const BoxStore::Options& options)
+{
+    constexpr std::size_t kFramesOfAllBoxes = 1U << 18U;
+    return kFramesOfAllBoxes / std::clamp(options.boxes, 4U, 16U);
+}
+
 std::vector<SealedFrame> sealedFrames(const std::vector<FrameEntry>& entries, const Pieces& sealed)
 {
     std::vector<SealedFrame> frames;
@@ -63,10 +71,10 @@ std::vector<SealedFrame> sealedFrames(const std::vector<FrameEntry>& entries, co
 Bytes indexOf(const IndexedSegment& segment, SegmentIndexBuilder* builder)
 {
     crashPoint("box.seal");
-    if (builder != nullptr) return builder->build(segment.bytes()).encode();
+    if (builder != nullptr) return encodeIndexFile(builder->build(segment.bytes()));
     // Without an index the next start looks into the segment again.
     const Result<IndexedSegment::Scanned> scanned = segment.scan();
-    return scanned.ok() ? scanned->index.encode() : Bytes{};
+    return scanned.ok() ? encodeIndexFile(scanned->index) : Bytes{};
 }
 
 // What an earlier run has sealed and not compressed. Torn batches are cut off by now, so that no
@@ -82,11 +90,13 @@ void shrinkSealed(Disk& disk, const Boxes& boxes)
 
 }  // namespace
 
-Result<std::unique_ptr<BoxStore>> BoxStore::open(Env& env, Options options)
+Result<std::unique_ptr<BoxStore>> BoxStore::open(Env& env, Options options,
+                                                 const Truncated& truncated)
 {
     options.segmentBytesMax = segmentBytesFor(options);
     std::unique_ptr<BoxStore> store(new BoxStore(env, std::move(options)));
-    FS_TRY(FoundBoxes found, openBoxes(env, store->options_, store->core_, store->boxes_));
+    FS_TRY(FoundBoxes found,
+           openBoxes(env, store->options_, truncated, store->core_, store->boxes_));
     store->source_ = std::move(found.source);
     store->lastBatchFound_ = std::move(found.lastFrames);
     store->lastBatch_ = store->durableBatch_ = found.lastBatch;
@@ -131,6 +141,7 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
             const FramePlace place{id, at.segment, at.position + offset, stored[i].size()};
             addToIndex(box, frames[i], place);
             entries[i] = entryOf(frame.header, place);
+            box.unindexed[at.segment].add(entries[i]);
         }
     }
     if (copy_.send) copy_.send(batch, sealedFrames(entries, stored));
@@ -146,6 +157,8 @@ Result<JournalPosition> BoxStore::write(BoxId id, std::uint64_t batch, Pieces fr
     Box& box = boxes_.at(id);
     const auto finished =
         lifetime_.guard([this, batch](const Status& status) { partDone(batch, status); });
+    if (box.framesInSegment >= segmentFramesFor(options_)) box.journal->rotate();
+    const std::size_t count = frames.size();
     FS_TRY(const JournalPosition at, box.journal->append(std::move(frames), finished));
     if (box.indexSegment != at.segment) {
         if (box.indexSegment != 0) {
@@ -155,7 +168,9 @@ Result<JournalPosition> BoxStore::write(BoxId id, std::uint64_t batch, Pieces fr
                 seals_.back().index = std::make_shared<SegmentIndexBuilder>(std::move(box.index));
         }
         box.beginIndex(at.segment, true);
+        box.framesInSegment = 0;
     }
+    box.framesInSegment += count;
     box.lastBatchOf[at.segment] = batch;
     return at;
 }
@@ -281,6 +296,7 @@ void BoxStore::writeSeals()
 void BoxStore::indexWritten(BoxId id, std::uint64_t segment, const std::string& path)
 {
     --indexesUnderWay_;
+    boxes_.at(id).unindexed.erase(segment);
     const Journal& journal = *boxes_.at(id).journal;
     if (!journal.segmentBytes().contains(segment)) {
         // Retention has taken the segment away meanwhile.
@@ -307,39 +323,10 @@ void BoxStore::truncate(ShardId shard, FrameNo n)
 
 void BoxStore::startBehind(ShardId shard, FrameNo n) { core_.startBehind(shard, n); }
 
-Status BoxStore::findTruncated(ShardId shard, FrameNo fromN, std::map<FrameNo, FrameEntry>& found)
-{
-    const FrameNo first = core_.firstRetained(shard);
-    const auto take = [&](const SegmentIndex& index) {
-        for (const FrameEntry& frame : index.frames()) {
-            if (frame.shard == shard && frame.n >= fromN && frame.n < first) found[frame.n] = frame;
-        }
-    };
-    for (const auto& [id, box] : boxes_) {
-        const std::string& directory = box.journal->directory();
-        for (const auto& [segment, bytes] : box.journal->segmentBytes()) {
-            const IndexedSegment indexed(env_.disk, directory, id, {segment, bytes, {}});
-            if (const Result<SegmentIndex> index = indexed.read(); index.ok()) {
-                take(*index);
-                continue;
-            }
-            // The end of the current segment may be half written; truncated frames lie before it.
-            const Result<IndexedSegment::Scanned> scanned = indexed.scan();
-            if (scanned.ok()) {
-                take(scanned->index);
-            } else if (scanned.error().code != Errc::kNotFound) {
-                return scanned.error();
-            }
-        }
-    }
-    return {};
-}
-
 Result<BoxStore::Missing> BoxStore::retainFrom(ShardId shard, FrameNo fromN, bool dryRun)
 {
-    std::map<FrameNo, FrameEntry> found;
     const FrameNo first = core_.firstRetained(shard);
-    if (fromN < first) FS_TRY_STATUS(findTruncated(shard, fromN, found));
+    FS_TRY(const auto found, findStoredFrames(env_.disk, boxes_, shard, fromN, first));
     std::vector<FrameEntry> frames;
     for (FrameNo n = fromN; n < first; ++n) {
         const auto frame = found.find(n);

@@ -47,8 +47,14 @@ public:
     };
     using BoxFrame = foreshard::BoxFrame;
 
+    // Gives the last frame of a shard that recovery does not need. core() gets the later frames and
+    // the shard's newest one, or none at all for kAllFrames.
+    using Truncated = std::function<FrameNo(ShardId)>;
+    static constexpr FrameNo kAllFrames = UINT64_MAX;
+
     // Scans the boxes, cuts torn batches off and rebuilds missing segment indexes.
-    static Result<std::unique_ptr<BoxStore>> open(Env& env, Options options);
+    static Result<std::unique_ptr<BoxStore>> open(Env& env, Options options,
+                                                  const Truncated& truncated = {});
 
     // Where the source goes on: behind the records of the last whole batch.
     const SourcePosition& sourcePosition() const { return source_; }
@@ -138,7 +144,6 @@ private:
     void finishBatches();
     void writeSeals();
     void indexWritten(BoxId id, std::uint64_t segment, const std::string& path);
-    Status findTruncated(ShardId shard, FrameNo fromN, std::map<FrameNo, FrameEntry>& found);
 
     Env& env_;
     Options options_;

@@ -2,6 +2,7 @@
 // A segment of a buffer box with its index (correlation/segment_index.h): read from the file beside
 // it when that is sound and was made of this very segment, else made from the segment itself.
 // Changes nothing on the disk.
+#include "engine/box/segment_summary.h"
 #include "engine/correlation/segment_index.h"
 #include "engine/journal/segment_reader.h"
 
@@ -15,6 +16,9 @@ std::string indexPath(const std::string& boxDirectory, std::uint64_t segment);
 
 // Adds every frame of the box that it is shown to `builder`, which must outlive it.
 RecordVisitor indexing(SegmentIndexBuilder& builder, BoxId box);
+
+// The content of an index file: the index, then its summary.
+Bytes encodeIndexFile(const SegmentIndex& index);
 
 class IndexedSegment {
 public:
@@ -35,11 +39,21 @@ public:
     // Made from the segment; errors as scanSegment().
     Result<Scanned> scan() const;
 
+    // These three need far less time and memory than the complete index.
+    // Fails if there is no valid index file.
+    Result<SegmentSummary> readSummary() const;
+    // From the index file if that is valid, else from the segment.
+    Result<FrameList> frames() const;
+    // Ignores frames that were appended after the segment was listed.
+    Result<ScanEnd> scanFrames(FrameList& frames) const;
+
     std::uint64_t bytes() const { return file_.bytes; }
     const std::string& segmentFile() const { return segmentPath_; }
     const std::string& indexFile() const { return indexPath_; }
 
 private:
+    Result<FrameList> readFrames() const;
+
     Disk& disk_;
     std::string segmentPath_;
     std::string indexPath_;

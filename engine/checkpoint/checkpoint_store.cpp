@@ -111,7 +111,7 @@ Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(Env& env,
                                                                NodeId node,
                                                                std::uint64_t segmentBytesMax)
 {
-    std::unique_ptr<CheckpointStore> store(new CheckpointStore(env, node));
+    std::unique_ptr<CheckpointStore> store(new CheckpointStore(env, dataDirectory, node));
     const std::string directory = dataDirectory.checkpoints(node);
     // Checkpoints that an earlier incarnation of the node left unfinished (or is still writing) are
     // not listed anywhere. This incarnation writes to a fresh segment, so that the old one needs
@@ -123,6 +123,17 @@ Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(Env& env,
 
 void CheckpointStore::store(CheckpointInfo info, Pieces state,
                             std::function<void(Result<CheckpointInfo>)> done, Bytes outputs)
+{
+    rowFiles_.whenDurable(lifetime_.guard(
+        [this, info = std::move(info), state = std::move(state), done = std::move(done),
+         outputs = std::move(outputs)](const Status& rows) mutable {
+            if (!rows.ok()) return done(rows.error());
+            sealAndAppend(std::move(info), std::move(state), std::move(done), std::move(outputs));
+        }));
+}
+
+void CheckpointStore::sealAndAppend(CheckpointInfo info, Pieces state,
+                                    std::function<void(Result<CheckpointInfo>)> done, Bytes outputs)
 {
     info.node = node_;
     if (sizeOf(state) + outputs.size() <= kSealedHereMax) {

@@ -6,6 +6,7 @@
 // Where the disk has a repository (env/repository.h), the copy there is the one that counts, and
 // the journal is a cache of the newest kCacheBytes. Reading may wait for seconds then, and end with
 // kUnavailable, which is no damage.
+#include "engine/checkpoint/row_files.h"
 #include "engine/env/env.h"
 #include "engine/journal/journal.h"
 #include "engine/model/checkpoint.h"
@@ -36,6 +37,8 @@ public:
     // the repository has not taken it, and a later one may fare better.
     void store(CheckpointInfo info, Pieces state, std::function<void(Result<CheckpointInfo>)> done,
                Bytes outputs = {});
+    // store() waits for the files that were added before it, because the state may refer to them.
+    RowFileWriter& rowFiles() { return rowFiles_; }
 
     // Gives what a checkpoint holds, part by part; an error of `take` ends it. kCorrupt or
     // kNotFound names file and offset; what was given before counts for nothing then.
@@ -58,13 +61,19 @@ public:
                                      const CheckpointInfo& info);
 
 private:
-    CheckpointStore(Env& env, NodeId node) : env_(env), node_(node) {}
+    CheckpointStore(Env& env, const DataDirectory& data, NodeId node)
+        : env_(env), node_(node), rowFiles_(env, data)
+    {
+    }
+    void sealAndAppend(CheckpointInfo info, Pieces state,
+                       std::function<void(Result<CheckpointInfo>)> done, Bytes outputs);
     void append(CheckpointInfo info, Pieces sealed,
                 std::function<void(Result<CheckpointInfo>)> done);
     void trimCache();
 
     Env& env_;
     NodeId node_;
+    RowFileWriter rowFiles_;
     Lifetime lifetime_;
     std::unique_ptr<Journal> journal_;
 };

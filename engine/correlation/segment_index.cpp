@@ -1,5 +1,6 @@
 #include "engine/correlation/segment_index.h"
 
+#include "engine/base/crc32c.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/little_endian.h"
@@ -90,6 +91,35 @@ Bytes SegmentIndex::encode() const
     appendNumber(envelope, static_cast<std::uint32_t>(bits.size()));
     envelope.append(bits);
     return sealInPlace(static_cast<std::uint16_t>(WireType::kSegmentIndex), std::move(envelope));
+}
+
+Result<std::uint64_t> SegmentIndex::visitFrames(const Read& read, BoxId box, std::uint64_t segment,
+                                                const std::function<void(const FrameEntry&)>& visit)
+{
+    constexpr std::size_t kEntriesAt = kEnvelopeHeadBytes + 48;
+    constexpr std::uint64_t kPieceBytes = 1024 * kFrameEntryBytes;
+    FS_TRY(const Bytes start, read(0, kEntriesAt));
+    FS_TRY(const EnvelopeHead head, peekEnvelope(start));
+    NumberReader fields(BytesView(start).substr(kEnvelopeHeadBytes));
+    // An envelope's checksum covers its type, flags and length, then its payload.
+    std::uint32_t crc = crc32c(fields.rest(), crc32c(BytesView(start).substr(4, 8)));
+    const auto version = fields.take<std::uint32_t>();
+    fields.takeBytes(28);  // blind, firstOffset, lastOffset, keyCount
+    const auto segmentBytes = fields.take<std::uint64_t>();
+    auto left = fields.take<std::uint32_t>();
+    if (!fields.ok() || version != kVersion
+        || head.type != static_cast<std::uint16_t>(WireType::kSegmentIndex))
+        return damaged("its header is invalid");
+    const std::uint64_t end = kEnvelopeHeadBytes + head.payloadLength;
+    for (std::uint64_t at = kEntriesAt; at < end; at += kPieceBytes) {
+        FS_TRY(const Bytes piece, read(at, std::min(kPieceBytes, end - at)));
+        crc = crc32c(piece, crc);
+        for (NumberReader entries(piece); left > 0 && entries.rest().size() >= kFrameEntryBytes;
+             --left)
+            visit(decodeFrameEntry(entries, box, segment));
+    }
+    if (left > 0 || crc != head.crc) return damaged("its checksum is invalid");
+    return segmentBytes;
 }
 
 Result<SegmentIndex> SegmentIndex::decode(BytesView envelope, BoxId box, std::uint64_t segment)

@@ -10,6 +10,7 @@
 #include "engine/model/frame_place.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <tsl/robin_set.h>
@@ -39,6 +40,11 @@ public:
     // Errors as openEnvelope(); kUnsupported for another type or version.
     static Result<SegmentIndex> decode(BytesView envelope, BoxId box = {},
                                        std::uint64_t segment = 0);
+    // Reads only the frames of an encoded index, in small pieces, and returns its segmentBytes().
+    // After an error, the visited frames must be discarded.
+    using Read = std::function<Result<Bytes>(std::uint64_t position, std::size_t length)>;
+    static Result<std::uint64_t> visitFrames(const Read& read, BoxId box, std::uint64_t segment,
+                                             const std::function<void(const FrameEntry&)>& visit);
 
 private:
     friend class SegmentIndexBuilder;

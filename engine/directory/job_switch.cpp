@@ -1,6 +1,7 @@
 #include "engine/directory/job_switch.h"
 
 #include "engine/base/crash_point.h"
+#include "engine/checkpoint/row_files.h"
 #include "engine/directory/resink.h"
 #include "engine/migration/migration.h"
 
@@ -23,9 +24,9 @@ bool isPresent(const std::string& path)
 std::vector<std::string> jobEntries()
 {
     const DataDirectory names = DataDirectory::names();
-    return {names.controlLog(),    names.replication(), names.boxes(),
-            names.checkpoints(),   names.deadLetters(), names.schema(),
-            names.streamNumbers(), kResinkMarker,       "stream.migrated"};
+    return {names.controlLog(),  names.replication(), names.boxes(),         names.checkpoints(),
+            names.deadLetters(), names.schema(),      names.streamNumbers(), kResinkMarker,
+            "stream.migrated",   kRowFolder};
 }
 
 // May be repeated after any step.

@@ -106,8 +106,8 @@ Status bindTimeLimits(Disk& disk, const std::string& data, const StreamSchema& w
         return {};
     FS_TRY(const Archive archive, Archive::open(disk, data));
     FS_TRY_STATUS(archive.endHolds());
-    if (archive.frames().empty()) return {};
-    FS_TRY(const Frame last, archive.read(archive.frames().back()));
+    if (!archive.lastFrame()) return {};
+    FS_TRY(const Frame last, archive.read(*archive.lastFrame()));
     const std::int64_t streamMs = last.header.sourceAfter.streamTimeMs;
     return disk.writeWhole(path, encodeSchema(withLimitsOf(*stored, wanted, streamMs)));
 }

@@ -28,9 +28,18 @@ Result<StartedBoxes> startBoxes(Env& env, const DataDirectory& dataDirectory,
                                 const BoxStore::Options& options)
 {
     StartedBoxes started;
-    FS_TRY(started.boxes, BoxStore::open(env, options));
     FS_TRY(const ControlState known, SingleControlLog::read(env.disk, dataDirectory));
     const ManifestCore& manifest = known.checkpoints;
+    const bool deletes = options.retainBytes > 0 || options.retainAge.count() > 0;
+    const auto truncated = [&](ShardId shard) {
+        if (known.assignment.ended.contains(shard)) return BoxStore::kAllFrames;
+        FrameNo n = manifest.truncatable(shard);
+        // Control may be restoring any listed checkpoint; retention must wait for its decision.
+        for (const CheckpointInfo& info : manifest.of(shard))
+            if (deletes) n = std::min(n, info.n);
+        return n;
+    };
+    FS_TRY(started.boxes, BoxStore::open(env, options, truncated));
     BoxStore& boxes = *started.boxes;
     FS_TRY_STATUS(checkNothingIsMissing(manifest, boxes, options.directory));
     for (const CheckpointInfo& info : manifest.all()) {

@@ -17,6 +17,7 @@ constexpr std::uint32_t kVersion = 2;
 // From version 2 on, in Entry::checked: the checksum covers the header and the last kTailBytes.
 constexpr std::uint64_t kTailOnly = std::uint64_t{1} << 63U;
 constexpr std::uint64_t kTailBytes = 4U << 20U;
+constexpr std::uint64_t kLargeFileBytes = 64U << 10U;
 
 struct Entry {
     std::uint64_t bytes = 0;
@@ -29,8 +30,12 @@ using Entries = std::map<std::string, Entry>;  // by path below the data directo
 enum class Extent : std::uint8_t {
     kHeader,
     kTail,  // where a mark proves the rest, else whole
+    kLengthIfLarge,
     kWhole
 };
+
+// Chooses how much of a file to read, given the usual extent for such a file.
+using ExtentRule = std::function<Extent(const std::string& name, Extent usual)>;
 
 // Whether a mark in `tail`, which begins at `from`, says that all before it was durable.
 bool provesWhatPrecedes(BytesView tail, std::uint64_t from)
@@ -51,6 +56,7 @@ Result<Entry> entryOf(Disk& disk, const std::string& path, Extent extent)
     FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
     Entry entry;
     entry.bytes = file->size();
+    if (extent == Extent::kLengthIfLarge && entry.bytes > kLargeFileBytes) return entry;
     if (extent == Extent::kTail && entry.bytes > 2 * kTailBytes && entry.bytes % 8 == 0) {
         FS_TRY(const Bytes tail, file->read(entry.bytes - kTailBytes, kTailBytes));
         if (tail.size() == kTailBytes && provesWhatPrecedes(tail, entry.bytes - kTailBytes)) {
@@ -82,7 +88,7 @@ Status addFile(Disk& disk, const DataDirectory& data, const std::string& name, E
 }
 
 Status addFolder(Disk& disk, const DataDirectory& data, const std::string& folder, Extent ofNewest,
-                 Entries& entries)
+                 const ExtentRule& rule, Entries& entries)
 {
     FS_TRY(const std::vector<std::string> names, disk.list(data.at(folder)));
     std::string newest;
@@ -92,8 +98,11 @@ Status addFolder(Disk& disk, const DataDirectory& data, const std::string& folde
     for (const std::string& name : names) {
         const bool index = name.ends_with(".idx");
         if (!index && !name.ends_with(".seg")) continue;
-        const Extent extent = index ? Extent::kWhole : name == newest ? ofNewest : Extent::kHeader;
-        FS_TRY_STATUS(addFile(disk, data, folder + "/" + name, extent, entries));
+        const Extent extent = index            ? Extent::kLengthIfLarge
+                              : name == newest ? ofNewest
+                                               : Extent::kHeader;
+        const std::string path = folder + "/" + name;
+        FS_TRY_STATUS(addFile(disk, data, path, rule(path, extent), entries));
     }
     return {};
 }
@@ -106,18 +115,18 @@ bool hasRepository(Disk& disk, const DataDirectory& data)
 }
 
 // All journals, and what is known of the stream. No other file is sealed.
-Result<Entries> survey(Disk& disk, const DataDirectory& data, bool tails)
+Result<Entries> survey(Disk& disk, const DataDirectory& data, const ExtentRule& rule)
 {
     const DataDirectory names = DataDirectory::names();
     Entries entries;
-    FS_TRY_STATUS(addFolder(disk, data, names.controlLog(), Extent::kWhole, entries));
+    FS_TRY_STATUS(addFolder(disk, data, names.controlLog(), Extent::kWhole, rule, entries));
     for (const std::string& above : {names.boxes(), names.checkpoints()}) {
         if (above == names.checkpoints() && hasRepository(disk, data)) continue;
         FS_TRY(const std::vector<std::string> numbers, disk.list(data.at(above)));
         // Every start reads the newest segment of a box and checks each of its records.
-        const Extent extent = tails && above == names.boxes() ? Extent::kTail : Extent::kWhole;
+        const Extent extent = above == names.boxes() ? Extent::kTail : Extent::kWhole;
         for (const std::string& number : numbers)
-            FS_TRY_STATUS(addFolder(disk, data, above + "/" + number, extent, entries));
+            FS_TRY_STATUS(addFolder(disk, data, above + "/" + number, extent, rule, entries));
     }
     for (const std::string& name :
          {names.schema(), names.sourcePrefix(), names.sourceFingerprint()}) {
@@ -127,16 +136,30 @@ Result<Entries> survey(Disk& disk, const DataDirectory& data, bool tails)
     return entries;
 }
 
-bool hasTails(const Entries& entries)
+bool needsVersion2(const Entries& entries)
 {
-    return std::ranges::any_of(entries,
-                               [](const auto& one) { return one.second.checked >= kTailOnly; });
+    return std::ranges::any_of(entries, [](const auto& one) {
+        return one.second.checked >= kTailOnly || one.second.checked == 0;
+    });
+}
+
+// Reads each file as the writer of the seal did.
+ExtentRule ruleFor(const Entries& sealed, SealCheck check)
+{
+    return [&sealed, check](const std::string& name, Extent usual) {
+        const auto entry = sealed.find(name);
+        if (entry == sealed.end() || entry->second.checked != entry->second.bytes) return usual;
+        const bool checkedOnUse =
+            name.ends_with(".idx") || name.starts_with(DataDirectory::names().checkpoints());
+        return checkedOnUse && check == SealCheck::kForQuery ? Extent::kLengthIfLarge
+                                                             : Extent::kWhole;
+    };
 }
 
 Bytes encodeEntries(const Entries& entries)
 {
     Bytes payload;
-    appendNumber(payload, hasTails(entries) ? kVersion : 1U);
+    appendNumber(payload, needsVersion2(entries) ? kVersion : 1U);
     appendNumber(payload, static_cast<std::uint32_t>(entries.size()));
     for (const auto& [name, entry] : entries) {
         appendNumber(payload, entry.bytes);
@@ -201,7 +224,8 @@ void compare(Disk& disk, const DataDirectory& data, const std::string& name, con
         problems.push_back({path, std::min(it->second.bytes, sealed.bytes), Errc::kCorrupt,
                             "it has " + std::to_string(it->second.bytes) + " bytes and had "
                                 + std::to_string(sealed.bytes) + " when the engine stopped"});
-    } else if (it->second.crc != sealed.crc || it->second.checked != sealed.checked) {
+    } else if (it->second.checked > 0
+               && (it->second.crc != sealed.crc || it->second.checked != sealed.checked)) {
         const Damage damage = name.ends_with(".seg") ? placeOf(disk, path, sealed.bytes)
                                                      : Damage{0, "the checksum is invalid"};
         problems.push_back({path, damage.position, Errc::kCorrupt, damage.text});
@@ -212,7 +236,8 @@ void compare(Disk& disk, const DataDirectory& data, const std::string& name, con
 
 Status writeSeal(Disk& disk, const DataDirectory& dataDirectory)
 {
-    FS_TRY(const Entries entries, survey(disk, dataDirectory, true));
+    FS_TRY(const Entries entries,
+           survey(disk, dataDirectory, [](const std::string&, Extent usual) { return usual; }));
     for (const auto& [name, entry] : entries) {
         if (entry.unreadable) return damagedSegment(dataDirectory.at(name), 0, "it is unreadable");
     }
@@ -224,7 +249,8 @@ bool isSealed(Disk& disk, const DataDirectory& dataDirectory)
     return disk.readWhole(dataDirectory.seal()).ok();
 }
 
-std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirectory)
+std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirectory,
+                                      SealCheck check)
 {
     const std::string path = dataDirectory.seal();
     const Result<Bytes> bytes = disk.readWhole(path);
@@ -232,7 +258,7 @@ std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirec
     if (!bytes.ok()) return {{path, 0, bytes.error().code, bytes.error().message}};
     const Result<Entries> sealed = decodeEntries(*bytes);
     if (!sealed.ok()) return {{path, 0, sealed.error().code, sealed.error().message}};
-    const Result<Entries> now = survey(disk, dataDirectory, hasTails(*sealed));
+    const Result<Entries> now = survey(disk, dataDirectory, ruleFor(*sealed, check));
     if (!now.ok()) return {{dataDirectory.path(), 0, now.error().code, now.error().message}};
     std::vector<SealProblem> problems;
     const bool cached = hasRepository(disk, dataDirectory);
@@ -249,9 +275,9 @@ std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirec
     return problems;
 }
 
-Status checkSeal(Disk& disk, const DataDirectory& dataDirectory)
+Status checkSeal(Disk& disk, const DataDirectory& dataDirectory, SealCheck check)
 {
-    const std::vector<SealProblem> problems = sealProblems(disk, dataDirectory);
+    const std::vector<SealProblem> problems = sealProblems(disk, dataDirectory, check);
     if (problems.empty()) return {};
     const SealProblem& first = problems.front();
     // A file that could not be read (no permission, say) need not have changed.

@@ -21,18 +21,25 @@ struct SealProblem {
     std::string text;
 };
 
+enum class SealCheck : std::uint8_t {
+    kComplete,
+    kForQuery  // large indexes and checkpoint files by length: a query checks the parts it reads
+};
+
 // REQUIRES: everything in `dataDirectory` is durable.
 Status writeSeal(Disk& disk, const DataDirectory& dataDirectory);
 
 // Every difference between the files and the seal; empty when there is none, or no seal. Reads the
 // newest segment of every journal, of older ones the length and the header.
-std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirectory);
+std::vector<SealProblem> sealProblems(Disk& disk, const DataDirectory& dataDirectory,
+                                      SealCheck check = SealCheck::kComplete);
 
 // Did the last engine here end well? False where there was none.
 bool isSealed(Disk& disk, const DataDirectory& dataDirectory);
 
 // The first of sealProblems() as an error naming the file.
-Status checkSeal(Disk& disk, const DataDirectory& dataDirectory);
+Status checkSeal(Disk& disk, const DataDirectory& dataDirectory,
+                 SealCheck check = SealCheck::kComplete);
 
 // checkSeal(), then removes the seal durably: from here on the files change.
 Status breakSeal(Disk& disk, const DataDirectory& dataDirectory);

@@ -30,18 +30,33 @@ Error otherFile(const std::string& path, const std::string& what)
             + ": files were swapped or mixed: restore the data directory from a single backup"};
 }
 
-// Walks over one segment in memory.
+// Walks over one segment. Holds a window of the file, and after a broken record all that follows.
 class Walk {
 public:
-    Walk(const std::string& path, std::uint64_t segment, BytesView data, const SegmentProof& proof)
-        : path_(path), segment_(segment), data_(data), proof_(proof)
+    Walk(const std::string& path, std::uint64_t segment, const File& file,
+         const SegmentProof& proof)
+        : path_(path), segment_(segment), file_(file), length_(file.size()), proof_(proof)
     {
     }
+
+    // Makes the window cover `bytes` from at(), or the rest of the file.
+    Status load(std::uint64_t bytes)
+    {
+        constexpr std::uint64_t kReadAheadBytes = 256U << 10U;
+        if (std::min(at_ + bytes, length_) <= windowAt_ + window_.size()) return {};
+        const std::uint64_t wanted =
+            std::min(std::max(bytes + kEnvelopeHeadBytes, kReadAheadBytes), length_ - at_);
+        FS_TRY(window_, file_.read(at_, wanted));
+        windowAt_ = at_;
+        if (window_.size() < wanted) length_ = at_ + window_.size();
+        return {};
+    }
+    std::uint64_t length() const { return length_; }
 
     // Checks the segment's header. When it fails, no other method may be called.
     Status begin()
     {
-        const Result<SegmentHeader> header = decodeSegmentHeader(data_);
+        const Result<SegmentHeader> header = decodeSegmentHeader(window_);
         if (!header.ok()) {
             if (header.error().code == Errc::kUnsupported)
                 return Error{Errc::kUnsupported, path_ + ": " + header.error().message};
@@ -59,10 +74,10 @@ public:
         at_ = kSegmentHeaderBytes;
         return {};
     }
-    bool more() const { return at_ < data_.size(); }
+    bool more() const { return at_ < length_; }
     std::uint64_t at() const { return at_; }
     ScanEnd end(bool torn) const { return {at_, torn, salt_, durableBatch_}; }
-    BytesView record() const { return data_.substr(at_, size_); }
+    BytesView record() const { return from(at_).substr(0, size_); }
 
     enum class Kind : std::uint8_t {
         kRecord,
@@ -70,9 +85,18 @@ public:
         kBroken
     };
     // Judges the record at at().
-    Kind look()
+    Result<Kind> look()
     {
-        const Result<EnvelopeView> envelope = openEnvelope(data_.substr(at_));
+        FS_TRY_STATUS(load(kEnvelopeHeadBytes));
+        if (const Result<EnvelopeHead> head = peekEnvelope(from(at_)); head.ok())
+            FS_TRY_STATUS(load(kEnvelopeHeadBytes + head->payloadLength));
+        const Kind kind = classify();
+        if (kind == Kind::kBroken) FS_TRY_STATUS(load(length_));
+        return kind;
+    }
+    Kind classify()
+    {
+        const Result<EnvelopeView> envelope = openEnvelope(from(at_));
         if (!envelope.ok()) {
             cause_ = envelope.error().message;
             return Kind::kBroken;
@@ -94,7 +118,7 @@ public:
     bool proven() const
     {
         if (proof_.bytes > at_) return true;
-        for (std::uint64_t at = at_ + 8; at + kMarkBytes <= data_.size(); at += 8) {
+        for (std::uint64_t at = at_ + 8; at + kMarkBytes <= length_; at += 8) {
             const auto mark = markAt(at);
             if (mark && mark->durable > at_) return true;
         }
@@ -103,25 +127,26 @@ public:
     // Moves at() behind a broken record: to the next mark, or to the end.
     void resync()
     {
-        for (at_ += 8; at_ + kMarkBytes <= data_.size(); at_ += 8) {
+        for (at_ += 8; at_ + kMarkBytes <= length_; at_ += 8) {
             if (markAt(at_)) return;
         }
-        at_ = data_.size();
+        at_ = length_;
     }
     // REQUIRES: at() is at the end. Has the file the length that the next segment's header names?
     Status checkLength() const
     {
-        if (proof_.bytes == 0 || data_.size() == proof_.bytes) return {};
-        const std::uint64_t place = std::min<std::uint64_t>(data_.size(), proof_.bytes);
-        return damagedSegment(path_, place,
-                              "it has " + std::to_string(data_.size()) + " bytes and had "
-                                  + std::to_string(proof_.bytes));
+        if (proof_.bytes == 0 || length_ == proof_.bytes) return {};
+        const std::uint64_t place = std::min<std::uint64_t>(length_, proof_.bytes);
+        return damagedSegment(
+            path_, place,
+            "it has " + std::to_string(length_) + " bytes and had " + std::to_string(proof_.bytes));
     }
 
 private:
+    BytesView from(std::uint64_t at) const { return BytesView(window_).substr(at - windowAt_); }
     std::optional<SegmentMark> markAt(std::uint64_t at) const
     {
-        const BytesView rest = data_.substr(at);
+        const BytesView rest = from(at);
         if (loadNumber<std::uint32_t>(rest.data()) != kEnvelopeMagic) return std::nullopt;
         const Result<SegmentMark> mark = decodeMark(rest);
         if (!mark.ok() || mark->position != at || mark->salt != salt_) return std::nullopt;
@@ -130,7 +155,10 @@ private:
 
     const std::string& path_;
     std::uint64_t segment_;
-    BytesView data_;
+    const File& file_;
+    std::uint64_t length_;
+    Bytes window_;
+    std::uint64_t windowAt_ = 0;
     SegmentProof proof_;
     std::uint64_t salt_ = 0;
     std::uint64_t durableBatch_ = 0;
@@ -191,11 +219,13 @@ Result<std::vector<SegmentFile>> listSegments(Disk& disk, const std::string& dir
 Result<ScanEnd> scanSegment(Disk& disk, const std::string& path, std::uint64_t segment,
                             const RecordVisitor& visit, const SegmentProof& proof)
 {
-    FS_TRY(const Bytes data, disk.readWhole(path));
-    Walk walk(path, segment, data, proof);
+    FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
+    Walk walk(path, segment, *file, proof);
+    FS_TRY_STATUS(walk.load(kSegmentHeaderBytes));
     FS_TRY_STATUS(walk.begin());
     while (walk.more()) {
-        switch (walk.look()) {
+        FS_TRY(const Walk::Kind kind, walk.look());
+        switch (kind) {
             case Walk::Kind::kBroken:
                 if (walk.proven()) return damagedSegment(path, walk.at(), walk.cause());
                 return walk.end(true);
@@ -214,15 +244,17 @@ Result<ScanEnd> scanSegment(Disk& disk, const std::string& path, std::uint64_t s
 Result<DamageFound> findDamage(Disk& disk, const std::string& path, std::uint64_t segment,
                                const RecordVisitor& visit, const SegmentProof& proof)
 {
-    FS_TRY(const Bytes data, disk.readWhole(path));
+    FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kRead));
     DamageFound found;
-    Walk walk(path, segment, data, proof);
+    Walk walk(path, segment, *file, proof);
+    FS_TRY_STATUS(walk.load(kSegmentHeaderBytes));
     if (const Status status = walk.begin(); !status.ok()) {
         found.places.push_back({0, status.error().message});
         return found;
     }
     while (walk.more()) {
-        switch (walk.look()) {
+        FS_TRY(const Walk::Kind kind, walk.look());
+        switch (kind) {
             case Walk::Kind::kBroken:
                 if (!walk.proven()) {
                     found.end = walk.end(true);
@@ -241,7 +273,7 @@ Result<DamageFound> findDamage(Disk& disk, const std::string& path, std::uint64_
     }
     found.end = walk.end(false);
     if (const Status status = walk.checkLength(); !status.ok() && found.places.empty()) {
-        const std::uint64_t place = std::min<std::uint64_t>(data.size(), proof.bytes);
+        const std::uint64_t place = std::min<std::uint64_t>(walk.length(), proof.bytes);
         found.places.push_back({place, status.error().message});
     }
     return found;

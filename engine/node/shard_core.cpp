@@ -50,12 +50,15 @@ bool ShardCore::takeCaughtUp()
 
 std::optional<ShardCore::Due> ShardCore::due(Instant now) const
 {
-    if (inFlight_ || (applied_ == checkpointed_ && !rebase_)) return std::nullopt;
+    const bool idle = applied_ == checkpointed_ && !rebase_;
+    const bool repeats = newest_.value != 0 && state_ == ShardState::kLive
+                         && now - lastStart_ >= (repeated_ ? kIdleAgain : kIdle);
+    if (inFlight_ || (idle && !repeats)) return std::nullopt;
     if (now < pausedUntil_) return std::nullopt;
     if (!requested_ && !beatOver(now)) return std::nullopt;
     Due due;
     due.reason = requested_.value_or(CheckpointReason::kInterval);
-    const bool full = needFull_ || newest_.value == 0 || hasLongChain();
+    const bool full = needFull_ || (idle && repeated_) || newest_.value == 0 || hasLongChain();
     due.kind = full ? CheckpointKind::kFull : CheckpointKind::kDelta;
     due.base = full ? CheckpointId{} : newest_;
     return due;
@@ -77,6 +80,7 @@ void ShardCore::started(Instant now, CheckpointKind kind)
 {
     FS_CHECK(!inFlight_);
     inFlight_ = true;
+    repeated_ = applied_ == checkpointed_ && !rebase_;
     startedN_ = applied_;
     lastStart_ = now;
     requested_.reset();

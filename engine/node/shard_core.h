@@ -20,6 +20,10 @@ public:
     static constexpr Nanos kHurriedPause = 1s;
     // After this long without damage the pause behind the next damage is a short one again.
     static constexpr Nanos kQuiet = 30s;
+    // An idle shard repeats its checkpoint, because boxes are truncated only up to the
+    // second-newest one. Later repeats are full, so that old checkpoint files can be deleted.
+    static constexpr Nanos kIdle = 1min;
+    static constexpr Nanos kIdleAgain = 60min;
     // A full checkpoint after this many deltas bounds how much a restore reads.
     static constexpr std::uint32_t kDeltasMax = 16;
     // But a full one of so many bytes is dear: it is due when the deltas have come to half of it,
@@ -105,6 +109,7 @@ private:
     bool inFlight_ = false;
     bool needFull_ = false;
     bool rebase_ = false;
+    bool repeated_ = false;  // the last checkpoint contained no new frame
     bool reshaped_ = false;  // what it has matters to others, also without any frame
     std::uint32_t deltas_ = 0;
     std::uint64_t fullBytes_ = 0;

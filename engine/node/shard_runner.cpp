@@ -3,6 +3,7 @@
 #include "engine/base/crash_point.h"
 #include "engine/base/mutant.h"
 #include "engine/operator/keyed_state.h"
+#include "engine/wire/column_codec.h"
 
 #include <algorithm>
 #include <utility>
@@ -23,6 +24,22 @@ Epoch slotsSinceOf(const Assign& assign)
 CheckpointId newestOf(const Assign& assign)
 {
     return assign.chain.empty() ? CheckpointId{} : assign.chain.back().id;
+}
+
+std::int64_t nextTimerMs(KeyedState& state)
+{
+    const TimerQueue::Timer* const next = state.timers().next();
+    return next == nullptr ? kNeverMs : next->ms;
+}
+
+void spillFinalRows(NodeContext& context, const Assign& assign, KeyedState& state)
+{
+    constexpr std::size_t kPiecesPerFile = 4;
+    RowFileWriter& files = context.store.rowFiles();
+    state.finalRows().spill(kPiecesPerFile * context.piecesOfBytes, [&files, &assign](Bytes rows) {
+        return assign.follows ? files.addAsFollower(assign.shard, std::move(rows))
+                              : files.add(std::move(rows));
+    });
 }
 
 }  // namespace
@@ -335,6 +352,7 @@ bool ShardRunner::goOn(const Assign& assign)
     const bool ofSlots = follows() && slotsSinceOf(assign) == seam_->stateSince();
     if (!sound || (!reslotted && !ofSlots)) return false;
     assigned_ = assign;
+    if (!follows()) context_.store.rowFiles().promote(assign.shard);
     setSeam();
     if (reslotted) seam_->noteClean();
     outputs_.setMute(assign.follows);
@@ -397,7 +415,8 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
         reportRecovery(after);
         crashPoint("frame.apply.after");
     }
-    context_.send("edge", Applied{assigned_, context_.node, core_.appliedN(), wakeMs()});
+    context_.send("edge",
+                  Applied{assigned_, context_.node, core_.appliedN(), nextTimerMs(*state_)});
     crashPoint("applied.sent");
 }
 
@@ -455,6 +474,8 @@ bool ShardRunner::tryRecords(const SharedFrame& frame)
     const auto done = context_.applier.apply(frame, {*state_, guard_, outputs_});
     if (!done) return false;
     passTime(frame.header);
+    // Columnar frames show that every machine of the cluster can read row files.
+    if (isColumnar(frame.records)) spillFinalRows(context_, assigned_, *state_);
     recordsApplied_ += done->records;
     if (core_.state() == ShardState::kReplaying) replayed_ += done->records;
     if (done->declaredCost.count() > 0)
@@ -462,18 +483,12 @@ bool ShardRunner::tryRecords(const SharedFrame& frame)
     return true;
 }
 
-std::int64_t ShardRunner::wakeMs() const
-{
-    const TimerQueue::Timer* const next = state_->timers().next();
-    return next == nullptr ? kNeverMs : next->ms;
-}
-
 void ShardRunner::passTime(const FrameHeader& frame)
 {
     if (frame.timers == 0) return;
     timers_.streamTimeMs = frame.eventTimeMs;
     // What closing costs is forecast by itself, and no part of what a record costs.
-    const bool closes = wakeMs() <= frame.eventTimeMs;
+    const bool closes = nextTimerMs(*state_) <= frame.eventTimeMs;
     const Nanos records = closes ? context_.clock.lap() : Nanos{0};
     timers_.fired +=
         state_->passTime(frame.eventTimeMs, frame.lastOffset, outputs_.rows(), frame.timers);

@@ -122,7 +122,6 @@ private:
     bool applyRecords(const SharedFrame& frame);
     bool tryRecords(const SharedFrame& frame);
     void passTime(const FrameHeader& frame);
-    std::int64_t wakeMs() const;
     void sayPoisoned(Instant now);
     void applyFrame(const SharedFrame& frame);
     bool passSeam();  // false: not yet

@@ -104,7 +104,7 @@ Result<bool> ShardSeam::pass(KeyedState& state, Offset offset, CheckpointId& bad
         if (!taken.ok() || !*taken) return taken;
     }
     open_ = false;
-    std::vector<KeyFilter> parts;
+    std::vector<SlotFilter> parts;
     for (const ShardAssignment& child : seam_.births) {
         Birth& birth = births_.emplace_back();
         birth.info.shard = child.shard;
@@ -113,17 +113,17 @@ Result<bool> ShardSeam::pass(KeyedState& state, Offset offset, CheckpointId& bad
         parts.push_back(inSlots(child.slots));
     }
     // Shards that were born the last time this was done have their keys.
-    KeyFilter gone;
+    SlotFilter gone;
     const bool given = seam_.takesFrom == kNoShard;
     if (!seam_.slots.empty() && !clean_)
         gone = leaving(seam_.slots, given ? seam_.shared : std::vector<SlotRange>{});
-    if (parts.empty() && !gone) return true;
+    if (parts.empty() && !gone.has) return true;
     const std::size_t many = parts.size();
     state.beginCut(
-        [parts = std::move(parts), gone = std::move(gone)](BytesView key) {
+        [parts = std::move(parts), gone = std::move(gone)](std::uint32_t slot) {
             for (std::size_t i = 0; i < parts.size(); ++i)
-                if (parts[i](key)) return i;
-            return gone && gone(key) ? kForgotten : kStays;
+                if (parts[i].has(slot)) return i;
+            return gone.has && gone.has(slot) ? kForgotten : kStays;
         },
         many);
     cuts_ = true;

@@ -1,5 +1,6 @@
 #include "engine/operator/final_rows.h"
 
+#include "engine/model/key_hash.h"
 #include "engine/wire/little_endian.h"
 #include "engine/wire/output_codec.h"
 
@@ -11,6 +12,8 @@ namespace {
 
 constexpr std::size_t kChunkBytes = 256U << 10U;
 constexpr std::uint8_t kCounts = 0xFF;  // in the place of a member
+constexpr std::uint8_t kRowFile = 0xFE;
+constexpr std::uint8_t kRowsReplaced = 0xFD;
 
 // `write` appends the rest of the entry.
 template <class Write>
@@ -23,6 +26,14 @@ void appendEntry(Bytes& out, BytesView key, Write&& write)
     const std::size_t begin = out.size();
     write();
     storeNumber(out.data() + lengthAt, static_cast<std::uint32_t>(out.size() - begin));
+}
+
+void appendReference(Bytes& out, const SpilledRows& rows)
+{
+    appendEntry(out, {}, [&] {
+        appendNumber(out, kRowFile);
+        packSpilled(out, rows);
+    });
 }
 
 void walk(BytesView rows, const std::function<void(const FinalRows::Row&)>& visit)
@@ -116,11 +127,70 @@ void FinalRows::expire(std::int64_t streamTimeMs)
     }
 }
 
+void FinalRows::spill(std::size_t fileBytes, const std::function<std::string(Bytes)>& store)
+{
+    for (Log& log : logs_) {
+        const std::int64_t oldest =
+            log.chunks.empty() ? log.keptUntilMs : log.chunks.front().keptUntilMs;
+        if (log.chunkBytes + log.newest.size() < fileBytes || oldest != kNeverMs) continue;
+        beginFrame();
+        const Log all = std::exchange(log, {});
+        Bytes file;
+        SlotRange slots{kSlotCount, 0};
+        const auto add = [&](const Row& row) {
+            file += row.packed;
+            const std::uint32_t slot = slotOfHash(keyHash(row.key));
+            slots = {std::min(slots.first, slot), std::max(slots.last, slot + 1)};
+            if (file.size() < fileBytes) return;
+            const std::uint64_t sequence = spilled_.empty() ? 1 : spilled_.back().sequence + 1;
+            spilled_.push_back({row.member, sequence, store(std::exchange(file, {})), {slots}});
+            slots = {kSlotCount, 0};
+        };
+        for (const Chunk& chunk : all.chunks)
+            walk(chunk.rows, add);
+        walk(all.newest, add);
+        walk(file, [this](const Row& row) { append(row); });
+        log.unpacked = file.size();
+        log.hasSpilled = true;
+    }
+}
+
+bool FinalRows::isSpillEntry(BytesView rest)
+{
+    const auto kind = NumberReader(rest).take<std::uint8_t>();
+    return kind == kRowFile || kind == kRowsReplaced;
+}
+
+Bytes FinalRows::packSpilledOf(const Slots& slots) const
+{
+    Bytes out;
+    for (const SpilledRows& rows : restrictToSlots(spilled_, slots))
+        appendReference(out, rows);
+    return out;
+}
+
+Bytes FinalRows::packSpills(bool all)
+{
+    Bytes out;
+    for (std::size_t member = 0; member < logs_.size(); ++member) {
+        if (!std::exchange(logs_[member].hasSpilled, false) || all) continue;
+        appendEntry(out, {}, [&] {
+            appendNumber(out, kRowsReplaced);
+            appendNumber(out, static_cast<std::uint8_t>(member));
+        });
+    }
+    for (std::size_t i = all ? 0 : spilledPacked_; i < spilled_.size(); ++i)
+        appendReference(out, spilled_[i]);
+    spilledPacked_ = spilled_.size();
+    return out;
+}
+
 Pieces FinalRows::pack(bool all)
 {
     beginFrame();
     Pieces pieces;
     if (logs_.empty()) return pieces;
+    if (Bytes spills = packSpills(all); !spills.empty()) pieces.emplace_back(std::move(spills));
     Bytes last;
     for (Log& log : logs_) {
         const std::size_t bytes = log.chunkBytes + log.newest.size();
@@ -159,6 +229,19 @@ Status FinalRows::load(BytesView key, BytesView rest)
                 *count = reader.take<std::uint64_t>();
         return reader.ok() && reader.rest().empty() ? Status{} : damaged();
     }
+    if (member == kRowFile) {
+        std::optional<SpilledRows> rows = unpackSpilled(reader);
+        if (!rows || rows->member >= logs_.size()) return damaged();
+        spilled_.push_back(std::move(*rows));
+        spilledPacked_ = spilled_.size();
+        return {};
+    }
+    if (member == kRowsReplaced) {
+        const auto replaced = reader.take<std::uint8_t>();
+        if (!reader.ok() || replaced >= logs_.size()) return damaged();
+        logs_[replaced] = {};
+        return {};
+    }
     const auto keptUntilMs = reader.take<std::int64_t>();
     if (!reader.ok() || member >= logs_.size()) return damaged();
     Log& log = logs_[member];
@@ -180,6 +263,7 @@ void FinalRows::unite(const FinalRows& other)
 {
     for (std::size_t i = 0; i < figures_.size(); ++i)
         figures_[i].add(other.figures_[i]);
+    mergeSpilled(spilled_, other.spilled_);
     other.forEach([this](const Row& row) { append(row); });
 }
 

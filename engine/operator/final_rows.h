@@ -7,6 +7,7 @@
 #include "engine/base/shared_bytes.h"
 #include "engine/model/cell.h"
 #include "engine/model/operator_figures.h"
+#include "engine/operator/spilled_rows.h"
 
 #include <functional>
 #include <span>
@@ -37,6 +38,19 @@ public:
     // Rows leave by the chunk: readers look at keptUntilMs themselves.
     void expire(std::int64_t streamTimeMs);
 
+    // Moves rows that never expire out of memory, in files of just over `fileBytes`. The files
+    // depend only on the sequence of rows, not on when this is called. `store` returns the file's
+    // name, in hexadecimal digits.
+    void spill(std::size_t fileBytes, const std::function<std::string(Bytes)>& store);
+    // Older than the rows of forEach().
+    const SpilledList& spilled() const { return spilled_; }
+    // For a split: packs the references for some slots, and keeps those for others.
+    using Slots = std::function<bool(std::uint32_t)>;
+    Bytes packSpilledOf(const Slots& slots) const;
+    void keepSpilledOf(const Slots& slots) { spilled_ = restrictToSlots(spilled_, slots); }
+    // Whether a packed entry concerns spilled rows, and therefore any key.
+    static bool isSpillEntry(BytesView rest);
+
     // The counts, and all rows or those that are new since the last pack.
     Pieces pack(bool all);
     // Of one packed entry. kCorrupt.
@@ -62,14 +76,18 @@ private:
         std::int64_t keptUntilMs = kNoTime;
         std::size_t ofFrame = 0;   // bytes at the end
         std::size_t unpacked = 0;  // likewise, in front of those
+        bool hasSpilled = false;   // since the last pack
     };
 
     static void seal(Log& log);
+    Bytes packSpills(bool all);
     void append(const Row& row);
 
     std::vector<OperatorFigures> figures_;
     std::vector<OperatorFigures> before_;  // the frame
     std::vector<Log> logs_;
+    SpilledList spilled_;
+    std::size_t spilledPacked_ = 0;
 };
 
 }  // namespace foreshard

@@ -52,21 +52,19 @@ Bytes packAtOnce(KeyedState& state, KeyedState::Pack what)
 
 }  // namespace
 
-KeyFilter inSlots(std::vector<SlotRange> slots)
+SlotFilter inSlots(std::vector<SlotRange> slots)
 {
-    return [slots = std::move(slots)](BytesView key) {
-        const std::uint32_t slot = slotOfHash(keyHash(key));
+    return {[slots = std::move(slots)](std::uint32_t slot) {
         return std::any_of(slots.begin(), slots.end(), [slot](const SlotRange& range) {
             return slot >= range.first && slot < range.last;
         });
-    };
+    }};
 }
 
-KeyFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared)
+SlotFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared)
 {
-    return [own = inSlots(std::move(slots)), gone = inSlots(std::move(shared))](BytesView key) {
-        return !own(key) || gone(key);
-    };
+    return {[own = inSlots(std::move(slots)), gone = inSlots(std::move(shared))](
+                std::uint32_t slot) { return !own.has(slot) || gone.has(slot); }};
 }
 
 KeyedState::KeyedState(const KeyedOperator& keyed)
@@ -307,7 +305,7 @@ Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
             one.fixed = reader.takeBytes(row ? 0 : fixedBytes_);
             one.rest = reader.takeBytes(restLength);
             if (!reader.ok()) return Error{Errc::kCorrupt, "serialized state is truncated"};
-            if (wanted && !wanted(one.key)) continue;
+            if (wanted && !(row && FinalRows::isSpillEntry(one.rest)) && !wanted(one.key)) continue;
             if (row) {
                 FS_TRY_STATUS(final_.load(one.key, one.rest));
                 continue;
@@ -378,16 +376,20 @@ void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
     take();
 }
 
-void KeyedState::beginCut(KeyShare share, std::size_t parts)
+void KeyedState::beginCut(const SlotShare& ofSlot, std::size_t parts)
 {
     FS_CHECK(!cutting_);
     beginFrame();
+    auto share = [ofSlot](BytesView key) { return ofSlot(slotOfHash(keyHash(key))); };
     timers_.removeIf([&](BytesView key) { return share(key) != kStays; });
     cutting_ = std::make_unique<Cutting>();
     cutting_->share = std::move(share);
     cutting_->end = table_.end();
     cutting_->parts.resize(parts);
-    cutting_->out.resize(parts);
+    for (std::size_t part = 0; part < parts; ++part)
+        cutting_->out.push_back(
+            final_.packSpilledOf([&](std::uint32_t slot) { return ofSlot(slot) == part; }));
+    final_.keepSpilledOf([&](std::uint32_t slot) { return ofSlot(slot) == kStays; });
     final_.removeIf([&cutting = *cutting_](const FinalRows::Row& row) {
         const std::size_t part = cutting.share(row.key);
         if (part < cutting.out.size())
@@ -432,9 +434,9 @@ std::vector<KeyedState::Part> KeyedState::takeCut()
     return std::move(cutting->parts);
 }
 
-Pieces cutOut(KeyedState& state, const KeyFilter& keys)
+Pieces cutOut(KeyedState& state, const SlotFilter& keys)
 {
-    state.beginCut([&keys](BytesView key) { return keys(key) ? 0 : kStays; }, 1);
+    state.beginCut([&keys](std::uint32_t slot) { return keys.has(slot) ? 0 : kStays; }, 1);
     while (!state.cutMore(SIZE_MAX)) {
     }
     return std::move(state.takeCut().front().state);

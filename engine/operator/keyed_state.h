@@ -27,13 +27,18 @@ class RecordColumns;
 
 // Which keys are wanted.
 using KeyFilter = std::function<bool(BytesView key)>;
-// Whose a key is from now on: the number of a part, or one of these.
-using KeyShare = std::function<std::size_t(BytesView key)>;
+// Selects keys by their slot; usable as a KeyFilter.
+struct SlotFilter {
+    std::function<bool(std::uint32_t slot)> has;
+    bool operator()(BytesView key) const { return has(slotOfHash(keyHash(key))); }
+};
+// Whose a slot is from now on: the number of a part, or one of these.
+using SlotShare = std::function<std::size_t(std::uint32_t slot)>;
 inline constexpr std::size_t kStays = SIZE_MAX;
 inline constexpr std::size_t kForgotten = SIZE_MAX - 1;
-KeyFilter inSlots(std::vector<SlotRange> slots);
+SlotFilter inSlots(std::vector<SlotRange> slots);
 // Those that a shard with `slots` has no more behind a split in which it `shared` these.
-KeyFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared);
+SlotFilter leaving(std::vector<SlotRange> slots, std::vector<SlotRange> shared);
 
 class KeyedState {
 public:
@@ -85,6 +90,7 @@ public:
     TimerQueue& timers() { return timers_; }
 
     const FinalRows& finalRows() const { return final_; }
+    FinalRows& finalRows() { return final_; }
     // By operator.
     std::vector<OperatorFigures> figures() const;
     const KeyedOperator& keyed() const { return operator_; }
@@ -119,7 +125,7 @@ public:
         Pieces state;  // full packs, like takePacked()
         std::size_t keys = 0;
     };
-    void beginCut(KeyShare share, std::size_t parts);
+    void beginCut(const SlotShare& ofSlot, std::size_t parts);
     bool cutMore(std::size_t entries);
     std::vector<Part> takeCut();
     void reserve(std::size_t keys) { table_.reserve(keys); }
@@ -156,7 +162,7 @@ private:
         std::size_t next = 0;
     };
     struct Cutting {
-        KeyShare share;
+        std::function<std::size_t(BytesView key)> share;
         KeyTable::Place from, end;
         std::vector<Part> parts;
         std::vector<Bytes> out;  // of each, its last piece
@@ -195,7 +201,7 @@ private:
 };
 
 // Takes these keys out at once; gives them like takeCut().
-Pieces cutOut(KeyedState& state, const KeyFilter& keys);
+Pieces cutOut(KeyedState& state, const SlotFilter& keys);
 
 // The keys of several shards as one result: the same key merged, sorted in byte order.
 class MergedKeys {

@@ -80,7 +80,7 @@ Status LocalCopy::open()
     options.boxes = boxes_ = std::max({boxes_, there, 1U});
     options.syncEvery = {};
     options.compress = false;  // a sealed segment may have to be cut; an edge makes up for it
-    FS_TRY(store_, BoxStore::open(env_, options));
+    FS_TRY(store_, BoxStore::open(env_, options, [](ShardId) { return BoxStore::kAllFrames; }));
     position_ = store_->sourcePosition();
     numbers_.clear();
     written_ = {};

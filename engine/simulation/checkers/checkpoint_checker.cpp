@@ -105,7 +105,8 @@ void CheckpointChecker::checkDisk(const Archive& archive)
         return violations_.report("checkpoint", "no control log: " + known.error().message);
     const ManifestCore& manifest = known->checkpoints;
     std::map<ShardId, std::set<FrameNo>> retained;
-    for (const FrameEntry& frame : archive.frames())
+    const std::vector<FrameEntry> frames = archive.allFrames().value();
+    for (const FrameEntry& frame : frames)
         retained[frame.shard].insert(frame.n);
     std::set<ShardId> seen;
     for (const CheckpointInfo& info : manifest.all()) {

@@ -44,9 +44,28 @@ LoggedTimes storedTimes(Disk& disk, const DataDirectory& dataDirectory)
 {
     LoggedTimes times;
     const Archive archive = Archive::open(disk, dataDirectory).value();
-    for (const FrameEntry& entry : archive.frames())
+    const std::vector<FrameEntry> frames = archive.allFrames().value();
+    for (const FrameEntry& entry : frames)
         if (const Result<Frame> frame = archive.read(entry); frame.ok()) times.add(*frame);
     return times;
+}
+
+// Queries by key and with a limit read single shards, and must agree with the complete table.
+bool narrowQueriesAgree(Disk& disk, const DataDirectory& data, const KeyedOperator& keyed)
+{
+    Result<ResultTable> all = readResults(disk, data, keyed);
+    if (!all.ok() || all->size() == 0) return true;
+    const auto agrees = [&](const ResultQuery& query) {
+        const Result<ResultTable> some = readResults(disk, data, keyed, query);
+        return some.ok() && formatCsv(*some) == formatCsv(*all);
+    };
+    if (!agrees({{}, {}, {}, {{}, {}, all->size()}})) return false;
+    const Bytes key(all->key(all->size() / 2));
+    std::vector<std::size_t> own;
+    for (std::size_t row = 0; row < all->size(); ++row)
+        if (all->key(row) == key) own.push_back(row);
+    all->choose(own);
+    return agrees({{}, key});
 }
 
 }  // namespace
@@ -122,7 +141,8 @@ void RecordChecker::onNodeReport(const NodeReport& node)
 void RecordChecker::checkBoxes(Disk& disk, const Archive& archive)
 {
     std::map<std::pair<BoxId, std::uint64_t>, std::unique_ptr<File>> files;
-    for (const FrameEntry& frame : archive.frames()) {
+    const std::vector<FrameEntry> frames = archive.allFrames().value();
+    for (const FrameEntry& frame : frames) {
         const FrameLedger::Facts* facts = ledger_.find(frame.shard, frame.n);
         if (facts == nullptr) continue;  // durable, and not yet handed out
         const std::string path = archive.pathOf(frame.place);
@@ -176,6 +196,8 @@ void RecordChecker::checkOperators(Disk& disk, const DataDirectory& dataDirector
 void RecordChecker::checkResults(Disk& disk, const DataDirectory& dataDirectory,
                                  const RandomStream& stream)
 {
+    if (!narrowQueriesAgree(disk, dataDirectory, operator_))
+        return violations_.report("records", "results by key or with a limit differ");
     if (!stream.schema.operators.empty()) return checkOperators(disk, dataDirectory, stream, {});
     const auto results = readResults(disk, dataDirectory, operator_);
     if (!results.ok())

@@ -149,9 +149,9 @@ private Q_SLOTS:
         assign(rig);
         fill(rig, *openStore(rig), 40);
         const auto archive = Archive::open(rig.disk(), "data");
-        const ArchivedSegment& second = archive->segments()[1];
-        const FramePlace frame = second.index.frames()[1].place;
-        QCOMPARE(second.path, segment(0, 2));
+        const IndexedSegment second = archive->catalog().filesOf(archive->catalog().segments()[1]);
+        const FramePlace frame = second.read()->frames()[1].place;
+        QCOMPARE(second.segmentFile(), segment(0, 2));
         rig.world.disk().flipByte(segment(0, 2), frame.position + frame.size / 2);
         const Rebuilt rebuilt = rebuild(rig);
         QCOMPARE(rebuilt.status.error().code, Errc::kCorrupt);

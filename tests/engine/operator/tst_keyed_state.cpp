@@ -270,7 +270,7 @@ private Q_SLOTS:
 
     void keysAreCutOut_whileRecordsAreApplied_andAPackIsUnderWay()
     {
-        const KeyFilter leaves = inSlots({{0, kSlotCount / 2}});
+        const SlotFilter leaves = inSlots({{0, kSlotCount / 2}});
         for (const auto pack : {KeyedState::Pack::kFull, KeyedState::Pack::kChanges}) {
             KeyedState whole(plainOperator());
             for (int i = 0; i < 300; ++i)
@@ -279,7 +279,10 @@ private Q_SLOTS:
             whole.beginPack(pack);
             static_cast<void>(whole.packMore(500));
             whole.beginCut(
-                [&leaves](BytesView key) { return leaves(key) ? std::size_t{0} : kStays; }, 1);
+                [&leaves](std::uint32_t slot) {
+                    return leaves.has(slot) ? std::size_t{0} : kStays;
+                },
+                1);
             std::size_t stay = 0;
             for (int i = 0; !whole.cutMore(7); ++i) {
                 const std::string key = "key " + std::to_string(i * 31 % 400);
@@ -299,7 +302,7 @@ private Q_SLOTS:
             KeyedState other(plainOperator());
             QVERIFY(other.load(joined(cut.front().state)).ok());
             QCOMPARE(other.keys(), cut.front().keys);
-            static_cast<void>(cutOut(packed, [&leaves](BytesView key) { return !leaves(key); }));
+            static_cast<void>(cutOut(packed, inSlots({{kSlotCount / 2, kSlotCount}})));
             QVERIFY(contentOf(packed, plainOperator()) == contentOf(other, plainOperator()));
             // And the next one is whole again.
             KeyedState again(plainOperator());
