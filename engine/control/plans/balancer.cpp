@@ -141,7 +141,9 @@ std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effec
     if (!need) since_.reset();
     if (mode_ == BalanceMode::kOff) return std::nullopt;
     if (need && !since_) since_ = now;
-    const bool rests = quiet_ != Instant{} && now - quiet_ < trust_.rest();
+    const bool overloaded = need && busiest(nodes)->second >= kOverloaded;
+    const Nanos rest = overloaded ? PlanTrust::kRest : trust_.rest();
+    const bool rests = quiet_ != Instant{} && now - quiet_ < rest;
     if (rests || open_) return std::nullopt;
     std::optional<Draft> plan = need ? relieve(now, nodes) : shrink(now, nodes);
     if (!plan && !need) plan = refill(now, nodes);
@@ -510,7 +512,10 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
     // A merge is for fewer shards, not for less load, and so is a standby.
     else if (standby == nullptr && made.shown.idle >= kIdle)
         why = trust_.made(gain, vain);
-    if (!why) return;
+    if (!why
+        || (real
+            && std::max<double>(made.shown.idle, busiest(loadsWith({}))->second) >= kOverloaded))
+        return;
     set(BalanceMode::kPropose);
     effects.say(EventSeverity::kWarning, EventCode::kPlannerSuspended,
                 *why + ": the planner now only proposes; `balance auto` resumes automatic plans");

@@ -1,5 +1,6 @@
 #include "engine/control/plans/plan_trust.h"
 
+#include <algorithm>
 #include <numeric>
 
 namespace foreshard {
@@ -7,7 +8,7 @@ namespace foreshard {
 std::optional<std::string> PlanTrust::made(double gain, bool vain)
 {
     refused_ = 0;
-    vains_ = vain ? vains_ + 1 : 0;
+    vains_ = vain ? std::min(vains_ + 1, kVainMax) : 0;
     if (vains_ >= kVainMax) return std::to_string(kVainMax) + " consecutive plans were ineffective";
     // Loads wander, and a single plan can be unlucky.
     gains_.push_back(gain);

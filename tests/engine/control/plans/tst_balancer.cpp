@@ -381,6 +381,18 @@ private Q_SLOTS:
         QVERIFY(says(rig.effects, "consecutive plans were ineffective"));
     }
 
+    void overloadedNode_getsPlansWithoutBackOff()
+    {
+        Rig rig;
+        rig.load = {{ShardId{0}, 600'000}, {ShardId{2}, 600'000}};
+        for (std::uint32_t plan = 0; plan < 3 * PlanTrust::kVainMax; ++plan) {
+            const auto asked = rig.run(Balancer::kStays + 5s);
+            QVERIFY(asked);
+            rig.noteMade(*asked);
+        }
+        QCOMPARE(rig.balancer.mode(), BalanceMode::kAuto);
+    }
+
     void planThatSomebodyUndoes_isNotInVain()
     {
         Rig rig;
