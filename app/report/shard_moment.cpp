@@ -110,6 +110,14 @@ std::string lastChangeOf(const ShardMoment& moment)
            + ago(change->event.wallMs, moment.at) + ")\n";
 }
 
+// The history keeps fewer samples the older they are.
+Result<std::optional<HistoryRow>> thinnedSample(const ReadRows& read, ShardId shard, WallMillis at)
+{
+    FS_TRY(const auto newest, lastOf(read, "sample", shard, HistoryQuery{}.until));
+    if (!newest || newest->event.wallMs <= at) return {std::nullopt};
+    return lastOf(read, "sample", shard, at, at - (newest->event.wallMs - at) / 2);
+}
+
 }  // namespace
 
 Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<WallMillis> at)
@@ -128,6 +136,10 @@ Result<ShardMoment> lookAt(const ReadRows& read, ShardId shard, std::optional<Wa
     }
     answer.at = *at;
     FS_TRY(answer.sample, lastOf(read, "sample", shard, answer.at, answer.at - 3 * kSampleEveryMs));
+    if (!answer.sample) {
+        FS_TRY(answer.sample, thinnedSample(read, shard, answer.at));
+        if (answer.sample) answer.at = answer.sample->event.wallMs;
+    }
     if (!answer.sample) {
         return Error{Errc::kNotFound, "no data for " + nameOf(shard) + " at "
                                           + timeText(answer.at)

@@ -1,5 +1,7 @@
 #include "engine/history/history_store.h"
 
+#include "engine/history/sample_thinning.h"
+
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -10,8 +12,12 @@ namespace {
 constexpr std::int64_t kApplicationId = 0x46534831;
 constexpr std::int64_t kVersion = 1;
 constexpr std::int64_t kPageBytes = 4096;
-constexpr std::array<const char*, 5> kTables = {"event", "checkpoint", "sample_shard",
-                                                "sample_node", "sample_total"};
+// Each with the size of its rows, relative to a sample.
+constexpr std::array<std::pair<const char*, std::int64_t>, 5> kTables = {{{"event", 3},
+                                                                          {"checkpoint", 8},
+                                                                          {"sample_shard", 1},
+                                                                          {"sample_node", 1},
+                                                                          {"sample_total", 1}}};
 
 const char* const kSchema = R"(
 CREATE TABLE event(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, severity INTEGER,
@@ -209,16 +215,20 @@ Status HistoryStore::makeRoom()
         if (pages - unused <= pagesMax) return {};
         std::string largest;
         std::int64_t most = 0;
-        for (const char* table : kTables) {
-            // Ids have no gaps, except before the oldest row.
+        std::int64_t largestSize = 0;
+        for (const auto& [table, rowSize] : kTables) {
             FS_TRY(const std::int64_t rows,
-                   database_->number(std::string("SELECT coalesce(max(id)-min(id)+1,0) FROM ")
-                                     + table));
-            if (rows <= most) continue;
+                   database_->number(std::string("SELECT count(*) FROM ") + table));
+            if (rows * rowSize <= largestSize) continue;
+            largestSize = rows * rowSize;
             most = rows;
             largest = table;
         }
         if (most == 0) return {};
+        if (largest.starts_with("sample")) {
+            FS_TRY_STATUS(thinSamples(*database_));
+            continue;
+        }
         FS_TRY_STATUS(database_->execute("DELETE FROM " + largest + " WHERE id < (SELECT min(id) + "
                                          + std::to_string(most / 10 + 1) + " FROM " + largest
                                          + ")"));

@@ -122,6 +122,27 @@ private Q_SLOTS:
         QCOMPARE(samples.front().event.wallMs, WallMillis{399});
     }
 
+    void fullHistory_keepsDays_atACoarserResolution()
+    {
+        constexpr WallMillis kStepMs = 300'000;
+        constexpr WallMillis kEndMs = 1500 * kStepMs;  // five days
+        const auto store = HistoryStore::open(path(), HistoryStore::kBytesMin);
+        for (WallMillis at = kStepMs; at <= kEndMs; at += kStepMs) {
+            QVERIFY((*store)->write({}, {sample(at)}).ok());
+            QVERIFY(bytesOnDisk() <= static_cast<qint64>(HistoryStore::kBytesMin));
+        }
+        HistoryQuery query{"sample", 0, 100'000};
+        query.shard = ShardId{0};
+        const auto rows = read(query);
+        QVERIFY(rows.size() < 750);
+        QCOMPARE(rows.front().event.wallMs, kStepMs);
+        QCOMPARE(rows.back().event.wallMs, kEndMs);
+        for (std::size_t i = 1; i < rows.size(); ++i) {
+            const WallMillis at = rows[i].event.wallMs;
+            QVERIFY(at - rows[i - 1].event.wallMs <= std::max(kStepMs, (kEndMs - at) / 4));
+        }
+    }
+
     void fileThatCannotBeUsed_isSetAsideAndSaid_data()
     {
         QTest::addColumn<QByteArray>("content");
