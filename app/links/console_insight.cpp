@@ -116,6 +116,10 @@ ui::Insight consoleInsight(const std::string& data)
         insight.results = [data](const ui::ResultQuestion& question) -> ui::Work<ui::ResultRows> {
             return [data, question](const WorkWatch&) { return readResultRows(data, question); };
         };
+        insight.exportResults = [data](const ui::ResultQuestion& question,
+                                       const std::string& path) -> ui::Work<std::size_t> {
+            return [=](const WorkWatch&) { return exportResultRows(data, question, path); };
+        };
         insight.verify = [data]() -> ui::Work<std::string> {
             return [data](const WorkWatch& watch) -> Result<std::string> {
                 FS_TRY(std::string sound, checkStored(data, watch));

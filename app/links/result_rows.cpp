@@ -4,6 +4,7 @@
 #include "engine/archive/verify.h"
 #include "engine/directory/repository_binding.h"
 #include "engine/env/real/posix_disk.h"
+#include "engine/env/real/whole_file.h"
 #include "engine/model/plain_text.h"
 #include "engine/operator/operator_set.h"
 
@@ -194,6 +195,29 @@ OperatorPlan planOf(const KeyedOperator& keyed, const std::string& name)
     return set->job().operators.front();
 }
 
+struct StoredResults {
+    std::unique_ptr<KeyedOperator> keyed;
+    OperatorPlan plan;
+    ResultTable table;
+};
+
+Result<StoredResults> readStored(const std::string& data, const ui::ResultQuestion& question)
+{
+    PosixDisk disk;
+    FS_TRY_STATUS(attachRepository(disk, data));
+    FS_TRY(auto keyed, operatorOf(disk, data));
+    const OperatorPlan plan = planOf(*keyed, question.name);
+    ResultQuery query;
+    query.name = plan.name;
+    query.asOf = question.asOf;
+    // A running engine removes segments meanwhile that no longer count.
+    Result<ResultTable> read = readResults(disk, data, *keyed, query);
+    for (int again = 0; again < 3 && !read.ok() && read.error().code == Errc::kNotFound; ++again)
+        read = readResults(disk, data, *keyed, query);
+    if (!read.ok()) return read.error();
+    return StoredResults{std::move(keyed), plan, std::move(*read)};
+}
+
 }  // namespace
 
 ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
@@ -219,19 +243,22 @@ ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
 
 Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQuestion& question)
 {
-    PosixDisk disk;
-    FS_TRY_STATUS(attachRepository(disk, data));
-    FS_TRY(const auto keyed, operatorOf(disk, data));
-    const OperatorPlan plan = planOf(*keyed, question.name);
-    ResultQuery query;
-    query.name = plan.name;
-    query.asOf = question.asOf;
-    // A running engine removes segments meanwhile that no longer count.
-    Result<ResultTable> read = readResults(disk, data, *keyed, query);
-    for (int again = 0; again < 3 && !read.ok() && read.error().code == Errc::kNotFound; ++again)
-        read = readResults(disk, data, *keyed, query);
-    if (!read.ok()) return read.error();
-    return resultRowsOf(*read, plan, question);
+    FS_TRY(StoredResults stored, readStored(data, question));
+    return resultRowsOf(stored.table, stored.plan, question);
+}
+
+Result<std::size_t> exportResultRows(const std::string& data, const ui::ResultQuestion& question,
+                                     const std::string& path)
+{
+    FS_TRY(StoredResults stored, readStored(data, question));
+    ResultTable& table = stored.table;
+    table.choose(fitting(table, question.words));
+    if (question.by && *question.by < table.header().size())
+        arrange(table, {*question.by, true}, table.size());
+    WholeFile file("results", path, "folder");
+    FS_TRY_STATUS(file.write(formatCsv(table, For::kSpreadsheet)));
+    FS_TRY_STATUS(file.finish());
+    return table.size();
 }
 
 Result<std::string> checkStored(const std::string& data, const WorkWatch& watch)

@@ -16,6 +16,10 @@ ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
 // Reads the whole table: seconds for millions of keys.
 Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQuestion& question);
 
+// See ui::Insight::exportResults.
+Result<std::size_t> exportResultRows(const std::string& data, const ui::ResultQuestion& question,
+                                     const std::string& path);
+
 // What `foreshard verify` finds: a sentence, or its first problem.
 Result<std::string> checkStored(const std::string& data, const WorkWatch& watch = {});
 

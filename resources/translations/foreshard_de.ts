@@ -448,6 +448,7 @@
     <message><source>Go to %1</source><translation>Zu %1 gehen</translation></message>
     <message><source>Destination</source><translation>Ziel</translation></message>
     <message><source>Guarded: a dropped card becomes a draft first</source><translation>Gesichert: eine abgelegte Karte wird erst ein Entwurf</translation></message>
+    <message><source>Saved to %1 (rows: %2)</source><translation>Gespeichert in %1 (Zeilen: %2)</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
     <message><source>✔ effective</source><translation>✔ wirksam</translation></message>

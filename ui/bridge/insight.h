@@ -64,6 +64,9 @@ struct Insight {
                                     std::optional<WallMillis> at)>
         why;
     std::function<Work<ResultRows>(const ResultQuestion& question)> results;
+    // Writes all rows that fit the question as CSV, with their stored values. Gives their number.
+    std::function<Work<std::size_t>(const ResultQuestion& question, const std::string& path)>
+        exportResults;
     // Reads all that is stored and checks it: a sentence on what was found sound, or the first
     // problem as an error.
     std::function<Work<std::string>()> verify;

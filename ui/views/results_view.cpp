@@ -151,6 +151,7 @@ void ResultsView::read()
     question.asOf = shownOffset();
     if (by_ > 0) question.by = static_cast<std::size_t>(by_);
     question.name = operator_;
+    question_ = question;
     const QString at = formatTime(QDateTime::currentMSecsSinceEpoch()).left(8);
     say(tr("Reading the checkpoints and the records after them\u2026"));
     workAside(this, bridge_.insight().results(question),

@@ -31,6 +31,8 @@ public:
 
     void search(const QString& words);
     void showOperator(const std::string& name);
+    // What the table shows.
+    const ResultQuestion& question() const { return question_; }
 
 Q_SIGNALS:
     void keyWanted(const foreshard::Bytes& key);  // where are its records?
@@ -50,6 +52,7 @@ private:
     std::optional<Offset> shownOffset() const;
 
     EngineBridge& bridge_;
+    ResultQuestion question_;
     std::vector<Bytes> keys_;  // of the rows
     TextRowsModel* rows_;
     std::string operator_;  // the name of the one that is asked for

@@ -1,12 +1,12 @@
 #include "ui/views/save_page.h"
 
+#include "engine/model/spreadsheet_text.h"
 #include "ui/heatmap/heatmap_view.h"
 #include "ui/theme/formatting.h"
 
 #include <QAbstractItemModel>
 #include <QBuffer>
 #include <QPainter>
-#include <QRegularExpression>
 #include <QSaveFile>
 #include <QSvgGenerator>
 #include <QTableView>
@@ -18,8 +18,7 @@ namespace {
 QString csvField(const QString& text)
 {
     // A key comes from outside, and a spreadsheet would run it as a formula.
-    static const QRegularExpression kFormula(QStringLiteral("^([=@]|[+-].*[|(!])"));
-    QString quoted = text.contains(kFormula) ? u'\'' + text : text;
+    QString quoted = QString::fromStdString(escapeFormula(text.toStdString()));
     quoted.replace(u'"', QStringLiteral("\"\""));
     return u'"' + quoted + u'"';
 }

@@ -4,6 +4,7 @@
 #include "ui/bridge/work_aside.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
+#include "ui/views/results_view.h"
 #include "ui/views/save_page.h"
 #include "ui/window/desktop_notice.h"
 #include "ui/window/incident_report.h"
@@ -108,7 +109,20 @@ void KeepingActs::tell(const Status& status, const QString& path)
     parts_.messages.showError(message, message);
 }
 
-void KeepingActs::savePageAs(const QString& path) { tell(savePage(*parts_.page(), path), path); }
+void KeepingActs::savePageAs(const QString& path)
+{
+    const auto* const results = qobject_cast<const ResultsView*>(parts_.page());
+    const auto& exportResults = parts_.bridge.insight().exportResults;
+    if (results == nullptr || !exportResults || !path.endsWith(u".csv", Qt::CaseInsensitive))
+        return tell(savePage(*parts_.page(), path), path);
+    workAside(
+        this, exportResults(results->question(), path.toStdString()),
+        [this, path](const Result<std::size_t>& rows) {
+            if (!rows.ok()) return tell(rows.error(), path);
+            parts_.messages.showNews(
+                tr("Saved to %1 (rows: %2)").arg(QFileInfo(path).fileName(), formatOffset(*rows)));
+        });
+}
 
 void KeepingActs::saveReport(const QString& path, WallRange range)
 {

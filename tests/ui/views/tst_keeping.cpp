@@ -125,6 +125,21 @@ private Q_SLOTS:
         }
     }
 
+    void resultsPage_isExportedFromTheStoredRows()
+    {
+        Stage stage;
+        std::string target;
+        stage.bench.bridge.insight().exportResults =
+            [&target](const ResultQuestion&, const std::string& path) -> Work<std::size_t> {
+            target = path;
+            return [](const WorkWatch&) { return std::size_t{395}; };
+        };
+        stage.window.showView(QStringLiteral("results"));
+        stage.window.keeping().savePageAs(stage.folder.filePath(QStringLiteral("all.csv")));
+        QVERIFY(target.ends_with("/all.csv"));
+        QTRY_VERIFY(stage.window.messages().text().contains(QStringLiteral("rows: 395")));
+    }
+
     void page_isSavedAsPictureDrawingAndTable()
     {
         Stage stage;
