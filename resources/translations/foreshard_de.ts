@@ -447,8 +447,10 @@
     <message><source>Go live</source><translation>Live</translation></message>
     <message><source>Go to %1</source><translation>Zu %1 gehen</translation></message>
     <message><source>Destination</source><translation>Ziel</translation></message>
-    <message><source>Guarded: a dropped card becomes a draft first</source><translation>Gesichert: eine abgelegte Karte wird erst ein Entwurf</translation></message>
+    <message><source>Guarded: every change needs confirmation</source><translation>Gesichert: jede Änderung wird bestätigt</translation></message>
     <message><source>Saved to %1 (rows: %2)</source><translation>Gespeichert in %1 (Zeilen: %2)</translation></message>
+    <message><source>%1. Apply this change?</source><translation>%1. Diese Änderung anwenden?</translation></message>
+    <message><source>Apply change</source><translation>Änderung anwenden</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
     <message><source>✔ effective</source><translation>✔ wirksam</translation></message>

@@ -241,7 +241,7 @@ void PlanDraft::take(const CommandReply& reply)
         carriedOut_ = 0;
         if (reply.ok)
             bridge_.send(DecideCommand{replaced_, false},
-                         tr("Alternative to proposal %1").arg(replaced_));
+                         tr("Alternative to proposal %1").arg(replaced_), {.confirmed = true});
         return;
     }
     if (reply.id != asked_ || asked_ == 0 || !open()) return;
@@ -278,10 +278,10 @@ void PlanDraft::carryOut()
     if (!open() || !carryOut_->isEnabled()) return;
     std::uint64_t sent = 0;
     if (edited_.id != 0 && steps() == edited_.steps) {
-        sent =
-            bridge_.send(DecideCommand{edited_.id, true}, tr("Accept proposal %1").arg(edited_.id));
+        sent = bridge_.send(DecideCommand{edited_.id, true},
+                            tr("Accept proposal %1").arg(edited_.id), {.confirmed = true});
     } else {
-        sent = bridge_.send(body_, what_, {.expectVersion = version_});
+        sent = bridge_.send(body_, what_, {.expectVersion = version_, .confirmed = true});
         carriedOut_ = edited_.id == 0 ? 0 : sent;
         replaced_ = edited_.id;
     }

@@ -213,6 +213,11 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, Sending 
     if (rewound_ && !how.preview && !asks)
         return refuse(Errc::kStale,
                       "not sent: the console is showing the past: return to live first");
+    if (mode_.guarded && !how.preview && !asks && !how.confirmed) {
+        how.confirmed = true;
+        Q_EMIT confirmationNeeded(text, [this, body, text, how] { send(body, text, how); });
+        return 0;
+    }
     if (!how.preview && !asks) setPaused(false);
     Command command;
     command.dryRun = how.preview;

@@ -28,6 +28,7 @@ using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;
 struct Sending {
     bool preview = false;        // only asks what it would do; the answer carries the forecast
     LogIndex expectVersion = 0;  // only if the shard map is still at this version; 0: any
+    bool confirmed = false;      // the user has already answered a question or applied a draft
 };
 
 class EngineBridge final : public QObject {
@@ -55,12 +56,13 @@ public:
     // nor in an engine of another protocol.
     bool takesCommands() const
     {
-        return !readOnly_ && !rewound_ && linkState_ != LinkState::kLost
+        return !mode_.readOnly && !rewound_ && linkState_ != LinkState::kLost
                && (!newest_
                    || (newest_->state != EngineState::kFailed && !isSkewed(newest_->protocol)));
     }
-    bool readOnly() const { return readOnly_; }
-    void setReadOnly(bool readOnly) { readOnly_ = readOnly; }
+    bool readOnly() const { return mode_.readOnly; }
+    void setReadOnly(bool readOnly) { mode_.readOnly = readOnly; }
+    void setGuarded(bool guarded) { mode_.guarded = guarded; }
 
     // What is shown is a picture of. Not live: its loads, rates and times are not known. Those of a
     // past moment are, also of files.
@@ -112,6 +114,8 @@ Q_SIGNALS:
     void linkChanged();
     // An engine with another data directory has answered: nothing that was asked or found holds.
     void clusterReplaced();
+    // In guarded mode, a change was not sent; `send` sends it.
+    void confirmationNeeded(const QString& text, const std::function<void()>& send);
     void selectionChanged();
     void pausedChanged(bool paused);
 
@@ -139,7 +143,10 @@ private:
     std::uint64_t snapshotsSeen_ = 0;
     bool paused_ = false;
     bool rewound_ = false;
-    bool readOnly_ = false;
+    struct {
+        bool readOnly = false;
+        bool guarded = false;
+    } mode_;
     struct {
         std::optional<ShardId> shard;
         std::vector<ShardId> shards;

@@ -51,7 +51,8 @@ std::uint64_t restoreShard(EngineBridge& bridge, ShardId shard, CheckpointId che
 {
     return bridge.send(RestoreCommand{shard, checkpoint},
                        QObject::tr("Restore %1 to checkpoint %2")
-                           .arg(shardName(shard), QString::number(checkpoint.value)));
+                           .arg(shardName(shard), QString::number(checkpoint.value)),
+                       {.confirmed = true});
 }
 
 bool isCordoned(const EngineBridge& bridge, NodeId node)
@@ -88,7 +89,7 @@ std::uint64_t cancelMove(EngineBridge& bridge, ShardId shard)
 std::uint64_t killNode(EngineBridge& bridge, NodeId node)
 {
     return bridge.send(DrillCommand{DrillKind::kKillNode, node},
-                       QObject::tr("Kill %1 (drill)").arg(nodeName(node)));
+                       QObject::tr("Kill %1 (drill)").arg(nodeName(node)), {.confirmed = true});
 }
 
 std::uint64_t undoPlan(EngineBridge& bridge, LogIndex plan)

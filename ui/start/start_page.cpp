@@ -92,7 +92,7 @@ void StartPage::buildForm(QLayout* column)
     name_->setPlaceholderText(tr("display name"));
     mode_ = new QComboBox(this);
     mode_->addItems({tr("Direct: a dropped card moves immediately"),
-                     tr("Guarded: a dropped card becomes a draft first"), tr("Read-only")});
+                     tr("Guarded: every change needs confirmation"), tr("Read-only")});
     colour_ = new QComboBox(this);
     colour_->addItems({tr("None"), tr("Production"), tr("Staging"), tr("Test")});
     connect_ = new QPushButton(tr("Connect"), this);

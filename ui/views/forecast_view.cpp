@@ -15,6 +15,7 @@
 #include <QMenu>
 #include <QPushButton>
 #include <QStyledItemDelegate>
+#include <QWheelEvent>
 
 #include <algorithm>
 #include <cmath>
@@ -81,9 +82,20 @@ QString stateText(ProposalState state)
     return {};
 }
 
+// Scrolling over the page must not change the cluster.
+class ComboBoxWithoutWheel final : public QComboBox {
+public:
+    using QComboBox::QComboBox;
+
+protected:
+    void wheelEvent(QWheelEvent* event) override { event->ignore(); }
+};
+
 QString drillText(const DrillSnapshot& drill)
 {
     QString name = engineText(nameOf(drill.kind)).replace(u'-', u' ');
+    if (drill.kind == DrillKind::kLoseCheckpoint)
+        return QStringLiteral("%1 (%2)").arg(name, shardName(ShardId{drill.target}));
     const bool counted = drill.kind != DrillKind::kKillLeader
                          && drill.kind != DrillKind::kPartitionLeader
                          && drill.kind != DrillKind::kBreakModel;
@@ -184,7 +196,7 @@ QWidget* ForecastView::buildHead()
     if (bridge_.readOnly()) return head;
     auto* label = new QLabel{tr("Planner"), head};
     label->setProperty("role", QStringLiteral("soft"));
-    planner_ = new QComboBox{head};
+    planner_ = new ComboBoxWithoutWheel{head};
     planner_->setAccessibleName(tr("Planner mode"));
     planner_->addItems({tr("off"), tr("propose"), tr("automatic")});
     row->addSpacing(2 * space::kAroundPanel);
@@ -284,6 +296,8 @@ NodeId ForecastView::wantedNode() const
     if (bridge_.selectedNode()) return *bridge_.selectedNode();
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!snapshot || snapshot->nodes.empty()) return {};
+    for (const ShardSnapshot& shard : snapshot->shards)
+        if (shard.id == bridge_.selectedShard()) return shard.node;
     return std::max_element(snapshot->nodes.begin(), snapshot->nodes.end(),
                             [](const auto& a, const auto& b) { return a.load < b.load; })
         ->id;

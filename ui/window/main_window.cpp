@@ -18,6 +18,7 @@
 #include "ui/widgets/named_labels.h"
 #include "ui/window/command_palette.h"
 #include "ui/window/drawer.h"
+#include "ui/window/guarded_mode.h"
 #include "ui/window/health_header.h"
 #include "ui/window/inspector_panel.h"
 #include "ui/window/keeping_acts.h"
@@ -106,7 +107,7 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
     buildMenus();
     addIcons();
     connectBridge();
-    board_->board().setGuarded(options_.cluster.mode == ClusterMode::kGuarded);
+    applyGuardedMode(options_.cluster.mode, bridge_, board_->board(), *messages_);
     if (!showView(options_.startView)) showPage(0);
     defaultState_ = saveState(kLayoutVersion);
     if (options_.persist) loadLayout();

@@ -471,6 +471,30 @@ private Q_SLOTS:
         QCOMPARE(pages, 31);
     }
 
+    void guardedCluster_sendsAChange_onlyAfterConfirmation()
+    {
+        ConsoleBench bench;
+        bench.run(40);
+        SavedCluster cluster;
+        cluster.mode = ClusterMode::kGuarded;
+        MainWindow window(bench.bridge, bench.theme, {.persist = false, .cluster = cluster});
+        window.show();
+        for (const CommandBody& change :
+             {CommandBody{BalanceCommand{BalanceMode::kAuto}},
+              CommandBody{DrillCommand{DrillKind::kFreezeNode, NodeId{1}}}}) {
+            const std::size_t before = bench.link.sent().size();
+            bench.bridge.send(change, QStringLiteral("The change"));
+            QTest::keyClick(&window.messages(), Qt::Key_Escape);
+            QVERIFY(!window.messages().asking());
+            bench.bridge.send(change, QStringLiteral("The change"));
+            QVERIFY(window.messages().text().contains(QStringLiteral("The change")));
+            QCOMPARE(bench.link.sent().size(), before);
+            for (auto* button : window.messages().findChildren<QPushButton*>())
+                if (button->text() == u"Apply change") button->click();
+            QCOMPARE(bench.link.sent().size(), before + 1);
+        }
+    }
+
     void guardedCluster_dropsADraft_notACommand()
     {
         ConsoleBench bench;
