@@ -3,6 +3,7 @@
 #include "app/bench/bench_context.h"
 #include "app/bench/disk_limit.h"
 #include "app/bench/engine_benches.h"
+#include "app/bench/growth_bench.h"
 #include "app/bench/memory_limits.h"
 #include "app/bench/memory_source.h"
 #include "app/bench/policy_bench.h"
@@ -157,7 +158,7 @@ constexpr KnownBench kKnown[] = {
     {"scale", runScale},       {"latency", runLatency},     {"start", runStart},
     {"produce", runProduce},   {"move", runMove},           {"recovery", runRecovery},
     {"policy", runPolicy},     {"reshard", runReshard},     {"raft", runRaft},
-    {"sources", runSources},   {"limits", runLimits}};
+    {"sources", runSources},   {"limits", runLimits},       {"growth", runGrowth}};
 
 Status checkNumbers(const BenchOptions& options)
 {

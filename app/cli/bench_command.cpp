@@ -16,7 +16,8 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     for (const std::string& name : benchNames())
         names += (names.empty() ? "" : "|") + name;
     addOption(*command, "name " + names, options->name, "the benchmark to run")->required();
-    command->add_option("--seconds", options->seconds, "duration of each part (default: 3)");
+    command->add_option("--seconds", options->seconds,
+                        "duration of each part (default: 3); growth: scales the sizes");
     command->add_option("--rounds", options->rounds,
                         "number of rounds; each runs every part once (default: 3)");
     command->add_option("--rows", options->rows,
