@@ -17,7 +17,8 @@ class ReleasedDirectories(ReleasedTest):
     def test_each_resumes_to_the_results_of_an_uninterrupted_run(self):
         cases = cases_in("*")
         self.assertLessEqual({"77feb7e/finished", "accdd02/finished", "format-3/finished",
-                              "format-3-lz4/lz4-frames-killed", "format-3-merged/merged-killed"},
+                              "format-3-lz4/lz4-frames-killed", "format-3-merged/merged-killed",
+                              "format-3-rows/row-files-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):

@@ -47,6 +47,8 @@ CASES = {
                            "--operator window:sliding?size=2m&every=1m&lateness=2s", killed=True),
     "merged-killed": Case("--source csv:in*.csv --time at --value total --sink jsonl:out.jsonl "
                           "--sink sqlite:out.db --operator window:tumbling?size=1m", killed=True),
+    "row-files-killed": Case("--time at --key item --agg count --shards 1 --segment-bytes 16384 "
+                             "--operator window:sliding?size=20s&every=300ms", killed=True),
     "sessions": Case("--time at --value total --members 3 "
                      "--operator window:session?gap=20s&lateness=5s"),
 }

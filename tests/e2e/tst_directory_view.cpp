@@ -245,6 +245,11 @@ void DirectoryViewTest::history_isReadOfAnyTime_andItsDamageIsSaid()
              0);
     QCOMPARE(insight.results({.words = "k1"})({})->fitting, std::size_t{11});
     QCOMPARE(insight.results({.words = "=k1"})({})->fitting, std::size_t{1});
+    QCOMPARE(*insight.exportResults({.words = "k1", .most = 3}, copy.toStdString())({}),
+             std::size_t{11});
+    QFile exported(copy);
+    QVERIFY(exported.open(QIODevice::ReadOnly));
+    QCOMPARE(exported.readAll().count("\nk1"), 11);
     const auto all = insight.kept({0, QDateTime::currentMSecsSinceEpoch()})({});
     QVERIFY(all.ok() && all->samples.size() > 1 && !all->recoveries.empty());
     QCOMPARE(insight.kept({0, all->samples.front().wallMs})({})->samples.size(), std::size_t{1});

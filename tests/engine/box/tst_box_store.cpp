@@ -518,6 +518,34 @@ private Q_SLOTS:
         QCOMPARE(store->core().firstRetained(kA), FrameNo{42});
     }
 
+    void open_withTruncatedFrames_loadsOnlyTheRest()
+    {
+        SimRig rig;
+        Offset next = 0;
+        fill(rig, *openStore(rig), next, 40);
+        const auto truncated = [](ShardId id) { return id == kA ? 30 : BoxStore::kAllFrames; };
+        const auto store = BoxStore::open(rig.env(), boxOptions(), truncated).value();
+        QCOMPARE(store->core().firstRetained(kA), FrameNo{31});
+        QCOMPARE(store->core().firstRetained(kB), FrameNo{41});
+        QCOMPARE(store->sourcePosition().nextOffset, next);
+        for (const ShardId shard : {kA, kB})
+            QCOMPARE(store->retainFrom(shard, 1, false)->first, FrameNo{0});
+        QCOMPARE(checkFrames(*store), next);
+    }
+
+    void retainFrom_recentFrames_readsNoOldSegment()
+    {
+        SimRig rig;
+        const auto store = openStore(rig);
+        Offset next = 0;
+        fill(rig, *store, next, 40);
+        store->truncate(kA, 38);
+        rig.world.disk().putFile(segment(0, 1), "unreadable");
+        rig.world.disk().putFile(sidecar(0, 1), "unreadable");
+        QVERIFY(store->retainFrom(kA, 30, false).ok());
+        QVERIFY(!store->retainFrom(kA, 1, false).ok());
+    }
+
     void retainFrom_framesThatRetentionTook_areNamed()
     {
         SimRig rig;

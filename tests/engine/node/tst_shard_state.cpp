@@ -58,6 +58,19 @@ private Q_SLOTS:
         QCOMPARE(core.due(kBegin + 1min)->kind, CheckpointKind::kFull);
     }
 
+    void idleShard_repeatsItsCheckpoint_soThatOldFilesCanBeDeleted()
+    {
+        ShardCore core = liveCore();
+        core.applied(1);
+        Instant now = kBegin + 10s;
+        checkpoint(core, now, 1);
+        QVERIFY(!core.due(now + ShardCore::kIdle / 2));
+        now = now + ShardCore::kIdle;
+        QCOMPARE(checkpoint(core, now, 2), CheckpointKind::kDelta);
+        QVERIFY(!core.due(now + ShardCore::kIdleAgain / 2));
+        QCOMPARE(checkpoint(core, now + ShardCore::kIdleAgain, 3), CheckpointKind::kFull);
+    }
+
     void followerThatGoesOnAsTheOwner_savesWhatTheCheckpointsInForceLack()
     {
         // It began with a checkpoint at frame 110, which was invalidated since.

@@ -128,6 +128,36 @@ private Q_SLOTS:
         QVERIFY(bytesOf(restored) == bytesOf(state));
     }
 
+    void spilledRows_giveTheSameFiles_afterARestoreAndAtOtherMoments()
+    {
+        const auto keyed = operatorFor("dedup?within=1s");
+        const auto feed = [](KeyedState& state, int from, int to, int spillEvery) {
+            std::vector<Bytes> files;
+            for (int i = from + 1; i <= to; ++i) {
+                state.apply(at(std::to_string(i), 100 * i), nullptr);
+                state.passTime(100 * i, 0, nullptr);
+                if (i % spillEvery != 0) continue;
+                state.finalRows().spill(500, [&files](Bytes rows) {
+                    files.push_back(std::move(rows));
+                    return "00";
+                });
+            }
+            return files;
+        };
+        KeyedState state(*keyed);
+        KeyedState restored(*keyed);
+        for (int step = 0; step < 20; ++step) {
+            feed(state, 10 * step, 10 * step + 10, 1);
+            QVERIFY(restored.load(step == 0 ? state.packFull() : state.packChanges()).ok());
+            QVERIFY(bytesOf(restored) == bytesOf(state));
+        }
+        const std::vector<Bytes> files = feed(state, 200, 1000, 1);
+        QVERIFY(files.size() > 10);
+        QVERIFY(feed(restored, 200, 1000, 200) == files);
+        QCOMPARE(restored.finalRows().spilled().size(), state.finalRows().spilled().size());
+        QVERIFY(state.finalRows().figures().front().bytes < 500);
+    }
+
     void keysThatAreSpent_leaveTheirMemoryToOthers()
     {
         const auto keyed = operatorFor("window:tumbling?size=10ms&keep=0");
