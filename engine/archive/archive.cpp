@@ -40,12 +40,54 @@ Status describeSegment(const IndexedSegment& files, bool sealed, CatalogSegment&
     return {};
 }
 
+Error overtakenByRetention(const std::string& boxes)
+{
+    return {Errc::kNotFound,
+            "read " + boxes
+                + ": retention deletes the records faster than they can be read: try again"};
+}
+
+using BoxListing = std::map<BoxId, std::vector<SegmentFile>>;
+
+Result<BoxListing> listBoxes(Disk& disk, const DataDirectory& data,
+                             const std::vector<std::string>& names)
+{
+    BoxListing listing;
+    for (const std::string& name : names) {
+        BoxId box;
+        const auto [end, error] =
+            std::from_chars(name.data(), name.data() + name.size(), box.value);
+        if (error != std::errc{} || end != name.data() + name.size()) continue;
+        FS_TRY(listing[box], listSegments(disk, data.box(box)));
+    }
+    return listing;
+}
+
+// The newest batch that had a part in the files when they were listed.
+Result<std::uint64_t> lastBatchIn(const BoxCatalog& catalog, const BoxListing& listing)
+{
+    std::uint64_t last = 0;
+    for (const CatalogSegment& segment : catalog.segments()) {
+        const std::vector<SegmentFile>& files = listing.at(segment.box);
+        if (files.empty() || segment.file.number > files.back().number) continue;
+        if (segment.file.number < files.back().number || segment.file.bytes == files.back().bytes) {
+            last = std::max(last, segment.summary.lastBatch);
+            continue;
+        }
+        FS_TRY(const auto frames, catalog.framesOf(segment));
+        frames->forEach([&](const FrameEntry& frame) {
+            if (frame.place.position < files.back().bytes) last = std::max(last, frame.batch);
+        });
+    }
+    return last;
+}
+
 }  // namespace
 
 Result<Archive> Archive::open(Disk& disk, DataDirectory dataDirectory)
 {
     // Retention of a running engine may remove a segment between its listing and its reading.
-    constexpr int kTries = 5;
+    constexpr int kTries = 20;
     Result<Archive> archive = openOnce(disk, dataDirectory);
     for (int i = 1; i < kTries && !archive.ok() && archive.error().code == Errc::kNotFound; ++i)
         archive = openOnce(disk, dataDirectory);
@@ -71,17 +113,12 @@ Result<Archive> Archive::openOnce(Disk& disk, DataDirectory dataDirectory)
     FS_TRY(const std::vector<std::string> names, disk.list(boxes));
     // The notes are read before the frames, for the same reason.
     FS_TRY_STATUS(archive.readNotes(names));
-    // A running engine goes on writing while one box after the other is read. All of them count up
-    // to where they were at one moment: else a part of many batches would seem to be missing.
-    std::map<BoxId, std::vector<SegmentFile>> boxesThen;
-    for (const std::string& name : names) {
-        BoxId box;
-        const auto [end, error] =
-            std::from_chars(name.data(), name.data() + name.size(), box.value);
-        if (error != std::errc{} || end != name.data() + name.size()) continue;
-        FS_TRY(boxesThen[box], listSegments(disk, archive.dataDirectory_.box(box)));
-    }
+    // A running engine keeps writing while one box after the other is listed. The second listing
+    // has all parts of the batches in the first one, except for those in flight.
+    FS_TRY(const BoxListing earlier, listBoxes(disk, archive.dataDirectory_, names));
+    FS_TRY(const BoxListing boxesThen, listBoxes(disk, archive.dataDirectory_, names));
     for (const auto& [box, files] : boxesThen) {
+        if (files.empty() && !earlier.at(box).empty()) return overtakenByRetention(boxes);
         const Status status = archive.openBox(box, files);
         FS_TRY_STATUS(status.during("read buffer box " + std::to_string(box.value)));
     }
@@ -90,6 +127,12 @@ Result<Archive> Archive::openOnce(Disk& disk, DataDirectory dataDirectory)
                      archive.dataDirectory_.path()
                          + " contains no stream: it is not a data directory, or is still empty: "
                            "use the directory that was passed to `run --data`"};
+    }
+    FS_TRY(const std::uint64_t listed, lastBatchIn(archive.catalog_, earlier));
+    if (listed < archive.catalog_.lastBatch()) {
+        if (archive.firstBatch_ > 0 && archive.firstBatch_ + kBatchesInFlightMax > listed)
+            return overtakenByRetention(boxes);
+        FS_TRY_STATUS(archive.catalog_.dropBatchesAfter(listed));
     }
     FS_TRY_STATUS(archive.findRange());
     // After the boxes, so that records that are given up meanwhile are left out.

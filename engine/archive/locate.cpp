@@ -160,7 +160,8 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
     CommandReply reply;
-    const BoxCatalog& catalog = archive.catalog();
+    BoxCatalog catalog = archive.catalog();
+    catalog.skipDeletedSegments();
     std::set<const CatalogSegment*> maybe;
     for (const CatalogSegment& segment : catalog.segments()) {
         ++reply.segmentsAsked;

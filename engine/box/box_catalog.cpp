@@ -89,8 +89,10 @@ IndexedSegment BoxCatalog::filesOf(const CatalogSegment& segment) const
 Result<std::shared_ptr<const FrameList>> BoxCatalog::framesOf(const CatalogSegment& segment) const
 {
     if (segment.frames) return segment.frames;
-    FS_TRY(FrameList frames, filesOf(segment).frames());
-    return std::make_shared<const FrameList>(std::move(frames));
+    Result<FrameList> frames = filesOf(segment).frames();
+    if (frames.ok()) return std::make_shared<const FrameList>(std::move(*frames));
+    if (!skipsDeleted_ || frames.error().code != Errc::kNotFound) return frames.error();
+    return std::make_shared<const FrameList>();
 }
 
 std::uint64_t BoxCatalog::firstBatch() const

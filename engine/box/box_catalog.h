@@ -47,6 +47,8 @@ public:
     // REQUIRES: in order of box and segment number.
     void add(CatalogSegment segment) { segments_.push_back(std::move(segment)); }
     Status dropBatchesAfter(std::uint64_t batch);
+    // From now on, a deleted segment has no frames and is no error.
+    void skipDeletedSegments() { skipsDeleted_ = true; }
 
     const std::vector<CatalogSegment>& segments() const { return segments_; }
     IndexedSegment filesOf(const CatalogSegment& segment) const;
@@ -71,6 +73,7 @@ private:
     Disk* disk_;
     std::string directory_;
     std::vector<CatalogSegment> segments_;
+    bool skipsDeleted_ = false;
 };
 
 }  // namespace foreshard

@@ -41,6 +41,18 @@ Rebuilt rebuild(SimRig& rig, Offset from = 0, Offset to = kAll)
     return rebuilt;
 }
 
+// Lets something happen just before the reader opens its nth file.
+struct PausingDisk final : ForwardingDisk {
+    explicit PausingDisk(Disk& disk) : ForwardingDisk(disk) {}
+    Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override
+    {
+        if (opensLeft-- == 0) meanwhile();
+        return inner().open(path, mode);
+    }
+    int opensLeft = 0;
+    std::function<void()> meanwhile;
+};
+
 // What the records below `to` come to, computed from what fill() writes alone.
 std::string referenceAsOf(Offset to)
 {
@@ -141,6 +153,30 @@ private Q_SLOTS:
         const VerifyReport report = verify(rig);
         QVERIFY(report.gap);
         QVERIFY(!report.problems.empty());
+    }
+
+    void readerThatPauses_besideAnEngine_findsNoGap()
+    {
+        for (const int batches : {12, 60}) {
+            for (int pauseAt = 0;; ++pauseAt) {
+                SimRig rig;
+                assign(rig);
+                const auto store = openStore(rig, 20'000);
+                const auto write = [&](int count) {
+                    fill(rig, *store, count);
+                    for (const ShardId shard : {kA, kB})
+                        store->truncate(shard, store->core().lastDurable(shard));
+                };
+                write(40);
+                PausingDisk disk(rig.disk());
+                disk.opensLeft = pauseAt;
+                disk.meanwhile = [&] { write(batches); };
+                const auto report = verifyDataDirectory(disk, "data");
+                QVERIFY(report.ok());
+                if (!report->problems.empty()) QFAIL(report->problems.front().text.c_str());
+                if (disk.opensLeft >= 0) break;
+            }
+        }
     }
 
     void flippedByte_isNamed_byRebuildAndVerify()
@@ -504,4 +540,5 @@ private:
 };
 
 QTEST_GUILESS_MAIN(ArchiveTest)
+#include "engine/env/forwarding_disk.h"
 #include "tst_archive.moc"
