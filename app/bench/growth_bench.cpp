@@ -27,8 +27,8 @@ constexpr GrowthCase kGrowthCases[] = {
     {"rows", 1'000'000, 10'000, 0, ""},
     {"keys", 200'000, 0, 0, ""},
     {"files", 10'000, 100, 10, ""},
-    // A paced stream on many shards gives almost one frame per row.
-    {"frames", 130'000, 5'000, 0, "--shards 256 --rate 25000"},
+    // A paced stream on many shards gives short frames, as a live source does.
+    {"frames", 240'000, 5'000, 0, "--shards 256 --rate 25000"},
     {"closed windows", 500'000, 1'000, 0, "--time at --operator window:tumbling?size=1s"}};
 
 struct GrowthCommand {

@@ -55,23 +55,37 @@ bool verifyHit(LocateHit& hit, const Frame& frame, const LocateCommand& what)
     return hit.verified;
 }
 
-bool mayHold(const BoxCatalog& catalog, const CatalogSegment& segment, const LocateCommand& what)
+bool frameMayHold(const FrameEntry& frame, const LocateCommand& what)
+{
+    if (frame.records == 0) return false;
+    return what.byKey || (frame.firstOffset <= what.offset && what.offset <= frame.lastOffset);
+}
+
+// Without an index, reading the few frames around the offset is cheaper than building one.
+bool mayHoldOffset(const Archive& archive, const FrameList& frames, const LocateCommand& what)
+{
+    bool found = false;
+    frames.forEach([&](const FrameEntry& entry) {
+        if (found || !frameMayHold(entry, what)) return;
+        const Result<Frame> frame = archive.read(entry);
+        LocateHit hit;
+        found = !frame.ok() || verifyHit(hit, *frame, what);
+    });
+    return found;
+}
+
+bool mayHold(const Archive& archive, const CatalogSegment& segment, const LocateCommand& what)
 {
     if (!what.byKey && !segment.summary.overlapsOffsets(what.offset, what.offset + 1)) return false;
     const auto ask = [&what](const SegmentIndex& index) {
         return what.byKey ? index.mayHoldKey(what.key)
                           : index.frameOfOffset(what.offset).has_value();
     };
-    const IndexedSegment files = catalog.filesOf(segment);
+    const IndexedSegment files = archive.catalog().filesOf(segment);
     if (const Result<SegmentIndex> index = files.read(); index.ok()) return ask(*index);
+    if (!what.byKey && segment.frames) return mayHoldOffset(archive, *segment.frames, what);
     const Result<IndexedSegment::Scanned> scanned = files.scan();
     return scanned.ok() ? ask(scanned->index) : scanned.error().code != Errc::kNotFound;
-}
-
-bool frameMayHold(const FrameEntry& frame, const LocateCommand& what)
-{
-    if (frame.records == 0) return false;
-    return what.byKey || (frame.firstOffset <= what.offset && what.offset <= frame.lastOffset);
 }
 
 // `result`: of the key, and who has it; may be empty.
@@ -165,7 +179,7 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
     std::set<const CatalogSegment*> maybe;
     for (const CatalogSegment& segment : catalog.segments()) {
         ++reply.segmentsAsked;
-        if (!mayHold(catalog, segment, what)) continue;
+        if (!mayHold(archive, segment, what)) continue;
         maybe.insert(&segment);
         ++reply.segmentsMaybe;
     }

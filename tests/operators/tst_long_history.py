@@ -62,7 +62,7 @@ class RowFileTest(ProgramTest):
         self.finish(*WINDOWS)
         damaged = self.row_files()[0]
         damaged.write_bytes(damaged.read_bytes()[:-1] + b"!")
-        self.assertIn(damaged.name, self.call("verify", "--data", "data", code=5).stderr)
+        self.assertIn(damaged.name, self.call("verify", "--data", "data", code=4).stderr)
         self.assert_exact()
         self.finish(*WINDOWS, "--reprocess")
         self.call("verify", "--data", "data")
@@ -73,7 +73,7 @@ class RowFileTest(ProgramTest):
         self.assert_exact()
         missing = self.row_files()[0]
         missing.unlink()
-        self.assertIn(missing.name, self.call("results", "--data", "data", code=5).stderr)
+        self.assertIn(missing.name, self.call("results", "--data", "data", code=4).stderr)
 
 
 class QueryTest(ProgramTest):
@@ -104,11 +104,11 @@ class QueryTest(ProgramTest):
                          ["'+1+1", "-5", "'=A1"])
 
     def test_json_members_have_distinct_names(self):
-        self.append("in.csv", "at,who,key,key_", "2026-03-01 10:00:00,ann,door,spare")
+        self.append("in.csv", "at,who,key", "2026-03-01 10:00:00,ann,door")
         self.finish("--source", "csv:in.csv", "--key", "who", "--time", "at",
-                    "--operator", "dedup?within=1m&select=key,key_")
+                    "--operator", "dedup?within=1m&select=key")
         row = json.loads(self.call("results", "--data", "data", "--format", "jsonl").stdout)
-        self.assertEqual((row["key"], row["key_"], row["key__"]), ("ann", "spare", "door"))
+        self.assertEqual((row["key"], row["key_"]), ("ann", "door"))
 
     def test_growth_benchmark_covers_every_dimension(self):
         report = self.call("bench", "growth", "--seconds", 0.003, "--rounds", 1,

@@ -110,7 +110,7 @@ void EngineBridge::showNow(SnapshotPtr snapshot)
 
 void EngineBridge::takeLink()
 {
-    readOnly_ = readOnly_ || link_.readOnly();
+    mode_.readOnly = mode_.readOnly || link_.readOnly();
     const LinkState state = link_.state();
     const QString description = engineText(link_.description());
     const EngineSight sight = link_.sight();

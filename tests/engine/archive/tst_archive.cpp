@@ -4,6 +4,7 @@
 #include "engine/archive/verify.h"
 #include "engine/base/result.h"
 #include "engine/box/box_store.h"
+#include "engine/env/forwarding_disk.h"
 #include "engine/journal/segment_format.h"
 #include "tests/engine/archive/directory_feeder.h"
 
@@ -540,5 +541,4 @@ private:
 };
 
 QTEST_GUILESS_MAIN(ArchiveTest)
-#include "engine/env/forwarding_disk.h"
 #include "tst_archive.moc"
