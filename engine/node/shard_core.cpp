@@ -52,7 +52,7 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now) const
 {
     const bool idle = applied_ == checkpointed_ && !rebase_;
     const bool repeats = newest_.value != 0 && state_ == ShardState::kLive
-                         && now - lastStart_ >= (repeated_ ? kIdleAgain : kIdle);
+                         && now - lastStart_ > (repeated_ ? kIdleAgain : kIdle);
     if (inFlight_ || (idle && !repeats)) return std::nullopt;
     if (now < pausedUntil_) return std::nullopt;
     if (!requested_ && !beatOver(now)) return std::nullopt;

@@ -110,7 +110,7 @@ void EngineBridge::showNow(SnapshotPtr snapshot)
 
 void EngineBridge::takeLink()
 {
-    mode_.readOnly = mode_.readOnly || link_.readOnly();
+    access_.readOnly = access_.readOnly || link_.readOnly();
     const LinkState state = link_.state();
     const QString description = engineText(link_.description());
     const EngineSight sight = link_.sight();
@@ -213,9 +213,9 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, Sending 
     if (rewound_ && !how.preview && !asks)
         return refuse(Errc::kStale,
                       "not sent: the console is showing the past: return to live first");
-    if (mode_.guarded && !how.preview && !asks && !how.confirmed) {
+    if (access_.confirm && !how.preview && !asks && !how.confirmed) {
         how.confirmed = true;
-        Q_EMIT confirmationNeeded(text, [this, body, text, how] { send(body, text, how); });
+        access_.confirm(text, [this, body, text, how] { send(body, text, how); });
         return 0;
     }
     if (!how.preview && !asks) setPaused(false);

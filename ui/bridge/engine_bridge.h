@@ -31,6 +31,12 @@ struct Sending {
     bool confirmed = false;      // the user has already answered a question or applied a draft
 };
 
+struct Access {
+    bool readOnly = false;
+    // Set in guarded mode: asks the user about a change, and calls `send` if they agree.
+    std::function<void(const QString& text, std::function<void()> send)> confirm;
+};
+
 class EngineBridge final : public QObject {
     Q_OBJECT
 
@@ -56,13 +62,12 @@ public:
     // nor in an engine of another protocol.
     bool takesCommands() const
     {
-        return !mode_.readOnly && !rewound_ && linkState_ != LinkState::kLost
+        return !access_.readOnly && !rewound_ && linkState_ != LinkState::kLost
                && (!newest_
                    || (newest_->state != EngineState::kFailed && !isSkewed(newest_->protocol)));
     }
-    bool readOnly() const { return mode_.readOnly; }
-    void setReadOnly(bool readOnly) { mode_.readOnly = readOnly; }
-    void setGuarded(bool guarded) { mode_.guarded = guarded; }
+    bool readOnly() const { return access_.readOnly; }
+    Access& access() { return access_; }
 
     // What is shown is a picture of. Not live: its loads, rates and times are not known. Those of a
     // past moment are, also of files.
@@ -114,8 +119,6 @@ Q_SIGNALS:
     void linkChanged();
     // An engine with another data directory has answered: nothing that was asked or found holds.
     void clusterReplaced();
-    // In guarded mode, a change was not sent; `send` sends it.
-    void confirmationNeeded(const QString& text, const std::function<void()>& send);
     void selectionChanged();
     void pausedChanged(bool paused);
 
@@ -143,10 +146,7 @@ private:
     std::uint64_t snapshotsSeen_ = 0;
     bool paused_ = false;
     bool rewound_ = false;
-    struct {
-        bool readOnly = false;
-        bool guarded = false;
-    } mode_;
+    Access access_;
     struct {
         std::optional<ShardId> shard;
         std::vector<ShardId> shards;

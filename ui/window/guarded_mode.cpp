@@ -4,18 +4,21 @@
 #include "ui/bridge/engine_bridge.h"
 #include "ui/window/status_message_bar.h"
 
+#include <QPointer>
+
 namespace foreshard::ui {
 
 void applyGuardedMode(ClusterMode mode, EngineBridge& bridge, ShardBoard& board,
                       StatusMessageBar& messages)
 {
-    board.setGuarded(mode == ClusterMode::kGuarded);
-    bridge.setGuarded(mode == ClusterMode::kGuarded);
-    const auto ask = [&messages](const QString& text, const std::function<void()>& send) {
-        messages.ask([text] { return QObject::tr("%1. Apply this change?").arg(text); },
-                     QObject::tr("Apply change"), send);
+    if (mode != ClusterMode::kGuarded) return;
+    board.setGuarded(true);
+    bridge.access().confirm = [bar = QPointer(&messages)](const QString& text,
+                                                          std::function<void()> send) {
+        if (bar.isNull()) return;
+        bar->ask([text] { return QObject::tr("%1. Apply this change?").arg(text); },
+                 QObject::tr("Apply change"), std::move(send));
     };
-    QObject::connect(&bridge, &EngineBridge::confirmationNeeded, &messages, ask);
 }
 
 }  // namespace foreshard::ui

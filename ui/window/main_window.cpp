@@ -86,7 +86,7 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
 {
     if (parent != nullptr) setWindowFlags(Qt::Widget);
     if (options_.readOnly || options_.cluster.mode == ClusterMode::kReadOnly)
-        bridge_.setReadOnly(true);
+        bridge_.access().readOnly = true;
     const QString name = options_.cluster.name.isEmpty()
                              ? tr("Foreshard")
                              : tr("%1 - Foreshard").arg(options_.cluster.name);

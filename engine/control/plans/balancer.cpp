@@ -45,6 +45,12 @@ auto busiest(const std::map<NodeId, double>& nodes)
                             [](const auto& a, const auto& b) { return a.second < b.second; });
 }
 
+// A node's backlog grows: the planner must not back off.
+bool isOverloaded(const std::map<NodeId, double>& nodes)
+{
+    return !nodes.empty() && busiest(nodes)->second >= kOneNode;
+}
+
 // Has `actor` made a plan behind that version of the shard map?
 bool wasMade(const std::vector<PlanRecord>& plans, LogIndex version, const std::string& actor)
 {
@@ -141,8 +147,7 @@ std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effec
     if (!need) since_.reset();
     if (mode_ == BalanceMode::kOff) return std::nullopt;
     if (need && !since_) since_ = now;
-    const bool overloaded = need && busiest(nodes)->second >= kOverloaded;
-    const Nanos rest = overloaded ? PlanTrust::kRest : trust_.rest();
+    const Nanos rest = isOverloaded(nodes) ? PlanTrust::kRest : trust_.rest();
     const bool rests = quiet_ != Instant{} && now - quiet_ < rest;
     if (rests || open_) return std::nullopt;
     std::optional<Draft> plan = need ? relieve(now, nodes) : shrink(now, nodes);
@@ -512,10 +517,7 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
     // A merge is for fewer shards, not for less load, and so is a standby.
     else if (standby == nullptr && made.shown.idle >= kIdle)
         why = trust_.made(gain, vain);
-    if (!why
-        || (real
-            && std::max<double>(made.shown.idle, busiest(loadsWith({}))->second) >= kOverloaded))
-        return;
+    if (!why || (real && (made.shown.idle >= kOneNode || isOverloaded(loadsWith({}))))) return;
     set(BalanceMode::kPropose);
     effects.say(EventSeverity::kWarning, EventCode::kPlannerSuspended,
                 *why + ": the planner now only proposes; `balance auto` resumes automatic plans");

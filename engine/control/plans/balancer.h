@@ -34,7 +34,6 @@ class Balancer {
 public:
     static constexpr Nanos kLookEvery = 500ms;
     static constexpr Ppm kFull = 800'000;   // a node that is forecast to have so much is helped
-    static constexpr Ppm kOverloaded = kOneNode;  // its backlog grows: the planner never backs off
     static constexpr Ppm kWorth = 100'000;  // that a plan must take off the busiest node
     static constexpr Nanos kLasts = 1s;     // the need, before anything is done
     static constexpr Nanos kStays = 15s;    // a shard that was moved

@@ -162,8 +162,8 @@ private Q_SLOTS:
             for (int pauseAt = 0;; ++pauseAt) {
                 SimRig rig;
                 assign(rig);
-                const auto store = openStore(rig, 20'000);
                 const auto write = [&](int count) {
+                    const auto store = openStore(rig, 20'000);
                     fill(rig, *store, count);
                     for (const ShardId shard : {kA, kB})
                         store->truncate(shard, store->core().lastDurable(shard));
@@ -178,6 +178,18 @@ private Q_SLOTS:
                 if (disk.opensLeft >= 0) break;
             }
         }
+    }
+
+    void retainFrom_recentFrames_readsNoOldSegment()
+    {
+        SimRig rig;
+        const auto store = openStore(rig);
+        fill(rig, *store, 40);
+        store->truncate(kA, 38);
+        rig.world.disk().putFile(segment(0, 1), "unreadable");
+        rig.world.disk().putFile(indexPath("data/box/0", 1), "unreadable");
+        QVERIFY(store->retainFrom(kA, 30, false).ok());
+        QVERIFY(!store->retainFrom(kA, 1, false).ok());
     }
 
     void flippedByte_isNamed_byRebuildAndVerify()

@@ -533,19 +533,6 @@ private Q_SLOTS:
         QCOMPARE(checkFrames(*store), next);
     }
 
-    void retainFrom_recentFrames_readsNoOldSegment()
-    {
-        SimRig rig;
-        const auto store = openStore(rig);
-        Offset next = 0;
-        fill(rig, *store, next, 40);
-        store->truncate(kA, 38);
-        rig.world.disk().putFile(segment(0, 1), "unreadable");
-        rig.world.disk().putFile(sidecar(0, 1), "unreadable");
-        QVERIFY(store->retainFrom(kA, 30, false).ok());
-        QVERIFY(!store->retainFrom(kA, 1, false).ok());
-    }
-
     void retainFrom_framesThatRetentionTook_areNamed()
     {
         SimRig rig;

@@ -110,6 +110,7 @@ void EdgeTruncationTest::retainThatOnlyLooks_raisesNoFence()
 void EdgeTruncationTest::retainThatCannotBeLookedUp_saysWhy()
 {
     EdgeRig rig;
+    rig.options.boxes.segmentBytesMax = 16U << 10U;  // only sealed segments are looked up on disk
     rig.begin();
     QVERIFY(rig.drained());
     rig.truncate(rig.last - 1);

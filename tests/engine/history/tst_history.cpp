@@ -131,10 +131,9 @@ private Q_SLOTS:
             QVERIFY((*store)->write({}, {sample(at)}).ok());
             QVERIFY(bytesOnDisk() <= static_cast<qint64>(HistoryStore::kBytesMin));
         }
-        HistoryQuery query{"sample", 0, 100'000};
-        query.shard = ShardId{0};
-        const auto rows = read(query);
-        QVERIFY(rows.size() < 750);
+        auto rows = read({"sample", 0, 100'000});
+        std::erase_if(rows, [](const HistoryRow& row) { return !row.event.shard; });
+        QVERIFY(rows.size() < 750 * sample(0).shards.size());
         QCOMPARE(rows.front().event.wallMs, kStepMs);
         QCOMPARE(rows.back().event.wallMs, kEndMs);
         for (std::size_t i = 1; i < rows.size(); ++i) {

@@ -65,10 +65,10 @@ private Q_SLOTS:
         Instant now = kBegin + 10s;
         checkpoint(core, now, 1);
         QVERIFY(!core.due(now + ShardCore::kIdle / 2));
-        now = now + ShardCore::kIdle;
+        now = now + ShardCore::kIdle + 1s;
         QCOMPARE(checkpoint(core, now, 2), CheckpointKind::kDelta);
         QVERIFY(!core.due(now + ShardCore::kIdleAgain / 2));
-        QCOMPARE(checkpoint(core, now + ShardCore::kIdleAgain, 3), CheckpointKind::kFull);
+        QCOMPARE(checkpoint(core, now + ShardCore::kIdleAgain + 1s, 3), CheckpointKind::kFull);
     }
 
     void followerThatGoesOnAsTheOwner_savesWhatTheCheckpointsInForceLack()
