@@ -10,6 +10,8 @@
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/envelope.h"
 
+#include <unistd.h>
+
 namespace foreshard {
 namespace {
 
@@ -31,6 +33,9 @@ Result<Roster> decodeRosterFile(BytesView file)
     return decodeRoster(seal(static_cast<std::uint16_t>(WireType::kRoster), envelope->payload));
 }
 
+// The mark is unreadable if root ran `cluster leave`.
+bool hasLeft(const MachineFolder& folder) { return ::access(folder.leftMark().c_str(), F_OK) == 0; }
+
 }  // namespace
 
 Result<std::string> MachineFolder::prepare() const
@@ -43,7 +48,7 @@ Result<std::string> MachineFolder::prepare() const
         return name == "keys" || name == "joining" || name == "lost+found";
     });
     if (!names.empty()) {
-        const bool member = disk.readWhole(rosterFile()).ok() && !disk.readWhole(leftMark()).ok();
+        const bool member = disk.readWhole(rosterFile()).ok() && !hasLeft(*this);
         if (member)
             return Error{Errc::kBusy, path + " already belongs to a cluster: start it with "
                                              "`foreshard serve`, or use another --data"};
@@ -69,7 +74,7 @@ Result<Membership> MachineFolder::read() const
     FS_TRY_STATUS(checkReadsFormat(roster, path, kDataFormat));
     FS_TRY(const CurvePair own, keys().ownKey());
     const Machine* self = machineWithKey(roster, toHex(own.open));
-    if (self == nullptr || disk.readWhole(leftMark()).ok())
+    if (self == nullptr || hasLeft(*this))
         return Error{
             Errc::kInvalid,
             path

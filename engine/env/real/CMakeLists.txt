@@ -3,6 +3,7 @@ fs_add_module(engine_env_real
         cage.cpp
         compressed_file.cpp
         crash_handler.cpp
+        directory_owner.cpp
         file_shrinker.cpp
         helper_thread.cpp
         lock_probe.cpp
@@ -14,6 +15,7 @@ fs_add_module(engine_env_real
         posix_io.cpp
         private_file.cpp
         process_stats.cpp
+        secret_source.cpp
         side_thread.cpp
         strand_thread.cpp
         system_random.cpp

@@ -2,6 +2,7 @@
 
 #include "engine/base/crash_point.h"
 #include "engine/env/real/compressed_file.h"
+#include "engine/env/real/directory_owner.h"
 #include "engine/env/real/file_shrinker.h"
 #include "engine/env/real/posix_file.h"
 #include "engine/env/real/posix_input.h"
@@ -281,6 +282,8 @@ Status PosixDisk::syncDirectory(const std::string& directory) { return syncFolde
 
 Result<std::shared_ptr<void>> PosixDisk::lock(const std::string& path)
 {
+    // Every writer of a data directory takes its lock first.
+    if (isPrivate(path)) FS_TRY_STATUS(checkDirectoryOwner(private_));
     FS_TRY(UniqueFd fd, openHere(path, O_RDWR | O_CREAT, "open lock"));
     if (!lockSoon(fd.get())) {
         if (errno == EWOULDBLOCK) return lockBusy(fd.get(), path);
