@@ -1,5 +1,6 @@
 #include "engine/etcd/etcd_client.h"
 
+#include "engine/etcd/etcd_refusal.h"
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
@@ -18,6 +19,8 @@ constexpr std::ptrdiff_t kAnswerValuesMax = 100'000;
 constexpr Nanos kPerByte = 2us;  // more patience for what is under way: 500 KB/s
 constexpr std::uint64_t kLeaseSecondsMax = 600;
 constexpr std::uint64_t kCodeNotFound = 5;  // of gRPC
+constexpr Nanos kLoginPatience = 5s;
+constexpr std::size_t kRefusalBytesMax = 1024;
 
 Error senseless() { return {Errc::kUnavailable, "its reply is not from etcd 3.4 or later"}; }
 
@@ -185,10 +188,10 @@ std::string complaintIn(const Json& answer)
 
 }  // namespace
 
-Result<Bytes> EtcdClient::post(const std::string& url, const std::string& body)
+Result<HttpReply> EtcdClient::post(const std::string& url, const std::string& body, Nanos patience)
 {
     const std::size_t rounds = std::min<std::size_t>(timeouts_ / servers_.uri.endpoints.size(), 3);
-    const Instant until = servers_.clock.now() + patience_ * (1 << rounds);
+    const Instant until = servers_.clock.now() + patience * (1 << rounds);
     Bytes answer;
     const auto take = [&answer](BytesView piece) {
         answer += piece;
@@ -198,13 +201,47 @@ Result<Bytes> EtcdClient::post(const std::string& url, const std::string& body)
         return !servers_.stopping
                && servers_.clock.now() < until + kPerByte * static_cast<std::int64_t>(moved);
     };
-    const Status status = line_.post(url, body, take, goesOn);
+    const Result<long> status = line_.post(url, body, take, goesOn);
     if (status.ok()) {
         timeouts_ = 0;
-        return answer;
+        return HttpReply{*status, std::move(answer)};
     }
     if (status.error().code == Errc::kTimeout) ++timeouts_;
+    // An etcd that was restored from a backup does not refuse a newer token, but waits for it.
+    if (rounds > 1) servers_.login.discardToken();
     return answer.size() > kAnswerBytesMax ? senseless() : status.error();
+}
+
+Result<std::string> EtcdClient::authenticate(const std::string& endpoint)
+{
+    FS_TRY(const EtcdCredentials credentials, readEtcdCredentials(servers_.uri));
+    const Json request = {{"name", credentials.user}, {"password", credentials.password}};
+    const std::string body = request.dump(-1, ' ', false, Json::error_handler_t::replace);
+    line_.authorize({});  // etcd refuses even a login that carries an expired token
+    FS_TRY(const HttpReply reply, post(endpoint + "/v3/auth/authenticate", body, kLoginPatience));
+    const Json answer = parse(reply.body);
+    const Json& value = at(answer, "token");
+    std::string token = value.is_string() ? value.get<std::string>() : "";
+    if (!token.empty() && std::ranges::all_of(token, [](char c) { return c > ' ' && c <= '~'; }))
+        return token;
+    // A message from anything but etcd might quote the request.
+    std::string message = complaintIn(answer);
+    if (!message.starts_with("etcdserver: ") && !message.starts_with("auth: ")) message.clear();
+    return Error{Errc::kUnavailable, "log in: " + explainEtcdRefusal(reply, message)};
+}
+
+Result<HttpReply> EtcdClient::postLoggedIn(const std::string& endpoint, const char* path,
+                                           const std::string& body)
+{
+    const std::string token = servers_.login.token();
+    line_.authorize(token);
+    FS_TRY(HttpReply reply, post(endpoint + path, body, patience_));
+    if (reply.body.size() > kRefusalBytesMax || !needsEtcdLogin(complaintIn(parse(reply.body))))
+        return reply;
+    FS_TRY_STATUS(
+        servers_.login.renew(token, servers_.clock.now(), [&] { return authenticate(endpoint); }));
+    line_.authorize(servers_.login.token());
+    return post(endpoint + path, body, patience_);
 }
 
 template <class T, class Read>
@@ -212,16 +249,17 @@ Result<T> EtcdClient::call(const char* path, const std::string& body, const Read
 {
     std::size_t server = servers_.current;
     const std::string& endpoint = servers_.uri.endpoints[server];
-    const Result<Bytes> text = post(endpoint + path, body);
+    const Result<HttpReply> reply = postLoggedIn(endpoint, path, body);
     std::string why;
-    if (text.ok()) {
-        const Json answer = parse(*text);
+    if (reply.ok()) {
+        const Json answer = parse(reply->body);
         Result<T> result = read(answer);
         if (result.ok()) return result;
         why = complaintIn(answer);
-        if (why.empty()) why = result.error().message;
+        why = why.empty() && reply->status == 200 ? result.error().message
+                                                  : explainEtcdRefusal(*reply, why);
     } else {
-        why = text.error().message;
+        why = reply.error().message;
     }
     // Unless another client has gone on already.
     servers_.current.compare_exchange_strong(server, (server + 1) % servers_.uri.endpoints.size());
@@ -280,6 +318,7 @@ void EtcdClient::watch(const EtcdRange& range, const std::function<void(EtcdRevi
     const auto goesOn = [&](std::uint64_t) {
         return !servers_.stopping && servers_.current == server && servers_.clock.now() < until;
     };
+    line_.authorize(servers_.login.token());  // the other calls keep it valid
     // However it ends, another one begins; what is wrong with a server the other calls tell.
     static_cast<void>(line_.post(servers_.uri.endpoints[server] + "/v3/watch",
                                  R"({"create_request":{)" + fieldsOf(range) + "}}", take, goesOn));

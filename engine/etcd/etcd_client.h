@@ -2,8 +2,10 @@
 // EtcdClient speaks etcd's v3 JSON gateway. It knows nothing of what the keys mean. Every call
 // waits and asks one server once. Every error is kUnavailable, also for an answer that makes no
 // sense; what was asked may have been done then, and the next call goes to the next server. Used by
-// one thread at a time, which is not a strand.
+// one thread at a time, which is not a strand. If etcd asks for a login, the call logs in and
+// repeats its request.
 #include "engine/env/env.h"
+#include "engine/etcd/etcd_login.h"
 #include "engine/etcd/http_line.h"
 
 #include <atomic>
@@ -21,6 +23,7 @@ struct EtcdServers {
     const Strand& clock;                  // asked for now() by any thread
     std::atomic<std::size_t> current{0};  // of uri.endpoints
     std::atomic<bool> stopping{false};    // every call ends within 100 ms
+    EtcdLogin login = {};
 };
 
 using EtcdRevision = std::uint64_t;
@@ -83,7 +86,10 @@ public:
 private:
     template <class T, class Read>
     Result<T> call(const char* path, const std::string& body, const Read& read);
-    Result<Bytes> post(const std::string& url, const std::string& body);
+    Result<HttpReply> postLoggedIn(const std::string& endpoint, const char* path,
+                                   const std::string& body);
+    Result<std::string> authenticate(const std::string& endpoint);
+    Result<HttpReply> post(const std::string& url, const std::string& body, Nanos patience);
 
     EtcdServers& servers_;
     HttpLine line_;

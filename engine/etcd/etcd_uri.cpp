@@ -1,7 +1,5 @@
 #include "engine/etcd/etcd_uri.h"
 
-#include "engine/model/plain_text.h"
-
 #include <algorithm>
 #include <cctype>
 #include <charconv>
@@ -16,7 +14,9 @@ Error invalid(const std::string& why)
 {
     return {Errc::kInvalid, "the address of etcd: " + why
                                 + ": write http://HOST:PORT,... or "
-                                  "https://HOST:PORT,...[?cacert=FILE&cert=FILE&key=FILE]"};
+                                  "https://HOST:PORT,...[?cacert=FILE&cert=FILE&key=FILE]; to log "
+                                  "in, add the setting credentials=/FILE, and write USER:PASSWORD "
+                                  "to that file"};
 }
 
 std::vector<std::string_view> split(std::string_view text, char between)
@@ -40,12 +40,10 @@ bool isHost(std::string_view host)
     });
 }
 
-Result<std::string> parseEndpoint(std::string_view text)
+Result<std::string> parseEndpoint(std::string_view text, std::size_t number)
 {
-    if (text.find('@') != text.npos)  // not shown: it may hold a password
-        return invalid("it names a user, and only certificates are supported");
     if (text.ends_with('/')) text.remove_suffix(1);
-    const std::string shown = "\"" + printable(text.substr(0, 100)) + "\"";
+    const std::string shown = "server " + std::to_string(number);
     if (!text.starts_with("http://") && !text.starts_with("https://"))
         return invalid(shown + " begins with neither http:// nor https://");
     const std::string_view place = text.substr(text.find("//") + 2);
@@ -62,12 +60,13 @@ Result<std::string> parseEndpoint(std::string_view text)
 Status parseFile(std::string_view text, EtcdUri& uri)
 {
     const std::string_view name = text.substr(0, text.find('='));
-    std::string* const file = name == "cacert" ? &uri.cacert
-                              : name == "cert" ? &uri.cert
-                              : name == "key"  ? &uri.key
-                                               : nullptr;
-    const std::string shown = "\"" + printable(name.substr(0, 20)) + "\"";
-    if (file == nullptr) return invalid(shown + " is not one of its settings");
+    std::string* const file = name == "cacert"        ? &uri.cacert
+                              : name == "cert"        ? &uri.cert
+                              : name == "key"         ? &uri.key
+                              : name == "credentials" ? &uri.credentials
+                                                      : nullptr;
+    if (file == nullptr) return invalid("it has an unknown setting");
+    const std::string shown = "\"" + std::string(name) + "\"";
     if (!file->empty()) return invalid(shown + " is specified twice");
     if (text.size() <= name.size() + 1 || text.find('\0') != text.npos)
         return invalid(shown + " names no file");
@@ -83,9 +82,9 @@ Result<EtcdUri> parseEtcdUri(std::string_view text)
     const std::size_t query = text.find('?');
     const std::string_view places = text.substr(0, query);
     // A password may hold the signs at which the text is split.
-    if (text.find('@') < text.find('=')) return parseEndpoint(text).error();
+    if (text.find('@') < text.find('=')) return invalid("it contains a user or password");
     for (const std::string_view one : split(places, ',')) {
-        FS_TRY(std::string endpoint, parseEndpoint(one));
+        FS_TRY(std::string endpoint, parseEndpoint(one, uri.endpoints.size() + 1));
         uri.endpoints.push_back(std::move(endpoint));
     }
     if (uri.endpoints.size() > kEndpointsMax) return invalid("it has more than 16 servers");
@@ -94,8 +93,11 @@ Result<EtcdUri> parseEtcdUri(std::string_view text)
         FS_TRY_STATUS(parseFile(one, uri));
     if (uri.cert.empty() != uri.key.empty())
         return invalid("cert and key must be specified together");
+    if (!uri.credentials.empty() && !uri.credentials.starts_with('/'))
+        return invalid("credentials must be the absolute path of a file");
+    if (uri.cacert.empty() && uri.cert.empty()) return uri;
     for (const std::string& endpoint : uri.endpoints)
-        if (!endpoint.starts_with("https")) return invalid(endpoint + " would use no certificate");
+        if (!endpoint.starts_with("https")) return invalid("http:// would use no certificate");
     return uri;
 }
 

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <curl/curl.h>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -27,12 +28,8 @@ struct HttpLine::Handles {
 
 HttpLine::HttpLine(const EtcdUri& uri) : handles_(std::make_unique<Handles>())
 {
-    // By the last one, a server that is cut off from the others says so instead of waiting.
-    for (const char* header :
-         {"Content-Type: application/json", "Expect:", "Grpc-Metadata-hasleader: true"})
-        handles_->headers = curl_slist_append(handles_->headers, header);
+    authorize({});
     CURL* const easy = handles_->easy;
-    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, handles_->headers);
     curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);  // waits for no name server that hangs
@@ -56,8 +53,20 @@ HttpLine::~HttpLine()
     if (handles_->library == CURLE_OK) curl_global_cleanup();
 }
 
-Status HttpLine::post(const std::string& url, BytesView body, const Take& take,
-                      const GoesOn& goesOn)
+void HttpLine::authorize(const std::string& token)
+{
+    curl_slist_free_all(std::exchange(handles_->headers, nullptr));
+    // By the last one, a server that is cut off from the others says so instead of waiting.
+    for (const char* header :
+         {"Content-Type: application/json", "Expect:", "Grpc-Metadata-hasleader: true"})
+        handles_->headers = curl_slist_append(handles_->headers, header);
+    const std::string line = "Authorization: " + token;
+    if (!token.empty()) handles_->headers = curl_slist_append(handles_->headers, line.c_str());
+    curl_easy_setopt(handles_->easy, CURLOPT_HTTPHEADER, handles_->headers);
+}
+
+Result<long> HttpLine::post(const std::string& url, BytesView body, const Take& take,
+                            const GoesOn& goesOn)
 {
     CURL* const easy = handles_->easy;
     curl_easy_setopt(easy, CURLOPT_URL, url.c_str());
@@ -69,7 +78,10 @@ Status HttpLine::post(const std::string& url, BytesView body, const Take& take,
         return Error{Errc::kUnavailable, "libcurl cannot start a request"};
     Status status = await(goesOn);
     curl_multi_remove_handle(handles_->multi, easy);
-    return status;
+    FS_TRY_STATUS(status);
+    long code = 0;
+    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
+    return code;
 }
 
 Status HttpLine::await(const GoesOn& goesOn)

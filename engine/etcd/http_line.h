@@ -12,6 +12,11 @@
 
 namespace foreshard {
 
+struct HttpReply {
+    long status = 0;
+    Bytes body;
+};
+
 class HttpLine {
 public:
     // Gets the answer piece by piece. False ends the request.
@@ -26,9 +31,12 @@ public:
     HttpLine(const HttpLine&) = delete;
     HttpLine& operator=(const HttpLine&) = delete;
 
-    // Succeeds when a whole answer came, whatever its status. kTimeout: `goesOn` has ended it; else
+    // Sets the Authorization header of later requests; an empty `token` removes it.
+    void authorize(const std::string& token);
+    // Returns the HTTP status once a whole answer came. kTimeout: `goesOn` has ended it; else
     // kUnavailable. After an error the server may have got the request or not.
-    Status post(const std::string& url, BytesView body, const Take& take, const GoesOn& goesOn);
+    Result<long> post(const std::string& url, BytesView body, const Take& take,
+                      const GoesOn& goesOn);
 
 private:
     struct Handles;

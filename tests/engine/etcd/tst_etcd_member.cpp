@@ -29,7 +29,7 @@ public:
     {
         const std::string now = std::to_string(run({{}, {}, {}, {}, {{prefix}}}).revision);
         Bytes answer;
-        const Status status =
+        const Result<long> status =
             HttpLine(servers_.uri)
                 .post(
                     servers_.uri.endpoints[0] + "/v3/kv/compaction", "{\"revision\":" + now + "}",
