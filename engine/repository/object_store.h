@@ -16,7 +16,8 @@ namespace foreshard {
 class ObjectStore {
 public:
     virtual ~ObjectStore() = default;
-    // The object may be there already, from a try whose answer was lost.
+    // The object may be there already, from a try whose answer was lost. kUnsupported: no retry
+    // can succeed. kBusy: the server refuses for now, so retries should be less frequent.
     virtual Status put(const std::string& name, const Pieces& data) = 0;
     virtual Result<Bytes> get(const std::string& name) = 0;
     // In any order; a name may come twice.

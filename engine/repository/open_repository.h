@@ -2,7 +2,7 @@
 // The repositories that there are (FORMAT.md), by their URIs. Any thread.
 //   dir:PATH
 //   jetstream:nats://[LOGIN@]HOST:PORT[,nats://...][?settings=FILE&auth.token=...]
-//   s3:http[s]://HOST[:PORT]/BUCKET[/PREFIX][?region=REGION]
+//   s3:http[s]://HOST[:PORT]/BUCKET[/PREFIX][?region=REGION], or with BUCKET.HOST
 // No error quotes a URI: it may hold a password.
 #include "engine/base/result.h"
 
@@ -21,7 +21,7 @@ Status checkRepositoryUri(const std::string& uri);
 std::string publicRepositoryUri(const std::string& uri);
 
 // `cluster`, not 0, keeps those apart that share a place. Asks no server; dir: makes its folder.
-// s3: takes its credentials from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
+// s3: takes its credentials from the environment or a profile (s3_credentials.h).
 // kInvalid: the URI, a setting or the credentials; else what a folder or settings file is at fault.
 // Whoever drops it last waits a few seconds at most; a strand that was given to it is there until
 // then, though it may have stopped.

@@ -25,6 +25,8 @@ constexpr std::uint64_t kWaitingBytesMax = 4ULL << 30U;
 constexpr std::uint64_t kStuckBytesMax = 256ULL << 20U;
 constexpr Nanos kPauseMin = 50ms;
 constexpr Nanos kPauseMax = 500ms;
+constexpr Nanos kRefusedPauseMax = 5s;
+constexpr int kPermanentRefusalsMax = 3;  // in a row
 // So long a failed reading answers for the next ones: a row of them waits once, not once each.
 constexpr Nanos kFailureCounts = 300ms;
 // For threads that are in a call at the end; one that takes longer is left behind.
@@ -183,19 +185,31 @@ private:
             if (ending_) return;
             Put put = std::move(puts_.front());
             puts_.pop_front();
-            for (Nanos pause = kPauseMin;; pause = std::min(2 * pause, kPauseMax)) {
-                lock.unlock();
-                const Status status = store->put(put.name, put.data);
-                lock.lock();
-                if (ending_) return;
-                if (status.ok()) break;
-                stuck_[thread] = unavailable(status.error().message).message;
-                if (ends_.wait_for(lock, pause, [this] { return ending_.load(); })) return;
-            }
+            const Status status = putWithRetries(*store, put, stuck_[thread], lock);
+            if (ending_) return;
             // Where nobody reads any more, nothing else would say that it is back.
             if (!std::exchange(stuck_[thread], {}).empty()) unread_.clear();
             waitingBytes_ -= sizeOf(put.data);
-            put.strand->post([done = std::move(put.done)] { done({}); });
+            put.strand->post([done = std::move(put.done), status] { done(status); });
+        }
+    }
+
+    // Returns when the put has succeeded or cannot succeed, or when the pool ends.
+    Status putWithRetries(ObjectStore& store, const Put& put, std::string& why,
+                          std::unique_lock<std::mutex>& lock)
+    {
+        int refusals = 0;
+        for (Nanos pause = kPauseMin;; pause *= 2) {
+            lock.unlock();
+            Status status = store.put(put.name, put.data);
+            lock.lock();
+            if (ending_ || status.ok()) return status;
+            const Errc code = status.error().code;
+            refusals = code == Errc::kUnsupported ? refusals + 1 : 0;
+            if (refusals == kPermanentRefusalsMax) return status.during(place_);
+            why = unavailable(status.error().message).message;
+            pause = std::min(pause, code == Errc::kBusy ? kRefusedPauseMax : kPauseMax);
+            if (ends_.wait_for(lock, pause, [this] { return ending_.load(); })) return status;
         }
     }
 

@@ -9,6 +9,7 @@
 
 namespace foreshard {
 
+// A put that the store keeps refusing with kUnsupported ends with that error.
 // `place` stands in front of every error. kIo: no thread can be started.
 Result<std::shared_ptr<Repository>> poolOf(std::string place, MakeStore make);
 
