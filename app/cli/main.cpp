@@ -5,6 +5,7 @@
 #include "app/host/program_paths.h"
 #include "engine/directory/data_format.h"
 #include "engine/directory/unused_directory.h"
+#include "engine/env/real/environment.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/zmq/last_words.h"
 #include "engine/model/plain_text.h"
@@ -47,7 +48,7 @@ int exitCodeOf(Errc code)
         case Errc::kNoSpace:
         case Errc::kUnavailable:
         case Errc::kTimeout:
-            return 1;
+            return failureExitCode();
     }
     return 1;
 }

@@ -26,6 +26,7 @@ public:
     static Result<RejectLimit> parse(const std::string& text);
 
     bool stopsARun() const { return limit_.given(); }
+    bool wasExceeded() const { return !verdict_.ok(); }
     // Of the rows since this start. Before the `end`, a share of a few says nothing. Once there is
     // an error, it stays.
     Status check(const SourceSnapshot& source, bool end);

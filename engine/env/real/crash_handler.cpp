@@ -1,5 +1,7 @@
 #include "engine/env/real/crash_handler.h"
 
+#include "engine/env/real/environment.h"
+
 #include <array>
 #include <atomic>
 #include <csignal>
@@ -161,7 +163,7 @@ void CrashHandler::startAnew()
     // The counter is of crashes in a row: it is the last variable.
     plan.environment.erase(plan.environment.end() - 2);
     startAgain(plan);
-    ::_exit(1);
+    ::_exit(failureExitCode());
 }
 
 void CrashHandler::endHung(WitnessSlot& slot)
@@ -171,7 +173,7 @@ void CrashHandler::endHung(WitnessSlot& slot)
     const bool again = mayRestart(plan);
     sayEnd("hangs", plan, again);
     if (again) startAgain(*plan);
-    ::_exit(1);
+    ::_exit(failureExitCode());
 }
 
 }  // namespace foreshard

@@ -1,5 +1,7 @@
 #include "engine/env/zmq/last_words.h"
 
+#include "engine/env/real/environment.h"
+
 #include <zmq.hpp>
 
 #include <cerrno>
@@ -23,7 +25,7 @@ const char* programName = "foreshard";  // set once, before other threads run
         // Nothing can be done about a standard error that is gone.
         [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, word, std::strlen(word));
     }
-    ::_exit(1);
+    ::_exit(failureExitCode());
 }
 
 [[noreturn]] void endForError(int code, const char* what)
