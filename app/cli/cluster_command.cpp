@@ -10,9 +10,11 @@
 #include "engine/cluster/format_policy.h"
 #include "engine/directory/sink_binding.h"
 #include "engine/directory/source_binding.h"
+#include "engine/env/real/directory_owner.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
 #include "engine/env/repository.h"
+#include "engine/etcd/etcd_probe.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/plain_text.h"
@@ -59,9 +61,15 @@ std::string hostName()
     return whole.substr(0, whole.find('.'));
 }
 
+Status checkOwner(const MachineFolder& folder)
+{
+    return checkDirectoryOwner(folder.path).during("use data directory " + folder.path);
+}
+
 Result<Machine> machineOf(const ClusterFlags& flags, MachineRoles usual)
 {
     FS_TRY_STATUS(checkEndpoint("--data: its socket", flags.folder.localEndpoint()));
+    FS_TRY_STATUS(checkOwner(flags.folder));
     Machine machine = flags.machine;
     if (machine.name.empty()) machine.name = hostName();
     if (machine.place.host.empty()) machine.place.host = hostName();
@@ -153,6 +161,15 @@ void tryBucket(const Roster& roster)
         say("the checkpoint repository is not usable: " + tried.error().message, Tone::kWarning);
 }
 
+// An etcd that does not work yet is only a warning: it may be set up later.
+Status tryEtcd(const Roster& roster)
+{
+    Status tried = roster.etcd.empty() ? Status{} : probeEtcd(roster.etcd, roster.cluster);
+    if (tried.ok() || tried.error().code != Errc::kUnavailable) return tried;
+    say("the cluster has no leader until etcd is usable: " + tried.error().message, Tone::kWarning);
+    return {};
+}
+
 MachineRoles rolesOfToken(const Roster& roster)
 {
     const MachineRoles edge = roster.replica.empty() ? 0 : bitOf(MachineRole::kEdge);
@@ -187,6 +204,7 @@ Status init(ClusterFlags& flags)
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     tryBucket(blank);
+    FS_TRY_STATUS(tryEtcd(blank));
     FS_TRY(Machine first, machineOf(flags, *parseRoles("edge,node")));
     FS_TRY(first.key, flags.folder.prepare());
     const CurvePair token = newCurvePair();
@@ -274,6 +292,7 @@ Status token(ClusterFlags& flags)
 Status settings(ClusterFlags& flags)
 {
     FS_TRY(Membership here, flags.folder.read());
+    FS_TRY_STATUS(checkOwner(flags.folder));
     if (!here.self.is(MachineRole::kEdge))
         return Error{Errc::kReadOnly,
                      "only an edge can validate settings against the stream: run this on a machine "
@@ -377,7 +396,8 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
               "checkpoint storage shared by all machines (the replica's servers)");
     addOption(
         command, "--etcd URLS", flags.roster.etcd,
-        "store the control log in etcd instead of the built-in Raft: http://a:2379,http://b:2379");
+        "store the control log in etcd instead of the built-in Raft: http://a:2379,http://b:2379"
+        "; to log in, append ?credentials=/FILE, a file with USER:PASSWORD");
 }
 
 }  // namespace

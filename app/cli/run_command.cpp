@@ -16,6 +16,7 @@
 #include "engine/directory/format_detection.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/crash_handler.h"
+#include "engine/env/real/environment.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/plain_text.h"
@@ -32,6 +33,9 @@
 
 namespace foreshard {
 namespace {
+
+// Never failureExitCode(): an automatic restart would resume after the offending rows.
+constexpr int kExitRowLimit = 1;
 
 struct RunFlags {
     RunWords words;
@@ -237,7 +241,7 @@ bool superviseRun(EngineHost& engine, std::vector<Drill>& drills, RunTalk& talk,
             say("stopped without final checkpoints: the control log has no quorum: start its "
                 "members, then run the same command again to resume",
                 Tone::kError);
-            _exit(1);
+            _exit(failureExitCode());
         }
         for (Drill& drill : drills) {
             drill.left -= kStep;
@@ -303,7 +307,9 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
     if (!outcome.ok()) return reportError(outcome.error());
     Status verdict = flags.rejectLimit.check(last.source, true);
     if (verdict.ok()) verdict = checkOperators(last, flags.lateLimit);
-    return verdict.ok() ? 0 : reportError(verdict.error());
+    if (verdict.ok()) return 0;
+    say(verdict.error().message, Tone::kError);
+    return kExitRowLimit;
 }
 
 // A file can be opened again from its start; a pipe, a terminal or a socket cannot.
@@ -392,7 +398,8 @@ int run(RunFlags& flags)
     CrashHandler::stopRestarting();
     monitor.reset();
     errors->conclude();
-    const int code = conclude(host, flags, predictor);
+    int code = conclude(host, flags, predictor);
+    if (code == failureExitCode() && flags.rejectLimit.wasExceeded()) code = kExitRowLimit;
     // The engine is stuck, and closing it would hang, too. Nothing is lost by leaving.
     const Status outcome = host.outcome();
     if (!outcome.ok() && outcome.error().code == Errc::kTimeout) leaveAtOnce(code);

@@ -3,6 +3,7 @@
 #include "engine/base/crash_point.h"
 #include "engine/checkpoint/row_files.h"
 #include "engine/directory/resink.h"
+#include "engine/env/real/directory_owner.h"
 #include "engine/migration/migration.h"
 
 #include <filesystem>
@@ -75,6 +76,7 @@ Status finishJobSwitch(Disk& disk, const DataDirectory& data)
 {
     if (!isPresent(data.at(kCommittedFolder)) && !isPresent(data.at(kInstallingFolder))) return {};
     const std::string step = "switch " + data.path() + " to its reprocessed job";
+    FS_TRY_STATUS(checkDirectoryOwner(data.path()).during(step));
     FS_TRY(const std::shared_ptr<void> lock, disk.lock(data.lock()).during(step));
     return installBuiltJob(disk, data).during(step);
 }
