@@ -1,5 +1,6 @@
 #include "app/cli/config_file.h"
 
+#include "engine/model/password_text.h"
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
@@ -7,6 +8,13 @@
 
 namespace foreshard {
 namespace {
+
+// A stray quote can separate the end of a password, with its "@HOST" or "?table=", from its name.
+std::string quotedUnlessSecret(const std::string& text)
+{
+    const bool secret = mayContainPassword(text) || text.find_first_of("@?") != std::string::npos;
+    return secret ? "text that may contain a password" : "'" + text + "'";
+}
 
 [[noreturn]] void refuse(const std::string& place, const std::string& why)
 {
@@ -75,7 +83,8 @@ bool isOfSource(const std::string& key, const CLI::App& run)
 // What follows a value may be a comment only.
 void endOfLine(const std::string& rest, const std::string& place)
 {
-    if (!rest.empty() && rest[0] != '#') refuse(place, "'" + rest + "' follows the value");
+    if (!rest.empty() && rest[0] != '#')
+        refuse(place, quotedUnlessSecret(rest) + " follows the value");
 }
 
 }  // namespace
@@ -109,7 +118,8 @@ ConfigFile::Value ConfigFile::parseValue(const std::string& text, const std::str
                         && std::all_of(word.begin(), word.end(),
                                        [](char c) { return (c >= '0' && c <= '9') || c == '_'; });
     if (!number)
-        refuse(place, "'" + word + "' is not a valid value: use a \"string\", a whole number, "
+        refuse(place, quotedUnlessSecret(word)
+                                 + " is not a valid value: use a \"string\", a whole number, "
                                    "true or false, or a list of strings");
     word.erase(std::remove(word.begin(), word.end(), '_'), word.end());
     return {Value::Kind::kNumber, {word}};
@@ -171,7 +181,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         const std::string key = trimmed(line.substr(0, equals));
         const bool ofSource = section == "run" && isOfSource(key, *commandOf(app_, section));
         if (equals == std::string::npos || !(ofSource || isName(key)))
-            refuse(where + ": ", "'" + line + "' is not of the form `name = value`");
+            refuse(where + ": ", quotedUnlessSecret(line) + " is not of the form `name = value`");
         const std::string place = where + ", key '" + key + "': ";
         const Value value = parseValue(trimmed(line.substr(equals + 1)), place);
         if (ofSource || (section == "run" && key == "set")) {

@@ -2,6 +2,7 @@
 
 #include "engine/format/nearest_name.h"
 #include "engine/model/byte_size.h"
+#include "engine/model/password_text.h"
 
 #include <CLI/CLI.hpp>
 #include <array>
@@ -150,6 +151,14 @@ std::string usageAdvice(const CLI::App& app, const std::vector<std::string>& wor
         found.nextStep = "`" + pathOf(*found.command) + "` has " + listed(commands) + ": ";
     } else if (found.cause.empty()) {
         found.cause = what;
+    }
+    // The shell splits an unquoted address, so any extra argument may be part of a password.
+    std::string line;
+    for (const std::string& word : words)
+        line += word;
+    if (found.cause.find("not expected") != std::string::npos && mayContainPassword(line)) {
+        found.cause = "an argument was not expected, and is not shown as it may be a password";
+        found.nextStep = "put each address in quotes, after its option: ";
     }
     return "invalid command line: " + found.cause + ": " + found.nextStep + "see `"
            + pathOf(*found.command) + " --help`";

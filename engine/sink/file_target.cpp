@@ -4,13 +4,16 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace foreshard {
 
 Result<std::unique_ptr<SinkTarget>> FileTarget::open(Env& env, SinkFile::Options options,
-                                                     Rotation rotation, Events events)
+                                                     Rotation rotation, Events events,
+                                                     FormulaOptions formulas)
 {
     std::unique_ptr<FileTarget> target(new FileTarget(env, std::move(rotation)));
+    target->formulas_ = std::move(formulas);
     auto onDurable = [self = target.get(), tell = std::move(events.onDurable)] {
         self->goOn();
         tell();
@@ -59,8 +62,16 @@ FrameNo FileTarget::has(ShardId shard) const
 
 void FileTarget::append(const OutputBatch& batch)
 {
-    Result<Bytes> text = rowsText(file_->format(), batch);
+    FormulaCells cells{formulas_.escape};
+    Result<Bytes> text = rowsText(file_->format(), batch, &cells);
     if (!text.ok()) return;
+    if (cells.written && formulas_.log) {
+        const LogSink log = std::exchange(formulas_.log, {});
+        log(LogLevel::kWarning,
+            "sink: " + name()
+                + " has a cell that a spreadsheet would run as a formula: if the file is for a "
+                  "spreadsheet, add the parameter escape-formulas=true to the sink");
+    }
     Held& held = held_.emplace_back(Held{{}, std::move(text).value()});
     held.head.shard = batch.shard;
     held.head.n = taken_[batch.shard] = batch.n;

@@ -1,6 +1,7 @@
 #pragma once
 // FileTarget is a SinkFile as the target of a sink, and decides when it is rotated: between two
 // frames, once all before is durable. Lives on the sink's strand.
+#include "engine/base/log.h"
 #include "engine/sink/sink_file.h"
 #include "engine/sink/sink_target.h"
 
@@ -18,11 +19,17 @@ struct Rotation {
     bool on() const { return bytes > 0 || ageMs > 0; }
 };
 
+struct FormulaOptions {
+    bool escape = false;
+    LogSink log = {};  // warned about the first formula that is not escaped
+};
+
 class FileTarget final : public SinkTarget {
 public:
     // Errors: those of SinkFile::open(); kInvalid when a file has the name of a later closed one.
     static Result<std::unique_ptr<SinkTarget>> open(Env& env, SinkFile::Options options,
-                                                    Rotation rotation, Events events);
+                                                    Rotation rotation, Events events,
+                                                    FormulaOptions formulas = {});
     // Saves the file's progress: the next start then has less of the file to read.
     ~FileTarget() override;
 
@@ -62,6 +69,7 @@ private:
     std::deque<Held> held_;  // for the next file
     std::uint64_t heldBytes_ = 0;
     ShardFrames taken_;
+    FormulaOptions formulas_;
     bool rotating_ = false;
 };
 

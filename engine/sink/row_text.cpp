@@ -2,6 +2,7 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/model/plain_text.h"
+#include "engine/model/spreadsheet_text.h"
 #include "engine/wire/output_codec.h"
 
 #include <algorithm>
@@ -66,13 +67,22 @@ std::size_t rowLength(SinkFormat format, BytesView text)
 }
 
 // The names of the columns, each as it stands in front of a cell of jsonl or in a csv header.
+// Underscores are appended to a name that the row already has.
 std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
 {
+    static constexpr BytesView kFixed[] = {"shard", "n", "i", "of", "offset", "key", "crc"};
+    const auto written = [format](BytesView name) {
+        return format == SinkFormat::kCsv ? csvField(name) : ',' + jsonString(name) + ':';
+    };
     std::vector<Bytes> names;
     for (std::size_t at = 0; at <= columns.size();) {
         const std::size_t end = std::min(columns.find('\n', at), columns.size());
-        const BytesView name = columns.substr(at, end - at);
-        names.push_back(format == SinkFormat::kCsv ? csvField(name) : ',' + jsonString(name) + ':');
+        Bytes name(columns.substr(at, end - at));
+        if (std::ranges::count(kFixed, BytesView(name)) > 0) name += '_';
+        Bytes text = written(name);
+        while (std::ranges::count(names, text) > 0)
+            text = written(name += '_');
+        names.push_back(std::move(text));
         at = end + 1;
     }
     return names;
@@ -88,13 +98,24 @@ void appendJson(Bytes& out, const OutputBatch& batch, std::uint32_t i, const Out
         out += names[cell] + jsonCell(row.cells[cell]);
 }
 
-void appendCsv(Bytes& out, const OutputBatch& batch, std::uint32_t i, const OutputRow& row)
+Bytes csvText(BytesView text, FormulaCells* formulas)
+{
+    if (formulas == nullptr || !startsFormula(text)) return csvField(text);
+    if (formulas->escape) return csvField(escapeFormula(text));
+    formulas->written = true;
+    return csvField(text);
+}
+
+void appendCsv(Bytes& out, const OutputBatch& batch, std::uint32_t i, const OutputRow& row,
+               FormulaCells* formulas)
 {
     out += std::to_string(batch.shard.value) + ',' + std::to_string(batch.n) + ','
            + std::to_string(i) + ',' + std::to_string(batch.rows) + ',' + std::to_string(row.offset)
-           + ',' + csvField(row.key);
-    for (const Cell& cell : row.cells)
-        out += ',' + csvCell(cell);
+           + ',' + csvText(row.key, formulas);
+    for (const Cell& cell : row.cells) {
+        const auto* const text = std::get_if<BytesView>(&cell);
+        out += ',' + (text != nullptr ? csvText(*text, formulas) : csvCell(cell));
+    }
 }
 
 void appendCrc(Bytes& out, std::size_t begin, SinkFormat format)
@@ -124,7 +145,7 @@ bool isSinkHeader(BytesView line)
     return line.starts_with(kCsvHeader) && line.ends_with(kCsvHeaderEnd);
 }
 
-Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch)
+Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch, FormulaCells* formulas)
 {
     Bytes out;
     out.reserve(batch.packed.size() * 3);
@@ -139,7 +160,7 @@ Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch)
         if (format == SinkFormat::kJsonl)
             appendJson(out, batch, i, row, names);
         else
-            appendCsv(out, batch, i, row);
+            appendCsv(out, batch, i, row, formulas);
         appendCrc(out, begin, format);
     }
     FS_TRY_STATUS(rows.status());

@@ -16,9 +16,16 @@ Bytes sinkHeader(SinkFormat format, BytesView columns);
 // Whether a csv line is the header of some sink file.
 bool isSinkHeader(BytesView line);
 
+// What happens to CSV cells that a spreadsheet would run as formulas.
+struct FormulaCells {
+    bool escape = false;
+    bool written = false;  // set when one is written unescaped
+};
+
 // All rows of a batch. kCorrupt: its packed rows cannot be read, do not fit its columns, or are not
 // batch.rows many.
-Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch);
+Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch,
+                       FormulaCells* formulas = nullptr);
 
 // One row read back.
 struct SinkRow {

@@ -14,14 +14,14 @@ using Kind = SinkUri::Kind;
 struct Scheme {
     std::string_view name;
     Kind kind;
-    std::array<std::string_view, 2> parameters = {};  // beside the mode
+    std::array<std::string_view, 3> parameters = {};  // beside the mode
     bool server = false;  // it may have a password, and has its client's parameters, too
 };
 
 constexpr std::array kSchemes = {
     Scheme{"null:", Kind::kNull},
     Scheme{"jsonl:", Kind::kFile, {"rotate", "compress"}},
-    Scheme{"csv:", Kind::kFile, {"rotate", "compress"}},
+    Scheme{"csv:", Kind::kFile, {"rotate", "compress", "escape-formulas"}},
     Scheme{"zmq:", Kind::kZmq},
     Scheme{"sqlite:", Kind::kSqlite, {"table", "form"}},
     Scheme{"postgres:", Kind::kPostgres, {}, true},

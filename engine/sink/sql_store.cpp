@@ -32,7 +32,7 @@ Result<bool> SqlStore::hasRows(const SqlTable& table)
 
 Status SqlStore::begin(Clearing clearing)
 {
-    FS_TRY_STATUS(connection_->run({"BEGIN"}));
+    FS_TRY_STATUS(connection_->beginTransaction());
     FS_TRY_STATUS(
         connection_->run({"CREATE TABLE IF NOT EXISTS foreshard_progress (name TEXT PRIMARY KEY, "
                           "progress TEXT NOT NULL)"}));
@@ -99,7 +99,7 @@ Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& pro
     StoreProgress before{.marks = progress.marks};
     for (std::size_t i = 0; i < byTable.size(); ++i)
         if (!byTable[i].empty()) progress.marks[filledMark(i)] = 1;
-    FS_TRY_STATUS(connection_->run({"BEGIN"}));
+    FS_TRY_STATUS(connection_->beginTransaction());
     FS_TRY_STATUS(replaceProgress(progressText(progress)));
     FS_TRY_STATUS(compare(before));
     for (const std::vector<SqlStatement>& statements : byTable)

@@ -21,6 +21,11 @@ public:
     virtual Status connect() = 0;
     // The first column of the first row, as text; empty: there is none.
     virtual Result<std::string> run(const SqlStatement& statement) = 0;
+    virtual Status beginTransaction()
+    {
+        FS_TRY_STATUS(run({"BEGIN"}));
+        return {};
+    }
 };
 
 class SqlStore final : public Store {

@@ -71,6 +71,9 @@ void makeNamesDistinct(SqlTable& table, const SqlDialect& dialect)
         if (column->name.starts_with('_')) settle(*column);
     for (Column& column : table.columns)
         if (!column.name.starts_with('_')) settle(column);
+    for (std::size_t i = 0; i < table.keyColumns; ++i)
+        settle(table.wholeKeys.emplace_back(
+            Column{"_whole_" + table.columns[i].name, From::kWholeKey, CellType::kText, i}));
 }
 
 void addIdentity(SqlTable& table, const std::string& prefix)
@@ -164,6 +167,21 @@ struct Output {
     OutputRow row = {};
 };
 
+bool isShortened(BytesView text, std::size_t bytesMax)
+{
+    if (text.size() > bytesMax) return true;
+    return !isStorable(text) && !distinctText(text, bytesMax).starts_with(storable(text));
+}
+
+bool shortensKey(const SqlTable& table, BytesView key, const SqlDialect& dialect)
+{
+    if (table.keyColumns == 0 || dialect.keyBytesMax == SIZE_MAX) return false;
+    const auto isCut = [&](BytesView part) {
+        return isShortened(part, dialect.keyBytesMax / table.keyColumns);
+    };
+    return isCut(key) && (table.keyColumns == 1 || std::ranges::any_of(splitList(key), isCut));
+}
+
 Values valuesOf(const SqlTable& table, const Output& output, const SqlDialect& dialect)
 {
     const OutputRow& row = output.row;
@@ -178,6 +196,10 @@ Values valuesOf(const SqlTable& table, const Output& output, const SqlDialect& d
                 return distinctText(row.key, bytesMax);
             case From::kKeyPart:
                 return distinctText(parts[column.place], bytesMax);
+            case From::kWholeKey: {
+                const BytesView text = parts.size() > 1 ? BytesView(parts[column.place]) : row.key;
+                return isShortened(text, bytesMax) ? SqlValue(storable(text)) : SqlValue{};
+            }
             case From::kOffset:
                 return static_cast<std::int64_t>(row.offset);
             case From::kShard:
@@ -325,6 +347,32 @@ std::vector<SqlStatement> statementsFor(const SqlTable& table, const std::vector
     return statements;
 }
 
+// Only PostgreSQL shortens keys. ADD COLUMN IF NOT EXISTS would lock out readers every time.
+SqlStatement addIfMissing(const SqlTable& table, const Column& column)
+{
+    const std::string body = "BEGIN PERFORM " + sqlName(column.name) + " FROM "
+                             + sqlName(table.name)
+                             + " LIMIT 0; EXCEPTION WHEN undefined_column THEN ALTER TABLE "
+                             + sqlName(table.name) + " ADD " + sqlName(column.name) + " text; END";
+    std::string quote = "$$";
+    while (body.find(quote) != std::string::npos)
+        quote.insert(1, 1, 'q');
+    return {"DO " + quote + body + ' ' + quote};
+}
+
+std::vector<SqlStatement> statementsWithWholeKeys(SqlTable table,
+                                                  const std::vector<Output>& outputs,
+                                                  const SqlDialect& dialect)
+{
+    std::vector<SqlStatement> statements;
+    for (const Column& column : table.wholeKeys) {
+        statements.push_back(addIfMissing(table, column));
+        table.columns.push_back(column);
+    }
+    std::ranges::move(statementsFor(table, outputs, dialect), std::back_inserter(statements));
+    return statements;
+}
+
 }  // namespace
 
 std::string SqlDialect::add(SqlStatement& statement, SqlValue value) const
@@ -412,7 +460,11 @@ std::vector<std::vector<SqlStatement>> SqlTables::insertion(
     std::vector<std::vector<SqlStatement>> statements;
     for (std::size_t i = 0; i < tables_.size(); ++i) {
         if (replaces(tables_[i])) keepNewest(outputs[i], tables_[i], layout_);
-        statements.push_back(statementsFor(tables_[i], outputs[i], dialect_));
+        const bool shortens = std::ranges::any_of(outputs[i], [&](const Output& output) {
+            return shortensKey(tables_[i], output.row.key, dialect_);
+        });
+        statements.push_back(shortens ? statementsWithWholeKeys(tables_[i], outputs[i], dialect_)
+                                      : statementsFor(tables_[i], outputs[i], dialect_));
     }
     return statements;
 }

@@ -39,6 +39,7 @@ struct SqlTable {
     enum class From : std::uint8_t {
         kKey,
         kKeyPart,
+        kWholeKey,  // the key or its part, if its own column is shortened
         kCell,
         kOffset,
         kShard,
@@ -58,6 +59,7 @@ struct SqlTable {
     std::size_t top = 0;
     std::size_t keyColumns = 0;  // these come first, then the operator's
     std::vector<Column> columns = {};
+    std::vector<Column> wholeKeys = {};  // added to the table with its first shortened key
 };
 
 class SqlTables {

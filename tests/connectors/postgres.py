@@ -61,6 +61,22 @@ class Postgres:
         self.process.send_signal(signal.SIGQUIT)
         self.process.wait()
 
-    def sql(self, text):
-        return subprocess.run([BIN / "psql", "-XqAt", self.conninfo, "-c", text], check=True,
+    def start_pooler(self, test):
+        """PgBouncer in transaction mode with one server session. Returns its CONNINFO."""
+        (self.folder / "users").write_text('"test" ""\n')
+        (self.folder / "pool.ini").write_text(
+            f"[databases]\npostgres = host=127.0.0.1 port={self.port}\n[pgbouncer]\n"
+            f"unix_socket_dir = {self.folder}\nauth_type = trust\nauth_file = users\n"
+            "pool_mode = transaction\ndefault_pool_size = 1\n")
+        pooler = subprocess.Popen([shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", "-q",
+                                   "pool.ini"], user=USER, cwd=self.folder)
+        test.addCleanup(pooler.wait)
+        test.addCleanup(pooler.kill)
+        conninfo = f"host={self.folder} port=6432 dbname=postgres user=test"
+        test.wait_for(lambda: subprocess.call([BIN / "pg_isready", "-q", "-d", conninfo]) == 0)
+        return conninfo
+
+    def sql(self, text, conninfo=None):
+        conninfo = conninfo or self.conninfo
+        return subprocess.run([BIN / "psql", "-XqAt", conninfo, "-c", text], check=True,
                               env={"PGTZ": "UTC"}, stdout=subprocess.PIPE, encoding="utf-8").stdout

@@ -135,6 +135,13 @@ class Sqlite(OfEveryFile, OfTables, SinkTest):
         with self.connect() as database:
             database.executescript(script)
 
+    def test_the_wal_shrinks_after_it_has_grown(self):
+        self.engine()
+        self.delivered()
+        self.execute("CREATE TABLE ballast AS SELECT zeroblob(20000000)")
+        wal = self.folder / "out.db-wal"
+        self.wait_for(lambda: self.delivered() or wal.stat().st_size <= 8 << 20)
+
     def test_a_lock_is_waited_for(self):
         with self.connect() as other:
             self.outlast(lambda: other.execute("BEGIN IMMEDIATE"), other.rollback)
@@ -234,6 +241,53 @@ class Postgresql(OfEveryServer, OfTables, SinkTest):
             done = self.complete(code)
             self.assert_secret("sesame", done.stdout, done.stderr)
         self.assert_each_once()
+
+    def test_a_password_in_a_mistyped_address_is_kept_nowhere(self):
+        server, conninfo = f"127.0.0.1:{self.server.port}", self.server.conninfo
+        endings = (";password=sesame", ",Pwd=sesame", ",pasword=sesame", "?password=sesame",
+                   ":sesame", "password=sesame", " dbname= password=sesame", " port=sesame",
+                   " sslmode=disable;password=sesame", " options='-c password=sesame'",
+                   " hostaddr=127.0.0.1 host=test:sesame@localhost")
+        for address in (f"//test@{server}/postgres&password=sesame", f"//test;sesame@{server}",
+                        f"//test%3Asesame@{server}", *(conninfo + end for end in endings)):
+            with self.subTest(address):
+                done = self.finish(*STREAM, "--sink", f"postgres:{address}?table=t", code=2)
+                self.assert_secret("sesame", done.stdout, done.stderr)
+        for rest in (["password=sesame?table=t"], ["password", "=", "sesame?table=t"]):
+            done = self.finish(*STREAM, "--sink", *f"postgres:{conninfo}".split(), *rest, code=2)
+            self.assert_secret("sesame", done.stdout, done.stderr)
+        for line in ("sink = postgres:password=sesame", "sink postgres://u:sesame@localhost",
+                     "sink = 'postgres:password='sesame'?table=t'"):
+            (self.folder / "job.toml").write_text(f"[run]\n{line}\n")
+            self.assertNotIn("sesame", self.finish(*STREAM, "--config=job.toml", code=2).stderr)
+
+    def test_a_shortened_key_has_its_whole_value_in_the_same_row(self):
+        def run(*keys):
+            self.append("long.csv", *(f"{key},DE" for key in keys))
+            self.finish("--source", "csv:long.csv", "--key", "url,$$", "--agg", "count",
+                        "--sink", self.tables)
+            return self.select("SELECT * FROM t ORDER BY count")
+        long = random.randbytes(3000).hex()
+        self.append("long.csv", "url,$$")
+        self.assertNotIn("_whole_url", run("short")[0])
+        self.assertEqual(run(long, long)[1]["_whole_url"], long)
+        self.execute("ALTER TABLE t DROP _whole_url")  # as earlier versions left the table
+        self.assertEqual([(row["_whole_url"], row["_whole_$$"], row["count"]) for row in run(long)],
+                         [(None, None, 1), (long, None, 3)])
+
+    def test_settings_hold_in_each_transaction_and_do_not_leak_through_a_pooler(self):
+        settings = ("current_setting('idle_in_transaction_session_timeout') || ' ' || "
+                    "current_setting('synchronous_commit')")
+        pool = self.server.start_pooler(self)
+        self.server.sql("SET synchronous_commit=off", pool)
+        self.sink = f"postgres:{pool}?table=t&form=log"
+        self.feed(1)
+        self.complete()
+        self.execute(f"ALTER TABLE t ADD seen text, ALTER seen SET DEFAULT {settings}")
+        self.feed(1)
+        self.complete()
+        self.assertEqual(self.server.sql("SELECT max(seen) FROM t"), "10s on\n")
+        self.assertEqual(self.server.sql(f"SELECT {settings}", pool), "0 off\n")
 
     def test_a_field_may_be_named_like_a_system_column(self):
         self.append("x.csv", "k,xmin,at", "a,b,1700000000")

@@ -1,7 +1,9 @@
 #include "engine/sink/real/postgres_connection.h"
 
 #include "engine/base/overloaded.h"
+#include "engine/broker/broker_address.h"
 #include "engine/broker/handle.h"
+#include "engine/model/password_text.h"
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
@@ -79,10 +81,19 @@ public:
                          "the database cannot store all text: its encoding is "
                              + printable(encoding)
                              + ": use one created with `createdb -E UTF8 -T template0`"};
-        // A writer that freezes must not keep its locks from the next one.
-        FS_TRY_STATUS(run({"SET idle_in_transaction_session_timeout='10s'"}));
-        FS_TRY(const std::string syncs, run({"SHOW synchronous_commit"}));
-        if (syncs == "off") FS_TRY_STATUS(run({"SET synchronous_commit=on"}));
+        return {};
+    }
+
+    // The settings are local because a pooler may give each transaction another session. The
+    // timeout releases the locks of a writer that freezes.
+    Status beginTransaction() override
+    {
+        const Handle<PGresult, PQclear> result(
+            PQexec(connection_.get(),
+                   "BEGIN; SET LOCAL idle_in_transaction_session_timeout='10s'; "
+                   "SELECT set_config('synchronous_commit','on',true) "
+                   "WHERE current_setting('synchronous_commit')='off'"));
+        if (PQresultStatus(result.get()) != PGRES_TUPLES_OK) return errorOf(result.get());
         return {};
     }
 
@@ -172,6 +183,40 @@ private:
     Handle<PGconn, PQfinish> connection_;
 };
 
+bool isPostgresHost(std::string_view host)
+{
+    if (host.starts_with('/') || host.starts_with('@'))  // a socket
+        return host.find_first_of("=;&?") == std::string_view::npos;
+    return host.find_first_of("=;&?@ ") == std::string_view::npos
+           && std::ranges::count(host, ':') != 1;
+}
+
+// After a wrong separator, libpq takes a password for a part of another value. Values appear in
+// the sink's name and in the messages of libpq and the server.
+bool isMistyped(const std::string& name, const std::string& value)
+{
+    const auto contains = [&value](const char* characters) {
+        return value.find_first_of(characters) != std::string::npos;
+    };
+    if (name == "password" || name == "sslpassword") return false;
+    if (name.ends_with("application_name")) return mayContainPassword(value) && contains("=");
+    if (mayContainPassword(value)) return true;
+    if (name == "port") return value.find_first_not_of("0123456789, ") != std::string::npos;
+    if (name.starts_with("host")) return !std::ranges::all_of(splitAt(value, ','), isPostgresHost);
+    if (name == "user") return contains("=;&?:,");
+    return contains(name == "options" || value.starts_with('/') ? ";&?" : "=;&?:");
+}
+
+Error mistypedSetting(const std::string& name)
+{
+    return {Errc::kInvalid,
+            "the postgres: address is invalid: the value of " + name
+                + " contains a separator, and is not shown as it may include a password: write "
+                  "'postgres:host=H dbname=D user=U password=P?table=T' or "
+                  "postgres://U:P@H/D?table=T; if the value is correct, set it in libpq's "
+                  "environment instead (PGUSER, PGDATABASE and so on)"};
+}
+
 }  // namespace
 
 Result<PostgresSettings> parsePostgres(const std::string& conninfo, const std::string& query)
@@ -194,6 +239,8 @@ Result<PostgresSettings> parsePostgres(const std::string& conninfo, const std::s
         for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option)
             if (option->val != nullptr) settings[option->keyword] = option->val;
     }
+    for (const auto& [name, value] : settings)
+        if (isMistyped(name, value)) return mistypedSetting(name);
     return settings;
 }
 

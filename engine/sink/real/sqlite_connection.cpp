@@ -34,6 +34,8 @@ public:
         FS_TRY(database_, Sqlite::open(path_, {false, kLockPatienceMs, explain}));
         FS_TRY_STATUS(run({"PRAGMA journal_mode=WAL"}));
         FS_TRY_STATUS(run({"PRAGMA synchronous=FULL"}));
+        // A long reader makes the WAL grow. This is twice its size at an automatic checkpoint.
+        FS_TRY_STATUS(run({"PRAGMA journal_size_limit=8388608"}));
         return {};
     }
 

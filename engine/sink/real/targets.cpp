@@ -77,6 +77,13 @@ Result<std::string> compressedSuffixOf(const SinkUri& uri)
     return std::string(name == "gzip" ? ".gz" : ".zst");
 }
 
+Result<bool> escapesFormulas(const SinkUri& uri)
+{
+    const std::string value = parameter(uri, "escape-formulas", "false");
+    if (value != "true" && value != "false") return invalid("escape-formulas=", "true or false");
+    return value == "true";
+}
+
 Result<BrokerAddress> brokerOf(const SinkUri& uri)
 {
     constexpr std::size_t kNameBytesMax = 239;  // Kafka's 249, less what the progress topic adds
@@ -123,11 +130,13 @@ Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions
     const SinkUri& uri = options.uri;
     FS_TRY(Rotation rotation, rotationOf(uri));
     FS_TRY(std::string suffix, compressedSuffixOf(uri));
+    FS_TRY(const bool escape, escapesFormulas(uri));
     const auto publisher = std::make_shared<FilePublisher>(uri.target, std::move(suffix),
                                                            options.log, options.endPatience);
     rotation.publish = [publisher](std::uint64_t number) { publisher->publish(number); };
     FS_TRY(std::unique_ptr<SinkTarget> target,
-           FileTarget::open(env, {uri.target, uri.format}, std::move(rotation), std::move(events)));
+           FileTarget::open(env, {uri.target, uri.format}, std::move(rotation), std::move(events),
+                            {escape, options.log}));
     if (!options.description) return target;
     for (const auto& [shard, n] : options.description->confirmed)
         FS_TRY_STATUS(checkHolds(shard, target->has(shard), n).during("sink " + uri.target));
@@ -142,6 +151,7 @@ Result<SinkUri> resolveSinkUri(const std::string& text)
     if (uri.kind == Kind::kFile) {
         FS_TRY_STATUS(rotationOf(uri));
         FS_TRY_STATUS(compressedSuffixOf(uri));
+        FS_TRY_STATUS(escapesFormulas(uri));
     } else if (isSql(uri)) {
         FS_TRY(uri.uri, nameOfTables(uri));
     } else if (uri.kind == Kind::kKafka || uri.kind == Kind::kNats) {
