@@ -202,6 +202,7 @@ Status init(ClusterFlags& flags)
     blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
+    FS_TRY_STATUS(checkInitialShards(engine.control));
     FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     tryBucket(blank);
     FS_TRY_STATUS(tryEtcd(blank));

@@ -15,6 +15,7 @@
 #include "app/report/report_json.h"
 #include "engine/directory/format_detection.h"
 #include "engine/directory/source_guard.h"
+#include "engine/directory/unused_directory.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/environment.h"
 #include "engine/env/real/posix_disk.h"
@@ -333,7 +334,12 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.maxRejects));
     FS_TRY(flags.lateLimit, RowLimit::parse("--max-late", flags.maxLate));
     FS_TRY_STATUS(useScenario(flags.words));
-    return engineOptions(flags.words);
+    FS_TRY(EngineHostOptions options, engineOptions(flags.words));
+    if (const Status shards = checkInitialShards(options.control); !shards.ok()) {
+        PosixDisk disk;
+        if (tookNoStream(disk, flags.words.data)) return shards.error();
+    }
+    return options;
 }
 
 int printJobChange(const EngineHostOptions& options, bool reprocess)
