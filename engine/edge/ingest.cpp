@@ -13,6 +13,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kIdle = 2ms;
+constexpr Nanos kBacklogAgain = 500us;  // a pipe delivers a long row in many short reads
 constexpr Nanos kTimeEvery = 20ms;
 constexpr Nanos kSpaceAgain = 200ms;
 // A batch costs a sync of every box, and a frame as much with one record as with many. Where few
@@ -166,8 +167,9 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     // A batch that is full is followed by the next at once, however long its records are.
     const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
     if (news.records > 0) reading_.keepsUp = !full;
+    const Nanos idle = news.hasBacklog ? kBacklogAgain : kIdle;
     const Nanos pause = reading_.holds                        ? kSpaceAgain
-                        : news.records == 0                   ? kIdle
+                        : news.records == 0                   ? idle
                         : !full && news.records < kFewRecords ? reading_.gather
                                                               : Nanos{0};
     if (!readScheduled_ && !news.last) readSoon(pause);

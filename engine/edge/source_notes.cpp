@@ -153,8 +153,8 @@ void SourceNotes::openRow(std::uint64_t line, Instant now)
                       + " has been open for "
                       + std::to_string((now - openRowSince_).count() / 1'000'000'000)
                       + " s: an unclosed quote blocks the following lines: close the quote in "
-                        "the source; otherwise the row is rejected at the end of the source or at "
-                        "--record-max";
+                        "the source; otherwise the row is rejected at the end of the source or "
+                        "after --record-max";
 }
 
 }  // namespace foreshard

@@ -140,7 +140,7 @@ void ColumnExpression::State::evaluate(Fields fields, std::span<RowPath> paths,
             if (!fallback[i] && (!results[i].isNull() || mayBeNull(fields, row))
                 && fromProgram(row, results[i])) [[likely]]
                 continue;
-            if (evaluateWithSqlite(fields, row))
+            if (paths[row] == RowPath::kFast && evaluateWithSqlite(fields, row))
                 fromSqlite(row);
             else
                 paths[row] = RowPath::kSlow;
@@ -185,20 +185,28 @@ void ColumnExpression::filter(Fields fields, std::span<RowPath> paths)
 }
 
 void ColumnExpression::compute(Fields fields, std::span<RowPath> paths, TextColumn& out,
-                               ByteArena& arena)
+                               ByteArena& arena, std::size_t bytesMax)
 {
     out.resize(paths.size());
+    std::size_t bytes = 0;
+    const auto store = [&](std::size_t row, BytesView text) {
+        bytes += text.size();
+        if (bytes <= bytesMax) [[likely]]
+            return storeText(text, arena);
+        std::ranges::replace(paths.subspan(row), RowPath::kFast, RowPath::kSlow);
+        return kNullText;
+    };
     const auto fromProgram = [&](std::size_t row, SqlValue value) {
         NumberBuffer buffer;
         if (value.isNumber())
             out[row] = arena.store(writeNumber(value, buffer));
         else
-            out[row] = value.isText() ? storeText(value.text(), arena) : kNullText;
+            out[row] = value.isText() ? store(row, value.text()) : kNullText;
         return true;
     };
     state_->evaluate(fields, paths, fromProgram, [&](std::size_t row) {
         const FieldText text = state_->expression.text();
-        out[row] = text ? storeText(*text, arena) : kNullText;
+        out[row] = text ? store(row, *text) : kNullText;
     });
 }
 

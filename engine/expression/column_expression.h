@@ -31,8 +31,10 @@ public:
     // A row for which the expression does not hold becomes kFiltered.
     void filter(Fields fields, std::span<RowPath> paths);
     // Resizes `out`. For each row that stays kFast it holds Expression::text(), stored in `arena`.
+    // Once the texts exceed `bytesMax`, the remaining rows may become kSlow.
     // REQUIRES: `out` is none of `fields`.
-    void compute(Fields fields, std::span<RowPath> paths, TextColumn& out, ByteArena& arena);
+    void compute(Fields fields, std::span<RowPath> paths, TextColumn& out, ByteArena& arena,
+                 std::size_t bytesMax = SIZE_MAX);
 
     // False: SQLite evaluates every row.
     bool compiled() const;

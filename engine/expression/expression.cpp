@@ -15,8 +15,17 @@ constexpr int kTextBytesMax = 16 << 20;
 int authorize(void*, int action, const char*, const char* function, const char*, const char*)
 {
     const bool allowed =
-        action == SQLITE_SELECT || (action == SQLITE_FUNCTION && isAllowedFunction(function));
+        action == SQLITE_SELECT
+        || (action == SQLITE_FUNCTION
+            && (isAllowedFunction(function) || BytesView(function) == kZonelessFunction));
     return allowed ? SQLITE_OK : SQLITE_DENY;
+}
+
+void zoneless(sqlite3_context* context, int /*count*/, sqlite3_value** arguments)
+{
+    const auto* const text = reinterpret_cast<const char*>(sqlite3_value_text(arguments[0]));
+    if (sqlite3_stricmp(text, "localtime") != 0 && sqlite3_stricmp(text, "utc") != 0)
+        sqlite3_result_value(context, arguments[0]);
 }
 
 // False: it is none for that use. Nor is a long id, unless it is reckoned with.
@@ -86,6 +95,8 @@ Status Expression::prepare()
     if (opened != SQLITE_OK) throw std::bad_alloc();
     sqlite3_limit(database, SQLITE_LIMIT_LENGTH, kTextBytesMax);
     sqlite3_limit(database, SQLITE_LIMIT_LIKE_PATTERN_LENGTH, kPatternBytesMax);
+    sqlite3_create_function(database, kZonelessFunction, 1, SQLITE_UTF8 | SQLITE_DETERMINISTIC,
+                            nullptr, zoneless, nullptr, nullptr);
     sqlite3_set_authorizer(database, authorize, nullptr);
     sqlite3_stmt* statement = nullptr;
     const int code = sqlite3_prepare_v2(database, statement_.sql.c_str(), -1, &statement, nullptr);

@@ -116,6 +116,8 @@ public:
     std::vector<int> comparedTexts(int i) const;
     // Token i is the time that a date function reads, or is compared with the result of one.
     bool isReadAsDate(int i) const;
+    // The parentheses of the call at token i and the commas between them; empty: it is no call.
+    std::vector<int> argumentBorders(int i) const;
 
 private:
     // IS DISTINCT FROM is IS NOT, and IS NOT DISTINCT FROM is IS.
@@ -352,6 +354,71 @@ bool Tokens::isReadAsDate(int i) const
     return !at[i + 1].is(" , ") || !among(lowered(at[i + 2].value), " unixepoch julianday auto ");
 }
 
+std::vector<int> Tokens::argumentBorders(int i) const
+{
+    const Tokens& at = *this;
+    if (at[i].kind != Token::kWord || !at[++i].is(" ( ")) return {};
+    std::vector<int> borders = {i};
+    while (++i < size() && !at[i].is(" ) ")) {
+        if (at[i].is(" , ")) borders.push_back(i);
+        if (at[i].is(" ( ")) i = around(i, 1);
+    }
+    borders.push_back(i);
+    return borders;
+}
+
+// The length of the argument after token `border`, if that argument is one text literal.
+std::optional<double> literalLength(const Tokens& at, int border)
+{
+    if (at[border + 1].kind != Token::kText || !at[border + 2].is(" , ) ")) return std::nullopt;
+    return static_cast<double>(at[border + 1].value.size());
+}
+
+// By token: the SQL to insert before it. Tokens::check() covers literal modifiers.
+std::map<int, std::string> modifierGuards(const Tokens& at)
+{
+    std::map<int, std::string> guards;
+    for (int i = 0; i < at.size(); ++i) {
+        if (!at[i].is(kOfTimes)) continue;
+        const std::vector<int> borders = at.argumentBorders(i);
+        for (std::size_t j = at[i].is(" strftime ") ? 2 : 1; j + 1 < borders.size(); ++j) {
+            if (literalLength(at, borders[j]) || borders[j] + 1 == borders[j + 1]) continue;
+            guards[borders[j] + 1].append(kZonelessFunction).append(" ( ");
+            guards[borders[j + 1]] += ") ";
+        }
+    }
+    return guards;
+}
+
+double growthOfCall(const Tokens& at, int i)
+{
+    constexpr double kUnknownLength = 1e6;
+    constexpr double kBytesPerFormatByte = 10;
+    if (!at[i].is(" hex char json_extract strftime replace ")) return 1;
+    const std::vector<int> borders = at.argumentBorders(i);
+    if (borders.empty()) return 1;
+    if (at[i].is(" hex ")) return 2;
+    if (at[i].is(" strftime ")) return literalLength(at, borders[0]) ? 1 : kBytesPerFormatByte;
+    if (!at[i].is(" replace ") || borders.size() != 4)
+        return static_cast<double>(borders.size() - 2);
+    return literalLength(at, borders[2]).value_or(kUnknownLength)
+           / std::max(1.0, literalLength(at, borders[1]).value_or(1));
+}
+
+TextGrowth growthOf(const Tokens& at)
+{
+    TextGrowth growth;
+    for (int i = 0; i < at.size(); ++i)
+        growth.concatenates = growth.concatenates || at[i].is(" || ");
+    for (int i = 0; i < at.size(); ++i) {
+        growth.factor *= std::max(1.0, growthOfCall(at, i));
+        if (at[i].kind != Token::kText && at[i].kind != Token::kNumber) continue;
+        growth.literalBytes =
+            growth.combine(growth.literalBytes, static_cast<double>(at[i].value.size()));
+    }
+    return growth;
+}
+
 // '2026' or '2026-04'.
 bool isYearOrMonth(BytesView text)
 {
@@ -430,8 +497,11 @@ Result<Statement> statementOf(BytesView expression)
     FS_TRY_STATUS(tokens.read(expression));
     Statement statement;
     statement.sql = "SELECT (";
+    statement.growth = growthOf(tokens);
+    const std::map<int, std::string> guards = modifierGuards(tokens);
     for (int i = 0; i < tokens.size(); ++i) {
         FS_TRY_STATUS(tokens.check(i));
+        if (guards.contains(i)) statement.sql += guards.at(i);
         const Token& token = tokens[i];
         if (!tokens.isField(i)) {
             statement.meansNull |= token.is(" case nullif json_extract json_type -> ->> ")

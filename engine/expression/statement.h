@@ -20,6 +20,19 @@ enum class FieldUse : std::uint8_t {
     kText
 };
 
+// Wraps each computed modifier of a date function: NULL for those that use the time zone.
+inline constexpr char kZonelessFunction[] = "zoneless";
+
+// For an upper estimate of a result's length: `factor` times the longest field or literal, or
+// times all of them together if the expression concatenates.
+struct TextGrowth {
+    double factor = 1;
+    double literalBytes = 0;
+    bool concatenates = false;
+
+    double combine(double a, double b) const { return concatenates ? a + b : a < b ? b : a; }
+};
+
 struct Statement {
     struct Parameter {
         std::size_t field = 0;
@@ -32,6 +45,7 @@ struct Statement {
     std::vector<std::string> fields;  // each once
     std::vector<Parameter> parameters;
     bool meansNull = false;  // it has words that give NULL on purpose
+    TextGrowth growth = {};
 };
 
 // kInvalid: "likely cause: next step".

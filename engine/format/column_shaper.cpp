@@ -15,6 +15,8 @@ namespace {
 
 // Of the key and all texts of a row together. The row parser has the exact limit, which is higher.
 constexpr std::size_t kTextBytesMax = 16U << 20U;
+// Of one let in one run. The row parser, which holds one value at a time, reads the other rows.
+constexpr std::size_t kLetBytesMax = 4U << 20U;
 
 // One bit for each of at most 64 rows.
 std::uint64_t fastRowsOf(std::span<const RowPath> paths)
@@ -64,7 +66,8 @@ ColumnShaper::ColumnShaper(ColumnPlan plan)
 
 void ColumnShaper::shape(const RowRun& run, ParsedBatch& out)
 {
-    const Target target{run.block.text, run.paths, run.firstRecord(), out};
+    ByteArena scratch;
+    const Target target{run.block.text, run.paths, run.firstRecord(), out, scratch};
     if (plan_.forms.hasNullWords()) applyNullWords(target);
     for (const ColumnPlan::TimeCopy& copy : plan_.timeCopies) {
         forFastRows(target.paths, [&](std::size_t row) {
@@ -114,7 +117,8 @@ void ColumnShaper::computeLets(bool forWhere, const Target& target)
     for (std::size_t i = 0; i < plan_.lets.size(); ++i) {
         ColumnPlan::Step& let = plan_.lets[i];
         if (let.forWhere != forWhere) continue;
-        let.expression.compute(fieldsOf(let), target.paths, columns_[i], target.out.arena);
+        let.expression.compute(fieldsOf(let), target.paths, columns_[i],
+                               let.kept ? target.out.arena : target.scratch, kLetBytesMax);
     }
 }
 

@@ -30,6 +30,7 @@ struct ColumnPlan {
         ColumnExpression expression;
         std::vector<std::size_t> places;  // of its fields
         bool forWhere = false;            // the filter needs it, or the time of a filtered row
+        bool kept = false;                // the record contains its text
     };
 
     // An input that repeats the time field, and is converted before any expression runs.
@@ -71,6 +72,7 @@ private:
         std::span<RowPath> paths;
         std::size_t first = 0;  // record of the first row
         ParsedBatch& out;
+        ByteArena& scratch;  // for the lets that are not kept
 
         // The cell of the first row. The column stores all rows up to the last one.
         template <class Column>

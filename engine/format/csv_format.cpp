@@ -64,6 +64,7 @@ public:
     bool mayBeHeader(BytesView row) const override;
     std::size_t headerBytesMax() const override { return header_.size() + 2; }
     void parseColumns(const RowRun& run, ParsedBatch& out) override;
+    RowShaper* rowShaper() override { return values_.shaper(); }
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<CsvFormat>(*this);
@@ -78,6 +79,7 @@ private:
     RowEnd wholeRow(BytesView row, const ScanState& state) const;
     bool isOtherHeader(BytesView line) const;
     bool holdsRows(BytesView row) const;
+    bool resemblesRows(BytesView row) const;
     Result<Column> find(const std::string& wanted, const std::vector<std::string>& names) const;
     // kAbsentCsvField where the file may lack the column, and does.
     Result<std::size_t> findValue(const std::string& wanted, const std::vector<std::string>& names);
@@ -146,12 +148,13 @@ std::optional<RowEnd> CsvFormat::leaveQuotes(BytesView pending, ScanState& state
 
 RowEnd CsvFormat::findEnd(BytesView pending, ScanState& state, Beyond beyond) const
 {
+    std::size_t line = 0;  // searched once per line, not once per quoted field
     while (true) {
         if (state.quoted) {
             if (const auto end = leaveQuotes(pending, state, beyond)) return *end;
             continue;
         }
-        const std::size_t line = syntax_.find(pending, '\n', state.at);
+        if (line <= state.at) line = syntax_.find(pending, '\n', state.at);
         const std::size_t at =
             state.broken ? kNone : syntax_.findQuote(pending.substr(0, line), state.at);
         if (at != kNone) {
@@ -170,7 +173,8 @@ RowEnd CsvFormat::findEnd(BytesView pending, ScanState& state, Beyond beyond) co
 
 RowEnd CsvFormat::wholeRow(BytesView row, const ScanState& state) const
 {
-    if (state.lines && holdsRows(row)) return {row.find('\n') + 1, RejectReason::kQuoteHoldsRows};
+    if (state.lines && (row.size() > schema_.recordBytesMax ? resemblesRows(row) : holdsRows(row)))
+        return {row.find('\n') + 1, RejectReason::kQuoteHoldsRows};
     if (row.size() - header_.size() <= 2 && isOtherHeader(withoutLineEnd(row)))
         return {row.size(), kOtherHeader};
     return {row.size(), RejectReason::kNone};
@@ -204,6 +208,23 @@ bool CsvFormat::holdsRows(BytesView row) const
         row.remove_prefix(end == kNone ? row.size() : end + 1);
     }
     return true;
+}
+
+// The same for two quotes that are further apart than the record limit, with some bad rows between
+// them: the first line, the last line and most others have as many fields as the header.
+bool CsvFormat::resemblesRows(BytesView row) const
+{
+    std::size_t lines = 0;
+    std::size_t fitting = 0;
+    for (; !row.empty(); ++lines) {
+        const BytesView line = row.substr(0, row.find('\n'));
+        row.remove_prefix(std::min(line.size() + 1, row.size()));
+        if (std::ranges::count(line, syntax_.delimiter()) + 1 == std::ptrdiff_t(columns_))
+            ++fitting;
+        else if (lines == 0 || row.empty())
+            return false;
+    }
+    return columns_ > 1 && fitting * 10 >= lines * 9;
 }
 
 Result<CsvFormat::Column> CsvFormat::find(const std::string& wanted,

@@ -119,6 +119,7 @@ public:
         return items_ ? std::nullopt : std::optional(RowSyntax{});
     }
     void parseColumns(const RowRun& run, ParsedBatch& out) override;
+    RowShaper* rowShaper() override { return values_.shaper(); }
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<JsonlFormat>(*this);

@@ -57,6 +57,7 @@ public:
     }
     RejectReason parse(BytesView raw, RecordView& record, ParsedBatch& out) override;
     FieldCounts fields() const override { return values_.fields(); }
+    RowShaper* rowShaper() override { return values_.shaper(); }
     std::unique_ptr<RecordFormat> copy() const override
     {
         return std::make_unique<LinesFormat>(*this);

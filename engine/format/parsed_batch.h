@@ -51,12 +51,14 @@ struct ParsedBatch {
     // Rows and their RecordView::repeatsAfterMs, until a TimeCheck has chosen their times.
     std::map<std::size_t, std::int32_t> repeatedTimes = {};
     bool hasRepeatedHour = false;
-    std::map<std::size_t, std::string> rejectOrigins = {};  // by row, where files were merged
+    // Where files are mixed: the origin of the rejected rows from each of these rows on.
+    std::map<std::size_t, std::string> rejectOrigins = {};
+    std::uint64_t letBytes = 0;  // that lets add to the records, if that can be much: let_budget.h
 
     const std::string& originOf(std::size_t rejectedRow) const
     {
-        const auto found = rejectOrigins.find(rejectedRow);
-        return found == rejectOrigins.end() ? origin : found->second;
+        const auto found = rejectOrigins.upper_bound(rejectedRow);
+        return found == rejectOrigins.begin() ? origin : std::prev(found)->second;
     }
 
     // Any thread, also while the source reads on.

@@ -17,6 +17,8 @@
 
 namespace foreshard {
 
+class RowShaper;
+
 // How far the search for the end of the first pending record has come.
 struct ScanState {
     std::size_t at = 0;   // everything in front has been looked at
@@ -68,6 +70,8 @@ public:
     virtual RejectReason parse(BytesView raw, RecordView& record, ParsedBatch& out) = 0;
     // The fields that parse() packs into a record, where it has a column for each.
     virtual FieldCounts fields() const { return {}; }
+    // What evaluates the job's expressions in parse(); null: there are none.
+    virtual RowShaper* rowShaper() = 0;
 
     // The vector path. Nothing: only findEnd() can cut these rows.
     virtual std::optional<RowSyntax> rowSyntax() const { return std::nullopt; }

@@ -1,6 +1,7 @@
 #include "engine/format/record_parser.h"
 
 #include "engine/format/field_values.h"
+#include "engine/format/let_budget.h"
 #include "engine/format/text_check.h"
 
 #include <algorithm>
@@ -11,6 +12,8 @@ namespace {
 
 constexpr std::size_t kNone = BytesView::npos;
 constexpr std::size_t kBlockBytesMax = std::size_t{1} << 30U;  // positions have 32 bits
+constexpr std::size_t kBatchSlackBytes = 64U << 10U;  // so that an ordinary read is one batch
+constexpr std::size_t kUnsplitLetBytesMax = 256U << 20U;
 
 Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, RecordFormatKind kind,
                                                  std::size_t source)
@@ -33,6 +36,30 @@ Error itemTooLong(std::uint64_t byte)
     return {Errc::kInvalid, "the JSON item at byte " + std::to_string(byte)
         + " is longer than --record-max: a brace is missing, or the records are nested in one "
           "object: correct it, raise the limit, or pipe jq -c '.NAME[]' FILE into jsonl:-"};
+}
+
+Error endlessRow(std::uint64_t line)
+{
+    return {Errc::kInvalid, "line " + std::to_string(line) + " is longer than "
+        + std::to_string(LongRow::kBytesMax >> 20U)
+        + " MiB, the limit for a rejected row: the source is damaged or has no line feeds: "
+          "remove or split that line, and run again"};
+}
+
+Error tooMuchLetText()
+{
+    return {Errc::kInvalid, "--let makes more than " + std::to_string(kUnsplitLetBytesMax >> 20U)
+        + " MiB of text from one batch of rows: this batch cannot be split: shorten the text "
+          "with substr(), or read the source into another --data"};
+}
+
+bool leavesArrayOpen(BytesView block, bool wasOpen)
+{
+    block = withoutByteOrderMark(block);
+    const std::size_t first = block.find_first_not_of(" \t\r\n");
+    if (first == kNone) return wasOpen;
+    const char last = block[block.find_last_not_of(" \t\r\n")];
+    return (wasOpen || block[first] == '[' || last == ',') && last != ']';
 }
 
 }  // namespace
@@ -74,8 +101,12 @@ Status RecordParser::flush(ParsedBatch& out)
 
 Status RecordParser::takeHead(bool end, ParsedBatch& out, std::size_t recordsMax)
 {
-    FS_TRY_STATUS(checkHead(end));
-    if (!headChecked_) return {};
+    // Only the start of a source is checked: an earlier run has checked it for what follows.
+    if (!headChecked_) {
+        if (!end && !headIsEnough(pending())) return {};
+        headChecked_ = true;
+        FS_TRY_STATUS(checkText(pending(), kind_));
+    }
     // The header is taken first and alone: its columns decide where the rows behind it end.
     while (headerPending_) {
         const std::size_t before = out.records.size();
@@ -85,16 +116,6 @@ Status RecordParser::takeHead(bool end, ParsedBatch& out, std::size_t recordsMax
     return take(end, out, recordsMax, kNoLimit);
 }
 
-// Only the start of a source is checked: an earlier run has checked it for what follows.
-Status RecordParser::checkHead(bool end)
-{
-    if (headChecked_) return {};
-    const BytesView head = BytesView(pending_).substr(begin_);
-    if (!end && !headIsEnough(head)) return {};
-    headChecked_ = true;
-    return checkText(head, kind_);
-}
-
 Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, std::size_t cutsMax)
 {
     // Cut first, so that the bytes of all records move into the batch in one piece.
@@ -102,13 +123,17 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
     const BytesView pending = BytesView(pending_).substr(begin_);
     const std::size_t rowsMax =
         std::min(cutsMax, recordsMax - std::min(recordsMax, out.records.size()));
+    const bool splits = batchBytesMax_ < kBlockBytesMax && !flushing_;
+    const std::size_t bytesMax =
+        splits ? batchBytesMax_ + recordBytesMax_ + kBatchSlackBytes : kBlockBytesMax;
     std::size_t used = 0;
-    while (used < std::min(pending.size(), kBlockBytesMax) && block.rows.rows() < rowsMax) {
-        scanRows(pending.substr(0, kBlockBytesMax), rowsMax - block.rows.rows(), block);
+    while (used < std::min(pending.size(), bytesMax) && block.rows.rows() < rowsMax) {
+        scanRows(pending.substr(0, bytesMax), rowsMax - block.rows.rows(), block);
         if (block.rows.endOf(block.rows.rows()) > used) scan_ = {};
         used = block.rows.endOf(block.rows.rows());
         if (used == pending.size() || block.rows.rows() == rowsMax) break;
         RowCut cut = nextCut(pending.substr(used), end);
+        if (used == 0 && longRow_.isEndless()) return endlessRow(position_.line + 1);
         if (cut.length == 0) break;
         if (cut.reason == kOtherHeader) {
             if (used > 0) break;
@@ -125,12 +150,27 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
         }
         cut.oneLine = cut.oneLine && scanner_ != nullptr;
         block.add(cut);
-        used += cut.length;
+        for (used += cut.length; longRow_.spansLines(); used += cut.length) {
+            cut = longRow_.nextPiece(pending.substr(used, recordBytesMax_), false);
+            longRow_.advance(cut.length);
+            block.add(cut);
+        }
+    }
+    backlog_ = used >= bytesMax && used < pending.size();
+    const std::size_t letBytesMax = splits ? batchBytesMax_ : kUnsplitLetBytesMax;
+    if (!headerPending_
+        && fitToLetBudget(rows_.format(), pending, block, out.letBytes, letBytesMax)) {
+        if (!splits) return tooMuchLetText();
+        used = block.rows.endOf(block.rows.rows());
+        scan_ = {};
+        longRow_ = {};
+        insideLongLine_ = false;
+        backlog_ = true;
     }
     if (used == 0) return {};
     block.text = handOver(used, out.arena);
     out.pieces.push_back(block.text);
-    if (kind_ == RecordFormatKind::kJson) noteArray(block.text);
+    if (kind_ == RecordFormatKind::kJson) arrayOpen_ = leavesArrayOpen(block.text, arrayOpen_);
     if (headerPending_) {
         const RejectReason reason = block.slowCuts.front().cut.reason;
         if (reason != RejectReason::kComment && reason != RejectReason::kTornRow)
@@ -145,7 +185,7 @@ void RecordParser::scanRows(BytesView pending, std::size_t rowsMax, RowBlock& bl
     // A row that arrives in pieces is scanned again from its start, as long as that is cheap.
     constexpr std::size_t kRescanBytesMax = 4096;
     const bool atRowStart = scan_.at <= kRescanBytesMax && !insideLongLine_ && !behindFinishedLine_;
-    if (scanner_ == nullptr || headerPending_ || !atRowStart) return;
+    if (scanner_ == nullptr || headerPending_ || !atRowStart || longRow_.isWaiting()) return;
     const RecordFormat& format = rows_.format();
     const std::optional<RowSyntax> syntax = format.rowSyntax();
     if (!syntax) return;
@@ -170,15 +210,6 @@ void RecordParser::scanRows(BytesView pending, std::size_t rowsMax, RowBlock& bl
         if (rows.rows() - first < wanted) return;
         rowsMax -= wanted;
     }
-}
-
-void RecordParser::noteArray(BytesView block)
-{
-    block = withoutByteOrderMark(block);
-    const std::size_t first = block.find_first_not_of(" \t\r\n");
-    if (first == kNone) return;
-    const char last = block[block.find_last_not_of(" \t\r\n")];
-    arrayOpen_ = (arrayOpen_ || block[first] == '[' || last == ',') && last != ']';
 }
 
 // The first `used` pending bytes go into the arena: copied, or, when little else is pending, with
@@ -212,10 +243,19 @@ RowCut RecordParser::nextCut(BytesView pending, bool end)
     }
     const RowEnd found = wasLong || comment ? findLineEnd(window, scan_)
                                             : rows_.format().findEnd(window, scan_, beyond);
+    const bool isLong = (over || (wasLong && window.size() == recordBytesMax_))
+                        && (found.length == kNone || found.reason == RejectReason::kUnclosedQuote);
+    if (isLong && !headerPending_ && kind_ != RecordFormatKind::kJson) {
+        const bool quotes = kind_ == RecordFormatKind::kCsv && !wasLong && !comment;
+        if (!longRow_.findEnd(pending, end, quotes ? &rows_.format() : nullptr, recordBytesMax_))
+            return {};
+    }
     const RejectReason unfinished =
         scan_.quoted ? RejectReason::kUnclosedQuote : RejectReason::kNone;
     RowCut cut{0, wasLong ? RejectReason::kTooLong : found.reason, !wasLong, false};
-    if (found.length != kNone) {
+    if (longRow_.spansLines()) {
+        cut = longRow_.nextPiece(window, true);
+    } else if (found.length != kNone) {
         cut.length = found.length;
         insideLongLine_ = false;
     } else if (wasLong ? window.size() == recordBytesMax_ : over) {
@@ -230,7 +270,9 @@ RowCut RecordParser::nextCut(BytesView pending, bool end)
     const bool lines = scan_.lines || dialect_.escape || !dialect_.recordStart.empty()
                        || kind_ == RecordFormatKind::kJson;
     cut.oneLine = found.length != kNone && cut.reason == RejectReason::kNone && !lines;
-    if (cut.length > 0) scan_ = {};
+    if (cut.length == 0) return cut;
+    scan_ = {};
+    longRow_.advance(cut.length);
     return cut;
 }
 
@@ -329,7 +371,7 @@ std::size_t RecordParser::headerLength(BytesView start) const
 std::uint64_t RecordParser::openRowLine() const
 {
     if (!scan_.quoted || insideLongLine_) return 0;
-    const BytesView pending = BytesView(pending_).substr(begin_);
+    const BytesView pending = BytesView(pending_).substr(begin_, recordBytesMax_);
     return pending.find('\n', scan_.opened) == kNone ? 0 : position_.line + 1;
 }
 

@@ -8,11 +8,11 @@
 //
 // A record over schema.recordBytesMax (its line end included) is cut at the limit, and so is the
 // rest of its line: rejected pieces, kTooLong, or kUnclosedQuote for the first piece of a csv row
-// that a quote holds open. The next record starts behind the next line feed, quoted or not. So
-// memory is bounded, and a stray quote costs one limit at most.
+// whose quote never closes. LongRow first finds the end of such a row, and bounds its length.
 #include "engine/base/bytes.h"
 #include "engine/base/result.h"
 #include "engine/format/dialect.h"
+#include "engine/format/long_row.h"
 #include "engine/format/parsed_batch.h"
 #include "engine/format/reader_pool.h"
 #include "engine/format/record_format.h"
@@ -50,11 +50,16 @@ public:
     void deferFields(std::size_t blockBytesMin) { deferBytesMin_ = blockBytesMin; }
     // In place of the fastest one. Null: the row parser cuts and reads every row.
     void useScanner(const RowScanner* scanner) { scanner_ = scanner; }
+    // A batch takes about so many bytes of input, and as many of text from lets. The rest stays
+    // pending, and hasBacklog() says so: feed nothing new until it is false.
+    void limitBatches(std::size_t bytesMax) { batchBytesMax_ = bytesMax; }
+    bool hasBacklog() const { return backlog_; }
+    LongRow& longRow() { return longRow_; }
 
     // Appends the records that `data` completes to `out`, until that holds `recordsMax`; what is
     // left stays pending for the next call. With `end`, what has no line end is a record too.
-    // kInvalid: the source is no such text, or (csv) its header lacks a field; the parser is of no
-    // more use.
+    // kInvalid: the source is no such text, or (csv) its header lacks a field, or a row exceeds
+    // LongRow::kBytesMax; the parser is of no more use.
     Status feed(BytesView data, bool end, ParsedBatch& out, std::size_t recordsMax = kNoLimit);
 
     // The same for a buffer that begins with bytes fed before: its first `known`. It is taken over
@@ -99,7 +104,6 @@ public:
 
 private:
     Status takeHead(bool end, ParsedBatch& out, std::size_t recordsMax);
-    Status checkHead(bool end);
     Status take(bool end, ParsedBatch& out, std::size_t recordsMax, std::size_t cutsMax);
     // Adds up to `rowsMax` rows of `pending` to the block by the vector scan.
     void scanRows(BytesView pending, std::size_t rowsMax, RowBlock& block);
@@ -109,7 +113,6 @@ private:
     std::size_t commentsLength(BytesView start) const;
     RowCut grownLine(BytesView window, bool end);
     Status readHeader(RowBlock block, ParsedBatch& out);
-    void noteArray(BytesView block);
     void readRows(RowBlock block, ParsedBatch& out);
 
     RowReader rows_;
@@ -129,6 +132,9 @@ private:
     const RowScanner* scanner_ = &rowScanners().front();
     std::size_t deferBytesMin_ = kNoLimit;
     ReaderPool readers_;
+    LongRow longRow_;
+    std::size_t batchBytesMax_ = kNoLimit;
+    bool backlog_ = false;
 };
 
 // `source`: which of several. kInvalid: a field, pattern or limit that makes no sense for the

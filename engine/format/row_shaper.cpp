@@ -61,14 +61,42 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
         shaper.texts_.push_back(place(name));
     shaper.required_ = job.fields.required && shaper.numbers_.front() != kAbsent;
     shaper.row_.resize(shaper.lets_.size() + shaper.inputs_.size());
+    for (std::size_t i = 0; i < lets.size(); ++i)
+        lets[i].kept = i == shaper.type_ || std::ranges::count(shaper.key_, i) > 0
+                       || std::ranges::count(shaper.texts_, i) > 0;
     return shaper;
+}
+
+double RowShaper::keptBytesEstimate(double rowBytes) const
+{
+    std::vector<double> lengths;
+    double kept = 0;
+    for (const Step& let : lets_) {
+        const Statement& statement = let.expression.statement();
+        double bytes = statement.growth.literalBytes;
+        for (const Statement::Parameter& parameter : statement.parameters) {
+            const std::size_t at = let.places[parameter.field];
+            bytes = statement.growth.combine(bytes, at < lengths.size() ? lengths[at] : rowBytes);
+        }
+        lengths.push_back(bytes * statement.growth.factor);
+        if (let.kept) kept += lengths.back();
+    }
+    return kept;
+}
+
+std::size_t RowShaper::takeKeptBytes()
+{
+    std::size_t bytes = 0;
+    for (Step& let : lets_)
+        bytes += std::exchange(let.keptBytes, 0);
+    return bytes;
 }
 
 ColumnPlan RowShaper::columnPlan() const
 {
     const auto columnStep = [](const Step& step) {
         return ColumnPlan::Step{ColumnExpression(step.expression), step.places,
-                                step.forWhere || step.forTime};
+                                step.forWhere || step.forTime, step.kept};
     };
     ColumnPlan plan;
     plan.inputs = inputs_;
@@ -176,7 +204,10 @@ RejectReason RowShaper::evaluateLet(std::size_t index, ByteArena& arena)
     const RejectReason reason = evaluate(let);
     if (reason != RejectReason::kNone) return reason;
     row_[index] = let.expression.text();
-    if (row_[index]) row_[index] = arena.store(*row_[index]);
+    if (row_[index] && let.kept) {
+        let.keptBytes += row_[index]->size();
+        row_[index] = arena.store(*row_[index]);
+    }
     // A text is made of fields as they are written.
     if (!plainRow_.empty())
         plainRow_[index] = let.expression.isNumber() ? row_[index] : plainOf(row_[index], arena);

@@ -41,6 +41,10 @@ public:
     FieldCounts fields() const { return {numbers_.size(), texts_.size()}; }
     // The record shaped last counts, with an unknown time.
     bool timeUnreadable() const { return timeUnreadable_; }
+    // About the most text that lets can add to the record of a row of this length.
+    double keptBytesEstimate(double rowBytes) const;
+    // The text that lets have added to records since the last call.
+    std::size_t takeKeptBytes();
 
 private:
     struct Step {
@@ -49,6 +53,8 @@ private:
         std::vector<std::size_t> places = {};
         bool forWhere = false;  // else it is not evaluated for a row that is left out
         bool forTime = false;   // the event time depends on it
+        bool kept = false;      // the record contains its text
+        std::size_t keptBytes = 0;
     };
     static constexpr std::size_t kAbsent = ColumnPlan::kAbsent;
 

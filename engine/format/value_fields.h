@@ -68,6 +68,7 @@ public:
     // read() finds key, time and type as well, among these fields; their texts must live as long as
     // the record.
     bool shapes() const { return shaper_.has_value(); }
+    RowShaper* shaper() { return shaper_ ? &*shaper_ : nullptr; }
 
     // Every field that the source must provide, each once. REQUIRES: the schema given to of().
     std::vector<std::string> sourceFields(const StreamSchema& schema) const;

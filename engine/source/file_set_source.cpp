@@ -5,6 +5,7 @@
 #include "engine/model/plain_text.h"
 #include "engine/source/file_census.h"
 #include "engine/source/file_merge.h"
+#include "engine/source/joined_files.h"
 
 #include <algorithm>
 #include <cstring>
@@ -23,6 +24,8 @@ constexpr Nanos kSightEvery = 100ms;
 constexpr Nanos kMayComeBack = 1s;
 constexpr Nanos kWriterHasLeft = 5s;  // a file that was rotated or removed, and has not grown
 constexpr Nanos kTryAgain = 30s;
+constexpr std::size_t kTurnsPerBatch = 2048;
+constexpr std::size_t kSmallFileShare = 16;  // of a batch; a larger file starts its own
 
 class FileSetSource final : public Source {
 public:
@@ -34,7 +37,8 @@ public:
           shelf_(std::move(shelf)),
           ledger_(std::move(ledger)),
           position_(request.resumeAt),
-          pacer_(request.ratePerSecond)
+          pacer_(request.ratePerSecond),
+          joinsFiles_(hasCurrentRules(request.schema))
     {
         position_.hash = 0;
         if (mergesFiles(request.schema, doors_)) merge_.emplace(request, check, ledger_, shelf_);
@@ -86,6 +90,7 @@ private:
     FileLedger ledger_;
     SourcePosition position_;
     Pacer pacer_;
+    bool joinsFiles_;  // older versions, which may share a cluster, cannot read row origins
     FileCensus::Outcome seen_;
     std::map<Number, Watch> watches_;
     std::deque<Turn> round_;
@@ -126,16 +131,29 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
 Result<ParsedBatch> FileSetSource::readInTurn(std::size_t bytesMax, std::size_t recordsMax,
                                               Instant now)
 {
-    for (std::size_t turns = 0; turns < FileShelf::kOpenMax && recordsMax > 0 && !round_.empty();
-         ++turns) {
+    JoinedFiles files;
+    for (std::size_t turns = 0;
+         turns < kTurnsPerBatch && files.records() < recordsMax && !round_.empty(); ++turns) {
         const Number number = round_.front().number;
-        FS_TRY(ParsedBatch parsed, takeTurn(bytesMax, recordsMax, now));
-        if (parsed.records.empty()) continue;
-        parsed.origin = ledger_.at(number).file.path;
-        FS_TRY(position_.cursor, ledger_.cursor(number));
-        return parsed;
+        const FileMark& mark = ledger_.at(number);
+        const bool small = mark.file.size <= mark.byte + bytesMax / kSmallFileShare;
+        if (files.records() > 0 && (!joinsFiles_ || !small || files.isFull(bytesMax))) break;
+        Result<ParsedBatch> parsed = takeTurn(bytesMax, recordsMax - files.records(), now);
+        if (!parsed.ok()) {
+            if (files.records() == 0) return parsed;
+            round_.push_front({number, mark.file.size});  // fails again after these rows are stored
+            break;
+        }
+        if (parsed->records.empty()) continue;
+        parsed->origin = mark.file.path;
+        files.add(number, std::move(*parsed));
     }
-    return ParsedBatch{};
+    if (files.records() == 0) return ParsedBatch{};
+    ParsedBatch parsed = files.join();
+    FS_TRY(position_.cursor, ledger_.cursor(files.origins().origins.back().number));
+    if (!files.origins().ofRow.empty())
+        position_.cursor = withRowOrigins(position_.cursor, files.origins(), position_.nextOffset);
+    return parsed;
 }
 
 Result<ParsedBatch> FileSetSource::readMerged(std::size_t bytesMax, std::size_t recordsMax,

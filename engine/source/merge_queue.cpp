@@ -51,6 +51,13 @@ std::uint64_t MergeQueue::take(const Limits& limits, ParsedBatch& out)
     const std::size_t end = row_ + std::min(limits.rows, records.size() - row_);
     std::uint64_t bytes = 0;
     std::size_t row = row_;
+    // See LongRow::spansLines().
+    const auto continuesLongRow = [&] {
+        return !records.isData(row - 1) && row < records.size()
+               && records.reasons[row - 1] == RejectReason::kTooLong
+               && records.reasons[row] == RejectReason::kTooLong;
+    };
+    if (row == 0) out.letBytes += from.letBytes;
     do {
         latestMs_ = std::max(latestMs_, records.timeOf(row));
         if (records.isData(row))
@@ -60,7 +67,8 @@ std::uint64_t MergeQueue::take(const Limits& limits, ParsedBatch& out)
         out.records.raw.push_back(records.raw[row]);
         out.lines.push_back(from.lines[row]);
         bytes += records.raw[row].size();
-    } while (++row < end && bytes < limits.bytes && records.timeOf(row) <= limits.turnMs);
+    } while ((++row < end && bytes < limits.bytes && records.timeOf(row) <= limits.turnMs)
+             || continuesLongRow());
     row_ = row;
     bytes_ += bytes;
     if (row_ < records.size()) return bytes;

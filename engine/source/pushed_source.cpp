@@ -62,6 +62,7 @@ Result<Source::Batch> PushedSource::read(std::size_t bytesMax, Instant now)
 Status PushedSource::parse(std::size_t bytesMax, std::size_t recordsMax, ParsedBatch& out)
 {
     constexpr bool kWhole = true;  // no record waits for the next chunk, which may be anybody's
+    parser_->limitBatches(bytesMax);
     FS_TRY_STATUS(parser_->pendingBytes() > 0
                       ? parser_->feed({}, kWhole, out, recordsMax)
                       : parser_->feedBehind(queue_.take(bytesMax), 0, kWhole, out, recordsMax));

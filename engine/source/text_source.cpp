@@ -18,6 +18,8 @@ constexpr std::size_t kPacedRecordBytes = 256;
 constexpr Nanos kLookAgain = 100ms;
 constexpr Nanos kMovedFor = 2s;
 constexpr Nanos kRecordWholeAfter = 2s;  // without a further line
+// In a live source, a quote that is open beyond the record limit blocks the next rows so long.
+constexpr Nanos kQuotePatience = 5s;
 // Of a long file this many blocks are compared at its start, at its end, and in between.
 constexpr std::uint64_t kBlocksAtStart = 1024;
 constexpr std::uint64_t kBlocksAtEnd = 2048;
@@ -183,6 +185,10 @@ Result<Source::Batch> TextSource::take(std::size_t bytesMax, std::size_t records
     FS_CHECK(bytesMax > 0);
     RecordParser& parser = *parts_.parser;
     Batch batch;
+    parser.limitBatches(bytesMax);
+    const bool live = !parts_.finishAtEnd && (waiting_ || !parts_.input->seekable());
+    if (live && now - longRowSince_ >= kQuotePatience) parser.longRow().giveUpQuote();
+    const bool wasWaiting = parser.longRow().isWaiting();
     if (recordsMax < bytesMax / kPacedRecordBytes)
         bytesMax = std::min(bytesMax, std::max(kPacedBytesMin, recordsMax * kPacedRecordBytes));
     if (recordsMax > 0) {
@@ -191,17 +197,22 @@ Result<Source::Batch> TextSource::take(std::size_t bytesMax, std::size_t records
         FS_TRY_STATUS(parser.feed({}, ended_, batch.parsed, recordsMax));
         const std::uint64_t taken = parser.position().byte - begin;
         caughtUp_ = false;
-        if (batch.parsed.records.size() < recordsMax && taken < bytesMax && !ended_) {
+        if (batch.parsed.records.size() < recordsMax && taken < bytesMax && !ended_
+            && !parser.hasBacklog()) {
             const std::uint64_t fed = bytesFed();
             FS_TRY_STATUS(readMore(bytesMax - taken, recordsMax, batch.parsed));
             if (bytesFed() > fed) grewAt_ = now;
-            caughtUp_ = waiting_ && batch.parsed.records.size() < recordsMax;
+            batch.hasBacklog = bytesFed() > fed && parser.longRow().isWaiting();
+            caughtUp_ = waiting_ && batch.parsed.records.size() < recordsMax
+                        && !parser.hasBacklog();
             const bool whole = parser.awaitsNextRecord() && now - grewAt_ >= kRecordWholeAfter;
             const bool writerLeft = caughtUp_ && parts_.writersChange && parser.pendingBytes() > 0;
-            if (whole || writerLeft) FS_TRY_STATUS(parser.flush(batch.parsed));
+            if ((whole && !parser.hasBacklog()) || writerLeft)
+                FS_TRY_STATUS(parser.flush(batch.parsed));
         }
     }
     if (!batch.parsed.records.empty()) movedAt_ = now;
+    if (!wasWaiting || !batch.parsed.records.empty()) longRowSince_ = now;
     batch.after = parser.position();
     batch.end = ended_ && parser.pendingBytes() == 0;
     caughtUp_ = caughtUp_ || batch.end;

@@ -73,6 +73,7 @@ private:
     bool caughtUp_ = false;
     Instant grewAt_;
     Instant movedAt_;  // the position
+    Instant longRowSince_;
     Instant nextLook_;
     std::optional<Instant> movedSince_;
     bool ended_ = false;      // no byte will follow

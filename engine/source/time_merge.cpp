@@ -93,7 +93,8 @@ Result<MergedRows> TimeMerge::merge(const Limits& limits, ParsedBatch& out)
             if (lane.failure && rows.picks.empty()) return *lane.failure;
             return rows;
         }
-        if (due_.empty() || rows.picks.size() >= limits.records || rows.bytes >= limits.bytes)
+        if (due_.empty() || rows.picks.size() >= limits.records
+            || rows.bytes + out.letBytes >= limits.bytes)
             return rows;
         takeTurn(limits, rows, out);
     }

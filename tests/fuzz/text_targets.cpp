@@ -99,10 +99,13 @@ public:
     void resumed(SplitMix64 random) const
     {
         if (!status_.ok() || whole_.records.empty()) return;
-        const std::size_t count = 1 + random.below(whole_.records.size());
+        std::size_t count = 1 + random.below(whole_.records.size());
         const auto before = make();
         ParsedBatch first;
         FS_CHECK(before->feed(data_, true, first, count).ok());
+        // The pieces of a long row with several lines stay together.
+        for (; count < first.records.size(); ++count)
+            FS_CHECK(first.records[count].reason == RejectReason::kTooLong);
         FS_CHECK(first.records.size() == count);
         const SourcePosition at = before->position();
         const auto parser = make();

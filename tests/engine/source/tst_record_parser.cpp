@@ -260,15 +260,14 @@ void RecordParserTest::lineOverTheLimit_countsAsOneReject()
 
 void RecordParserTest::endlessLine_takesBoundedMemory()
 {
-    const Case one{"", RecordFormatKind::kCsv, schemaOf("key", "value"), "", {}};
-    const auto parser = parserOf(one);
-    ParsedBatch header;
-    QVERIFY(parser->feed("key,value\n\"", false, header).ok());
-    for (int i = 0; i < 1000; ++i) {
-        ParsedBatch out;
-        QVERIFY(parser->feed("0123456789", false, out).ok());
-        QVERIFY(parser->pendingBytes() <= kLimit);
-    }
+    const auto parser = makeParser(schemaOf("key", "value"), RecordFormatKind::kCsv).value();
+    ParsedBatch batch;
+    QVERIFY(parser->feed("key,value\n\"", false, batch).ok());
+    const Bytes chunk(1U << 20U, 'x');
+    while (parser->feed(chunk, false, batch).ok())
+        QVERIFY(parser->pendingBytes() <= LongRow::kBytesMax);
+    QCOMPARE(parser->pendingBytes(), LongRow::kBytesMax + 1);
+    QCOMPARE(batch.records.size(), std::size_t{1});
 }
 
 void RecordParserTest::movedBatch_keepsItsViews()
