@@ -3,10 +3,27 @@
 #include "engine/format/readable.h"
 #include "engine/wire/varint.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace foreshard {
 namespace {
 
 constexpr std::uint8_t kVersion = 1;
+constexpr std::uint8_t kVersionWithMissing = 2;
+
+std::vector<LogPartition> withoutOldestMissing(std::vector<LogPartition> partitions)
+{
+    std::size_t missing = countMissing(partitions);
+    std::vector<LogPartition> kept;
+    for (LogPartition& one : partitions) {
+        if (one.place.missing && missing > kMissingPartitionsMax)
+            --missing;
+        else
+            kept.push_back(std::move(one));
+    }
+    return kept;
+}
 
 }  // namespace
 
@@ -18,7 +35,8 @@ std::string PartitionId::name() const
 Bytes encodeCursor(const std::vector<LogPartition>& partitions)
 {
     Bytes out;
-    appendNumber(out, kVersion);
+    const bool hasMissing = countMissing(partitions) > 0;
+    appendNumber(out, hasMissing ? kVersionWithMissing : kVersion);
     BytesView before;
     for (const LogPartition& one : partitions) {
         if (one.place.next == 0) continue;
@@ -30,6 +48,7 @@ Bytes encodeCursor(const std::vector<LogPartition>& partitions)
         appendVarint(out, one.place.next);
         appendVarint(out, one.place.next - one.place.behindLast);
         appendNumber(out, one.place.lastChecksum);
+        if (hasMissing) appendNumber(out, static_cast<std::uint8_t>(one.place.missing));
     }
     return out;
 }
@@ -38,7 +57,8 @@ Result<std::vector<LogPartition>> decodeCursor(BytesView cursor)
 {
     std::vector<LogPartition> partitions;
     NumberReader reader(cursor);
-    bool good = reader.take<std::uint8_t>() == kVersion;
+    const auto version = reader.take<std::uint8_t>();
+    bool good = version == kVersion || version == kVersionWithMissing;
     for (LogPartition one; good && !reader.rest().empty(); partitions.push_back(one)) {
         if (const std::uint64_t length = takeVarint(reader); length > 0)
             one.id.topic = reader.takeBytes(length);
@@ -46,13 +66,20 @@ Result<std::vector<LogPartition>> decodeCursor(BytesView cursor)
         one.place.next = takeVarint(reader);
         one.place.behindLast = one.place.next - takeVarint(reader);
         one.place.lastChecksum = reader.take<std::uint32_t>();
+        one.place.missing = version == kVersionWithMissing && reader.take<std::uint8_t>() != 0;
         good = reader.ok() && !one.id.topic.empty() && one.place.behindLast <= one.place.next
-               && partitions.size() < kPartitionsMax;
+               && partitions.size() < kPartitionsMax + kMissingPartitionsMax;
     }
-    if (good) return partitions;
+    if (good) return withoutOldestMissing(std::move(partitions));
     return Error{Errc::kCorrupt,
                  "the buffer boxes contain no partition offsets: they belong to a different kind "
                  "of source: use another --data"};
+}
+
+std::size_t countMissing(const std::vector<LogPartition>& partitions)
+{
+    return static_cast<std::size_t>(std::ranges::count_if(
+        partitions, [](const LogPartition& one) { return one.place.missing; }));
 }
 
 std::optional<LogLoss> findLoss(const LogPlace& place, const LogBounds& bounds)
@@ -72,7 +99,8 @@ std::string describeLoss(const LogPartition& partition, const LogLoss& loss)
                    + " were deleted before they were read, by retention or manually";
         case LogLoss::Kind::kDeleted:
             return name + " is missing, along with its messages from offset " + next
-                   + " on: it was deleted, or this is a different cluster";
+                   + " on: it was deleted, this user may no longer describe it, or this is a "
+                     "different cluster";
         case LogLoss::Kind::kReplaced:
             break;
     }

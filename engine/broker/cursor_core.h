@@ -13,6 +13,8 @@ namespace foreshard {
 
 // The cursor is part of every batch.
 inline constexpr std::size_t kPartitionsMax = 4096;
+// How many missing partitions keep their position across a restart, in addition to kPartitionsMax.
+inline constexpr std::size_t kMissingPartitionsMax = 1024;
 
 struct PartitionId {
     static constexpr std::int32_t kWhole = -1;  // a stream without partitions
@@ -30,6 +32,7 @@ struct LogPlace {
     // By the last message that was taken, the log is known again.
     std::uint64_t behindLast = 0;  // its offset + 1, at most `next`; 0: there is none
     std::uint32_t lastChecksum = 0;
+    bool missing = false;  // reported as deleted, but possibly only hidden from this user
 };
 
 struct LogBounds {
@@ -46,8 +49,10 @@ struct LogPartition {
 
 // Never empty. Leaves out what stands at 0, where a partition begins that a cursor does not name.
 Bytes encodeCursor(const std::vector<LogPartition>& partitions);
-// kCorrupt.
+// Keeps the last kMissingPartitionsMax missing partitions. kCorrupt.
 Result<std::vector<LogPartition>> decodeCursor(BytesView cursor);
+
+std::size_t countMissing(const std::vector<LogPartition>& partitions);
 
 struct LogLoss {
     enum class Kind : std::uint8_t {

@@ -17,7 +17,8 @@ FeedWriter::FeedWriter(FeedOptions options, MessageRows rows, std::shared_ptr<Fe
       rows_(std::move(rows)),
       queue_(std::move(queue)),
       begun_(records > 0),
-      records_(begun_ || rows_.headerLine().empty() ? records : 1)
+      records_(begun_ || rows_.headerLine().empty() ? records : 1),
+      partitionsMax_(kPartitionsMax + countMissing(stored))
 {
     state_.partitions = std::move(stored);
     for (std::size_t i = 0; i < state_.partitions.size(); ++i)
@@ -40,7 +41,7 @@ Result<std::size_t> FeedWriter::indexOf(const PartitionId& id)
 {
     if (const auto found = indexes_.find(id); found != indexes_.end()) return found->second;
     const std::size_t index = state_.partitions.size();
-    if (index >= kPartitionsMax)
+    if (index >= partitionsMax_)
         return Error{Errc::kUnsupported,
                      id.name() + " cannot be read: a source supports up to "
                          + std::to_string(kPartitionsMax)
@@ -85,6 +86,12 @@ void FeedWriter::passTo(std::size_t index, std::uint64_t next)
 Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
 {
     LogPartition& partition = state_.partitions[index];
+    if (loss.kind == LogLoss::Kind::kReplaced && partition.place.missing) {
+        // The deletion is already recorded, so this is a new partition with the same name.
+        partition.place = {};
+        addEntry(index, 0, RejectReason::kNone);
+        return {};
+    }
     const std::string what = describeLoss(partition, loss);
     if (loss.kind == LogLoss::Kind::kReplaced && options_.onLoss != OnLoss::kReread)
         return Error{Errc::kStale, what
@@ -93,14 +100,23 @@ Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
     if (options_.onLoss == OnLoss::kStop)
         return Error{Errc::kGap,
                      what + ": add on-loss=skip to the source to continue without them"};
-    if (loss.kind != LogLoss::Kind::kRemoved) partition.place = {};
-    partition.place.next = loss.goOnAt;
+    if (loss.kind == LogLoss::Kind::kReplaced) partition.place = {};
+    if (loss.kind == LogLoss::Kind::kDeleted)
+        partition.place.missing = true;
+    else
+        partition.place.next = loss.goOnAt;
     chunk_.rows.append(what).push_back('\n');
     addEntry(index, what.size() + 1, RejectReason::kLostInput);
     if (loss.kind == LogLoss::Kind::kRemoved) return {};
     recordsAtLoss_ = records_;
     durableCursor_.clear();
     return {};
+}
+
+void FeedWriter::recognise(std::size_t index)
+{
+    if (std::exchange(state_.partitions[index].place.missing, false))
+        addEntry(index, 0, RejectReason::kNone);
 }
 
 const Bytes& FeedWriter::durableCursor()

@@ -47,6 +47,8 @@ public:
     void hurryBookmark() { nextBookmark_ = {}; }
     // Writes a note and goes on, where the options allow that; else kGap or kStale.
     Status lose(std::size_t index, const LogLoss& loss);
+    // The partition is the log that was read, even if it was missing in between.
+    void recognise(std::size_t index);
 
     // What the broker may be told; empty: nothing. Never a cursor of a log that is gone.
     const Bytes& durableCursor();
@@ -66,6 +68,7 @@ private:
     std::shared_ptr<FeedQueue> queue_;
     bool begun_;
     Offset records_;  // of the stream, with those that are written here
+    std::size_t partitionsMax_;
     Offset recordsAtLoss_ = 0;
     Bytes durableCursor_;
     FeedState state_;

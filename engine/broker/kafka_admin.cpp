@@ -50,7 +50,7 @@ KafkaPartitions listOf(const std::vector<PartitionId>& ids, std::int64_t which)
 KafkaAdmin::KafkaAdmin(const FeedOptions& options) : options_(options) {}
 KafkaAdmin::~KafkaAdmin() = default;
 
-Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::open(const FeedOptions& options)
+Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::open(const FeedOptions& options, KafkaEnd end)
 {
     std::unique_ptr<KafkaAdmin> admin(new KafkaAdmin(options));
     admin->pattern_ = std::make_unique<re2::RE2>(options.topicPattern, re2::RE2::Quiet);
@@ -60,6 +60,7 @@ Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::open(const FeedOptions& options)
                          + ": see RE2's syntax"};
     BrokerAddress address = options.address;
     if (!options.group.empty()) address.settings["group.id"] = options.group;
+    if (end == KafkaEnd::kHighWatermark) address.settings["isolation.level"] = "read_uncommitted";
     // It talks to every leader anyway, and so finds the group's coordinator without a pause.
     const KafkaRole role{RD_KAFKA_CONSUMER,
                          {{"group.id", "foreshard"}, {"enable.sparse.connections", "false"}},
@@ -168,7 +169,8 @@ Error KafkaAdmin::silence(const std::string& who, rd_kafka_resp_err_t error)
     if (std::optional<Error> cause = client_->takeTrouble()) cause_ = std::move(cause);
     if (cause_ && cause_->code == Errc::kInvalid)
         return {Errc::kInvalid, who + " cannot be used: " + cause_->message
-                                    + ": check the settings security.protocol, sasl.* and ssl.*"};
+                                    + ": check the settings security.protocol, sasl.* and ssl.*"
+                                    + client_->loginAdvice()};
     return {Errc::kUnavailable,
             who + " is not responding: " + (cause_ ? cause_->message : rd_kafka_err2str(error))
                 + ": waiting"};
@@ -187,7 +189,8 @@ void KafkaAdmin::sendCommit(const Bytes& cursor)
     nextCommit_ = FeedClock::now() + kCommitEvery;
     committed_ = cursor;
     const KafkaPartitions list(rd_kafka_topic_partition_list_new(0));
-    const std::vector<LogPartition> partitions = decodeCursor(cursor).value();
+    std::vector<LogPartition> partitions = decodeCursor(cursor).value();
+    std::erase_if(partitions, [](const LogPartition& one) { return one.place.missing; });
     for (const LogPartition& one : partitions)
         rd_kafka_topic_partition_list_add(list.get(), one.id.topic.c_str(), one.id.number)->offset =
             static_cast<std::int64_t>(one.place.next);

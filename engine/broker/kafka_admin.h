@@ -28,10 +28,16 @@ struct KafkaSurvey {
     bool isWhole() const { return listIsWhole && bounds.size() == listed.size(); }
 };
 
+// Which offset is reported as the end of a partition.
+enum class KafkaEnd : std::uint8_t {
+    kReadable,  // the last stable offset, unless the source reads uncommitted messages
+    kHighWatermark
+};
+
 class KafkaAdmin {
 public:
     // `options` outlives it. kInvalid: a setting, the pattern.
-    static Result<std::unique_ptr<KafkaAdmin>> open(const FeedOptions& options);
+    static Result<std::unique_ptr<KafkaAdmin>> open(const FeedOptions& options, KafkaEnd end);
     ~KafkaAdmin();
 
     // Waits for each topic and each leader.

@@ -43,6 +43,24 @@ Status set(rd_kafka_conf_t* conf, const BrokerSettings::value_type& setting)
             + ": see CONFIGURATION.md of librdkafka " + rd_kafka_version_str()};
 }
 
+struct Kafka4Login {
+    const char* mechanism;
+    int fixedIn;  // in the form of rd_kafka_version()
+    const char* fixedInText;
+};
+// Older versions repeat the SCRAM nonce (librdkafka #4895), and offer GSSAPI only to brokers with
+// JoinGroup v0 (#5131).
+constexpr std::array<Kafka4Login, 2> kKafka4Logins = {
+    {{"SCRAM", 0x02060100, "2.6.1"}, {"GSSAPI", 0x020b0000, "2.11.0"}}};
+
+std::string effectiveSetting(rd_kafka_t* client, const char* name)
+{
+    std::array<char, 64> value{};
+    std::size_t size = value.size() - 1;
+    rd_kafka_conf_get(rd_kafka_conf(client), name, value.data(), &size);
+    return value.data();
+}
+
 }  // namespace
 
 Result<std::unique_ptr<KafkaClient>> KafkaClient::open(const BrokerAddress& address,
@@ -76,6 +94,21 @@ std::optional<Error> KafkaClient::takeTrouble()
 {
     const std::lock_guard lock(mutex_);
     return std::exchange(trouble_, std::nullopt);
+}
+
+std::string KafkaClient::loginAdvice() const
+{
+    if (!effectiveSetting(client_, "security.protocol").starts_with("sasl")) return {};
+    const std::string mechanism = effectiveSetting(client_, "sasl.mechanisms");
+    for (const Kafka4Login& login : kKafka4Logins) {
+        if (!mechanism.starts_with(login.mechanism) || rd_kafka_version() >= login.fixedIn)
+            continue;
+        return std::string("; with Kafka 4, ") + login.mechanism + " needs librdkafka "
+               + login.fixedInText + " or later, and this is " + rd_kafka_version_str()
+               + ": install a newer one (`micromamba create -p DIR -c conda-forge librdkafka`) "
+                 "and start foreshard with LD_PRELOAD=DIR/lib/librdkafka.so.1";
+    }
+    return {};
 }
 
 void KafkaClient::onError(rd_kafka_t* /*client*/, int code, const char* reason, void* self)

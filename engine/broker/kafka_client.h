@@ -16,6 +16,7 @@ using KafkaQueue = Handle<rd_kafka_queue_t, rd_kafka_queue_destroy>;
 using KafkaMessage = Handle<rd_kafka_message_t, rd_kafka_message_destroy>;
 using KafkaEvent = Handle<rd_kafka_event_t, rd_kafka_event_destroy>;
 using KafkaError = Handle<rd_kafka_error_t, rd_kafka_error_destroy>;
+using KafkaHeaders = Handle<rd_kafka_headers_t, rd_kafka_headers_destroy>;
 using KafkaMetadata = Handle<const rd_kafka_metadata_t, rd_kafka_metadata_destroy>;
 using KafkaPartitions =
     Handle<rd_kafka_topic_partition_list_t, rd_kafka_topic_partition_list_destroy>;
@@ -39,6 +40,9 @@ public:
     // The newest thing that rd_kafka_poll() has heard of connections since the last call, escaped.
     // kInvalid: the login or the certificate was refused; else kUnavailable.
     std::optional<Error> takeTrouble();
+    // A clause to append to the message of a refused login. Empty unless the loaded librdkafka is
+    // too old to use the configured SASL mechanism with Kafka 4.
+    std::string loginAdvice() const;
 
 private:
     KafkaClient() = default;

@@ -88,6 +88,7 @@ private:
     void takeMessage(std::size_t index, const rd_kafka_message_t& message);
     void describe(const rd_kafka_message_t& message, const PartitionId& id);
     void reach(std::size_t index, std::uint64_t offset);
+    void reachStableEnd(std::size_t index, std::uint64_t offset);
     void wakeFetchers();
     void show();
 
@@ -177,8 +178,11 @@ Status KafkaFeed::resume(std::size_t index, const LogBounds& bounds)
     if (reading.isOn() || (finishes && reading.phase == Phase::kDone)) return {};
     if (finishes) reading.stopAt = std::min(reading.stopAt.value_or(bounds.end), bounds.end);
     const LogPlace& place = out_.partitions()[index].place;
-    if (const auto loss = findLoss(place, bounds)) FS_TRY_STATUS(out_.lose(index, *loss));
+    // A recreated partition restarts at 0, where retention can cause a second loss.
+    while (const auto loss = findLoss(place, bounds))
+        FS_TRY_STATUS(out_.lose(index, *loss));
     const bool checks = place.behindLast > bounds.first;
+    if (!checks) out_.recognise(index);
     reading.phase = checks ? Phase::kChecking : Phase::kReading;
     if (!checks && reading.stopAt && place.next >= *reading.stopAt)
         reading.phase = Phase::kDone;
@@ -193,12 +197,14 @@ Status KafkaFeed::miss(std::size_t index)
     const auto now = FeedClock::now();
     if (!reading.missingSince) reading.missingSince = now;
     reading.trouble = "the cluster does not list it";
-    if (now - *reading.missingSince < kRefreshesUntilGone * out_.options().refresh) return {};
+    const bool isReported = out_.partitions()[index].place.missing;
+    if (!isReported && now - *reading.missingSince < kRefreshesUntilGone * out_.options().refresh)
+        return {};
     reading.phase = Phase::kDone;
     reading.bounds = {};
     reading.stopAt.reset();
     reading.trouble.clear();
-    return out_.lose(index, {LogLoss::Kind::kDeleted, 0});
+    return isReported ? Status{} : out_.lose(index, {LogLoss::Kind::kDeleted, 0});
 }
 
 void KafkaFeed::startFetching(std::size_t index, std::uint64_t offset)
@@ -289,7 +295,7 @@ void KafkaFeed::take(const rd_kafka_message_t& message)
     if (!reading.isOn() || !failure_.ok()) return;
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) return takeMessage(found->second, message);
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
-        return reach(found->second, static_cast<std::uint64_t>(message.offset));
+        return reachStableEnd(found->second, static_cast<std::uint64_t>(message.offset));
     // The library would go on behind a batch that it cannot read.
     reading.trouble = readable(rd_kafka_message_errstr(&message), 300);
     interrupt(reading);
@@ -308,6 +314,7 @@ void KafkaFeed::takeMessage(std::size_t index, const rd_kafka_message_t& message
     if (reading.phase != Phase::kChecking) return;
     // Nothing was between the last message and the place.
     if (message_.offset + 1 == place.behindLast && message_.checksum() == place.lastChecksum) {
+        out_.recognise(index);
         reading.phase = reading.stopAt == place.next ? Phase::kDone : Phase::kReading;
         return;
     }
@@ -343,6 +350,19 @@ void KafkaFeed::reach(std::size_t index, std::uint64_t offset)
     reading.trouble.clear();
     reading.phase = offset >= stopAt ? Phase::kDone : Phase::kReading;
     out_.passTo(index, std::min(offset, stopAt));
+}
+
+// A reader of committed messages gets no further than the first open transaction.
+void KafkaFeed::reachStableEnd(std::size_t index, std::uint64_t offset)
+{
+    Reading& reading = readings_[index];
+    out_.recognise(index);
+    reach(index, offset);
+    if (!reading.stopAt || offset >= *reading.stopAt) return;
+    reading.trouble = "an open transaction holds back offsets " + std::to_string(offset) + " to "
+                      + std::to_string(*reading.stopAt - 1)
+                      + " until its producer ends it or it times out (you can stop this run; "
+                        "the next one resumes there)";
 }
 
 // Once its queue was full, librdkafka before 2.2 rests for a second, unless it has a request to
@@ -388,7 +408,11 @@ Result<std::unique_ptr<Feed>> makeKafkaFeed(FeedWriter& out)
     BrokerAddress address = out.options().address;
     address.settings.erase("group.id");  // is the admin's
     FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address, fetcherRole()));
-    FS_TRY(std::unique_ptr<KafkaAdmin> admin, KafkaAdmin::open(out.options()));
+    // start=latest must not skip the messages of a transaction that commits later.
+    const bool seeksLatest = out.options().startAtLatest && !out.hasBegun();
+    const KafkaEnd end = out.options().finishAtEnd && !seeksLatest ? KafkaEnd::kHighWatermark
+                                                                   : KafkaEnd::kReadable;
+    FS_TRY(std::unique_ptr<KafkaAdmin> admin, KafkaAdmin::open(out.options(), end));
     return std::unique_ptr<Feed>(
         std::make_unique<KafkaFeed>(out, std::move(admin), std::move(client)));
 }

@@ -3,12 +3,14 @@ import collections
 import json
 import os
 import pathlib
+import re
 import shutil
 import socket
 import subprocess
 import tempfile
 import uuid
 
+from kafka_broker import KafkaBroker
 from program import PROGRAM
 
 REAL_KAFKA = os.environ.get("FORESHARD_KAFKA")
@@ -16,6 +18,12 @@ NATS_SERVER = shutil.which("nats-server") or "/usr/sbin/nats-server"
 
 KafkaMessage = collections.namedtuple("KafkaMessage", "partition offset key value headers")
 NatsMessage = collections.namedtuple("NatsMessage", "subject reply headers value")
+
+
+def nats_version():
+    """Of NATS_SERVER, such as (2, 9)."""
+    text = subprocess.check_output([NATS_SERVER, "-v"], text=True)
+    return tuple(map(int, re.search(r"(\d+)\.(\d+)", text).groups()))
 
 
 def as_bytes(value):
@@ -31,12 +39,15 @@ def from_word(word):
 
 
 class Kafka:
-    """The cluster of FORESHARD_KAFKA; without one, or with `mock`, librdkafka's mock cluster. That
-    has three brokers, keeps 5 MB of a partition, and shows aborted messages to every reader."""
+    """A client of `brokers`, else of FORESHARD_KAFKA, else of a new KafkaBroker. With `mock`, it
+    uses librdkafka's mock cluster, which has three brokers that can fail, keeps 5 MB of a
+    partition, and shows aborted messages to every reader."""
 
-    def __init__(self, test, mock=False):
-        self.real = bool(REAL_KAFKA) and not mock
-        command = [PROGRAM.parents[1] / "tests/kafka_peer"] + [REAL_KAFKA] * self.real
+    def __init__(self, test, mock=False, brokers=REAL_KAFKA):
+        self.mock = mock
+        command = [PROGRAM.parents[1] / "tests/kafka_peer"]
+        if not mock:
+            command.append(brokers or KafkaBroker(test).address)
         self.peer = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                      text=True)
         test.addCleanup(self.peer.communicate)

@@ -1,8 +1,7 @@
 """kafka: as a sink."""
 import json
-import unittest
 
-from brokers import REAL_KAFKA, Kafka
+from brokers import Kafka
 from handbook import run_page
 from sinks import PAGES, OfEveryServer, OfEveryStore, SinkTest, main
 
@@ -21,7 +20,7 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
 
     def outputs(self):
         messages = self.kafka.read(self.topic)
-        if not self.kafka.real:
+        if self.kafka.mock:
             # The mock cluster hides nothing. There a transaction counts as committed once its last
             # message, the progress, has arrived: for the sink as for this reader.
             name = "foreshard-transaction"
@@ -82,7 +81,6 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
         words = self.kafka.read(self.topic + ".foreshard")[-1].value.split()
         self.assertGreater(int(words[words.index(b"offsets") + 1]), 10)
 
-    @unittest.skipUnless(REAL_KAFKA, "topics of the mock cluster have no configuration")
     def test_a_progress_topic_that_forgets_is_refused(self):
         self.kafka.topic(name=self.topic + ".foreshard")
         self.assertIn("cleanup.policy", self.complete(code=2).stderr)

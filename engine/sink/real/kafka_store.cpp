@@ -6,7 +6,9 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <thread>
+#include <tuple>
 
 namespace foreshard {
 namespace {
@@ -14,6 +16,7 @@ namespace {
 constexpr int kPatienceMs = 5000;
 constexpr int kCommitPatienceMs = 30'000;
 constexpr int kStepMs = 100;
+constexpr int kDefaultBatchBytes = 1'000'000;  // librdkafka's batch.size
 constexpr const char* kOffsets = "offsets";  // the mark: the least sum of the partitions' ends
 constexpr rd_kafka_resp_err_t kFine = RD_KAFKA_RESP_ERR_NO_ERROR;
 // The library may also say so of a broker that is just coming back.
@@ -35,8 +38,9 @@ Status outcome(rd_kafka_resp_err_t code)
         || code == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE)
         return Error{Errc::kInvalid,
             why
-            + ": a row exceeds the maximum message size: raise message.max.bytes here and "
-              "max.message.bytes of the topic"};
+            + ": a batch of rows exceeds max.message.bytes of the topic: add batch.size=BYTES "
+              "with at most that value to the sink; if a single row is larger, raise "
+              "max.message.bytes"};
     if (code == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
         return Error{Errc::kInvalid,
             why
@@ -91,7 +95,8 @@ public:
         if (const auto trouble = client_->takeTrouble();
             code != kFine && trouble && trouble->code == Errc::kInvalid && !heard_)
             return Error{Errc::kInvalid,
-                         trouble->message + ": check the settings sasl.* and ssl.*"};
+                         trouble->message + ": check the settings sasl.* and ssl.*"
+                             + client_->loginAdvice()};
         FS_TRY_STATUS(outcome(code));
         heard_ = true;
         if (metadata->topic_cnt > 0 && metadata->topics->partition_cnt > 0)
@@ -227,17 +232,8 @@ public:
                                {"auto.offset.reset", "error"}}};
         FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address_, reads));
         reader_.emplace(std::move(client));
-        // The partitioner is that of Java's clients.
-        const KafkaRole writes{RD_KAFKA_PRODUCER,
-                               {{"partitioner", "murmur2"}, {"enable.sparse.connections", "false"}},
-                               {{"transactional.id", "foreshard-" + address_.target},
-                                {"allow.auto.create.topics", "false"}}};
-        FS_TRY(client, KafkaClient::open(address_, writes));
-        producer_.emplace(std::move(client));
-        // Left to itself, the library would ask about them a second later.
-        FS_TRY_STATUS(producer_->partitions(progressTopic_));
-        FS_TRY_STATUS(producer_->partitions(address_.target));
-        return {};
+        FS_TRY(batchBytes_, batchLimit());
+        return openProducer();
     }
 
     Result<std::string> read() override
@@ -277,7 +273,12 @@ public:
                 FS_TRY_STATUS(
                     reader_->create(name, name == progressTopic_).during("create topic " + name));
         }
-        return {};
+        // A new topic inherits the brokers' limit, which was unknown when the producer was opened.
+        FS_TRY(const int limit, batchLimit());
+        if (limit >= batchBytes_) return {};
+        batchBytes_ = limit;
+        FS_TRY_STATUS(openProducer());
+        return fence();
     }
 
     // Retention leaves the ends where they are. They may lag behind a commit for a moment.
@@ -318,6 +319,35 @@ public:
     }
 
 private:
+    // Kafka applies max.message.bytes to a whole batch.
+    Result<int> batchLimit()
+    {
+        FS_TRY(BrokerSettings settings, reader_->settings(address_.target));
+        const std::string& text = settings["max.message.bytes"];
+        int limit = kDefaultBatchBytes;
+        std::from_chars(text.data(), text.data() + text.size(), limit);
+        return std::clamp(limit, 1, kDefaultBatchBytes);
+    }
+
+    Status openProducer()
+    {
+        // The partitioner is that of Java's clients.
+        const KafkaRole writes{RD_KAFKA_PRODUCER,
+                               {{"partitioner", "murmur2"},
+                                {"enable.sparse.connections", "false"},
+                                {"batch.size", std::to_string(batchBytes_)}},
+                               {{"transactional.id", "foreshard-" + address_.target},
+                                {"allow.auto.create.topics", "false"}}};
+        BrokerAddress address = address_;
+        address.settings["isolation.level"] = "read_uncommitted";  // for allOffsets()
+        FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address, writes));
+        producer_.emplace(std::move(client));
+        // Left to itself, the library would ask about them a second later.
+        FS_TRY_STATUS(producer_->partitions(progressTopic_));
+        FS_TRY_STATUS(producer_->partitions(address_.target));
+        return {};
+    }
+
     Status checkProgressIsKept()
     {
         FS_TRY(BrokerSettings settings, reader_->settings(progressTopic_));
@@ -330,13 +360,14 @@ private:
               "cleanup.policy to compact"};
     }
 
-    // Summed over the partitions.
+    // Summed over the partitions. The ends are high watermarks: Kafka confirms a commit before it
+    // writes the markers, so the last stable offsets can lag for a long time.
     Result<TopicClient::Range> allOffsets()
     {
         TopicClient::Range all;
-        FS_TRY(const int partitions, reader_->partitions(address_.target));
+        FS_TRY(const int partitions, producer_->partitions(address_.target));
         for (int i = 0; i < partitions; ++i) {
-            FS_TRY(const TopicClient::Range range, reader_->range(address_.target, i));
+            FS_TRY(const TopicClient::Range range, producer_->range(address_.target, i));
             all = {all.begin + range.begin, all.end + range.end};
         }
         return all;
@@ -345,19 +376,27 @@ private:
     Status send(const std::string& topic, BytesView key, BytesView value)
     {
         const std::int32_t anyPartition = -1;
+        // With VTYPE_HEADER, librdkafka before 2.12 frees the headers twice on failure (#4628).
+        KafkaHeaders headers(rd_kafka_headers_new(1));
+        FS_TRY_STATUS(outcome(rd_kafka_header_add(headers.get(), "foreshard-transaction", -1,
+                                                  transaction_.data(), std::ssize(transaction_))));
         const std::array<rd_kafka_vu_t, 6> parts = {{
             {RD_KAFKA_VTYPE_TOPIC, {.cstr = topic.c_str()}},
             {RD_KAFKA_VTYPE_PARTITION, {.i32 = topic == progressTopic_ ? 0 : anyPartition}},
             {RD_KAFKA_VTYPE_MSGFLAGS, {.i = RD_KAFKA_MSG_F_COPY}},
             {RD_KAFKA_VTYPE_KEY, {.mem = {const_cast<char*>(key.data()), key.size()}}},
             {RD_KAFKA_VTYPE_VALUE, {.mem = {const_cast<char*>(value.data()), value.size()}}},
-            {RD_KAFKA_VTYPE_HEADER,
-             {.header = {"foreshard-transaction", transaction_.data(), std::ssize(transaction_)}}},
+            {RD_KAFKA_VTYPE_HEADERS, {.headers = headers.get()}},
         }};
         for (int waitedMs = 0;; waitedMs += kStepMs) {
             const KafkaError error(
                 rd_kafka_produceva(producer_->get(), parts.data(), parts.size()));
             const rd_kafka_resp_err_t code = rd_kafka_error_code(error.get());
+            if (code == kFine) std::ignore = headers.release();  // the message owns them now
+            if (code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE)
+                return Error{Errc::kInvalid,
+                             "a row exceeds the maximum message size: raise message.max.bytes "
+                             "here and max.message.bytes of the topic"};
             // The transaction has failed already, and cannot be committed: the attempt says why.
             if (code == RD_KAFKA_RESP_ERR__STATE)
                 FS_TRY_STATUS(outcome(rd_kafka_commit_transaction(producer_->get(), kPatienceMs)));
@@ -372,6 +411,7 @@ private:
     std::optional<TopicClient> reader_;
     std::optional<TopicClient> producer_;
     std::string transaction_;
+    int batchBytes_ = kDefaultBatchBytes;
     bool hasFenced_ = false;
 };
 

@@ -1,0 +1,187 @@
+"""One client connection of the test broker: the requests that librdkafka sends."""
+import collections
+import contextlib
+import socketserver
+
+from kafka_scram import ScramLogin
+from kafka_wire import decode, encode, header_of, read_frame, schema
+
+OFFSET_OUT_OF_RANGE, MESSAGE_TOO_LARGE = 1, 10
+UNSUPPORTED_VERSION, TOPIC_ALREADY_EXISTS, AUTHENTICATION_FAILED = 35, 36, 58
+API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE = 18, 17, 36
+EARLIEST = -2
+NO_THROTTLE = 0
+
+Api = collections.namedtuple("Api", "version request response handler")
+APIS = {}
+
+
+def api(key, version, request, response):
+    """Registers a handler. Clients use the highest version offered, so only that one exists."""
+    def register(handler):
+        APIS[key] = Api(version, schema(request), schema(response), handler)
+        return handler
+    return register
+
+
+def per_partition(topics, handler):
+    """Maps [(topic, [(index, ...)])] to the same shape, with the handler's fields."""
+    def answer(topic, item):
+        fields = item if isinstance(item, tuple) else (item,)
+        return fields[0], *handler(topic, *fields)
+    return [(topic, [answer(topic, item) for item in items]) for topic, items in topics]
+
+
+class Connection(socketserver.StreamRequestHandler):
+    disable_nagle_algorithm = True
+
+    def handle(self):
+        self.broker, self.login = self.server.broker, None
+        with contextlib.suppress(ConnectionError):
+            while frame := read_frame(self.rfile):
+                key, version, correlation, _ = decode(schema("i16 i16 i32 str"), frame)
+                if not self._is_allowed(key):
+                    return
+                body = encode(APIS[key].response, self._dispatch(key, version, frame))
+                self.wfile.write(encode("bytes", encode("i32", correlation) + body))
+
+    def _is_allowed(self, key):
+        return (not self.broker.password or self.login and self.login.succeeded
+                or key in (API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE))
+
+    def _dispatch(self, key, version, frame):
+        entry = APIS[key]
+        if key == API_VERSIONS and version != entry.version:
+            return UNSUPPORTED_VERSION, [(key, 0, entry.version)]
+        assert version == entry.version, (key, version)
+        with self.broker.changed:
+            self.broker.requests[entry.handler.__name__] += 1
+            response = entry.handler(self, *decode(entry.request, frame))
+            if entry.handler is not Connection.fetch:
+                self.broker.changed.notify_all()
+        self.broker.before_response(entry.handler.__name__)
+        return response
+
+    @api(API_VERSIONS, 0, "", "i16 [i16 i16 i16]")
+    def api_versions(self):
+        return 0, [(key, 0, entry.version) for key, entry in APIS.items()]
+
+    @api(SASL_HANDSHAKE, 1, "str", "i16 [str]")
+    def sasl_handshake(self, _mechanism):
+        self.login = ScramLogin(self.broker.password, self.broker.exact_nonce)
+        return 0, ["SCRAM-SHA-512"]
+
+    @api(SASL_AUTHENTICATE, 0, "bytes", "i16 str bytes")
+    def sasl_authenticate(self, message):
+        if response := self.login.respond(message):
+            return 0, None, response
+        return AUTHENTICATION_FAILED, "Authentication failed", b""
+
+    @api(3, 4, "[str] i8",
+         "i32 [i32 str i32 str] str i32 [i16 str i8 [i16 i32 i32 [i32] [i32]]]")
+    def metadata(self, names, _auto_create):
+        broker = self.broker
+        nodes = [node for node, _, _ in broker.nodes]
+        if names is None:
+            names = sorted(set(broker.topics) - broker.forbidden)
+        topics = []
+        for name in names:
+            error, _ = broker.find(name, 0)
+            count = 0 if error else len(broker.topics[name])
+            topics.append((error, name, False, [
+                (0, index, nodes[index % len(nodes)], nodes, nodes) for index in range(count)]))
+        return NO_THROTTLE, [(*node, None) for node in broker.nodes], "test", nodes[0], topics
+
+    @api(19, 4, "[str i32 i16 [i32 [i32]] [str str]] i32 i8", "i32 [str i16 str]")
+    def create_topics(self, topics, _timeout, _validate_only):
+        results = []
+        for name, partitions, _replicas, _assignments, config in topics:
+            exists = name in self.broker.topics
+            if not exists:
+                self.broker.create(name, max(partitions, 1), dict(config))
+            results.append((name, TOPIC_ALREADY_EXISTS if exists else 0, None))
+        return NO_THROTTLE, results
+
+    @api(32, 0, "[i8 str [str]]", "i32 [i16 str i8 str [str str i8 i8 i8]]")
+    def describe_configs(self, resources):
+        results = []
+        for kind, name, _keys in resources:
+            error, config = self.broker.describe(name)
+            entries = [(key, value, False, False, False) for key, value in config.items()]
+            results.append((error, None, kind, name, entries))
+        return NO_THROTTLE, results
+
+    @api(0, 3, "str i16 i32 [str [i32 bytes]]", "[str [i32 i16 i64 i64]] i32")
+    def produce(self, transactional_id, _acks, _timeout, topics):
+        def append(topic, index, batch):
+            error, partition = self.broker.find(topic, index)
+            if not error and len(batch) > int(self.broker.configs[topic]["max.message.bytes"]):
+                error = MESSAGE_TOO_LARGE
+            if not error and transactional_id:
+                producer = self.broker.producer(transactional_id)
+                error = producer.check_write(header_of(batch).epoch, partition)
+            return error, -1 if error else partition.append(batch), -1
+        return per_partition(topics, append), NO_THROTTLE
+
+    @api(1, 4, "i32 i32 i32 i32 i8 [str [i32 i64 i32]]",
+         "i32 [str [i32 i16 i64 i64 [i64 i64] bytes]]")
+    def fetch(self, _replica, wait_ms, _bytes_min, _bytes_max, read_committed, topics):
+        def has_news(topic, index, offset, _):
+            error, partition = self.broker.find(topic, index)
+            return error or partition.end(read_committed) > offset
+
+        def read(topic, index, offset, bytes_max):
+            error, partition = self.broker.find(topic, index)
+            if error or offset > partition.high_watermark:
+                return error or OFFSET_OUT_OF_RANGE, -1, -1, [], b""
+            return (0, partition.high_watermark, partition.end(read_committed=True),
+                    *partition.read(offset, bytes_max, read_committed))
+
+        self.broker.changed.wait_for(
+            lambda: any(has_news(topic, *item) for topic, items in topics for item in items),
+            wait_ms / 1000)
+        return NO_THROTTLE, per_partition(topics, read)
+
+    @api(2, 2, "i32 i8 [str [i32 i64]]", "i32 [str [i32 i16 i64 i64]]")
+    def list_offsets(self, _replica, read_committed, topics):
+        def look_up(topic, index, time):
+            error, partition = self.broker.find(topic, index)
+            if error:
+                return error, -1, -1
+            return 0, -1, 0 if time == EARLIEST else partition.end(read_committed)
+        return NO_THROTTLE, per_partition(topics, look_up)
+
+    @api(10, 1, "str i8", "i32 i16 str i32 str i32")
+    def find_coordinator(self, _key, _kind):
+        return NO_THROTTLE, 0, None, *self.broker.nodes[-1]
+
+    @api(8, 2, "str i32 str i64 [str [i32 i64 str]]", "[str [i32 i16]]")
+    def offset_commit(self, group, _generation, _member, _retention, topics):
+        def commit(topic, index, offset, _metadata):
+            error, _ = self.broker.find(topic, index)
+            if not error:
+                self.broker.group_offsets[group, topic, index] = offset
+            return (error,)
+        return (per_partition(topics, commit),)
+
+    @api(9, 1, "str [str [i32]]", "[str [i32 i64 str i16]]")
+    def offset_fetch(self, group, topics):
+        def look_up(topic, index):
+            return self.broker.group_offsets.get((group, topic, index), -1), None, 0
+        return (per_partition(topics, look_up),)
+
+    @api(22, 0, "str i32", "i32 i16 i64 i16")
+    def init_producer_id(self, transactional_id, _timeout):
+        producer = self.broker.producer(transactional_id)
+        return NO_THROTTLE, producer.initialise(), producer.number, producer.epoch
+
+    @api(24, 0, "str i64 i16 [str [i32]]", "i32 [str [i32 i16]]")
+    def add_partitions_to_txn(self, transactional_id, _producer, epoch, topics):
+        def add(topic, index):
+            error, partition = self.broker.find(topic, index)
+            return (error or self.broker.producer(transactional_id).add(epoch, partition),)
+        return NO_THROTTLE, per_partition(topics, add)
+
+    @api(26, 0, "str i64 i16 i8", "i32 i16")
+    def end_txn(self, transactional_id, _producer, epoch, committed):
+        return NO_THROTTLE, self.broker.producer(transactional_id).end(epoch, committed)
