@@ -13,6 +13,8 @@ constexpr std::int64_t kPingIntervalMs = 2000;
 constexpr int kPingsUnansweredMax = 3;
 constexpr std::chrono::milliseconds kGlance = 200ms;
 constexpr Nanos kElectionMax = 10s;  // nats-server draws its timeout from 4 to 9 s
+// libnats itself returns this status only with an option that is never set here.
+constexpr natsStatus kNoStreamLeader = NATS_NOT_YET_CONNECTED;
 
 Status checkNames(const BrokerSettings& settings)
 {
@@ -149,8 +151,24 @@ jsOptions* ElectionWatch::options()
     return &options_;
 }
 
+natsStatus leaderStreamInfo(JetStreamInfo& info, jsCtx* context, const std::string& stream,
+                            jsOptions* options, jsErrCode* code)
+{
+    const natsStatus status = js_GetStreamInfo(Into(info), context, stream.c_str(), options, code);
+    if (status != NATS_OK) return status;
+    if (info->Config == nullptr) return NATS_PROTOCOL_ERROR;
+    const jsClusterInfo* cluster = info->Cluster;
+    if (cluster == nullptr) return NATS_OK;
+    const auto isSet = [](const char* text) { return text != nullptr && *text != '\0'; };
+    // A server that has not joined the stream's Raft group yet names itself and no other replica.
+    const bool isStarting =
+        isSet(cluster->Name) && info->Config->Replicas > 1 && cluster->ReplicasLen == 0;
+    return isSet(cluster->Leader) && !isStarting ? NATS_OK : kNoStreamLeader;
+}
+
 std::string natsReason(natsStatus status)
 {
+    if (status == kNoStreamLeader) return "the stream has no leader";
     natsStatus last = NATS_OK;
     const char* text = nats_GetLastError(&last);
     if (text == nullptr || last != status) return natsStatus_GetText(status);

@@ -21,6 +21,10 @@ using JetStreamAck = Handle<jsPubAck, jsPubAck_Destroy>;
 // How long one connect, write or request may take.
 inline constexpr std::chrono::milliseconds kNatsPatience = 2s;
 
+// Time for a new stream leader to apply what its predecessor acknowledged. Older servers answer
+// requests before they have done so.
+inline constexpr std::chrono::milliseconds kNatsLeaderCatchUp = 1s;
+
 struct NatsClient {
     NatsConnection connection;
     JetStream jetStream;
@@ -50,6 +54,11 @@ Result<NatsOptions> natsOptionsFor(const BrokerAddress& address);
 // kept to be sent later: the caller makes a new one, and so knows when to look at the stream again.
 // kUnavailable: worth another try; kInvalid: a setting, the login or the certificate.
 Result<NatsClient> connectNats(const BrokerAddress& address);
+
+// Like js_GetStreamInfo(), but fails while the stream has no leader. Any replica answers then,
+// however far behind it is. natsReason() explains the status.
+natsStatus leaderStreamInfo(JetStreamInfo& info, jsCtx* context, const std::string& stream,
+                            jsOptions* options = nullptr, jsErrCode* code = nullptr);
 
 // Why the last call of this thread has failed with `status`, escaped.
 std::string natsReason(natsStatus status);

@@ -1,5 +1,6 @@
 #include "engine/broker/nats_consumer.h"
 
+#include "engine/broker/jetstream_queries.h"
 #include "engine/format/readable.h"
 
 #include <algorithm>
@@ -44,6 +45,12 @@ std::string_view headerOf(natsMsg* message, const char* name)
 }
 
 }  // namespace
+
+Error subjectNotInStream(const std::string& subject, const std::string& stream)
+{
+    return {Errc::kInvalid, "subject " + subject + " cannot be read: stream " + stream
+                                + " does not include it: check both names"};
+}
 
 NatsConsumer::NatsConsumer(const NatsClient& client, Wanted wanted)
     : client_(client), wanted_(std::move(wanted)), inbox_(client.connection.get())
@@ -97,17 +104,19 @@ Result<JetStreamConsumerInfo> NatsConsumer::findOrCreate() const
             js_AddConsumer(Into(info), context, wanted_.stream.c_str(), &config, nullptr, &code);
     if (status == NATS_OK) return info;
     if (code != JSConsumerFilterNotSubsetErr) return trouble(natsReason(status));
-    return Error{Errc::kInvalid, "subject " + wanted_.subject + " cannot be read: stream "
-                                     + wanted_.stream + " does not include it: check both names"};
+    return subjectNotInStream(wanted_.subject, wanted_.stream);
 }
 
 Status NatsConsumer::adopt(const jsConsumerInfo& info)
 {
     const jsConsumerConfig* config = info.Config;
     if (config == nullptr) return trouble("the server does not describe the consumer");
-    const bool fits = config->AckPolicy == js_AckAll && textOf(config->DeliverSubject).empty()
-                      && textOf(config->FilterSubject) == wanted_.subject && !config->HeadersOnly
-                      && config->DeliverPolicy != js_DeliverLastPerSubject;
+    bool fits = config->AckPolicy == js_AckAll && textOf(config->DeliverSubject).empty()
+                && !config->HeadersOnly && config->DeliverPolicy != js_DeliverLastPerSubject;
+    if (!wanted_.durable.empty() && fits) {
+        const JetStreamQueries queries(client_, wanted_.stream);
+        FS_TRY(fits, queries.consumerSelects(wanted_.durable, wanted_.subject));
+    }
     if (!wanted_.durable.empty() && !fits)
         return Error{Errc::kInvalid,
                      "it is not a pull consumer of all messages of this subject with the ack "

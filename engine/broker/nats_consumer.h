@@ -20,6 +20,8 @@ struct NatsDelivery {
     std::int64_t timeNanos = 0;
 };
 
+Error subjectNotInStream(const std::string& subject, const std::string& stream);
+
 class NatsConsumer {
 public:
     struct Wanted {
@@ -36,6 +38,7 @@ public:
     // What has arrived; waits kFeedWait for the first.
     Result<std::vector<NatsDelivery>> pull();
     // Asks the server. When all that it has was pulled: the sequence that it looks at next.
+    // From nats-server 2.11 on, that is the one after its last delivery.
     Result<std::optional<std::uint64_t>> askIfDrained();
     // Of a durable one: what was pulled in front of `sequence`, as far as whole pulls go.
     void acknowledge(std::uint64_t sequence);

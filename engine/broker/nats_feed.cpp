@@ -3,6 +3,7 @@
 // replayed first, since the server would bring it again only late and out of order. After any
 // trouble all begins as at a start, with a new connection.
 #include "engine/broker/feed.h"
+#include "engine/broker/jetstream_queries.h"
 #include "engine/broker/nats_consumer.h"
 
 #include <algorithm>
@@ -29,13 +30,17 @@ public:
 private:
     std::uint64_t next() const { return out_.partitions()[kStream].place.next; }
     NatsConsumer& consumer() const { return replay_ ? *replay_ : *durable_; }
+    JetStreamQueries queries() const { return {*client_, stream_}; }
 
     Status work(bool room);
     Status attach();
+    Status inspectStream();
+    Result<JetStreamInfo> askInfo() const;
     Status askBounds();
     Status checkKind(const jsStreamConfig& config);
     Status checkLog();
     Status look();
+    Status passUndelivered();
     Status take(const std::vector<NatsDelivery>& deliveries);
     Status passTo(std::uint64_t sequence);
     void describe(const NatsDelivery& delivery);
@@ -53,6 +58,8 @@ private:
     bool hasHoles_ = false;     // sequences without a message to take are usual
     bool drained_ = false;      // the consumer has nothing more
     bool wasAttached_ = false;  // since this start
+    bool hadTrouble_ = false;   // since this start
+    bool isFilteredMirror_ = false;
     FeedClock::time_point nextLook_;
     BrokerMessage message_;
 };
@@ -63,6 +70,7 @@ Status NatsFeed::step(bool room)
     if (!out_.partitions().empty()) out_.show(kStream, stopAt_.value_or(bounds_.end), !status.ok());
     out_.waitFor(status.ok() ? "" : status.error().message);
     if (status.ok()) return status;
+    hadTrouble_ = true;
     replay_.reset();
     durable_.reset();
     client_.reset();
@@ -90,6 +98,7 @@ Status NatsFeed::work(bool room)
 Status NatsFeed::attach()
 {
     FS_TRY(client_, connectNats(options_.address));
+    FS_TRY_STATUS(inspectStream());
     FS_TRY_STATUS(askBounds());
     if (!out_.hasBegun()) FS_TRY_STATUS(out_.begin({{{stream_}, bounds_}}));
     FS_TRY_STATUS(out_.indexOf({stream_}));
@@ -107,24 +116,50 @@ Status NatsFeed::attach()
     return {};
 }
 
-Status NatsFeed::askBounds()
+Status NatsFeed::inspectStream()
+{
+    FS_TRY(const JetStreamInfo info, askInfo());
+    if (hadTrouble_ && info->Config->Replicas > 1) out_.queue().waitForClose(kNatsLeaderCatchUp);
+    isFilteredMirror_ = false;
+    if (info->Config->Mirror != nullptr) {
+        FS_TRY(isFilteredMirror_, queries().isFilteredMirror());
+    }
+    if (options_.subject.empty()) return {};
+    FS_TRY(const bool mayMatch, queries().mayContain(*info, options_.subject));
+    return mayMatch ? Status{} : subjectNotInStream(options_.subject, stream_);
+}
+
+Result<JetStreamInfo> NatsFeed::askInfo() const
 {
     JetStreamInfo info;
-    const natsStatus status =
-        js_GetStreamInfo(Into(info), client_->jetStream.get(), stream_.c_str(), nullptr, nullptr);
+    const natsStatus status = leaderStreamInfo(info, client_->jetStream.get(), stream_);
     if (status == NATS_NOT_FOUND)
         return Error{Errc::kNotFound,
                      "stream " + stream_
                          + " cannot be read: it does not exist: check its name, or create it"};
-    if (status != NATS_OK || info->Config == nullptr) return trouble(status);
+    if (status != NATS_OK) return trouble(status);
+    return info;
+}
+
+Status NatsFeed::askBounds()
+{
+    FS_TRY(const JetStreamInfo info, askInfo());
+    const jsStreamConfig& config = *info->Config;
     bounds_.end = info->State.LastSeq + 1;
     bounds_.first = info->State.Msgs == 0 ? bounds_.end : info->State.FirstSeq;
-    return checkKind(*info->Config);
+    // The first message of a filtered mirror can have any sequence. Without limits, retention
+    // cannot have caused the gap before it.
+    const bool isUnlimited = config.MaxAge <= 0 && config.MaxMsgs <= 0 && config.MaxBytes <= 0;
+    if (isFilteredMirror_ && isUnlimited && wasAttached_
+        && out_.partitions()[kStream].place.behindLast == 0)
+        bounds_.first = std::min(bounds_.first, next());
+    return checkKind(config);
 }
 
 Status NatsFeed::checkKind(const jsStreamConfig& config)
 {
-    hasHoles_ = !options_.subject.empty() || config.MaxMsgsPerSubject > 0 || config.AllowRollup;
+    hasHoles_ = !options_.subject.empty() || config.MaxMsgsPerSubject > 0 || config.AllowRollup
+                || isFilteredMirror_;
     const auto refuse = [this](const char* why) {
         return Error{Errc::kUnsupported, "stream " + stream_ + " cannot be read: " + why};
     };
@@ -161,15 +196,31 @@ Status NatsFeed::look()
     nextLook_ = FeedClock::now() + options_.refresh;
     FS_TRY(const std::optional<std::uint64_t> drainedAt, consumer().askIfDrained());
     FS_TRY_STATUS(askBounds());
-    drained_ = drainedAt.has_value();
+    drained_ = false;
     if (!drainedAt) return {};
     FS_TRY_STATUS(passTo(std::min(*drainedAt, bounds_.end)));
+    if (next() < bounds_.end && !isAtEnd()) FS_TRY_STATUS(passUndelivered());
+    drained_ = next() >= bounds_.end;
     // The stored place keeps to the newer half of the stream, away from retention.
     const std::uint64_t stored = std::max(bookmarked_, out_.partitions()[kStream].place.behindLast);
     if (stored >= std::midpoint(bounds_.end, bounds_.first)) return {};
     bookmarked_ = next();
     out_.hurryBookmark();
     return {};
+}
+
+// Advances over sequences that the consumer will never deliver. A pending count of zero does not
+// identify them, because the server updates that count some time after it stores a message.
+Status NatsFeed::passUndelivered()
+{
+    const std::uint64_t end = bounds_.end;
+    FS_TRY(const auto stored, queries().nextSequence(options_.subject, next()));
+    if (stored == next()) return {};
+    // A message that is no longer stored may have been delivered in the meantime.
+    FS_TRY(const auto drainedAt, consumer().askIfDrained());
+    if (!drainedAt) return {};
+    FS_TRY_STATUS(askBounds());
+    return passTo(stored.value_or(end));
 }
 
 Status NatsFeed::take(const std::vector<NatsDelivery>& deliveries)

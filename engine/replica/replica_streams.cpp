@@ -141,8 +141,8 @@ Result<std::int64_t> Streams::createOne(std::size_t stream)
     const std::string name = nameOf(stream);
     JetStreamInfo info;
     jsErrCode code{};
-    natsStatus status = js_GetStreamInfo(Into(info), client_.jetStream.get(), name.c_str(),
-                                         elections_.options(), &code);
+    natsStatus status =
+        leaderStreamInfo(info, client_.jetStream.get(), name, elections_.options(), &code);
     if (status != NATS_OK && code == JSStreamNotFoundErr) {
         const std::string subjects = subjectOf(stream, "*");
         const char* subject = subjects.c_str();
@@ -384,8 +384,8 @@ Result<Streams::Bounds> Streams::bounds(std::size_t stream)
     FS_TRY_STATUS(connect());
     JetStreamInfo info;
     jsErrCode code{};
-    const natsStatus status = js_GetStreamInfo(Into(info), client_.jetStream.get(),
-                                               nameOf(stream).c_str(), elections_.options(), &code);
+    const natsStatus status = leaderStreamInfo(info, client_.jetStream.get(), nameOf(stream),
+                                               elections_.options(), &code);
     if (status != NATS_OK && isAbsent(code)) return Bounds{};
     if (status != NATS_OK) return failed("describe " + nameOf(stream), natsReason(status));
     return Bounds{std::max<std::uint64_t>(1, info->State.FirstSeq), info->State.LastSeq};

@@ -12,7 +12,9 @@ namespace foreshard {
 namespace {
 
 // Half of what a server takes unless it is told otherwise.
-constexpr std::uint64_t kChunkBytes = 512U << 10U;
+constexpr std::uint64_t kChunkBytesMax = 512U << 10U;
+// For the head of a manifest and its message headers.
+constexpr std::uint64_t kChunkHeadroom = 256;
 constexpr std::size_t kManifestHeadBytes = 8 + kSha256Bytes;
 constexpr int kReplicas = 3;
 
@@ -52,14 +54,15 @@ public:
             FS_TRY(const NatsMessage there, last(manifestOf(name)));
             if (there && payloadOf(there).starts_with(manifest)) return {};
         }
+        FS_TRY(const std::uint64_t chunkBytes, chunkSize());
         PieceReader reader(data);
-        Bytes chunk(size < kChunkBytes ? 0 : kChunkBytes, '\0');
-        for (std::uint64_t k = 0; k < size / kChunkBytes; ++k) {
+        Bytes chunk(size < chunkBytes ? 0 : chunkBytes, '\0');
+        for (std::uint64_t k = 0; k < size / chunkBytes; ++k) {
             reader.read(chunk.data(), chunk.size());
             FS_TRY_STATUS(publish(chunkOf(name, k), chunk, false));
         }
-        manifest.resize(kManifestHeadBytes + size % kChunkBytes);
-        reader.read(manifest.data() + kManifestHeadBytes, size % kChunkBytes);
+        manifest.resize(kManifestHeadBytes + size % chunkBytes);
+        reader.read(manifest.data() + kManifestHeadBytes, size % chunkBytes);
         FS_TRY(const bool first, publish(manifestOf(name), manifest, true));
         if (first) return {};
         FS_TRY(const NatsMessage there, last(manifestOf(name)));
@@ -78,12 +81,13 @@ public:
         const BytesView hash = head.takeBytes(kSha256Bytes);
         if (!head.ok()) return damaged(name);
         Bytes data;
-        for (std::uint64_t k = 0; k < size / kChunkBytes; ++k) {
+        const BytesView tail = payloadOf(manifest).substr(kManifestHeadBytes);
+        for (std::uint64_t k = 0; data.size() + tail.size() < size; ++k) {
             FS_TRY(const NatsMessage chunk, surelyLast(chunkOf(name, k)));
             if (!chunk) return damaged(name);
             data += payloadOf(chunk);
         }
-        data += payloadOf(manifest).substr(kManifestHeadBytes);
+        data += tail;
         if (data.size() != size || Sha256().add(data).digest() != hash) return damaged(name);
         return data;
     }
@@ -96,8 +100,7 @@ public:
         jsOptions_Init(&options);
         options.Stream.Info.SubjectsFilter = filter.c_str();
         JetStreamInfo info;
-        const natsStatus status =
-            js_GetStreamInfo(Into(info), js(), stream_.c_str(), &options, &code_);
+        const natsStatus status = leaderStreamInfo(info, js(), stream_, &options, &code_);
         if (status != NATS_OK) return failed("list", status);
         std::vector<std::string> names;
         const jsStreamStateSubjects* subjects = info->State.Subjects;
@@ -116,7 +119,8 @@ public:
         FS_TRY(const NatsMessage manifest, last(manifestOf(name)));
         if (manifest) {
             FS_TRY_STATUS(erase(manifest));
-            if (NumberReader(payloadOf(manifest)).take<std::uint64_t>() < kChunkBytes) return {};
+            const auto size = NumberReader(payloadOf(manifest)).take<std::uint64_t>();
+            if (kManifestHeadBytes + size == payloadOf(manifest).size()) return {};  // no chunks
         }
         for (;;) {
             FS_TRY(const NatsMessage chunk, last(prefix_ + name + ".*"));
@@ -156,13 +160,20 @@ private:
         }
         if (streamKnown_) return {};
         JetStreamInfo info;
-        natsStatus status =
-            js_GetStreamInfo(Into(info), js(), stream_.c_str(), elections_.options(), &code_);
+        natsStatus status = leaderStreamInfo(info, js(), stream_, elections_.options(), &code_);
         if (code_ == JSStreamNotFoundErr) status = create(kReplicas);
         if (code_ == JSStreamReplicasNotSupportedErr) status = create(1);
         if (status != NATS_OK) return failed("open", status);
         streamKnown_ = true;
         return {};
+    }
+
+    Result<std::uint64_t> chunkSize()
+    {
+        FS_TRY_STATUS(connect());
+        const auto payloadMax =
+            static_cast<std::uint64_t>(natsConnection_GetMaxPayload(client_->connection.get()));
+        return std::min(kChunkBytesMax, std::max(payloadMax, 2 * kChunkHeadroom) - kChunkHeadroom);
     }
 
     natsStatus create(int replicas)

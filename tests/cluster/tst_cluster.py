@@ -5,6 +5,7 @@ import signal
 import time
 import unittest
 
+from brokers import nats_version
 from machines import ClusterTest, Feed, Machine, Service, is_live, reviews
 from program import PROGRAM, rows_of
 
@@ -48,7 +49,7 @@ class Cluster(ClusterTest):
         hosts = self.hosts(3)
         self.found(hosts, (ALL, ALL, "control"), "--replica", self.jetstream(hosts[:1]))
         feed = Feed(self, 2000)
-        self.assertIn("2.9", self.goes_on()["source"]["acknowledgement"])
+        self.assertIn("%d.%d" % nats_version(), self.goes_on()["source"]["acknowledgement"])
         everywhere = ",".join(f"tcp://{one.name}@{one.host.at('clients')}" for one in self.machines)
         keys = self.keys_for("operator")
         first = self.leader()

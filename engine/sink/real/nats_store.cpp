@@ -7,11 +7,14 @@
 
 #include <algorithm>
 #include <sstream>
+#include <thread>
 
 namespace foreshard {
 namespace {
 
 constexpr const char* kBucket = "foreshard";
+constexpr const char* kBucketStream = "KV_foreshard";
+constexpr const char* kBucketSubjects = "$KV.foreshard.";
 constexpr const char* kHeader = "Foreshard-Behind";
 constexpr const char* kSequence = "sequence";  // the mark of the last message
 constexpr std::size_t kUnansweredMax = 1000;
@@ -67,17 +70,21 @@ public:
         return {};
     }
 
+    // Asks the bucket's leader. kvStore_Get() asks any replica, which may be behind.
     Result<std::string> read() override
     {
         revision_ = 0;
         natsStatus status = js_KeyValue(Into(bucket_), jetStream(), kBucket);
-        Handle<kvEntry, kvEntry_Destroy> entry;
-        if (status == NATS_OK) status = kvStore_Get(Into(entry), bucket_.get(), subject());
+        JetStreamInfo info;
+        if (status == NATS_OK) status = leaderStreamInfo(info, jetStream(), kBucketStream);
+        NatsMessage entry;
+        if (status == NATS_OK) status = getLast(entry, *info, kBucketSubjects + address_.target);
         if (status == NATS_NOT_FOUND) return std::string();
         FS_TRY_STATUS(outcome(status));
-        revision_ = kvEntry_Revision(entry.get());
-        return std::string(BytesView(static_cast<const char*>(kvEntry_Value(entry.get())),
-                                     static_cast<std::size_t>(kvEntry_ValueLen(entry.get()))));
+        revision_ = natsMsg_GetSequence(entry.get());
+        // The marker of a deleted key is empty.
+        return std::string(BytesView(natsMsg_GetData(entry.get()),
+                                     static_cast<std::size_t>(natsMsg_GetDataLength(entry.get()))));
     }
 
     Status fence() override { return {}; }
@@ -101,16 +108,12 @@ public:
 
     Status compare(StoreProgress& progress) override
     {
-        FS_TRY_STATUS(findStream());
-        if (!stream_) return lost();
-        FS_TRY_STATUS(findLast());
-        const CommitPlan plan = CommitPlan::takeFrom(progress);
-        if (last_ == 0)
-            FS_TRY_STATUS(catchUpUnseen(progress, plan));
-        else
-            FS_TRY_STATUS(last_ < progress.marks[kSequence] ? lost() : catchUp(progress, plan));
-        frames_ = progress.frames;
-        return {};
+        const StoreProgress stored = progress;
+        Status status = compareOnce(progress);
+        if (status.ok() || status.error().code != Errc::kGap || !isReplicated()) return status;
+        std::this_thread::sleep_for(kNatsLeaderCatchUp);
+        progress = stored;
+        return compareOnce(progress);
     }
 
     Status commit(std::span<const OutputBatch> batches, StoreProgress& progress) override
@@ -136,10 +139,25 @@ public:
 private:
     jsCtx* jetStream() const { return client_.jetStream.get(); }
     const char* subject() const { return address_.target.c_str(); }
+    bool isReplicated() const { return stream_ && stream_->Config->Replicas > 1; }
     // The stream has no other subject.
     bool isAlone() const
     {
         return stream_->Config->SubjectsLen == 1 && address_.target == *stream_->Config->Subjects;
+    }
+
+    Status compareOnce(StoreProgress& progress)
+    {
+        FS_TRY_STATUS(findStream());
+        if (!stream_) return lost();
+        FS_TRY_STATUS(findLast());
+        const CommitPlan plan = CommitPlan::takeFrom(progress);
+        if (last_ == 0)
+            FS_TRY_STATUS(catchUpUnseen(progress, plan));
+        else
+            FS_TRY_STATUS(last_ < progress.marks[kSequence] ? lost() : catchUp(progress, plan));
+        frames_ = progress.frames;
+        return {};
     }
 
     Status save(const StoreProgress& progress)
@@ -172,8 +190,7 @@ private:
         if (status == NATS_NOT_FOUND) return {};
         FS_TRY_STATUS(outcome(status));
         if (names->Count == 0) return {};
-        FS_TRY_STATUS(
-            outcome(js_GetStreamInfo(Into(stream_), jetStream(), *names->List, nullptr, nullptr)));
+        FS_TRY_STATUS(outcome(leaderStreamInfo(stream_, jetStream(), *names->List)));
         if (stream_->Config->Retention == js_LimitsPolicy) return {};
         return Error{Errc::kInvalid,
             "stream " + printable(*names->List)
@@ -194,15 +211,30 @@ private:
         // The server keeps each id in memory for so long.
         config.Duplicates = Nanos{10s}.count();
         jsErrCode code{};
-        const natsStatus status = js_AddStream(Into(stream_), jetStream(), &config, nullptr, &code);
+        natsStatus status = NATS_OK;
+        // Servers refuse replicas with many codes: no cluster, too few peers, account limits.
+        for (const std::int64_t replicas : {3, 2, 1}) {
+            config.Replicas = replicas;
+            code = {};
+            status = js_AddStream(Into(stream_), jetStream(), &config, nullptr, &code);
+            if (status == NATS_OK || code == jsErrCode{} || code == JSClusterNotAvailErr) break;
+        }
         return outcome(status, code).during("create stream " + name);
+    }
+
+    natsStatus getLast(NatsMessage& message, const jsStreamInfo& stream,
+                       const std::string& ofSubject) const
+    {
+        // nats-server 2.9.10 crashes if asked for a message of a stream that it is still creating.
+        if (stream.State.LastSeq == 0) return NATS_NOT_FOUND;
+        return js_GetLastMsg(Into(message), jetStream(), stream.Config->Name, ofSubject.c_str(),
+                             nullptr, nullptr);
     }
 
     Status findLast()
     {
         NatsMessage message;
-        const natsStatus status = js_GetLastMsg(Into(message), jetStream(), stream_->Config->Name,
-                                                subject(), nullptr, nullptr);
+        const natsStatus status = getLast(message, *stream_, address_.target);
         last_ = status == NATS_OK ? natsMsg_GetSequence(message.get()) : 0;
         return status == NATS_NOT_FOUND ? Status{} : outcome(status);
     }
@@ -302,7 +334,9 @@ private:
         const auto set = [message](const char* name, const std::string& value) {
             return outcome(natsMsgHeader_Set(message, name, value.c_str()));
         };
-        const bool chained = !lastId_.empty() && isAlone();
+        // Each replica checks the last message id itself, and forgets it if it restarts after the
+        // duplicate window. It would then refuse the rest of the chain and diverge permanently.
+        const bool chained = !lastId_.empty() && isAlone() && !isReplicated();
         FS_TRY_STATUS(set("Nats-Msg-Id", id));
         FS_TRY_STATUS(
             set(chained ? "Nats-Expected-Last-Sequence" : "Nats-Expected-Last-Subject-Sequence",

@@ -1,5 +1,6 @@
 #include "engine/broker/cursor_core.h"
 #include "engine/broker/feed_options.h"
+#include "engine/broker/jetstream_queries.h"
 
 #include <QTest>
 
@@ -11,6 +12,8 @@ class BrokerWordsTest : public QObject {
 private Q_SLOTS:
     void cursor_keepsEveryPartitionThatHasMoved();
     void cursor_thatIsCutOrOfAnotherSource_isRefused();
+    void cursor_keepsOnlyTheNewestMissingPartitions();
+    void subjects_overlapIfOneSubjectMatchesBoth();
     void password_howeverItIsMiswritten_isNotShown();
     void feed_isTheSameOnOtherServersButNotWithOtherRows();
 };
@@ -56,6 +59,27 @@ void BrokerWordsTest::feed_isTheSameOnOtherServersButNotWithOtherRows()
     QVERIFY(isSameFeed("kafka:h/a,b", "kafka:[::1]:9092,i/b,a?group=g&on-loss=skip&format=json"));
     for (const char* other : {"kafka:h/a,b", "nats:h/a", "kafka:h/a?format=bytes", "csv:a"})
         QVERIFY2(!isSameFeed("kafka:h/a", other), other);
+}
+
+void BrokerWordsTest::cursor_keepsOnlyTheNewestMissingPartitions()
+{
+    std::vector<LogPartition> partitions = {{{"present", 0}, {5, 5, 1}}};
+    QCOMPARE(encodeCursor(partitions).front(), '\x01');
+    for (std::size_t i = 0; i <= kMissingPartitionsMax; ++i)
+        partitions.push_back({{"hidden", static_cast<std::int32_t>(i)}, {7, 7, 2, true}});
+    const std::vector<LogPartition> back = decodeCursor(encodeCursor(partitions)).value();
+    QCOMPARE(countMissing(back), kMissingPartitionsMax);
+    QVERIFY(!back[0].place.missing);
+    QCOMPARE(back[1].id.name(), std::string("hidden/1"));
+    QCOMPARE(back[1].place.next, std::uint64_t{7});
+}
+
+void BrokerWordsTest::subjects_overlapIfOneSubjectMatchesBoth()
+{
+    for (const char* other : {"a.b", "*.b", "a.>", ">", "*.*"})
+        QVERIFY2(subjectsOverlap("a.*", other) && subjectsOverlap(other, "a.*"), other);
+    for (const char* other : {"a", "ab.c", "a.b.c", "a.b.>", "*", "b.>"})
+        QVERIFY2(!subjectsOverlap("a.*", other) && !subjectsOverlap(other, "a.*"), other);
 }
 
 QTEST_APPLESS_MAIN(BrokerWordsTest)

@@ -147,6 +147,21 @@ private:
     std::string subject_;
 };
 
+// For Proxy::forge(). Puts a cluster without a leader in place of the response type, at the same
+// length.
+inline bool hideStreamLeader(Bytes& data, bool /*toServer*/)
+{
+    const Bytes type = "\"type\":\"io.nats.jetstream.api.v1.stream_info_response\"";
+    const std::size_t at = data.find(type);
+    if (at == Bytes::npos) return true;
+    if (const std::size_t real = data.find("\"cluster\":"); real != Bytes::npos)
+        data[real + 1] = '_';
+    Bytes cluster = "\"cluster\":{\"name\":\"";
+    cluster.resize(type.size() - 2, 'c');
+    data.replace(at, type.size(), cluster + "\"}");
+    return true;
+}
+
 class Proxy {
 public:
     // May change what passes. False: the connection ends behind it.

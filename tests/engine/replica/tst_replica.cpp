@@ -223,7 +223,10 @@ private Q_SLOTS:
         std::atomic<int> swaps = 0;
         // That of the take-over, and every other one from there.
         proxy.forge([&swaps](Bytes& data, bool toServer) {
-            return toServer || !contains(data, "_BOX_10\", \"seq\"") || ++swaps % 2 == 0;
+            // Only older servers put a space after the comma.
+            const bool acknowledgesMark =
+                contains(data, "_BOX_10\", \"seq\"") || contains(data, "_BOX_10\",\"seq\"");
+            return toServer || !acknowledgesMark || ++swaps % 2 == 0;
         });
         Site site(nats_, "jetstream:" + urlOf(proxy.port()));
         VERIFY_OK(site.begin());
@@ -356,15 +359,30 @@ private Q_SLOTS:
         QVERIFY(site.alike(site.a, site.b));
     }
 
+    void lie_streamWithoutALeader_isWaitedFor()
+    {
+        Proxy proxy(nats_.port);
+        Site site(nats_);
+        VERIFY_OK(site.begin());
+        proxy.forge(hideStreamLeader);
+        site.b.options.uri = "jetstream:" + urlOf(proxy.port());
+        site.b.follow();
+        QVERIFY(site.b.logs("the stream has no leader"));
+        proxy.forge({});
+        QVERIFY(site.alike(site.a, site.b));
+    }
+
     void lie_wrongSequenceInAcknowledgements_passesNoFence()
     {
         Proxy proxy(nats_.port);
         std::atomic<int> forged = 0;
         proxy.forge([&forged](Bytes& data, bool toServer) {
             for (std::size_t at = 0;
-                 !toServer && (at = data.find(", \"seq\":", at + 1)) != Bytes::npos;) {
+                 !toServer && (at = data.find("\"seq\":", at + 1)) != Bytes::npos;) {
                 const std::size_t end = data.find('}', at);
-                if (end == Bytes::npos || data[end - 1] == '9') continue;
+                // Only an acknowledgement ends with its sequence.
+                if (end == Bytes::npos || data.find(',', at) < end || data[end - 1] == '9')
+                    continue;
                 ++data[end - 1];
                 ++forged;
             }
