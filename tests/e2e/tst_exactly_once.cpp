@@ -163,7 +163,7 @@ void ExactlyOnceTest::run_withMoreShardsThanKeys_givesExactResults()
     const Outcome outcome = runProgram(
         QStringList{QStringLiteral("run")} + csv.fromFile()
         + QStringList{QStringLiteral("--nodes"), QStringLiteral("10"), QStringLiteral("--shards"),
-                      QStringLiteral("20000"), QStringLiteral("--data"), dataDirectory(),
+                      QStringLiteral("16384"), QStringLiteral("--data"), dataDirectory(),
                       QStringLiteral("--until-end")}
         + kNoPredictor);
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));

@@ -479,12 +479,13 @@ private Q_SLOTS:
         cluster.mode = ClusterMode::kGuarded;
         MainWindow window(bench.bridge, bench.theme, {.persist = false, .cluster = cluster});
         window.show();
+        QVERIFY(QTest::qWaitForWindowActive(&window));
         for (const CommandBody& change :
              {CommandBody{BalanceCommand{BalanceMode::kAuto}},
               CommandBody{DrillCommand{DrillKind::kFreezeNode, NodeId{1}}}}) {
             const std::size_t before = bench.link.sent().size();
             bench.bridge.send(change, QStringLiteral("The change"));
-            QTest::keyClick(&window.messages(), Qt::Key_Escape);
+            QTest::keyClick(&window, Qt::Key_Escape);
             QVERIFY(!window.messages().asking());
             bench.bridge.send(change, QStringLiteral("The change"));
             QVERIFY(window.messages().text().contains(QStringLiteral("The change")));
