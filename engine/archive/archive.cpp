@@ -47,6 +47,20 @@ Error overtakenByRetention(const std::string& boxes)
                 + ": retention deletes the records faster than they can be read: try again"};
 }
 
+// A lost segment leaves many small gaps, so reading resumes with the next complete batch.
+Offset offsetAfterGap(const BoxCatalog& catalog, Offset from)
+{
+    Offset found = from;
+    const auto search = [&](std::span<const FrameEntry> frames) {
+        const Offset begin = beginOffsetOf(std::ranges::min(frames, {}, beginOffsetOf));
+        if (begin < from || !isCompleteBatch(frames)) return true;
+        found = begin;
+        return false;
+    };
+    return catalog.forEachBatch(BoxCatalog::withOffsets(from, UINT64_MAX), search).ok() ? found
+                                                                                        : from;
+}
+
 using BoxListing = std::map<BoxId, std::vector<SegmentFile>>;
 
 Result<BoxListing> listBoxes(Disk& disk, const DataDirectory& data,
@@ -357,7 +371,7 @@ Status Archive::rebuild(Offset from, Offset to,
         return Error{Errc::kGap, what
                                      + ": their segments were deleted by retention or lost: "
                                        "restore the files from a backup, or use --from "
-                                     + std::to_string(last + 1) + " to start after the gap"};
+                                     + std::to_string(offsetAfterGap(catalog_, last + 1)) + " to start after the gap"};
     };
     if (from < begin_ && from < to) return gapAt(from, begin_ - 1);
     Reassembler stream(from);

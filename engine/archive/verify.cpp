@@ -166,7 +166,10 @@ private:
         ++report_.files;
         report_.bytes += bytes->size();
         const Result<SegmentIndex> index = indexed.decode(*bytes);
-        if (!index.ok()) problem(indexed.indexFile(), 0, index.error().message);
+        if (!index.ok())
+            problem(indexed.indexFile(), 0,
+                    index.error().message
+                        + " (stop the engine, delete the index and SEAL, and start it)");
     }
 
     void checkSchema()

@@ -265,6 +265,12 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
     if (archive) {
         FS_TRY(raised, framesToRaise(disk, data, known, replay, *archive));
     }
+    // The sink may be the last good copy: read everything once before emptying it.
+    if (filling.inUse && filling.content != SinkFilling::Content::kNothing) {
+        const auto discard = [](const auto&) { return Status{}; };
+        FS_TRY_STATUS(archive ? archive->rebuild(0, archive->end(), discard)
+                              : replay.results(disk, data, layout, discard));
+    }
     FS_TRY(Write write, openAnew(disk, uri, {filling.stream, layout, {}}, options, filling));
     if (filling.inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
     if (filling.content == SinkFilling::Content::kNothing) {

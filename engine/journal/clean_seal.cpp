@@ -279,7 +279,11 @@ Status checkSeal(Disk& disk, const DataDirectory& dataDirectory, SealCheck check
 {
     const std::vector<SealProblem> problems = sealProblems(disk, dataDirectory, check);
     if (problems.empty()) return {};
-    const SealProblem& first = problems.front();
+    // A missing newest segment also makes its predecessor look changed.
+    const auto missing = std::ranges::find_if(problems, [](const SealProblem& problem) {
+        return problem.code == Errc::kGap && problem.file.ends_with(".seg");
+    });
+    const SealProblem& first = missing == problems.end() ? problems.front() : *missing;
     // A file that could not be read (no permission, say) need not have changed.
     const bool changed = first.code == Errc::kCorrupt || first.code == Errc::kGap;
     if (!changed) {
@@ -287,6 +291,11 @@ Status checkSeal(Disk& disk, const DataDirectory& dataDirectory, SealCheck check
         return Error{first.code, named ? first.text : first.file + ": " + first.text};
     }
     if (first.text.starts_with(first.file)) return Error{first.code, first.text};
+    if (first.file.ends_with(".idx") && problems.size() == 1)
+        return Error{
+            first.code,
+            first.file + ": " + first.text
+                + ": an index can be rebuilt: delete the index and SEAL, and start the engine"};
     const bool seal = first.file.ends_with("/SEAL");
     return Error{first.code,
                  first.file + " at offset " + std::to_string(first.position) + ": " + first.text

@@ -1,6 +1,8 @@
 """Closed windows in row files, and queries whose cost follows the question."""
 import json
 import os
+import re
+import sqlite3
 import subprocess
 import unittest
 
@@ -74,6 +76,48 @@ class RowFileTest(ProgramTest):
         missing = self.row_files()[0]
         missing.unlink()
         self.assertIn(missing.name, self.call("results", "--data", "data", code=4).stderr)
+
+    def test_resink_keeps_the_table_if_a_file_is_missing(self):
+        self.finish(*WINDOWS, "--sink", "sqlite:out.db")
+        self.call("resink", "--data", "data", "--from-checkpoints")
+        self.row_files()[0].unlink()
+        self.call("resink", "--data", "data", "--from-checkpoints", code=4)
+        database = sqlite3.connect(self.folder / "out.db")
+        self.addCleanup(database.close)
+        self.assertEqual(database.execute("SELECT count(*) FROM results").fetchone(),
+                         (self.seconds * len(KEYS),))
+        self.finish(*WINDOWS, "--sink", "sqlite:out.db")
+
+
+class LostFileTest(ProgramTest):
+    JOB = ("--source", "csv:in.csv", "--key", "k", "--segment-bytes", 16384)
+
+    def setUp(self):
+        super().setUp()
+        self.append("in.csv", "k")
+        for _ in range(4):
+            self.append("in.csv", *(f"{n * 7919 ** 5:x}" for n in range(10_000)))
+            self.finish(*self.JOB)
+        self.segments = sorted(self.folder.glob("data/box/0/*.seg"))
+
+    def test_missing_last_segment_is_the_one_named(self):
+        self.segments[-1].unlink()
+        self.assertIn(self.segments[-1].name, self.call("results", "--data", "data", code=3).stderr)
+
+    def test_advice_for_a_missing_index_works(self):
+        self.segments[0].with_suffix(".idx").unlink()
+        self.assertIn("delete the index and SEAL", self.finish(*self.JOB, code=3).stderr)
+        (self.folder / "data/SEAL").unlink()
+        self.finish(*self.JOB)
+        self.assertTrue(self.segments[0].with_suffix(".idx").exists())
+
+    def test_advice_for_a_gap_leads_past_it(self):
+        (self.folder / "data/SEAL").unlink()
+        self.segments[1].unlink()
+        advice = self.call("rebuild", "--data", "data", code=3).stderr
+        rest = self.call("rebuild", "--data", "data", "--from",
+                         re.search(r"--from (\d+)", advice)[1]).stdout
+        self.assertTrue(rest and self.read("in.csv").endswith(rest))
 
 
 class QueryTest(ProgramTest):
