@@ -197,7 +197,7 @@ void addRejectCommands(CLI::App& app, int& exitCode)
         ->allow_extra_args(false);
     addDialectOptions(command, changes.dialect);
     addOption(command, "--sink URI", changes.sinks,
-              "the run's sinks; required only with a server or a rotated file; repeatable")
+              "the run's sinks; required for a server, or to keep parameters; repeatable")
         ->allow_extra_args(false);
 }
 

@@ -1,5 +1,6 @@
 #include "app/cli/retry.h"
 
+#include "app/cli/commands.h"
 #include "app/report/operator_report.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
@@ -240,6 +241,9 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     FS_TRY(RetryOutcome outcome, collect(archive, stored, words, batches));
     if (words.dryRun || outcome.fed == 0) return outcome;
     FS_TRY(EngineHostOptions options, optionsFor(disk, stored, words.changes));
+    options.control.log = [](LogLevel level, std::string_view text) {
+        if (level == LogLevel::kWarning) say(std::string(text), Tone::kWarning);
+    };
     options.edge.doors->openInstead =
         [&](const SourceRequest& request) -> Result<std::unique_ptr<Source>> {
         if (request.resumeAt.nextOffset != archive.end())

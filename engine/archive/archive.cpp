@@ -371,7 +371,8 @@ Status Archive::rebuild(Offset from, Offset to,
         return Error{Errc::kGap, what
                                      + ": their segments were deleted by retention or lost: "
                                        "restore the files from a backup, or use --from "
-                                     + std::to_string(offsetAfterGap(catalog_, last + 1)) + " to start after the gap"};
+                                     + std::to_string(offsetAfterGap(catalog_, last + 1))
+                                     + " to start after the gap"};
     };
     if (from < begin_ && from < to) return gapAt(from, begin_ - 1);
     Reassembler stream(from);

@@ -86,6 +86,12 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
                         !further || record.reason != RejectReason::kTooLong,
                         memory.header,
                         {}};
+        // A long quoted field continues in the following pieces.
+        for (std::size_t next = i + 1;
+             row.rowStart && next < records.size() && endsInsideLongLine(records[next - 1])
+             && from.ofRow[next] == from.ofRow[i];
+             ++next)
+            row.lines += lineFeeds(lineOf(records[next]));
         if (const auto at = retried_.find(record.offset); at != retried_.end())
             row.retriedAt = at->second;
         FS_TRY_STATUS(visit(row));

@@ -27,6 +27,11 @@ class SinkText(CountingTest):
         self.assertEqual(cells, sorted([cell, cell, "-1"] for cell in wanted))
         self.call("sink", "--verify", "out.csv")
 
+    def test_retry_warns_about_a_formula(self):
+        self.anew("csv", "k,v\nb,1\n+a,x\n", "--sink", "csv:out.csv")
+        retried = self.call("retry", "--rejects", "--data", "data", "--let", "v=1")
+        self.assertIn("escape-formulas=true", retried.stderr)
+
     def test_an_alias_does_not_repeat_a_column(self):
         self.anew("csv", "k,v\na,7\n", "--agg", "sum(v) AS n, count AS n_, max(v) AS crc",
                   "--sink", "jsonl:out.jsonl", "--sink", "csv:out.csv")

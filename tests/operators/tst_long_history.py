@@ -147,6 +147,11 @@ class QueryTest(ProgramTest):
         self.assertEqual([row[0] for row in self.results("--escape-formulas")[1:]],
                          ["'+1+1", "-5", "'=A1"])
 
+    def test_rejects_name_all_lines_of_a_long_quoted_field(self):
+        self.append("in.csv", "k,note", "a,x", 'b,"', *["text"] * 100, '"', "c,x")
+        self.finish("--source", "csv:in.csv", "--key", "k", "--record-max", 64)
+        self.assertIn("lines 3-104:", self.call("rejects", "--data", "data").stdout)
+
     def test_json_members_have_distinct_names(self):
         self.append("in.csv", "at,who,key", "2026-03-01 10:00:00,ann,door")
         self.finish("--source", "csv:in.csv", "--key", "who", "--time", "at",
