@@ -124,6 +124,10 @@ void ResultTable::keepTop(const OperatorPlan& plan)
 
 void ResultTable::cells(std::size_t row, std::vector<Cell>& out) const
 {
+    // Rows are read in order, but their states are scattered in memory.
+    const MergedKeys::Row& ahead = rows_[std::min(row + 8, rows_.size() - 1)];
+    __builtin_prefetch(ahead.key.data());
+    __builtin_prefetch(ahead.state.fixed);
     const KeyStateView& state = rows_[row].state;
     if (state.fixed != nullptr) return operator_->result(state, out);
     out.clear();

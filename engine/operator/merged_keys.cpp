@@ -17,11 +17,21 @@ MergedKeys::MergedKeys(const KeyedOperator& keyed, const std::vector<const Keyed
             all.push_back({key, state});
         });
     }
-    // Stable: a key's shards are merged in their order.
-    std::stable_sort(all.begin(), all.end(),
-                     [](const Row& a, const Row& b) { return a.key < b.key; });
-    rows_.reserve(all.size());
+    // Comparing the first eight bytes saves most cache misses. Stable: a key's shards are merged
+    // in their order.
+    std::vector<std::pair<std::uint64_t, const Row*>> order;
+    order.reserve(all.size());
     for (const Row& row : all) {
+        std::uint64_t prefix = 0;
+        row.key.copy(reinterpret_cast<char*>(&prefix), sizeof prefix);
+        order.emplace_back(__builtin_bswap64(prefix), &row);
+    }
+    std::stable_sort(order.begin(), order.end(), [](const auto& a, const auto& b) {
+        return a.first != b.first ? a.first < b.first : a.second->key < b.second->key;
+    });
+    rows_.reserve(all.size());
+    for (const auto& [prefix, sorted] : order) {
+        const Row& row = *sorted;
         const bool again = !rows_.empty() && rows_.back().key == row.key;
         if (!again) {
             rows_.push_back(row);
