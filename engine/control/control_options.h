@@ -75,6 +75,7 @@ struct ControlOptions {
     // Loads are forecast. False, for benches: the mean of the last second stands for what comes.
     bool forecasts = true;
     BalanceMode balance = BalanceMode::kOff;
+    AutoscaleSettings autoscale = {};
     std::uint64_t moveBytesPerSecond = 0;  // that plans may bring to other nodes; 0: no limit
     Nanos silence = 1s;                    // a node that shows no life for so long is restarted
     Nanos recordPatience{0};               // how long the operator may take for one record

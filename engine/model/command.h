@@ -9,6 +9,7 @@
 #include "engine/model/drill.h"
 #include "engine/model/plan_forecast.h"
 #include "engine/model/protocol.h"
+#include "engine/model/scaling/autoscale.h"
 
 #include <cstdint>
 #include <string>
@@ -136,7 +137,8 @@ using CommandBody =
                  DrillCommand, LocateCommand, SubscribeCommand, StopCommand, RestoreCommand,
                  SplitCommand, MergeCommand, IsolateCommand, DrainCommand, UndoCommand,
                  CordonCommand, RebalanceCommand, RescaleCommand, CancelCommand, MemberCommand,
-                 PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand>;
+                 PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
+                 AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand>;
 
 struct Command {
     std::uint64_t id = 0;  // of the sender; answers carry it back
@@ -174,6 +176,7 @@ struct CommandReply {
     std::uint64_t segmentsMaybe = 0;
     PlanForecast forecast = {};        // of a dry run
     std::vector<PlanStep> steps = {};  // that a dry run of a plan would take
+    LoadSeries series = {};            // for LoadHistoryCommand
 };
 
 }  // namespace foreshard

@@ -275,6 +275,6 @@ using Message =
                  NodeReport, PredictRequest, PredictReply, LocateRequest, LocateReply, Command,
                  CommandReply, ClusterSnapshot, Stop, OutputBatch, OutputTaken, SinkAsk, SinkStatus,
                  Poisoned, Quarantined, Retain, Retained, RestoreFailed, ScrubRequest, ScrubReply,
-                 RecordCosts, Produce, Produced, SnapshotChange>;
+                 RecordCosts, Produce, Produced, SnapshotChange, CapacityRequest, CapacityReply>;
 
 }  // namespace foreshard

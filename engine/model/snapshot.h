@@ -17,6 +17,7 @@
 #include "engine/model/protocol.h"
 #include "engine/model/raft_role.h"
 #include "engine/model/record.h"
+#include "engine/model/scaling/autoscale.h"
 #include "engine/model/source_snapshot.h"
 
 #include <cstdint>
@@ -251,6 +252,7 @@ struct ClusterSnapshot {
     std::vector<OperatorSnapshot> operators;
     std::vector<MachineSnapshot> machines;  // empty: the engine is one process
     std::uint32_t protocol = kProtocol;
+    CapacitySnapshot capacity;
 };
 
 }  // namespace foreshard

@@ -56,6 +56,8 @@ enum class WireType : std::uint16_t {
     kProduce = 80,
     kProduced = 81,
     kSnapshotChange = 82,
+    kCapacityRequest = 83,
+    kCapacityReply = 84,
     kRaftMessage = 90,
     kMachineMessage = 91,
     // Disk records.
@@ -72,6 +74,7 @@ enum class WireType : std::uint16_t {
     kSinkBinding = 111,
     kDeadLetter = 120,
     kSuspectList = 121,
+    kCapacityState = 125,
     kRaftVote = 130,
     kRaftEntry = 131,
     kRaftBase = 132,
@@ -122,6 +125,9 @@ Result<DeadLetter> decodeDeadLetter(BytesView envelope);
 
 Bytes encodeSuspects(const SuspectList& list);
 Result<SuspectList> decodeSuspects(BytesView envelope);
+
+Bytes encodeCapacityState(const CapacityState& state);
+Result<CapacityState> decodeCapacityState(BytesView envelope);
 
 Bytes encodeSchema(const StreamSchema& schema);
 Result<StreamSchema> decodeSchema(BytesView envelope);

@@ -216,6 +216,11 @@ Result<DeadLetter> decodeDeadLetter(BytesView envelope) { return decodeAs<DeadLe
 
 Result<SuspectList> decodeSuspects(BytesView envelope) { return decodeAs<SuspectList>(envelope); }
 
+Result<CapacityState> decodeCapacityState(BytesView envelope)
+{
+    return decodeAs<CapacityState>(envelope);
+}
+
 Result<StreamSchema> decodeSchema(BytesView envelope) { return decodeAs<StreamSchema>(envelope); }
 
 Result<SinkProgress> decodeSinkProgress(BytesView envelope)

@@ -1,6 +1,7 @@
 #pragma once
 // Commands and their answers, described: describe.h.
 #include "engine/model/command.h"
+#include "engine/wire/describe_capacity.h"
 #include "engine/wire/describe_model.h"
 
 namespace foreshard {
@@ -124,6 +125,10 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(BalanceCommand, Balance, one);
     FS_CHOICE(DecideCommand, Decide, one);
     FS_CHOICE(StandbyCommand, Standby, one);
+    FS_CHOICE(AutoscaleCommand, Autoscale, one);
+    FS_CHOICE(ExpectCommand, Expect, one);
+    FS_CHOICE(SeedLoadCommand, SeedLoad, one);
+    FS_CHOICE(LoadHistoryCommand, LoadHistory, one);
 }
 
 FS_MESSAGE(Command)
@@ -163,6 +168,7 @@ FS_MESSAGE(CommandReply)
     FS_DETAIL(segmentsMaybe, SegmentsMaybe);
     FS_DETAIL(forecast, Forecast);
     FS_DETAIL(steps, Steps);
+    FS_DETAIL(series, Series);
 }
 
 FS_MESSAGE(LocateRequest)

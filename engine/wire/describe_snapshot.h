@@ -1,6 +1,7 @@
 #pragma once
 // The cluster snapshot and its parts, described: describe.h.
 #include "engine/model/snapshot_change.h"
+#include "engine/wire/describe_capacity.h"
 #include "engine/wire/describe_model.h"
 #include "engine/wire/describe_source.h"
 
@@ -263,6 +264,7 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(operators, Operators);
     FS_DETAIL(machines, Machines);
     FS_DETAIL(protocol, Protocol);
+    FS_DETAIL(capacity, Capacity);
 }
 
 FS_DESCRIBE(ListChange)

@@ -96,6 +96,8 @@ Bytes encodeDeadLetter(const DeadLetter& letter) { return encodeAs(letter); }
 
 Bytes encodeSuspects(const SuspectList& list) { return encodeAs(list); }
 
+Bytes encodeCapacityState(const CapacityState& state) { return encodeAs(state); }
+
 Bytes encodeSchema(const StreamSchema& schema) { return encodeAs(schema); }
 
 Bytes encodeSinkProgress(const SinkProgress& progress) { return encodeAs(progress); }

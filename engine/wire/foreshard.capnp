@@ -239,6 +239,7 @@ struct CommandReply {
   segmentsMaybe @7 :UInt64;
   forecast @8 :PlanForecast;
   steps @9 :List(PlanStep);
+  series @10 :LoadSeries;
 }
 
 struct NodeForecast {
@@ -289,6 +290,10 @@ struct Command {
     balance @26 :BalanceCommand;
     decide @27 :DecideCommand;
     standby @28 :StandbyCommand;
+    autoscale @30 :AutoscaleCommand;
+    expect @31 :ExpectCommand;
+    seedLoad @32 :SeedLoadCommand;
+    loadHistory @33 :LoadHistoryCommand;
   }
   protocol @29 :UInt32 = 1;
 }
@@ -973,6 +978,167 @@ struct OperatorSnapshot {
   figures @6 :OperatorFigures;
 }
 
+struct MinuteLoad {
+  load @0 :Int32;
+  backlog @1 :Int32;
+  cpu @2 :Int32;
+  nanosPerRecord @3 :UInt32;
+  bytesPerRecord @4 :UInt32;
+}
+
+struct LoadSeries {
+  first @0 :Int64;
+  minutes @1 :List(MinuteLoad);
+}
+
+struct CapacityTerms {
+  minNodes @0 :UInt32;
+  maxNodes @1 :UInt32;
+  leadMs @2 :Int64;
+  lateAfterMs @3 :Int64;
+  lateShare @4 :Float64;
+}
+
+struct ForecastPoint {
+  minute @0 :Int64;
+  p10 @1 :Int32;
+  p50 @2 :Int32;
+  p90 @3 :Int32;
+}
+
+struct CapacityAdvice {
+  at @0 :Int64;
+  gate @1 :UInt8;
+  model @2 :Text;
+  problem @3 :Text;
+  savedShare @4 :Float64;
+  replayedMinutes @5 :Int64;
+  peak @6 :Int32;
+  capacity @7 :Int32;
+  curve @8 :List(ForecastPoint);
+}
+
+struct CapacityRequest {
+  historyId @0 :UInt64;
+  terms @1 :CapacityTerms;
+  historyFirst @2 :Int64;
+  historyEnd @3 :Int64;
+  part @4 :LoadSeries;
+}
+
+struct CapacityReply {
+  historyId @0 :UInt64;
+  receivedEnd @1 :Int64;
+  advice @2 :CapacityAdvice;
+}
+
+struct AutoscaleSettings {
+  mode @0 :UInt8;
+  minNodes @1 :UInt32;
+  maxNodes @2 :UInt32;
+  lateAfterMs @3 :Int64;
+  lateShare @4 :Float64;
+}
+
+struct AutoscaleCommand {
+  setsMode @0 :Bool;
+  mode @1 :UInt8;
+  minNodes @2 :UInt32;
+  maxNodes @3 :UInt32;
+  lateAfterMs @4 :Int64;
+  lateShare @5 :Float64;
+  accept @6 :Bool;
+}
+
+struct ExpectCommand {
+  cancel @0 :UInt64;
+  factor @1 :Float64;
+  atMs @2 :Int64;
+  inMs @3 :Int64;
+  forMs @4 :Int64;
+}
+
+struct SeedLoadCommand {
+  series @0 :LoadSeries;
+}
+
+struct LoadHistoryCommand {
+  first @0 :Int64;
+  minutes @1 :Int64;
+}
+
+struct LoadExpectation {
+  id @0 :UInt64;
+  factor @1 :Float64;
+  declaredMs @2 :Int64;
+  fromMs @3 :Int64;
+  untilMs @4 :Int64;
+  baseLoad @5 :Int32;
+  baseFixed @6 :Bool;
+}
+
+struct CapacityAction {
+  id @0 :UInt64;
+  kind @1 :UInt8;
+  cause @2 :UInt8;
+  fromNodes @3 :UInt32;
+  toNodes @4 :UInt32;
+  reactiveNodes @5 :UInt32;
+  load @6 :Int32;
+  expectedLoad @7 :Int32;
+  forecastMs @8 :Int64;
+  takenMs @9 :Int64;
+  readyMs @10 :Int64;
+  loadCameMs @11 :Int64;
+  reactiveMs @12 :Int64;
+  evaluated @13 :Bool;
+  shard @14 :UInt32;
+  text @15 :Text;
+}
+
+struct CapacityTotals {
+  nodeSeconds @0 :Float64;
+  records @1 :UInt64;
+  lateRecords @2 :UInt64;
+  nodeHoursSaved @3 :Float64;
+  lateRecordsSaved @4 :Float64;
+}
+
+struct CapacitySnapshot {
+  mode @0 :UInt8;
+  terms @1 :CapacityTerms;
+  nowMs @2 :Int64;
+  clockSpeed @3 :Float64;
+  wanted @4 :UInt32;
+  reactiveWanted @5 :UInt32;
+  cause @6 :UInt8;
+  live @7 :UInt32;
+  starting @8 :UInt32;
+  draining @9 :UInt32;
+  offeredLoad @10 :Int32;
+  knownWork @11 :Float64;
+  leadMeasured @12 :Bool;
+  provisioner @13 :Text;
+  problem @14 :Text;
+  advice @15 :CapacityAdvice;
+  historyMinutes @16 :Int64;
+  expectations @17 :List(LoadExpectation);
+  actions @18 :List(CapacityAction);
+  totals @19 :CapacityTotals;
+}
+
+struct CapacityState {
+  version @0 :UInt32;
+  configured @1 :AutoscaleSettings;
+  settings @2 :AutoscaleSettings;
+  leadMs @3 :Int64;
+  requested @4 :UInt32;
+  nextExpectation @5 :UInt64;
+  expectations @6 :List(LoadExpectation);
+  actions @7 :List(CapacityAction);
+  totals @8 :CapacityTotals;
+}
+
 struct ClusterSnapshot {
   seq @0 :UInt64;
   wallMs @1 :Int64;
@@ -1017,6 +1183,7 @@ struct ClusterSnapshot {
   operators @40 :List(OperatorSnapshot);
   machines @41 :List(MachineSnapshot);
   protocol @42 :UInt32;
+  capacity @43 :CapacitySnapshot;
 }
 
 # model/snapshot_change.h

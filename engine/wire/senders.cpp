@@ -31,6 +31,7 @@ bool maySayToControl(std::string_view from, WireType type)
         case WireType::kLocateReply:
             return from == "query";
         case WireType::kPredictReply:
+        case WireType::kCapacityReply:
             return from == "predictor";
         case WireType::kSinkStatus:
         case WireType::kOutputTaken:
