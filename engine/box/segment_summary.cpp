@@ -1,5 +1,6 @@
 #include "engine/box/segment_summary.h"
 
+#include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/varint.h"
 
@@ -10,7 +11,7 @@
 namespace foreshard {
 namespace {
 
-constexpr std::uint16_t kSummaryType = 230;
+constexpr auto kSummaryType = static_cast<std::uint16_t>(WireType::kSegmentSummary);
 constexpr std::uint64_t kSummaryVersion = 1;
 
 auto totalsOf(SegmentSummary& of)

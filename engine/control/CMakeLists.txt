@@ -10,6 +10,7 @@ fs_add_module(engine_control_core
         message_gate.cpp
         run_figures.cpp
         snapshot_builder.cpp
+        memory/blob_store.cpp
         plans/balancer.cpp
         plans/plan_commands.cpp
         plans/plan_core.cpp

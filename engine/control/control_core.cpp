@@ -343,6 +343,8 @@ void ControlCore::appended(Instant now, const Ticket& ticket, const Outcome& out
             return reshards_.committed(now, ticket.number, outcome.status, effects);
         case ControlPart::kPlans:
             return plans_.core.committed(now, ticket.number, outcome.status, effects);
+        case ControlPart::kBlobs:
+            return;
         case ControlPart::kLetters:
             return quarantine_.written(ticket.number, outcome.status, effects);
     }

@@ -74,6 +74,7 @@ ControlDriver::ControlDriver(Env& env, NodeSupervisor& supervisor, ControlOption
       // Garbage is collected at once: a process that dies again and again must not pile it up.
       looked_{began_ - kGarbageEvery, {}, {}}
 {
+    options_.wallNow = [this] { return env_.strand.wallNow(); };
 }
 
 ControlDriver::~ControlDriver()
@@ -301,6 +302,7 @@ void ControlDriver::performOne(Effect effect)
             [&](ReinstateCheckpoints& e) { append(e); },
             [&](RaiseFence& e) { append(e); },
             [&](WriteLetter& e) { append(e); },
+            [&](WriteBlob& e) { append(e); },
             [&](AcquitSuspect& e) { warn(log_->suspects().acquit(e.offset)); },
             // Not vital: the next start sees from the listed checkpoints that they are applied.
             [&](ClearSuspects& e) { warn(log_->suspects().saved(e.shard, e.n)); },

@@ -9,6 +9,7 @@
 #include "engine/model/command.h"
 #include "engine/model/dead_letter.h"
 #include "engine/model/output.h"
+#include "engine/model/scaling/offered_load.h"
 #include "engine/model/snapshot.h"
 #include "engine/model/standby.h"
 
@@ -62,6 +63,8 @@ struct ControlOptions {
     std::vector<ShardAssignment> firstShards = {};
     RoutingMode routing = RoutingMode::kKeyed;
     IntervalPolicySetting policy;
+    CapacityClockSetting capacityClock = {};
+    std::function<WallMillis()> wallNow = {};  // for the capacity clock; set by the driver
     bool untilEnd = false;  // done when the source is: checkpoint everything, then kDone
     std::uint32_t keepCheckpoints = 0;  // listed per shard beyond the newest two, to go back to
     // See SingleControlLog; small in simulations.

@@ -65,6 +65,11 @@ void LogWriter::append(const RaiseFence& change)
     propose({}, FenceRaised{change.shard}, 0, change.ticket);  // RestoreCore waits for it itself
 }
 
+void LogWriter::append(WriteBlob change)
+{
+    propose({}, BlobWritten{std::move(change.key), std::move(change.value)}, 0, change.ticket);
+}
+
 void LogWriter::append(WriteLetter change)
 {
     const Offset offset = change.letter.place.offset;

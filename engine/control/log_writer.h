@@ -34,6 +34,7 @@ public:
     void append(ReinstateCheckpoints change);
     void append(const RaiseFence& change);
     void append(WriteLetter change);
+    void append(WriteBlob change);
 
     // The list of suspects: no part of the log, replaced whole; durable when it returns.
     SuspectStore& suspects() { return *suspects_; }

@@ -9,6 +9,7 @@
 #include "engine/model/dead_letter.h"
 
 #include <cstdint>
+#include <string>
 #include <variant>
 #include <vector>
 
@@ -37,9 +38,20 @@ struct FenceRaised {
 struct RosterChanged {
     Bytes roster;
 };
+// Replaces a value that the log stores without interpreting it. An empty value removes the key.
+struct BlobWritten {
+    static constexpr std::uint32_t kFirstFormat = 3;
+    static constexpr std::size_t kKeyBytesMax = 64;
+    static constexpr std::size_t kValueBytesMax = 64U << 10U;
+    static constexpr std::size_t kKeysMax = 1000;  // a snapshot's first record holds all blobs
 
-using ControlChange = std::variant<AssignmentEntry, CheckpointListed, CheckpointsJudged,
-                                   CheckpointsReinstated, DeadLetter, FenceRaised, RosterChanged>;
+    std::string key;
+    Bytes value;
+};
+
+using ControlChange =
+    std::variant<AssignmentEntry, CheckpointListed, CheckpointsJudged, CheckpointsReinstated,
+                 DeadLetter, FenceRaised, RosterChanged, BlobWritten>;
 
 struct ControlEntry {
     LogIndex index = 0;  // of the control log: 1, 2, 3... over all kinds of changes
@@ -77,6 +89,7 @@ struct ControlSnapshot {
     // Another member made it: what was here before need not lead to it.
     bool replaces = false;
     Bytes roster;
+    std::vector<BlobWritten> blobs;
 };
 
 }  // namespace foreshard

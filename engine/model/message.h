@@ -10,6 +10,7 @@
 #include "engine/model/load.h"
 #include "engine/model/output.h"
 #include "engine/model/record_cost.h"
+#include "engine/model/scaling/offered_load.h"
 #include "engine/model/snapshot_change.h"
 
 #include <cstdint>
@@ -96,6 +97,7 @@ struct EdgeReport {
         false;  // the source has ended, every frame is durable and applied by a subscriber
     std::optional<Error> failure;  // why the edge had to stop
     std::vector<EdgeShardReport> shards;
+    SourceOffer offer = {};
 };
 // Where a shard's slots change: between its last frame of an epoch before `since` and the first
 // behind that. A state from in front of it is worked on there, whoever replays the frames.

@@ -85,6 +85,7 @@ enum class WireType : std::uint16_t {
     kSegmentMark = 202,    // engine/journal/FORMAT.md
     kCleanSeal = 203,      // engine/journal/FORMAT.md
     kReplicaMark = 210,    // engine/replica/FORMAT.md
+    kSegmentSummary = 230,  // engine/correlation/FORMAT.md
 };
 
 Bytes encode(const Message& message);

@@ -92,6 +92,7 @@ FS_MESSAGE(EdgeReport)
     FS_FIELD(drained, Drained);
     FS_FAILURE(failure, Failure);
     FS_DETAIL(shards, Shards);
+    FS_DETAIL(offer, Offer);
 }
 
 FS_DESCRIBE(Seam)

@@ -140,6 +140,12 @@ FS_DESCRIBE(CheckpointsReinstated)
     FS_FIELD(chain, Chain);
 }
 
+FS_DESCRIBE(BlobWritten)
+{
+    FS_FIELD(key, Key);
+    FS_DETAIL(value, Value);
+}
+
 FS_DESCRIBE(ControlChange)
 {
     FS_CHOICE(AssignmentEntry, Assignment, one);
@@ -149,6 +155,7 @@ FS_DESCRIBE(ControlChange)
     FS_CHOICE(DeadLetter, Letter, one);
     FS_CHOICE(FenceRaised, FenceRaised, one.shard);
     FS_CHOICE(RosterChanged, Roster, one.roster);
+    FS_CHOICE(BlobWritten, Blob, one);
 }
 
 FS_MESSAGE(ControlEntry)
@@ -187,6 +194,7 @@ FS_MESSAGE(ControlSnapshot)
     FS_DETAIL(cordoned, Cordoned);
     FS_DETAIL(balance, Balance);
     FS_DETAIL(roster, Roster);
+    FS_DETAIL(blobs, Blobs);
 }
 
 FS_DESCRIBE(Suspect)

@@ -1,7 +1,9 @@
 #pragma once
 // What the edge says of its source, described: describe.h.
+#include "engine/model/scaling/offered_load.h"
 #include "engine/model/source_snapshot.h"
 #include "engine/wire/describe.h"
+#include "engine/wire/describe_assignment.h"
 
 namespace foreshard {
 
@@ -68,6 +70,23 @@ FS_DESCRIBE(SourceSnapshot)
     FS_DETAIL(instructionSet, InstructionSet);
     FS_DETAIL(slowRows, SlowRows);
     FS_DETAIL(problemCode, ProblemCode);
+}
+
+FS_DESCRIBE(BusyRange)
+{
+    FS_FIELD(slots, Slots);
+    FS_FIELD(share, Share);
+}
+
+FS_DESCRIBE(SourceOffer)
+{
+    FS_DETAIL(uptimeNanos, UptimeNanos);
+    FS_FIELD(records, Records);
+    FS_FIELD(waiting, Waiting);
+    FS_FIELD(backfilling, Backfilling);
+    FS_DETAIL(busy, Busy);
+    FS_DETAIL(backfill.first, BackfillFirst);
+    FS_DETAIL(backfill.records, BackfillRecords);
 }
 
 }  // namespace foreshard

@@ -390,6 +390,22 @@ struct EdgeReport {
   failure @6 :Text;
   failureCode @7 :UInt8;
   shards @8 :List(EdgeShardReport);
+  offer @9 :SourceOffer;
+}
+
+struct BusyRange {
+  slots @0 :SlotRange;
+  share @1 :Int32;
+}
+
+struct SourceOffer {
+  uptimeNanos @0 :Int64;
+  records @1 :UInt64;
+  waiting @2 :UInt64;
+  backfilling @3 :Bool;
+  busy @4 :List(BusyRange);
+  backfillFirst @5 :Int64;
+  backfillRecords @6 :List(UInt32);
 }
 
 struct Seam {
@@ -692,6 +708,11 @@ struct CheckpointsReinstated {
   chain @1 :List(UInt64);
 }
 
+struct BlobWritten {
+  key @0 :Text;
+  value @1 :Data;
+}
+
 struct ControlEntry {
   index @0 :UInt64;
   term @1 :UInt64;
@@ -704,6 +725,7 @@ struct ControlEntry {
     letter @7 :DeadLetter;
     fenceRaised @8 :UInt32;
     roster @9 :Data;
+    blob @10 :BlobWritten;
   }
 }
 
@@ -733,6 +755,7 @@ struct ControlSnapshot {
   cordoned @17 :List(UInt32);
   balance @18 :UInt8 = 1;
   roster @19 :Data;
+  blobs @20 :List(BlobWritten);
 }
 
 # model/snapshot.h

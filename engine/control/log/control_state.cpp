@@ -71,6 +71,25 @@ Status checkLetter(const ControlState& state, const DeadLetter& letter)
         describe(letter.place) + ": the dead-letter log is full: correct the operator and restart"};
 }
 
+Status checkBlob(const ControlState& state, const BlobWritten& blob)
+{
+    const bool hasRoom = blob.value.empty() || state.blobs.contains(blob.key)
+                         || state.blobs.size() < BlobWritten::kKeysMax;
+    if (hasRoom && blob.key.size() <= BlobWritten::kKeyBytesMax
+        && blob.value.size() <= BlobWritten::kValueBytesMax)
+        return {};
+    return Error{Errc::kInvalid, "a blob exceeds the limits of the control log"};
+}
+
+void applyBlob(ControlState& state, const BlobWritten& blob)
+{
+    if (blob.value.empty()) {
+        state.blobs.erase(blob.key);
+    } else {
+        state.blobs[blob.key] = blob.value;
+    }
+}
+
 bool judgesNothing(const ControlState& state, const CheckpointsJudged& change)
 {
     return std::all_of(change.ids.begin(), change.ids.end(), [&](CheckpointId id) {
@@ -199,6 +218,7 @@ Status check(const ControlState& state, const ControlChange& change)
                           [&](const DeadLetter& c) { return checkLetter(state, c); },
                           [&](const FenceRaised& c) { return checkShard(state, c.shard); },
                           [](const RosterChanged&) { return Status{}; },
+                          [&](const BlobWritten& c) { return checkBlob(state, c); },
                       },
                       change);
 }
@@ -241,6 +261,7 @@ void apply(ControlState& state, const ControlEntry& entry)
                    [&](const DeadLetter& c) { state.letters.add(c); },
                    [&](const FenceRaised& c) { ++state.fences[c.shard]; },
                    [&](const RosterChanged& c) { state.roster = c.roster; },
+                   [&](const BlobWritten& c) { applyBlob(state, c); },
                },
                entry.change);
 }
@@ -268,6 +289,8 @@ ControlSnapshot headOf(const ControlState& state)
     head.lastCheckpoint = state.checkpoints.lastId();
     head.keepMin = state.checkpoints.keepMin();
     head.roster = state.roster;
+    for (const auto& [key, value] : state.blobs)
+        head.blobs.push_back({key, value});
     return head;
 }
 
@@ -292,6 +315,8 @@ void takeHead(ControlState& state, const ControlSnapshot& head)
         state.fences[one.shard] = one.fence;
     state.checkpoints.setKeepMin(head.keepMin);
     state.roster = head.roster;
+    for (const BlobWritten& blob : head.blobs)
+        applyBlob(state, blob);
 }
 
 }  // namespace foreshard

@@ -22,6 +22,7 @@ struct ControlState {
     // Truncation fence of each shard: grows with FenceRaised and with every invalidation.
     std::map<ShardId, std::uint64_t> fences;
     Bytes roster;  // see RosterChanged; empty: the engine is one process
+    std::map<std::string, Bytes> blobs;
 
     std::uint64_t fence(ShardId shard) const
     {

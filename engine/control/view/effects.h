@@ -32,6 +32,7 @@ enum class ControlPart : std::uint8_t {
     kRestoreListing,
     kCommands,
     kLetters,
+    kBlobs,
     kReshard,
     kPlans
 };
@@ -74,6 +75,11 @@ struct ReinstateCheckpoints {
 };
 struct WriteLetter {
     DeadLetter letter;
+    Ticket ticket;
+};
+struct WriteBlob {
+    std::string key;
+    Bytes value;
     Ticket ticket;
 };
 struct AcquitSuspect {
@@ -132,11 +138,11 @@ struct Fail {
     Error error;
 };
 
-using Effect =
-    std::variant<Send, Say, ProposeAssignment, ListCheckpoint, JudgeCheckpoints,
-                 ReinstateCheckpoints, RaiseFence, WriteLetter, AcquitSuspect, ClearSuspects,
-                 SendSnapshot, BeginStop, SetState, RestartNode, CauseFault, ChangeMember,
-                 NoteLoads, NoteCheckpoint, NoteMove, NoteRecovery, NoteProposal, NoteDrill, Fail>;
+using Effect = std::variant<Send, Say, ProposeAssignment, ListCheckpoint, JudgeCheckpoints,
+                            ReinstateCheckpoints, RaiseFence, WriteLetter, WriteBlob, AcquitSuspect,
+                            ClearSuspects, SendSnapshot, BeginStop, SetState, RestartNode,
+                            CauseFault, ChangeMember, NoteLoads, NoteCheckpoint, NoteMove,
+                            NoteRecovery, NoteProposal, NoteDrill, Fail>;
 
 // Nothing that moves or ends an Effect is inline: every part would compile all kinds of them.
 class Effects {

@@ -1,0 +1,48 @@
+#pragma once
+// BlobStore keeps small values by key in the control log. A value is readable immediately after
+// put(), and durable some time after the next flush(). While a cluster still writes format 2, the
+// values stay in memory. Pure.
+#include "engine/control/log/control_state.h"
+#include "engine/control/view/effects.h"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+class BlobStore {
+public:
+    // `inCluster`: the log has, or will get, a membership list that names the data format.
+    BlobStore(const ControlState& state, bool inCluster) : state_(state), inCluster_(inCluster) {}
+
+    // Empty if there is no such key. Valid until the store or the log changes.
+    BytesView get(const std::string& key) const;
+    std::vector<std::string> keys(const std::string& prefix) const;
+    // An empty value removes the key. BlobWritten has the limits.
+    void put(const std::string& key, Bytes value);
+    // The newest value of the key is not durable yet, and waiting will change that.
+    bool isWriting(const std::string& key) const;
+    bool isWriting() const;
+    // False while a machine of the cluster may be unable to read blobs.
+    bool mayWrite() const;
+
+    // Proposes the values that have changed.
+    void flush(Effects& effects);
+    void written(std::uint64_t ticket, const Status& status, Effects& effects);
+
+private:
+    struct Pending {
+        Bytes value;
+        std::uint64_t ticket = 0;  // 0: not proposed yet
+    };
+
+    const ControlState& state_;
+    bool inCluster_;
+    std::map<std::string, Pending> pending_;
+    std::uint64_t lastTicket_ = 0;
+    bool failing_ = false;
+};
+
+}  // namespace foreshard
