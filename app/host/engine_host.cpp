@@ -203,6 +203,8 @@ Status EngineHost::openDirectory()
         FS_TRY_STATUS(prepareDirectory(*disk_, random_, wanted, directory_));
         options_.members = directory_.members;
         control.endedWell = directory_.wasSealed;
+        // There is a box for every node that an earlier start allowed.
+        control.nodesMax = std::max(control.autoscale.maxNodes, directory_.boxes);
     }
     options_.edge.schema = directory_.schema;
     if (directory_.shards == 0) control.endedWell = true;  // nothing is left to recover
@@ -346,7 +348,7 @@ Status EngineHost::listenForProducers()
 // Before control, which watches them from its first tick.
 void EngineHost::prepareNodes()
 {
-    const std::uint32_t count = options_.control.nodes;
+    const std::uint32_t count = nodeSeats(options_.control);
     nodes_.resize(count);
     for (std::uint32_t i = 0; i < count; ++i) {
         nodes_[i].strand = std::make_unique<StrandThread>("fs-node-" + std::to_string(i));
@@ -359,7 +361,7 @@ void EngineHost::prepareNodes()
 void EngineHost::watchHangs()
 {
     std::vector<WitnessSlot*> slots;
-    for (std::uint32_t i = 0; i < options_.control.nodes; ++i)
+    for (std::uint32_t i = 0; i < nodes_.size(); ++i)
         slots.push_back(&witness_->slot(NodeId{i}));
     watchStrand_->post([this, slots] {
         parts_->watchHangs(*watchEnv_, slots,

@@ -29,6 +29,9 @@ struct RunWords {
     std::string standby = "none";
     std::uint64_t moveBytes = 0;
     std::string balance = "propose";
+    std::string provisioner = "local";
+    std::string provisionDelay;    // empty: none
+    std::string provisionTimeout;  // empty: the default
     std::string policy = "promise";
     std::string routing = "keyed";
     std::string rate = "max";

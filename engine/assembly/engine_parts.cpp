@@ -9,7 +9,9 @@ namespace foreshard {
 EngineParts::EngineParts(EngineOptions options, EngineSeats seats)
     : options_(std::move(options)), seats_(std::move(seats)), nodes_(seats_.nodes.size())
 {
-    FS_CHECK(nodes_.size() == (seats_.nodesElsewhere != nullptr ? 0 : options_.control.nodes));
+    FS_CHECK(nodes_.size() == (seats_.nodesElsewhere != nullptr ? 0 : nodeSeats(options_.control)));
+    options_.control.boxes = std::max({options_.edge.boxes.boxes, options_.control.nodes,
+                                       static_cast<std::uint32_t>(nodes_.size())});
     options_.control.recordPatience = options_.operatorTimeout;
 }
 
@@ -19,7 +21,7 @@ EdgeOptions EngineParts::edgeOptions() const
 {
     EdgeOptions edge = options_.edge;
     edge.dataDirectory = options_.control.dataDirectory;
-    edge.boxes.boxes = std::max(edge.boxes.boxes, options_.control.nodes);
+    edge.boxes.boxes = options_.control.boxes;
     return edge;
 }
 
@@ -59,7 +61,8 @@ Status EngineParts::start()
                                                options_.control.dataDirectory);
         return query_->start();
     }));
-    for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
+    // NodePool starts the others when they are needed.
+    for (std::uint32_t i = 0; i < nodes_.size() && i < options_.control.nodes; ++i) {
         FS_TRY_STATUS(seats_.run(*seats_.nodes[i], [this, i] { return tryStartNode(NodeId{i}); }));
     }
     return {};

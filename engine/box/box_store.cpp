@@ -124,7 +124,8 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
         sealed[i] = sealFrame(frames[i]);
         Bytes compressed = frames[i].unsealed.sealCompressed(header);
         stored[i] = compressed.empty() ? sealed[i] : SharedBytes(std::move(compressed));
-        const BoxId box = frames[i].box;
+        // A node that joined after the start shares a box.
+        const BoxId box{frames[i].box.value % options_.boxes};
         places[box].emplace_back(i, sizes[box]);
         sizes[box] += stored[i].size();
         writes[box].push_back(stored[i]);

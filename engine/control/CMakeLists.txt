@@ -19,6 +19,9 @@ fs_add_module(engine_control_core
         plans/promise_watch.cpp
         plans/standby_advice.cpp
         plans/undo.cpp
+        pool/node_pool.cpp
+        pool/pool_moves.cpp
+        pool/provision_orders.cpp
         shards/assign_message.cpp
         shards/checkpoint_core.cpp
         shards/owned_shards.cpp

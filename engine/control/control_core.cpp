@@ -45,6 +45,12 @@ std::set<NodeId> closedNodes(const AssignmentState& assignment, bool spreads)
     return closed;
 }
 
+std::uint32_t nodesAtStart(const ControlOptions& options, const AssignmentState& assignment)
+{
+    if (!options.goesOn || assignment.shards.empty()) return options.nodes;
+    return std::min(assignment.nodes, nodeSeats(options));
+}
+
 void requestLastCheckpoints(const AssignmentState& assignment, Effects& effects)
 {
     for (const auto& [id, owner] : assignment.shards)
@@ -62,7 +68,7 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
     : options_(options),
       supervisor_(supervisor),
       firstLife_(log.state.assignment.shards.empty()),
-      nodes_(options.nodes, options.silence),
+      nodes_(nodesAtStart(options, log.state.assignment), options.silence),
       view_{log.state, log.suspects, log.pending, settingBack_, nodes_, edge_},
       loads_(view_, loadOptions(options), options.predictorName),
       ownership_(view_, loads_.tracker(), options.endedWell),
@@ -81,6 +87,8 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
               life_,
               {ownership_, restores_, plans_.commands, plans_.balancer, asked_.drills},
               firstId}},
+      scaling_{
+          {view_, {nodes_, ownership_, plans_.planner, loads_.tracker(), supervisor}, options}},
       quarantine_(view_, options.onPoison),
       sink_(options.sinkUri),
       ending_(view_, {ownership_, restores_, checkpoints_, sink_}, options.untilEnd,
@@ -173,6 +181,7 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
 
 void ControlCore::nodeHeard(Instant now, const NodeReport& report, Effects& effects)
 {
+    if (!nodes_.has(report.node)) return;
     if (report.failure && !options_.places.empty()) return nodeFailed(now, report, effects);
     if (!nodes_.heard(report, now)) return;
     snapshots_.heard(report);
@@ -250,6 +259,7 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     if (due) restores_.step(now, effects);
     if (due) reshards_.step(now, effects);
     const bool goesOn = !life_.stopping && ticks_.end == EndCore::Step::kGoOn;
+    if (goesOn) scaling_.pool.tick(now, effects);
     if (goesOn && plans_.core.any())
         plans_.core.step(now, std::chrono::microseconds(snapshots_.latency().p99), effects);
     if (!due) return;
@@ -341,6 +351,8 @@ void ControlCore::appended(Instant now, const Ticket& ticket, const Outcome& out
             return asked_.commands.committed(now, ticket.number, index, effects);
         case ControlPart::kReshard:
             return reshards_.committed(now, ticket.number, outcome.status, effects);
+        case ControlPart::kPool:
+            return scaling_.pool.committed(outcome.status, effects);
         case ControlPart::kPlans:
             return plans_.core.committed(now, ticket.number, outcome.status, effects);
         case ControlPart::kBlobs:

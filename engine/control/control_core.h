@@ -8,6 +8,7 @@
 //   ReshardCore     splits and merges of shards
 //   Planner, PlanCommands, PlanCore   plans: drawn up, asked for, carried out
 //   Balancer        asks for plans before a node has too much to do
+//   NodePool        nodes that join and leave
 //   DrillCore       faults on purpose, and how the cluster comes through them
 //   CommandCore     what operators ask for
 //   QuarantineCore  records on which the operator fails
@@ -26,6 +27,7 @@
 #include "engine/control/plans/plan_core.h"
 #include "engine/control/plans/planner.h"
 #include "engine/control/plans/promise_watch.h"
+#include "engine/control/pool/node_pool.h"
 #include "engine/control/shards/checkpoint_core.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/quarantine_core.h"
@@ -141,6 +143,9 @@ private:
         DrillCore drills;
         CommandCore commands;
     } asked_;
+    struct Scaling {
+        NodePool pool;
+    } scaling_;
     QuarantineCore quarantine_;
     SinkMonitor sink_;
     EndCore ending_;

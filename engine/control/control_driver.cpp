@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/base/slow_pace.h"
 #include "engine/checkpoint/checkpoint_store.h"
+#include "engine/control/pool/node_provider.h"
 #include "engine/control/repository_keeper.h"
 #include "engine/model/data_directory.h"
 #include "engine/wire/cluster_codec.h"
@@ -29,6 +30,18 @@ std::vector<NodePulse> pulsesOf(const NodeSupervisor& supervisor, std::uint32_t 
     for (std::uint32_t i = 0; i < nodes; ++i)
         pulses.push_back(supervisor.pulse(NodeId{i}));
     return pulses;
+}
+
+void callProvider(NodeProvider& provider, const CallProvider& call, Instant now)
+{
+    switch (call.kind) {
+        case CallProvider::Kind::kScale:
+            return provider.scale(now, call.value);
+        case CallProvider::Kind::kDismiss:
+            return provider.dismiss(NodeId{call.value});
+        case CallProvider::Kind::kRemove:
+            return provider.remove(NodeId{call.value});
+    }
 }
 
 LogLevel levelOf(EventSeverity severity)
@@ -245,7 +258,7 @@ void ControlDriver::tick()
     const Nanos ran = running_.tick(now);
     if (state_ != EngineState::kFailed && state_ != EngineState::kDone) {
         Effects effects;
-        core_->tick(now, ran, pulsesOf(supervisor_, options_.nodes), effects);
+        core_->tick(now, ran, pulsesOf(supervisor_, nodeSeats(options_)), effects);
         perform(std::move(effects));
         watchFiles(now);
         endIfSettled();
@@ -310,6 +323,7 @@ void ControlDriver::performOne(Effect effect)
             [&](BeginStop&) { stop(); },
             [&](SetState& e) { setState(e.state); },
             [&](RestartNode& e) { supervisor_.restart(e.node); },
+            [&](const CallProvider& e) { callProvider(*options_.provider, e, env_.strand.now()); },
             [&](const CauseFault& e) { supervisor_.drill(e.kind, e.member, e.still); },
             [&](const ChangeMember& e) { supervisor_.changeMember(e.change); },
             [&](NoteLoads&) {

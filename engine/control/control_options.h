@@ -13,6 +13,7 @@
 #include "engine/model/snapshot.h"
 #include "engine/model/standby.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -22,6 +23,7 @@
 
 namespace foreshard {
 
+class NodeProvider;
 class ReplicatedLog;
 
 // Starts and kills nodes; in the engine it owns strands of this process, in the simulation virtual
@@ -52,7 +54,13 @@ struct ControlOptions {
     std::string sourceUri;
     std::vector<OperatorSnapshot> operators = {};  // without figures
     bool mergesKeys = true;                        // see Job
-    std::uint32_t nodes = 4;
+    std::uint32_t nodes = 4;                       // at the start
+    std::uint32_t nodesMax = 0;                    // see nodeSeats()
+    std::uint32_t boxes = 0;                       // that the edge has open; 0: one for each node
+    NodeProvider* provider = nullptr;              // outlives control; null: the nodes are threads
+    std::string provisioner = "local";
+    Nanos provisionDelay{0};  // before `local` starts a node
+    Nanos provisionTimeout = 10min;
     std::vector<NodePlace> places = {};  // of each node; empty: all are in this process
     // The shards of a node that is not back so long after it went go to the others. None: they wait
     // for it, as a node of this process always comes back.
@@ -102,5 +110,11 @@ struct ControlOptions {
     // Called on the control strand whenever the engine's state changes.
     std::function<void(EngineState, const Error*)> onState;
 };
+
+// Every node number of the running engine is below this.
+inline std::uint32_t nodeSeats(const ControlOptions& options)
+{
+    return std::max(options.nodes, options.nodesMax);
+}
 
 }  // namespace foreshard

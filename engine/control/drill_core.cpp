@@ -70,6 +70,8 @@ Result<std::string> DrillCore::describe(const DrillCommand& drill, Instant now) 
             break;
     }
     if (node.value >= view_.assignment.nodes) return noSuch(what, view_.assignment.nodes);
+    if (!view_.nodes.has(node))
+        return Error{Errc::kNotFound, nameOf(node) + " is not in service: choose another node"};
     // Starts that queue up would keep the engine from its end.
     if (view_.nodes.of(node).restarting) {
         return Error{Errc::kBusy, nameOf(node) + " is already restarting: wait until it is up"};

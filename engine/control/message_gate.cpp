@@ -103,7 +103,8 @@ bool MessageGate::isPossible(Instant now, const Message& message)
                           [this](const CheckpointDone& m) { return mayBe(m); },
                           [this](const Poisoned& m) { return mayBe(m); },
                           [this](const OutputTaken& m) {
-                              return !options_.sinkUri.empty() && m.node.value < options_.nodes;
+                              return !options_.sinkUri.empty()
+                                     && m.node.value < nodeSeats(options_);
                           },
                           [this](const SinkStatus&) { return !options_.sinkUri.empty(); },
                           [](const Command& m) { return mayBe(m); },
@@ -132,7 +133,7 @@ bool MessageGate::mayBe(const Command& command)
 
 bool MessageGate::mayBe(const NodeReport& report) const
 {
-    if (report.node.value >= options_.nodes) return false;
+    if (report.node.value >= nodeSeats(options_)) return false;
     if (report.incarnation > supervisor_.newestIncarnation(report.node)) return false;
     return std::all_of(report.shards.begin(), report.shards.end(),
                        [this](const NodeShardReport& entry) { return isShard(entry.shard); });

@@ -107,7 +107,7 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
     shard.id = owner.shard;
     shard.slots = owner.slots;
     shard.node = owner.node;
-    shard.box = owner.box;
+    shard.box = options_.boxes == 0 ? owner.box : BoxId{owner.box.value % options_.boxes};
     shard.epoch = owner.epoch;
     shard.loadClass = load.loadClass;
     shard.predicted = load.forecast.p50;
@@ -166,8 +166,10 @@ void SnapshotBuilder::addNodes(ClusterSnapshot& snapshot, Instant now) const
         snapshot.nodes.push_back(std::move(node));
     }
     for (const ShardSnapshot& shard : snapshot.shards) {
-        if (shard.node.value >= snapshot.nodes.size()) continue;  // of a start with more nodes
-        NodeSnapshot& node = snapshot.nodes[shard.node.value];
+        const auto found =
+            std::ranges::lower_bound(snapshot.nodes, shard.node, {}, &NodeSnapshot::id);
+        if (found == snapshot.nodes.end() || found->id != shard.node) continue;
+        NodeSnapshot& node = *found;
         ++node.shards;
         node.load += shard.actual;
         node.predicted += shard.predicted;

@@ -103,6 +103,7 @@ struct Hello {
     bool ends = false;                     // its last word
     std::vector<OperatorMark> marks = {};  // that earlier processes there have left
     std::uint32_t dataFormat = 0;          // the newest that it reads; 0 stands for format 2
+    bool leaving = false;                  // about to stop: its node is to be drained
 };
 // The answer.
 struct Welcome {
@@ -114,6 +115,7 @@ struct Welcome {
     std::vector<NodeJob> job = {};    // one, while the node is in another
     std::vector<Roster> roster = {};  // one, when it has a newer one
     bool marksCounted = false;
+    bool draining = false;  // the leaving node should keep running
 };
 // A message of one part of the engine for another, or of a client for the leader and back.
 struct Carried {

@@ -95,6 +95,7 @@ FS_DESCRIBE(Hello)
     FS_DETAIL(ends, Ends);
     FS_DETAIL(marks, Marks);
     FS_DETAIL(dataFormat, DataFormat);
+    FS_DETAIL(leaving, Leaving);
 }
 
 FS_DESCRIBE(Welcome)
@@ -107,6 +108,7 @@ FS_DESCRIBE(Welcome)
     FS_DETAIL(job, Job);
     FS_DETAIL(roster, Roster);
     FS_DETAIL(marksCounted, MarksCounted);
+    FS_DETAIL(draining, Draining);
 }
 
 FS_DESCRIBE(Carried)

@@ -1482,6 +1482,7 @@ struct Hello {
   ends @7 :Bool;
   marks @8 :List(OperatorMark);
   dataFormat @9 :UInt32;
+  leaving @10 :Bool;
 }
 
 struct Welcome {
@@ -1493,6 +1494,7 @@ struct Welcome {
   job @5 :List(NodeJob);
   roster @6 :List(Roster);
   marksCounted @7 :Bool;
+  draining @8 :Bool;
 }
 
 struct Carried {

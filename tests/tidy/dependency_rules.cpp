@@ -18,7 +18,7 @@ void addLowerParts(FolderTable& table)
     for (auto& [folder, seen] : table) {
         if (folder == "source" || seen.contains("source")) seen.insert("format");
         if (seen.contains("control"))
-            seen.insert({"control/view", "control/shards", "control/plans"});
+            seen.insert({"control/view", "control/shards", "control/plans", "control/pool"});
     }
 }
 
@@ -92,6 +92,8 @@ const FolderTable& allowedFolders()
             table[layer] = layers;
             layers.insert(layer);
         }
+        table["control/pool"] = layers;
+        table["control"].insert("control/pool");
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");
         table["directory"] = table["migration"];

@@ -101,6 +101,8 @@ Status PlanCommands::knownNode(NodeId node) const
 Status PlanCommands::mayGet(NodeId node) const
 {
     FS_TRY_STATUS(knownNode(node));
+    if (view_.nodes.of(node).draining)
+        return Error{Errc::kUnavailable, nameOf(node) + " is leaving: choose another node"};
     if (!ownership_.placement().isGone(node)) return {};
     return Error{Errc::kUnavailable, nameOf(node)
                                          + " is down: its machine is stopped or unreachable: "

@@ -102,6 +102,7 @@ void PlanCore::carryOut(Instant now, const OpenPlan& plan, const std::set<ShardI
                         Effects& effects)
 {
     std::size_t running = busy(unsettled);
+    const bool throttled = slow_ && actorOf(plan) != kPoolActor;
     std::set<ShardId> before;  // shards of earlier steps: theirs come first
     for (std::size_t i = 0; i < plan.left.size(); ++i) {
         const PlanStep& step = plan.left[i];
@@ -109,7 +110,7 @@ void PlanCore::carryOut(Instant now, const OpenPlan& plan, const std::set<ShardI
         if (step.ends != kNoShard) first = before.insert(step.ends).second && first;
         if (!first || ownership_.activeMove(step.shard) != nullptr) continue;
         if (waitsForEarlier(plan, i)) continue;
-        if (running >= (slow_ ? 1 : budget_.stepsAtOnce())) return;
+        if (running >= (throttled ? 1 : budget_.stepsAtOnce())) return;
         const Begun begun = begin(now, plan, step, effects);
         if (begun == Begun::kNotYet) continue;
         if (begun == Begun::kNever) return change(plan, {}, obstacle_, effects);

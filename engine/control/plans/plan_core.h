@@ -18,6 +18,9 @@
 
 namespace foreshard {
 
+// Its plans are never throttled, because new nodes are the remedy for high latency.
+inline constexpr char kPoolActor[] = "node pool";
+
 class PlanCore {
 public:
     // While one record in a hundred waits longer than this, steps are made one by one.

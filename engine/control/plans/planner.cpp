@@ -133,9 +133,9 @@ Planner::NodeLoads::iterator Planner::bestFor(NodeLoads& nodes, ShardId shard, d
 Planner::NodeLoads Planner::open(NodeLoads nodes) const
 {
     std::erase_if(nodes, [this](const auto& one) {
-        return view_.assignment.cordoned.contains(one.first)
-               || (view_.nodes.has(one.first)
-                   && view_.nodes.of(one.first).state == NodeState::kDead);
+        const NodeTable::Node& node = view_.nodes.of(one.first);
+        return view_.assignment.cordoned.contains(one.first) || node.draining
+               || node.state == NodeState::kDead;
     });
     return nodes;
 }

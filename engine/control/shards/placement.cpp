@@ -91,6 +91,20 @@ void Placement::set(std::vector<NodePlace> places, std::optional<Nanos> spreadAf
     spreadAfter_ = spreadAfter;
 }
 
+void Placement::locate(NodeId node, const NodePlace& place)
+{
+    if (!hasPlaces()) return;
+    if (node.value >= places_.size()) places_.resize(std::size_t{node.value} + 1);
+    places_[node.value] = place;
+}
+
+void Placement::forget(NodeId node)
+{
+    absent_.erase(node);
+    upSince_.erase(node);
+    failedAt_.erase(node);
+}
+
 NodePlace Placement::placeOf(NodeId node) const
 {
     return node.value < places_.size() ? places_[node.value] : NodePlace{};
@@ -153,18 +167,20 @@ bool Placement::isUp(NodeId node) const
 
 bool Placement::isGone(NodeId node) const
 {
-    return spreads() && view_.nodes.has(node) && view_.nodes.of(node).state == NodeState::kDead;
+    return !view_.nodes.has(node) || (spreads() && view_.nodes.of(node).state == NodeState::kDead);
 }
 
 bool Placement::isAway(NodeId node) const
 {
+    if (!view_.nodes.has(node)) return true;
     const auto found = absent_.find(node);
     return found != absent_.end() && found->second.away && isGone(node);
 }
 
 bool Placement::isOpen(NodeId node) const
 {
-    return isUp(node) && !view_.assignment.cordoned.contains(node) && !failedAt_.contains(node);
+    return isUp(node) && !view_.assignment.cordoned.contains(node) && !failedAt_.contains(node)
+           && !view_.nodes.of(node).draining;
 }
 
 Nanos Placement::upFor(Instant now, NodeId node) const

@@ -45,6 +45,10 @@ public:
 
     // See ControlOptions. A node that `places` lacks has none.
     void set(std::vector<NodePlace> places, std::optional<Nanos> spreadAfter);
+    // Does nothing unless hasPlaces().
+    void locate(NodeId node, const NodePlace& place);
+    // The node has left; its number may be reused.
+    void forget(NodeId node);
     bool hasPlaces() const { return !places_.empty(); }
     bool spreads() const { return spreadAfter_.has_value(); }
     NodePlace placeOf(NodeId node) const;
@@ -57,14 +61,14 @@ public:
     // Of a node that was started again and does not come up. True: it is time for another try.
     bool takeTry(Instant now, NodeId node);
 
-    // Dead, and it may never come back. False for every node unless spreads().
+    // Not in service; or, if spreads(), dead, and it may never come back.
     bool isGone(NodeId node) const;
     // Gone for so long that nobody waits for it.
     bool isAway(NodeId node) const;
     // Up, and nothing speaks against giving it more.
     bool isOpen(NodeId node) const;
     Nanos upFor(Instant now, NodeId node) const;
-    // REQUIRES: isAway(node).
+    // REQUIRES: the node owns a stranded() shard.
     const Absence& absenceOf(NodeId node) const { return absent_.at(node); }
 
     // Whose owners are away.

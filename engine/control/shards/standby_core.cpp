@@ -34,6 +34,7 @@ bool StandbyCore::mayStay(const ShardAssignment& owner, NodeId standby) const
     const Distance distance = placement_.between(owner.node, standby);
     if (distance == Distance::kSameHost) return false;
     if (view_.nodes.of(standby).state == NodeState::kDead) return false;
+    if (view_.nodes.of(standby).draining) return false;
     if (!placement_.hasPlaces()) return true;
     // Whoever cordons a machine is about to switch it off.
     if (view_.assignment.cordoned.contains(standby)) return false;

@@ -34,6 +34,7 @@ enum class ControlPart : std::uint8_t {
     kLetters,
     kBlobs,
     kReshard,
+    kPool,
     kPlans
 };
 struct Ticket {
@@ -108,6 +109,15 @@ struct NoteLoads {};
 struct RestartNode {
     NodeId node;
 };
+struct CallProvider {  // see NodeProvider
+    enum class Kind : std::uint8_t {
+        kScale,
+        kDismiss,
+        kRemove
+    };
+    Kind kind = Kind::kScale;
+    std::uint32_t value = 0;  // the scale, or the node
+};
 // A fault on purpose: in the control log's replication, or a node or box that stands still.
 struct CauseFault {
     DrillKind kind = DrillKind::kKillLeader;
@@ -141,8 +151,8 @@ struct Fail {
 using Effect = std::variant<Send, Say, ProposeAssignment, ListCheckpoint, JudgeCheckpoints,
                             ReinstateCheckpoints, RaiseFence, WriteLetter, WriteBlob, AcquitSuspect,
                             ClearSuspects, SendSnapshot, BeginStop, SetState, RestartNode,
-                            CauseFault, ChangeMember, NoteLoads, NoteCheckpoint, NoteMove,
-                            NoteRecovery, NoteProposal, NoteDrill, Fail>;
+                            CallProvider, CauseFault, ChangeMember, NoteLoads, NoteCheckpoint,
+                            NoteMove, NoteRecovery, NoteProposal, NoteDrill, Fail>;
 
 // Nothing that moves or ends an Effect is inline: every part would compile all kinds of them.
 class Effects {

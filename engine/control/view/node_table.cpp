@@ -20,6 +20,26 @@ void NodeTable::find(NodeId node, std::uint32_t incarnation)
     nodes_.at(node).handled = std::max(nodes_.at(node).handled, incarnation);
 }
 
+void NodeTable::add(NodeId node, std::uint32_t incarnation, Instant now)
+{
+    Node& added = nodes_[node];
+    // Late reports of the seat's previous occupant are ignored.
+    added.handled = added.report.incarnation = incarnation;
+    added.lastHeard = now;
+}
+
+const NodeTable::Node& NodeTable::of(NodeId node) const
+{
+    static const Node kVacant = [] {
+        Node vacant;
+        vacant.state = NodeState::kDead;
+        vacant.restarting = true;
+        return vacant;
+    }();
+    const auto found = nodes_.find(node);
+    return found == nodes_.end() ? kVacant : found->second;
+}
+
 bool NodeTable::heard(const NodeReport& report, Instant now)
 {
     Node& node = nodes_.at(report.node);

@@ -26,6 +26,7 @@ public:
         std::optional<RestoreCause> downCause;  // why the next incarnation will start
         Instant downSince;
         bool restarting = false;
+        bool draining = false;  // about to leave: receives no shards
     };
     // A node lives again: why its life before ended, and when.
     struct Return {
@@ -50,14 +51,19 @@ public:
     // started again. `ran`: for how long of the time since the last call control itself ran.
     std::vector<NodeId> tick(Instant now, Nanos ran, const std::vector<NodePulse>& pulses);
     void noteKilled(NodeId node, Instant now);
+    // Puts a node into service in this incarnation.
+    void add(NodeId node, std::uint32_t incarnation, Instant now);
+    void remove(NodeId node) { nodes_.erase(node); }
+    void setDraining(NodeId node, bool draining) { nodes_.at(node).draining = draining; }
 
-    const Node& of(NodeId node) const { return nodes_.at(node); }
+    // A node that is not in service reads as dead.
+    const Node& of(NodeId node) const;
     const std::map<NodeId, Node>& all() const { return nodes_; }
     bool has(NodeId node) const { return nodes_.contains(node); }
     // False for one that has said nothing for `silence` while others have.
     bool isHeard(NodeId node, Nanos silence) const
     {
-        return newestHeard_ - nodes_.at(node).lastHeard <= silence;
+        return newestHeard_ - of(node).lastHeard <= silence;
     }
     // What the shard's owner last said of it in the epoch in force; null when it said nothing yet.
     const NodeShardReport* reported(const AssignmentState& assignment, ShardId shard) const;
@@ -66,7 +72,7 @@ private:
     void noteDown(Node& node, RestoreCause cause, Instant since);
 
     Nanos patience_;
-    std::map<NodeId, Node> nodes_;  // every node, from the start on
+    std::map<NodeId, Node> nodes_;  // those in service
     Instant newestHeard_;
 };
 

@@ -1,0 +1,76 @@
+#include "engine/control/pool/pool_moves.h"
+
+#include <algorithm>
+#include <map>
+
+namespace foreshard {
+namespace {
+
+// Added to the load of every shard. Smaller loads are mostly measurement noise.
+constexpr double kBaseWeightPpm = 2000;
+constexpr double kBaseWeightOfMean = 0.1;
+
+using NodeWeights = std::map<NodeId, double>;
+
+NodeId lightestOf(const std::set<NodeId>& nodes, const NodeWeights& weights)
+{
+    return std::ranges::min(nodes, {}, [&weights](NodeId node) { return weights.at(node); });
+}
+
+// The shard whose move lowers the sum of the squared node weights most. Null: none lowers it.
+PlacedShard* bestDonation(std::vector<PlacedShard>& shards, const NodeWeights& weights, NodeId to,
+                          const std::set<ShardId>& moved)
+{
+    PlacedShard* best = nullptr;
+    double bestGain = 0;
+    const double target = weights.at(to);
+    for (PlacedShard& shard : shards) {
+        const auto from = weights.find(shard.node);
+        if (from == weights.end()) continue;
+        const double gain = shard.load * (from->second - target - shard.load - kBaseWeightPpm / 2);
+        if (gain <= bestGain || moved.contains(shard.shard)) continue;
+        best = &shard;
+        bestGain = gain;
+    }
+    return best;
+}
+
+}  // namespace
+
+std::vector<PlanStep> poolMoves(std::vector<PlacedShard> shards, const PoolNodes& nodes)
+{
+    if (nodes.open.empty()) return {};
+    double mean = 0;
+    for (const PlacedShard& shard : shards)
+        mean += shard.load / static_cast<double>(shards.size());
+    NodeWeights weights;
+    for (const NodeId node : nodes.open)
+        weights[node] = 0;
+    for (PlacedShard& shard : shards) {
+        shard.load += kBaseWeightPpm + kBaseWeightOfMean * mean;
+        if (nodes.open.contains(shard.node)) weights[shard.node] += shard.load;
+    }
+    std::ranges::stable_sort(shards, std::greater{}, &PlacedShard::load);
+    std::vector<PlanStep> steps;
+    std::set<ShardId> moved;
+    const auto relocate = [&](PlacedShard& shard, NodeId to) {
+        if (nodes.open.contains(shard.node)) weights[shard.node] -= shard.load;
+        weights[to] += shard.load;
+        shard.node = to;
+        moved.insert(shard.shard);
+        steps.push_back({PlanStepKind::kMove, shard.shard, to});
+    };
+    for (PlacedShard& shard : shards) {
+        if (nodes.draining.contains(shard.node) && steps.size() < kPlanStepsMax)
+            relocate(shard, lightestOf(nodes.open, weights));
+    }
+    while (!nodes.fresh.empty() && steps.size() < kPlanStepsMax) {
+        const NodeId to = lightestOf(nodes.fresh, weights);
+        PlacedShard* const shard = bestDonation(shards, weights, to, moved);
+        if (shard == nullptr) break;
+        relocate(*shard, to);
+    }
+    return steps;
+}
+
+}  // namespace foreshard
