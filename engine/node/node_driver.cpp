@@ -25,9 +25,6 @@ constexpr Nanos kReportAShard = 200us;  // with thousands: a tenth of it also be
 constexpr std::size_t kTickedAtOnce = 512;
 // What one tick may spend on beginning checkpoints: frames wait behind it.
 constexpr Nanos kCheckpointsATick = 1ms;
-// Of the time that a piece of a state took, for the frames that wait: a busy node has packed it
-// later, but nobody waits for a checkpoint as for a record.
-constexpr int kFramesFirst = 2;
 constexpr Nanos kCostsEvery = 1s;
 constexpr std::size_t kAppliedAtOnce = 8;
 
@@ -64,7 +61,10 @@ Status NodeDriver::start()
         applying_.applier,
         [this](const char* to, const Message& message) { say(to, message); },
         [this](const Error& error) { fail(error); },
-        [this](std::function<void()> piece) { packLater(std::move(piece)); },
+        [this](std::function<void()> piece, Instant deadline) {
+            packing_.queue.push(std::move(piece), deadline);
+            packIfDue();
+        },
         options_.outputs,
         options_.piecesOfBytes,
         NodeKin{[this](const auto& child, const auto& first, const Pieces& state) {
@@ -168,23 +168,27 @@ void NodeDriver::applyNextFrame()
     }
     inbox_.pop_front();
     if (inbox_.empty()) sayApplied();
+    packIfDue();
     if (!inbox_.empty()) env_.strand.post(lifetime_.guard([this] { applyNextFrame(); }));
 }
 
-void NodeDriver::packLater(std::function<void()> piece)
+void NodeDriver::packIfDue()
 {
-    pieces_.push_back(std::move(piece));
-    if (pieces_.size() == 1) env_.strand.post(lifetime_.guard([this] { packNext(); }));
+    if (packing_.isPosted || !packing_.queue.isDue(env_.strand.now(), !inbox_.empty())) return;
+    packing_.isPosted = true;
+    env_.strand.post(lifetime_.guard([this] { packNext(); }));
 }
 
 void NodeDriver::packNext()
 {
     const Instant began = env_.strand.now();
-    pieces_.front()();
-    pieces_.pop_front();
-    if (pieces_.empty()) return;
-    const Nanos pause = inbox_.empty() ? Nanos{0} : kFramesFirst * (env_.strand.now() - began);
-    env_.strand.postAfter(pause, lifetime_.guard([this] { packNext(); }));
+    // Frames may have arrived since this task was posted.
+    if (packing_.queue.isDue(began, !inbox_.empty())) {
+        packing_.queue.take()();
+        packing_.queue.noteRun(began, env_.strand.now());
+    }
+    packing_.isPosted = false;
+    packIfDue();
 }
 
 void NodeDriver::onAssign(const Assign& assign)

@@ -2,6 +2,7 @@
 // NodeDriver is one downstream node: it listens at "node/<id>", runs the shards that control gives
 // it, and reports every 50 ms. Destroying it is what a crash of the node looks like to everybody
 // else: nothing is said and nothing is saved. Lives on its own strand.
+#include "engine/node/pack_queue.h"
 #include "engine/node/shard_runner.h"
 
 #include <atomic>
@@ -50,7 +51,7 @@ private:
     void sayApplied();
     void onAnswer(const CheckpointAnswer& answer);
     void applyNextFrame();
-    void packLater(std::function<void()> piece);
+    void packIfDue();
     void packNext();
     void onAssign(const Assign& assign);
     // `load` gives the state, on another thread, and after `pause`.
@@ -90,9 +91,10 @@ private:
     // Frames wait here and are applied one a task, so that a tick (checkpoints, heartbeat) never
     // has to wait for more than one. Bounded by the windows of the subscriptions.
     std::deque<SharedBytes> inbox_;
-    // One piece at a time, however many shards are being packed: else the frames between them would
-    // have too little of the node's time. At most one of each shard.
-    std::deque<std::function<void()>> pieces_;
+    struct Packing {
+        PackQueue queue;
+        bool isPosted = false;  // packNext()
+    } packing_;
     std::vector<Bytes> applied_;  // said of frames, and not sent yet
     struct Begin {
         Instant at;

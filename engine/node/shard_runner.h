@@ -43,8 +43,8 @@ struct NodeContext {
     FrameApplier& applier;
     std::function<void(const char* to, const Message&)> send;
     std::function<void(const Error&)> fail;  // the node cannot go on
-    // Does it behind the next frame, and behind what others have asked for.
-    std::function<void(std::function<void()> piece)> packLater;
+    // Queues a piece of a checkpoint, which gives way to frames until `deadline`: see PackQueue.
+    std::function<void(std::function<void()> piece, Instant deadline)> packLater;
     OutputOptions outputs = {};
     std::size_t piecesOfBytes = 0;  // see NodeOptions
     NodeKin kin = {};
@@ -164,6 +164,7 @@ private:
         CheckpointInfo info;
         Bytes outputs;
         Nanos toSpend{0};  // see OperatorSpec::declaredPacking
+        Instant deadline;  // see NodeContext::packLater
         Nanos took{0};
     };
     std::unique_ptr<Packed> packed_;
