@@ -177,7 +177,11 @@ public:
         result_.moves = last.movesDone;
         for (const PlanSnapshot& one : last.plans)
             if (one.actor == kActor) result_.plans.push_back(withRealKeys(one));
-        result_.drills = last.drills;
+        keepDrills(last);
+        for (const auto& [id, drill] : drills_)
+            result_.drills.push_back(drill);
+        result_.modelShare /= static_cast<double>(recorded_.seconds.size());
+        result_.checkpointOverhead = last.checkpointOverhead;
         return std::move(result_);
     }
 
@@ -185,6 +189,13 @@ private:
     static constexpr const char* kStream = "loads.csv";
     static constexpr const char* kActor = "rehearsal";
     static constexpr const char* kPast = "as it was";
+
+    // A snapshot lists only the newest drills.
+    void keepDrills(const ClusterSnapshot& snapshot)
+    {
+        for (const DrillSnapshot& drill : snapshot.drills)
+            drills_[drill.id] = drill;
+    }
 
     PlanSnapshot withRealKeys(PlanSnapshot plan) const
     {
@@ -222,12 +233,15 @@ private:
         options.restartMax = 10ms;
         options.forecasts = recorded_.forecasts;
         sim::ClusterShape& shape = options.shape;
+        options.model = recorded_.model;
+        shape.predictor = recorded_.model != nullptr;
         shape.nodes = recorded_.nodes;
         shape.shards = static_cast<std::uint32_t>(layout_.shards().size());
         shape.policy = recorded_.policy;
         shape.operatorSpec.name = "work";
         shape.operatorSpec.work = true;
         shape.operatorSpec.workByValue = true;
+        shape.operatorSpec.largeState = recorded_.hasLargeState;
         shape.ratePerSecond = stream_.ratePerSecond();
         options.wrapSource = [this](std::unique_ptr<Source> source) {
             return stream_.paced(std::move(source));
@@ -264,6 +278,8 @@ private:
             world_.at(start + at, [this, body] { give(body, kActor); });
             at += std::holds_alternative<DrillCommand>(body) ? kAfterDrill : kBetween;
         }
+        for (const auto& [after, drill] : recorded_.drills)
+            world_.at(start + after, [this, body = drill] { give(body, kActor); });
         const std::set<ShardId> named = namedBy(commands);
         for (std::size_t second = 0; second < recorded_.seconds.size(); ++second) {
             const Instant when = start + std::chrono::seconds(second);
@@ -312,7 +328,10 @@ private:
     {
         std::map<NodeId, double> offered;
         std::vector<std::vector<NodeId>> owners(parts_.size());
-        for (const ShardSnapshot& shard : engine_->snapshot().shards) {
+        const ClusterSnapshot snapshot = engine_->snapshot();
+        keepDrills(snapshot);
+        result_.modelShare += snapshot.predictor.gateCode == GateCode::kModel ? 1 : 0;
+        for (const ShardSnapshot& shard : snapshot.shards) {
             for (const SlotRange& range : shard.slots) {
                 auto part = std::partition_point(
                     parts_.begin(), parts_.end(),
@@ -347,6 +366,7 @@ private:
     std::uint64_t commands_ = 0;
     std::set<std::uint64_t> asked_;
     std::map<std::string, std::string> realKeys_;  // by what stands for them here, in quotes
+    std::map<std::uint64_t, DrillSnapshot> drills_;
     std::optional<Error> failed_;
     bool over_ = false;
     Rehearsed result_;

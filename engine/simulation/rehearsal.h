@@ -13,10 +13,14 @@
 #include "engine/model/snapshot.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <memory>
 #include <vector>
 
 namespace foreshard {
+
+class ForecastModel;
 
 struct RecordedLoad {
     NodeId node;              // that had the shard
@@ -29,6 +33,9 @@ struct RecordedLoads {
     IntervalPolicySetting policy = {};
     bool forecasts = true;  // see ControlOptions
     std::vector<std::map<ShardId, RecordedLoad>> seconds;
+    std::function<std::unique_ptr<ForecastModel>()> model = {};  // empty: as `--predictor off`
+    bool hasLargeState = false;                                  // as `work?state=large`
+    std::map<Nanos, DrillCommand> drills = {};                   // by time since the start
 };
 // `samples`: a second apart, as the history keeps them.
 RecordedLoads recordedLoads(const std::vector<ClusterSnapshot>& samples);
@@ -48,6 +55,8 @@ struct Rehearsed {
     double fullSeconds = 0;             // of any node with more to do than it can
     std::vector<PlanSnapshot> plans;    // that were made, oldest first
     std::vector<DrillSnapshot> drills;  // likewise
+    double modelShare = 0;              // of the seconds, those with the model in use
+    double checkpointOverhead = 0;      // of the nodes' time
 };
 
 inline constexpr std::size_t kRehearsedShardsMax = 4096;

@@ -189,6 +189,7 @@ void SimEngine::startHangWatch()
 
 void SimEngine::startPredictor()
 {
+    if (options_.model) return parts_->startPredictor(*predictorEnv_, options_.model());
     parts_->startPredictor(*predictorEnv_, std::make_unique<ScriptedForecaster>(
                                                predictorEnv_->strand, random_.next()));
 }

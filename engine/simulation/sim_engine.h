@@ -51,6 +51,8 @@ public:
         std::int64_t idleMs = 0;        // see EdgeOptions
         // Not null: opens a source without an end, in place of the stream's own.
         std::shared_ptr<SourceDoors> replay = {};
+        // Makes the predictor's model, if the shape has a predictor. Empty: a scripted one.
+        std::function<std::unique_ptr<ForecastModel>()> model = {};
     };
 
     SimEngine(World& world, Options options);
