@@ -5,7 +5,7 @@ file(SHA256 ${shipped_model} shipped_model_sha256)
 fs_add_module(engine_predict
     SOURCES caged_model.cpp features.cpp forecast_core.cpp forecast_gate.cpp interval_policy.cpp
         load_classifier.cpp model_manifest.cpp model_signature.cpp predictor_module.cpp reactive_estimator.cpp series_forecaster.cpp
-        spoiled_model.cpp
+        interval_order.cpp spoiled_model.cpp
     DEPENDS fs_engine_model
     PRIVATE_DEPENDS PkgConfig::SODIUM nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
 set_source_files_properties(model_manifest.cpp PROPERTIES

@@ -1,5 +1,7 @@
 #include "engine/predict/interval_policy.h"
 
+#include "engine/predict/interval_order.h"
+
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
@@ -7,7 +9,9 @@
 namespace foreshard {
 namespace {
 
-constexpr double kPromisedMsMin = 50;
+constexpr double kPromisedMsMin = kTargetIntervalMinMs;
+// Of the time allowed for checkpoints, the share that a node spends to keep intervals in order.
+constexpr double kForOrder = 0.25;
 // A node predicted to have more than it can do still gets an answer: the rule needs some headroom.
 constexpr double kBusiest = 0.98;
 constexpr double kOfHeadroom = 0.7;
@@ -63,11 +67,12 @@ struct Promised {
     std::uint32_t ms = 0;
     bool reachable = true;
     const char* limit = "";  // that has set the interval; empty: the promise itself
+    std::uint32_t shortestMs = 0;  // see IntervalCandidate
 };
 Promised promisedInterval(const IntervalPolicySetting& policy, const IntervalInputs& inputs)
 {
     const NodeAhead& node = inputs.node;
-    const double load = std::min(node.load, kBusiest);
+    const double load = std::min(node.load + node.rise, kBusiest);
     const double free = 1 - load;
     const double promised = policy.backWithinMs / 1000.0;
     const double restore = toSeconds(inputs.restoreTime);
@@ -76,15 +81,18 @@ Promised promisedInterval(const IntervalPolicySetting& policy, const IntervalInp
     const double allowed =
         restore > promised ? kOfRestore * restore * free - node.queued
                            : (kPlanned * promised - restore) * free - load * restore - node.queued;
-    const double most = std::min(kPlanned * policy.overheadMaxPpm / 1e6, kOfHeadroom * free);
+    const double freeNow = 1 - std::min(node.load, kBusiest);
+    const double most = std::min(kPlanned * policy.overheadMaxPpm / 1e6, kOfHeadroom * freeNow);
     const double floor = node.roots * node.roots / most;
     // As RecoveryForecast has it: found and loaded, and what was not saved applied again.
     const double back = restore * (1 + load) + node.queued + std::max(allowed, floor);
     double seconds = toSeconds(inputs.longest);
+    double affordable = seconds;
     const char* limit = "this is the longest interval allowed";
     if (inputs.load > 0 && node.roots > 0) {
         const double part = std::sqrt(toSeconds(inputs.checkpointCost) / inputs.load) / node.roots;
         const double wanted = std::max(allowed, floor) * part;
+        affordable = floor / kForOrder * part;
         if (wanted < seconds)
             limit =
                 allowed > floor ? "" : "a shorter interval would take too much of the node's time";
@@ -96,8 +104,10 @@ Promised promisedInterval(const IntervalPolicySetting& policy, const IntervalInp
             limit = "a longer interval would retain too many bytes in the buffer box";
         seconds = std::min(seconds, fills);
     }
-    return {static_cast<std::uint32_t>(std::max(seconds * 1000, kPromisedMsMin)), back <= promised,
-            limit};
+    const auto msOf = [](double time) {
+        return static_cast<std::uint32_t>(std::max(time * 1000, kPromisedMsMin));
+    };
+    return {msOf(seconds), back <= promised, limit, msOf(std::min(seconds, affordable))};
 }
 
 IntervalCode targetCode(const Promised& interval)
@@ -105,16 +115,14 @@ IntervalCode targetCode(const Promised& interval)
     return interval.reachable ? IntervalCode::kRecoveryTarget : IntervalCode::kRecoveryTargetMissed;
 }
 
-}  // namespace
-
-IntervalDecision decidePromise(const IntervalPolicySetting& policy, const IntervalInputs& inputs)
+IntervalDecision explained(const IntervalPolicySetting& policy, const IntervalInputs& inputs,
+                           const Promised& kept)
 {
     const NodeAhead& node = inputs.node;
-    const Promised kept = promisedInterval(policy, inputs);
     IntervalDecision decision{kept.ms, {}, kept.reachable, targetCode(kept)};
     const std::string promised = secondsText(policy.backWithinMs / 1000.0);
-    std::string ahead =
-        "node load forecast " + percent(node.load) + ", this shard " + percent(inputs.load);
+    std::string ahead = "node load forecast " + percent(node.load + node.rise) + ", this shard "
+                        + percent(inputs.load);
     if (node.queued > kNoticed) ahead += "; " + secondsText(node.queued) + " of backlog";
     if (*kept.limit != '\0') ahead += std::string("; ") + kept.limit;
     const double restore = toSeconds(inputs.restoreTime);
@@ -129,13 +137,38 @@ IntervalDecision decidePromise(const IntervalPolicySetting& policy, const Interv
     return decision;
 }
 
-bool stillHolds(const IntervalDecision& inForce, const IntervalPolicySetting& policy,
-                const IntervalInputs& inputs)
+}  // namespace
+
+IntervalDecision decidePromise(const IntervalPolicySetting& policy, const IntervalInputs& inputs)
 {
-    if (policy.kind != PolicyKind::kPromise || inputs.overrideMs > 0) return false;
-    const Promised next = promisedInterval(policy, inputs);
-    const double ratio = static_cast<double>(next.ms) / std::max(inForce.ms, 1U);
-    return targetCode(next) == inForce.code && ratio > 0.8 && ratio < 1.25;
+    return explained(policy, inputs, promisedInterval(policy, inputs));
+}
+
+void updateIntervals(const IntervalPolicySetting& policy, const std::vector<ShardInterval>& shards)
+{
+    std::vector<std::pair<const ShardInterval*, Promised>> targeted;
+    std::vector<IntervalCandidate> candidates;
+    for (const ShardInterval& shard : shards) {
+        if (policy.kind != PolicyKind::kPromise || shard.inputs.overrideMs > 0) {
+            *shard.inForce = decideInterval(policy, shard.inputs);
+            continue;
+        }
+        const Promised own = promisedInterval(policy, shard.inputs);
+        const std::uint32_t current =
+            shard.inForce->code == targetCode(own) ? shard.inForce->ms : 0;
+        candidates.push_back({shard.inputs.load, own.ms, own.shortestMs, current});
+        targeted.emplace_back(&shard, own);
+    }
+    if (targeted.empty()) return;
+    const auto longestMs = static_cast<std::uint32_t>(toMillis(shards.front().inputs.longest));
+    const std::vector<std::uint32_t> ordered = orderIntervals(candidates, longestMs);
+    for (std::size_t i = 0; i < ordered.size(); ++i) {
+        if (ordered[i] == candidates[i].currentMs) continue;
+        auto& [shard, own] = targeted[i];
+        if (ordered[i] < own.ms) own.limit = "limited by the interval of a shard with less load";
+        own.ms = ordered[i];
+        *shard->inForce = explained(policy, shard->inputs, own);
+    }
 }
 
 IntervalDecision decideInterval(const IntervalPolicySetting& policy, const IntervalInputs& inputs)

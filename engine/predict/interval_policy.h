@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace foreshard {
 
@@ -24,6 +25,7 @@ struct NodeAhead {
     double roots = 0;           // sum over them of sqrt(a checkpoint's cost in seconds x load)
     double queued = 0;          // seconds of work that wait for it now
     double bytesPerSecond = 0;  // that arrive for it
+    double rise = 0;            // further load that its shards' outlooks announce
 };
 
 struct IntervalInputs {
@@ -42,10 +44,14 @@ struct IntervalInputs {
 };
 
 IntervalDecision decideInterval(const IntervalPolicySetting& policy, const IntervalInputs& inputs);
-// Is the promised interval in force as good as a new one? One that differs little is not worth
-// telling.
-bool stillHolds(const IntervalDecision& inForce, const IntervalPolicySetting& policy,
-                const IntervalInputs& inputs);
+
+struct ShardInterval {
+    IntervalInputs inputs;
+    IntervalDecision* inForce = nullptr;  // not null
+};
+// Updates the intervals of all shards. Under a recovery target they are ordered by load, and small
+// changes are skipped: see interval_order.h.
+void updateIntervals(const IntervalPolicySetting& policy, const std::vector<ShardInterval>& shards);
 
 // A node with load rho that dies is back after R0 (found, state loaded), and then replays what was
 // behind its checkpoints, W, what waited, q, and what arrived meanwhile, beside what arrives now:

@@ -1193,6 +1193,7 @@
     <message><source>a Kafka broker is not responding: %1: waiting</source><translation>ein Kafka-Broker antwortet nicht: %1: es wird gewartet</translation></message>
     <message><source>a required field appears twice</source><translation>ein verlangtes Feld steht zweimal da</translation></message>
     <message><source>a longer interval would retain too many bytes in the buffer box</source><translation>ein längeres ließe zu viele Bytes in der Box</translation></message>
+    <message><source>limited by the interval of a shard with less load</source><translation>begrenzt durch das Intervall eines Shards mit weniger Last</translation></message>
     <message><source>a plan of one step</source><translation>ein Plan mit einem Schritt</translation></message>
     <message><source>%1 rows from offset %2 on are in %3, their proof in %4</source><translation>%1 Zeilen ab Offset %2 stehen in %3, ihr Nachweis in %4</translation></message>
     <message><source>a plan of %1 steps</source><translation>ein Plan mit %1 Schritten</translation></message>

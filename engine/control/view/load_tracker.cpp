@@ -24,6 +24,12 @@ constexpr Nanos kCheckpointMin = 200us;
 
 Ppm shareOf(double part, double whole) { return clampPpm(part / whole * kOneNode); }
 
+// In nodes.
+double intervalLoad(const LoadTracker::ShardLoad& load)
+{
+    return std::max(load.forecast.p50, load.outlook) / 1e6;
+}
+
 }  // namespace
 
 LoadTracker::LoadTracker(Options options) : options_(options)
@@ -170,6 +176,11 @@ void LoadTracker::onPredictReply(const PredictReply& reply, Instant now)
     forecasts_.reply(now, reply);
 }
 
+void LoadTracker::setOutlook(ShardId shard, Ppm load)
+{
+    if (load > 0 || loads_.find(shard) != nullptr) loads_[shard].outlook = clampPpm(load);
+}
+
 double LoadTracker::meanOfUsual(const AssignmentState& assignment) const
 {
     double sum = 0;
@@ -201,7 +212,8 @@ std::map<NodeId, NodeAhead> LoadTracker::nodesAhead(const AssignmentState& assig
         node.load += load.forecast.p50 / 1e6;
         node.queued += load.tick.backlog / 1e6;
         node.bytesPerSecond += load.rate.bytes;
-        node.roots += std::sqrt(toSeconds(checkpointCost(id)) * (load.forecast.p50 / 1e6));
+        node.roots += std::sqrt(toSeconds(checkpointCost(id)) * intervalLoad(load));
+        node.rise += std::max(0, load.outlook - load.forecast.p50) / 1e6;
         squares[shard.node] += more * more;
     }
     for (auto& [id, node] : nodes)
@@ -235,6 +247,8 @@ void LoadTracker::decide(const AssignmentState& assignment, Instant now)
         load.forecast = load.ahead[kOneSecond];
     }
     const std::map<NodeId, NodeAhead> nodes = nodesAhead(assignment);
+    std::vector<ShardInterval> intervals;
+    intervals.reserve(assignment.shards.size());
     for (const auto& [id, shard] : assignment.shards) {
         ShardLoad& load = loads_[id];
         const double apart = mean >= kNoticed ? shards_[id].usual / mean : 0;
@@ -246,14 +260,14 @@ void LoadTracker::decide(const AssignmentState& assignment, Instant now)
         if (bare != load.loadClass) inputs.closeTo = bare;
         inputs.predicted = load.forecast.p50;
         inputs.apart = apart;
-        inputs.load = load.forecast.p50 / 1e6;
+        inputs.load = intervalLoad(load);
         inputs.checkpointCost = checkpointCost(id);
         inputs.restoreTime = restoreTime_;
         inputs.longest = options_.intervalMax;
         inputs.node = nodes.at(shard.node);
-        if (!stillHolds(load.interval, assignment.policy, inputs))
-            load.interval = decideInterval(assignment.policy, inputs);
+        intervals.push_back({inputs, &load.interval});
     }
+    updateIntervals(assignment.policy, intervals);
 }
 
 const LoadTracker::ShardLoad& LoadTracker::of(ShardId shard) const

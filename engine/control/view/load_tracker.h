@@ -45,6 +45,7 @@ public:
         LoadForecast forecast;      // the one in force, of the next second
         ForecastCore::Ahead ahead;  // of every horizon
         Ppm closing = 0;            // the part of `forecast` that timers bring
+        Ppm outlook = 0;            // see setOutlook()
         LoadClass loadClass = LoadClass::kLow;
         IntervalDecision interval;
     };
@@ -60,6 +61,9 @@ public:
     std::vector<RecordCost> costs() const { return mergeCosts(costs_); }
     const NodeSpeeds& speeds() const { return speeds_; }
     void onPredictReply(const PredictReply& reply, Instant now);
+    // The shard's load within about a minute, from the long-horizon forecast or a declared event.
+    // Under a recovery target, intervals are set for that load until the next call. 0: none.
+    void setOutlook(ShardId shard, Ppm load);
     // Classes and intervals for all shards from what is known now.
     void decide(const AssignmentState& assignment, Instant now);
 
