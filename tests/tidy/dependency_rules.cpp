@@ -37,8 +37,9 @@ void addAssemblyAndSimulation(FolderTable& table, const Names& belowArchive)
 // folder -> what it may see beside itself. See docs/internals/modules.md.
 const FolderTable& allowedFolders()
 {
-    static const Names kBelowControl = {"base",    "model",   "env",        "wire",
-                                        "journal", "predict", "checkpoint", "control/log"};
+    static const Names kBelowControl = {"base",       "model",       "env",
+                                        "wire",       "journal",     "predict",
+                                        "checkpoint", "control/log", "capacity"};
     static const Names kBelowArchive = {
         "base",       "model",       "env", "wire",        "journal",  "sharding",  "source",
         "checkpoint", "correlation", "box", "control/log", "operator", "expression"};
@@ -62,6 +63,7 @@ const FolderTable& allowedFolders()
             {"history", {"base", "model", "env", "sqlite"}},
             {"correlation", {"base", "model", "wire"}},
             {"journal", {"base", "model", "env", "wire"}},
+            {"capacity", {"base", "model", "format"}},
             {"predict", {"base", "model", "env", "wire"}},
             {"predict/torch", {"base", "model", "predict"}},
             {"predict/training", {"base", "model", "env", "predict"}},

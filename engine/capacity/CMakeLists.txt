@@ -1,0 +1,5 @@
+# Pure: capacity rules and their replay, which control uses.
+fs_add_module(engine_capacity
+    SOURCES advice_client.cpp capacity_rule.cpp load_trace.cpp reactive_policy.cpp rule_replay.cpp
+    DEPENDS fs_engine_model
+    PRIVATE_DEPENDS fs_engine_format)
