@@ -115,6 +115,8 @@ void addMemberOptions(CLI::App& command, RunWords& words)
               "response to a forecast overload (default: propose): propose suggests a plan, auto "
               "moves and "
               "splits shards, off does nothing");
+    addOption(command, "--capacity-clock wall|SPEED", words.capacityClock,
+              "clock of the load history and autoscaling; for a replay, 600x@2014-10-06T00:00");
     addOption(command, "--move-bytes BYTES", words.moveBytes,
               "limit on state moved between nodes by plans, in bytes per second; 0: no limit");
 }

@@ -1,5 +1,6 @@
 #include "app/host/run_options.h"
 
+#include "app/host/clock_option.h"
 #include "app/host/model_keys.h"
 #include "app/host/program_paths.h"
 #include "engine/broker/broker_source.h"
@@ -361,6 +362,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     FS_TRY_STATUS(chooseSinks(words, options));
     FS_TRY(options.operatorSpec, operatorOf(words));
     FS_TRY(control.policy, parsePolicy(words.policy));
+    FS_TRY(control.capacityClock, parseCapacityClock(words.capacityClock));
     if (words.routing != "keyed" && words.routing != "class") {
         return invalid("--routing", words.routing, "keyed or class");
     }

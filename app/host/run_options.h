@@ -35,6 +35,7 @@ struct RunWords {
     std::string policy = "promise";
     std::string routing = "keyed";
     std::string rate = "max";
+    std::string capacityClock = "wall";
     std::vector<std::string> sinks;
     std::string durability = "sync";
     std::string listen;

@@ -11,11 +11,21 @@ fs_add_module(engine_control_core
         run_figures.cpp
         snapshot_builder.cpp
         memory/blob_store.cpp
+        memory/capacity_clock.cpp
+        memory/hour_codec.cpp
+        memory/load_history.cpp
+        memory/load_memory.cpp
+        memory/minute_recorder.cpp
+        memory/offered_meter.cpp
+        memory/shard_outlook.cpp
         plans/balancer.cpp
+        plans/lookahead.cpp
+        plans/peak_planner.cpp
         plans/plan_commands.cpp
         plans/plan_core.cpp
         plans/plan_trust.cpp
         plans/planner.cpp
+        plans/preparation_log.cpp
         plans/promise_watch.cpp
         plans/standby_advice.cpp
         plans/undo.cpp

@@ -75,19 +75,27 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
       checkpoints_(view_, options.dataDirectory, firstId),
       restores_(view_, ownership_, settingBack_, firstId | kReadsOfRestores),
       reshards_(view_, ownership_),
-      plans_{MoveBudget(options.moveBytesPerSecond, options.places.size()),
-             {view_, loads_.tracker(), plans_.budget},
-             {view_, ownership_, reshards_, plans_.planner,
-              !options.sinkUri.empty() || !options.mergesKeys},
-             {view_, ownership_, reshards_, plans_.budget},
-             {view_, loads_.tracker(), plans_.planner, ownership_, options.balance},
-             {view_, loads_.tracker(), ownership_}},
+      plans_{
+          MoveBudget(options.moveBytesPerSecond, options.places.size()),
+          {view_, loads_.tracker(), plans_.budget},
+          {view_, ownership_, reshards_, plans_.planner,
+           !options.sinkUri.empty() || !options.mergesKeys},
+          {view_, ownership_, reshards_, plans_.budget},
+          {view_, loads_.tracker(), plans_.planner, ownership_, options.balance, &scaling_.ahead},
+          {view_, loads_.tracker(), ownership_}},
       asked_{{view_, life_, {ownership_, checkpoints_, loads_.tracker(), nodes_}},
              {view_,
               life_,
               {ownership_, restores_, plans_.commands, plans_.balancer, asked_.drills},
               firstId}},
       scaling_{
+          {view_,
+           loads_.tracker(),
+           {options.capacityClock, options.machines != nullptr, options.wallNow}},
+          {{view_, loads_.tracker(), ownership_, plans_.budget},
+           loads_.tracker(),
+           plans_.planner,
+           scaling_.memory},
           {view_, {nodes_, ownership_, plans_.planner, loads_.tracker(), supervisor}, options}},
       quarantine_(view_, options.onPoison),
       sink_(options.sinkUri),
@@ -170,6 +178,7 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
                    // node.
                    [&](const OutputTaken& m) { effects.send(nodeAddress(m.node), m); },
                    [&](const Command& m) {
+                       if (scaling_.memory.take(life_, from, m, effects)) return;
                        life_.leaving = supervisor_.membersLeaving();
                        asked_.commands.take(now, from, m, effects);
                    },
@@ -222,6 +231,7 @@ void ControlCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effe
     if (report.failure) return effects.fail(checkpoints_.withInvalidated(*report.failure));
     if (!life_.ready) return;
     loads_.edgeHeard(now, report, effects);
+    scaling_.memory.edgeHeard(now, report);
     if (report.routeVersion < view_.assignment.version) ownership_.routes().send(now, effects);
     // The nodes have applied everything, although their reports do not show it yet.
     const bool ends = life_.stopping || (options_.untilEnd && report.source.end);
@@ -264,6 +274,7 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
         plans_.core.step(now, std::chrono::microseconds(snapshots_.latency().p99), effects);
     if (!due) return;
     if (goesOn) {
+        scaling_.ahead.tick(now);
         const auto asked = plans_.balancer.step(now, plans_.core.any(), effects);
         if (asked) asked_.commands.take(now, "planner", *asked, effects);
     }
@@ -273,6 +284,9 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     ownership_.routes().repeat(now, effects);
     if (life_.stopping) effects.send("edge", Stop{});
     ticks_.end = ending_.check(now, life_.stopping, effects);
+    const bool settled = ticks_.end == EndCore::Step::kSettled;
+    scaling_.memory.tick(now, settled, effects);
+    if (settled && !scaling_.memory.isSaved()) ticks_.end = EndCore::Step::kDrains;
     if (ticks_.end != EndCore::Step::kGoOn) effects.add(SetState{EngineState::kDraining});
     if (life_.stopping && ticks_.end != EndCore::Step::kSettled)
         ending_.watch(ran, pulses, effects);
@@ -356,7 +370,7 @@ void ControlCore::appended(Instant now, const Ticket& ticket, const Outcome& out
         case ControlPart::kPlans:
             return plans_.core.committed(now, ticket.number, outcome.status, effects);
         case ControlPart::kBlobs:
-            return;
+            return scaling_.memory.blobs().written(ticket.number, outcome.status, effects);
         case ControlPart::kLetters:
             return quarantine_.written(ticket.number, outcome.status, effects);
     }

@@ -8,6 +8,8 @@
 //   ReshardCore     splits and merges of shards
 //   Planner, PlanCommands, PlanCore   plans: drawn up, asked for, carried out
 //   Balancer        asks for plans before a node has too much to do
+//   LoadMemory      the offered load, now and over five weeks
+//   Lookahead       prepares shards for forecast load
 //   NodePool        nodes that join and leave
 //   DrillCore       faults on purpose, and how the cluster comes through them
 //   CommandCore     what operators ask for
@@ -144,6 +146,8 @@ private:
         CommandCore commands;
     } asked_;
     struct Scaling {
+        LoadMemory memory;
+        Lookahead ahead;
         NodePool pool;
     } scaling_;
     QuarantineCore quarantine_;

@@ -60,6 +60,7 @@ public:
     Cut cutTime(const std::vector<ShardId>& shards, const SourcePosition& position);
     // By shard: what arrived in a tick that took `span`, and since the start; the rest is empty.
     std::vector<EdgeShardReport> closeTick(Nanos span);
+    const std::vector<BusyRange>& busiest() const { return slots_.busiest(); }
 
 private:
     struct Shard {

@@ -32,6 +32,7 @@ public:
         bool continues = false;
         std::optional<SourceSight> sight;
         bool hasBacklog = false;
+        SourceTiming due = {};
     };
     // Called on the strand.
     struct Heard {

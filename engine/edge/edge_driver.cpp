@@ -163,7 +163,7 @@ void EdgeDriver::sendReport(Instant now)
     if (free.ok()) report.diskFreeBytes = *free;
     report.drained = saidDrained_ = drained();
     report.failure = failure_;
-    report.shards = ingest_->closeTick(now - lastTick_);
+    ingest_->closeTick(now - lastTick_, report);
     lastTick_ = now;
     const BoxCore& core = boxes_->core();
     for (EdgeShardReport& entry : report.shards) {

@@ -159,13 +159,15 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     reading_.ended = news.last;
     reading_.holds = !news.heldFor.empty();
     reading_.openRowLine = news.openRowLine;
+    const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
+    reading_.offer.noteRead(env_.strand.now(),
+                            {news.records, full, news.due, news.sight ? &*news.sight : nullptr});
     if (news.sight) notes_.saw(std::move(*news.sight));
     const bool waits = reading_.holds || !notes_.report().sight.waitingFor.empty();
     reading_.quiet.noteRead(news.records == 0 && !waits && !news.hasBacklog, env_.strand.now());
     if (news.continues) notes_.continues(continuationNote(options_.schema.source, position_.byte));
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
-    const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
     if (news.records > 0) reading_.keepsUp = !full;
     const Nanos idle = news.hasBacklog ? kBacklogAgain : kIdle;
     const Nanos pause = reading_.holds                        ? kSpaceAgain
@@ -208,6 +210,7 @@ Status Ingest::append(BlockPipeline::Block& block)
     if (batch.end && !options_.keepOpen) time_.end();
     if (!hasRecords) return {};
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
+    reading_.offer.noteBlock(batch.parsed.records, cut.dataRecords);
     if (options_.mayWriteColumns && !options_.mayWriteColumns()) rewriteAsRows(cut.frames);
     return append(std::move(cut), batch.due, batch.parsed.records.firstOffset)
         .during("take a batch");
@@ -302,6 +305,13 @@ void Ingest::tick(Instant now)
     if (!reading_.holds) static_cast<void>(spaceIsLow());  // else writing it reports the problem
     notes_.openRow(reading_.openRowLine, now);
     if (finished()) rememberSource();
+}
+
+void Ingest::closeTick(Nanos span, EdgeReport& report)
+{
+    report.shards = batches_.closeTick(span);
+    report.offer = reading_.offer.report(env_.strand.now(), notes_.hasEnded());
+    report.offer.busy = batches_.busiest();
 }
 
 void Ingest::rememberSource()

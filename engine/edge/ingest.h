@@ -9,6 +9,7 @@
 #include "engine/edge/batch_core.h"
 #include "engine/edge/block_pipeline.h"
 #include "engine/edge/edge_options.h"
+#include "engine/edge/offer_counter.h"
 #include "engine/edge/quiet_timer.h"
 #include "engine/edge/read_gate.h"
 #include "engine/edge/source_notes.h"
@@ -62,8 +63,8 @@ public:
     void betweenReads(Strand::Task task) { pipeline_.betweenReads(std::move(task)); }
     void heard(const Applied& applied) { time_.heard(applied); }
     const SourceSnapshot& report() const { return notes_.report(); }
-    // By shard: what arrived in a tick that took `span`.
-    std::vector<EdgeShardReport> closeTick(Nanos span) { return batches_.closeTick(span); }
+    // Adds what arrived in a tick that took `span`, and what the source has offered.
+    void closeTick(Nanos span, EdgeReport& report);
 
 private:
     bool isOver() const { return stopped_ || reading_.ended; }
@@ -99,6 +100,7 @@ private:
         bool ended = false;    // the last block was read
         std::uint64_t openRowLine = 0;
         QuietTimer quiet;
+        OfferCounter offer;
     };
 
     Env& env_;

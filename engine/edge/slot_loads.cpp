@@ -1,5 +1,7 @@
 #include "engine/edge/slot_loads.h"
 
+#include "engine/model/scaling/slot_profile.h"
+
 #include <algorithm>
 #include <cmath>
 
@@ -7,13 +9,18 @@ namespace foreshard {
 
 void SlotLoads::endTick(const std::vector<ShardId>& owners)
 {
+    constexpr std::size_t kReportedMax = 16;
+    SlotProfile profile;
     for (const std::uint32_t slot : touched_) {
         if (recent_[slot] == 0) busy_.push_back(slot);
         // A record is worth something though nobody has measured what it costs.
-        recent_[slot] += static_cast<double>(tick_[slot].nanos) + tick_[slot].records;
+        const double load = static_cast<double>(tick_[slot].nanos) + tick_[slot].records;
+        recent_[slot] += load;
+        profile.add(slot, load);
         tick_[slot] = {};
     }
     touched_.clear();
+    busiest_ = profile.busiest(kReportedMax);
     if (ticks_++ % kLookEvery != 0) return;
     forgetSome();
     cuts_.clear();

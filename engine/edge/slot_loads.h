@@ -2,6 +2,7 @@
 // SlotLoads knows what the records of each slot have been worth lately, and so where the load of a
 // shard has its middle: that is where a split cuts it. Pure.
 #include "engine/base/ids.h"
+#include "engine/model/scaling/offered_load.h"
 
 #include <cstdint>
 #include <map>
@@ -26,6 +27,8 @@ public:
 
     // `owners`: by slot, or empty.
     void endTick(const std::vector<ShardId>& owners);
+    // Of the last tick; see SlotProfile.
+    const std::vector<BusyRange>& busiest() const { return busiest_; }
     // The shard's slots from this one on have half of its load, as near as whole slots allow; 0:
     // unknown, or nothing to cut.
     std::uint32_t middleOf(ShardId shard) const
@@ -68,6 +71,7 @@ private:
     std::vector<double> recent_ = std::vector<double>(kSlotCount);  // what is older weighs less
     std::vector<std::uint32_t> busy_;                               // the slots with any of that
     std::map<ShardId, Cut> cuts_;
+    std::vector<BusyRange> busiest_;
     std::uint32_t ticks_ = 0;
 };
 

@@ -18,7 +18,8 @@ void addLowerParts(FolderTable& table)
     for (auto& [folder, seen] : table) {
         if (folder == "source" || seen.contains("source")) seen.insert("format");
         if (seen.contains("control"))
-            seen.insert({"control/view", "control/shards", "control/plans", "control/pool"});
+            seen.insert({"control/view", "control/memory", "control/shards", "control/plans",
+                         "control/pool"});
     }
 }
 
@@ -90,7 +91,8 @@ const FolderTable& allowedFolders()
         table["cluster"].insert({"control", "consensus"});
         // Each layer of control sees the ones before it.
         Names layers = kBelowControl;
-        for (const char* layer : {"control/view", "control/shards", "control/plans", "control"}) {
+        for (const char* layer :
+             {"control/view", "control/memory", "control/shards", "control/plans", "control"}) {
             table[layer] = layers;
             layers.insert(layer);
         }

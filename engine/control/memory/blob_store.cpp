@@ -30,15 +30,18 @@ std::vector<std::string> BlobStore::keys(const std::string& prefix) const
 
 void BlobStore::put(const std::string& key, Bytes value)
 {
-    if (get(key) != value) pending_[key] = {std::move(value)};
+    if (get(key) == value) return;
+    if (value.empty() && !mayWrite()) {
+        pending_.erase(key);
+    } else {
+        pending_[key] = {std::move(value)};
+    }
 }
 
 bool BlobStore::isWriting(const std::string& key) const
 {
     return pending_.contains(key) && mayWrite();
 }
-
-bool BlobStore::isWriting() const { return !pending_.empty() && mayWrite(); }
 
 bool BlobStore::mayWrite() const
 {
@@ -47,18 +50,20 @@ bool BlobStore::mayWrite() const
     return roster.ok() && roster->dataFormat >= BlobWritten::kFirstFormat;
 }
 
-void BlobStore::flush(Effects& effects)
+std::uint64_t BlobStore::flush(Effects& effects)
 {
-    if (!isWriting()) return;
+    if (pending_.empty() || !mayWrite()) return lastTicket_;
     for (auto& [key, pending] : pending_) {
         if (pending.ticket != 0) continue;
         pending.ticket = ++lastTicket_;
         effects.add(WriteBlob{key, pending.value, {ControlPart::kBlobs, pending.ticket}});
     }
+    return lastTicket_;
 }
 
 void BlobStore::written(std::uint64_t ticket, const Status& status, Effects& effects)
 {
+    writtenTicket_ = ticket;
     const auto found =
         std::ranges::find(pending_, ticket, [](const auto& one) { return one.second.ticket; });
     if (found != pending_.end()) pending_.erase(found);

@@ -24,12 +24,13 @@ public:
     void put(const std::string& key, Bytes value);
     // The newest value of the key is not durable yet, and waiting will change that.
     bool isWriting(const std::string& key) const;
-    bool isWriting() const;
     // False while a machine of the cluster may be unable to read blobs.
     bool mayWrite() const;
 
-    // Proposes the values that have changed.
-    void flush(Effects& effects);
+    // Proposes the values that have changed. Returns a ticket for isWritten().
+    std::uint64_t flush(Effects& effects);
+    bool isWritten(std::uint64_t ticket) const { return writtenTicket_ >= ticket; }
+    bool isFailing() const { return failing_; }
     void written(std::uint64_t ticket, const Status& status, Effects& effects);
 
 private:
@@ -42,6 +43,7 @@ private:
     bool inCluster_;
     std::map<std::string, Pending> pending_;
     std::uint64_t lastTicket_ = 0;
+    std::uint64_t writtenTicket_ = 0;
     bool failing_ = false;
 };
 

@@ -6,10 +6,12 @@
 #include "engine/control/memory/load_history.h"
 #include "engine/control/memory/minute_recorder.h"
 #include "engine/control/memory/offered_meter.h"
+#include "engine/control/view/engine_life.h"
 
+#include <deque>
 #include <functional>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace foreshard {
@@ -30,8 +32,11 @@ public:
     void edgeHeard(Instant now, const EdgeReport& report);
     // Advances the clock and flushes the blob store. `ending`: nothing may be left for later.
     void tick(Instant now, bool ending, Effects& effects);
+    // Everything up to the first tick with `ending` is durable.
+    bool isSaved() const { return lastWrite_ && blobs_.isWritten(*lastWrite_); }
     // False for a command that does not concern the load history.
-    bool take(Instant now, const std::string& from, const Command& command, Effects& effects);
+    bool take(const EngineLife& life, const std::string& from, const Command& command,
+              Effects& effects);
 
     // The capacity clock at the last tick or report. It jumps when the wall clock does.
     std::int64_t nowMs() const { return nowMs_; }
@@ -52,7 +57,14 @@ public:
     const BlobStore& blobs() const { return blobs_; }
 
 private:
-    void advanceClock(Instant now);
+    struct DeferredReply {
+        std::string to;
+        CommandReply reply;
+        std::uint64_t ticket = 0;  // of the blob store
+    };
+
+    WallMillis wallAt(Instant now) const;
+    Status checkSeed(const EngineLife& life, const Command& command) const;
     void seedFromBackfill(bool ending, Effects& effects);
     void seed(const std::string& from, const Command& command, Effects& effects);
 
@@ -61,13 +73,14 @@ private:
     BlobStore blobs_;
     LoadHistory history_;
     CapacityClock clock_;
+    std::int64_t nowMs_;
     OfferedMeter meter_;
     MinuteRecorder recorder_;
-    std::int64_t nowMs_ = 0;
-    Instant savedAt_;
+    std::vector<BusyRange> busy_;
+    std::optional<std::uint64_t> lastWrite_;
     EventCounts backfill_;  // waits for the cost of a record
     bool backfillReported_ = false;
-    std::vector<std::pair<std::string, CommandReply>> replies_;  // sent once the blobs are durable
+    std::deque<DeferredReply> replies_;
 };
 
 }  // namespace foreshard

@@ -151,6 +151,7 @@ std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effec
     const bool rests = quiet_ != Instant{} && now - quiet_ < rest;
     if (rests || open_) return std::nullopt;
     std::optional<Draft> plan = need ? relieve(now, nodes) : shrink(now, nodes);
+    if (!plan && (!need || now - *since_ >= kLasts)) plan = prepare(now);
     if (!plan && !need) plan = refill(now, nodes);
     if (!plan && !need) plan = guard(now, nodes);
     if (!plan) return std::nullopt;
@@ -177,6 +178,15 @@ std::optional<Balancer::Draft> Balancer::relieve(Instant now, const std::map<Nod
     return proposes && again ? std::nullopt : std::move(plan);
 }
 
+std::optional<Balancer::Draft> Balancer::prepare(Instant now)
+{
+    const bool again = proposed_ && now - *proposed_ < kProposedAgain;
+    if (ahead_ == nullptr || (again && mode_ == BalanceMode::kPropose)) return std::nullopt;
+    const std::optional<Preparation> due = ahead_->draft(now);
+    if (!due) return std::nullopt;
+    return Draft{due->body, due->with, due->command, due->need, due->away, due->awayWith, due};
+}
+
 std::optional<Balancer::Draft> Balancer::shrink(Instant now, const std::map<NodeId, double>& nodes)
 {
     std::erase_if(born_, [this](ShardId id) {
@@ -185,6 +195,7 @@ std::optional<Balancer::Draft> Balancer::shrink(Instant now, const std::map<Node
     });
     if (born_.empty() || busiest(nodes)->second >= kIdle) idle_.reset();
     if (born_.empty() || busiest(nodes)->second >= kIdle) return std::nullopt;
+    if (ahead_ != nullptr && !ahead_->allowsMerges()) idle_.reset();
     if (!idle_) idle_ = now;
     if (now - *idle_ < kIdleFor) return std::nullopt;
     idle_ = now;
@@ -236,7 +247,7 @@ std::optional<Balancer::Draft> Balancer::guard(Instant now, const std::map<NodeI
 bool Balancer::fits(const std::map<NodeId, double>& nodes) const
 {
     // The plan was drawn up for other loads, or for shards that have moved since.
-    const bool grown = busiest(nodes)->second > open_->shown.idle + kWorth;
+    const bool grown = busiest(nodes)->second > open_->shown.idle + kWorth && !open_->preparation;
     return open_->version == view_.assignment.version && !grown;
 }
 
@@ -283,7 +294,7 @@ void Balancer::show(const std::map<NodeId, double>& nodes, Draft draft, Proposal
                                      : nameOf(busiest(nodes)->first) + " is forecast to reach "
                                            + percent(busiest(nodes)->second) + " of capacity";
     shown.command = draft.help;
-    shown.idle = clampPpm(busiest(nodes)->second);
+    shown.idle = draft.preparation ? draft.preparation->without : clampPpm(busiest(nodes)->second);
     shown.after = draft.after;
     shown.awayMs = millisOf(draft.away);
     shown.awayAfterMs = millisOf(draft.awayAfter);
@@ -292,6 +303,7 @@ void Balancer::show(const std::map<NodeId, double>& nodes, Draft draft, Proposal
         shown.steps = plan->steps;
     }
     made.body = std::move(draft.body);
+    made.preparation = std::move(draft.preparation);
     made.version = view_.assignment.version;
 }
 
@@ -352,7 +364,9 @@ void Balancer::make(Instant now, const std::string& actor, Effects& effects)
     quiet_ = now;
     since_.reset();
     effects.add(NoteProposal{made.shown});
-    effects.say(EventSeverity::kInfo, EventCode::kProposalAccepted,
+    if (made.preparation) ahead_->taken(*made.preparation);
+    effects.say(EventSeverity::kInfo,
+                made.preparation ? EventCode::kShardPrepared : EventCode::kProposalAccepted,
                 made.shown.need + ": " + (actor == kActor ? "the planner" : actor) + " requests `"
                     + made.shown.command + "`, which reduces it to " + outcomeOf(made.shown));
 }
@@ -483,6 +497,10 @@ void Balancer::judgeLoads(const Proposal& made, ProposalSnapshot& shown) const
                                + " (predicted: " + percent(shown.after)
                                + "); without the plan it would be at " + percent(without)
                          : "the plan was refused, or another change came first";
+    if (!real || !made.preparation) return;
+    // The current load says nothing about a plan for a later one.
+    shown.state = ProposalState::kGood;
+    shown.verdict = "the plan is complete; the capacity actions record when the load arrives";
 }
 
 void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
@@ -515,7 +533,7 @@ void Balancer::judge(Instant now, const Proposal& made, Effects& effects)
     std::optional<std::string> why;
     if (!real) why = trust_.refused();
     // A merge is for fewer shards, not for less load, and so is a standby.
-    else if (standby == nullptr && made.shown.idle >= kIdle)
+    else if (standby == nullptr && !made.preparation && made.shown.idle >= kIdle)
         why = trust_.made(gain, vain);
     if (!why || (real && (made.shown.idle >= kOneNode || isOverloaded(loadsWith({}))))) return;
     set(BalanceMode::kPropose);

@@ -12,6 +12,7 @@
 // must last, after a plan it rests, and a shard that it has moved stays for a while. How long each
 // of that lasts was tried on recorded and generated loads: see `bench reshard`. Pure.
 #include "engine/base/time.h"
+#include "engine/control/plans/lookahead.h"
 #include "engine/control/plans/plan_trust.h"
 #include "engine/control/plans/planner.h"
 #include "engine/control/plans/standby_advice.h"
@@ -47,12 +48,13 @@ public:
     static constexpr Nanos kBackFor = 5s;        // a node, before it gets its part again
 
     Balancer(const ControlView& view, const LoadTracker& loads, const Planner& planner,
-             const OwnershipCore& ownership, BalanceMode mode)
+             const OwnershipCore& ownership, BalanceMode mode, Lookahead* ahead = nullptr)
         : view_(view),
           loads_(loads),
           planner_(planner),
           placement_(ownership.placement()),
           standbys_(view, loads, ownership),
+          ahead_(ahead),
           mode_(mode)
     {
     }
@@ -84,11 +86,13 @@ private:
         std::string need = {};  // empty: the busiest node's load
         Nanos away{0};          // of a standby: see ProposalSnapshot
         Nanos awayAfter{0};
+        std::optional<Preparation> preparation = {};
     };
     struct Proposal {
         ProposalSnapshot shown;
         CommandBody body;
         Instant at;
+        std::optional<Preparation> preparation;
         // Of one that is carried out:
         Owners before;  // the plan, of the shards that it names; of all if it names none
         LogIndex version = 0;
@@ -97,6 +101,8 @@ private:
     };
 
     std::optional<Draft> relieve(Instant now, const std::map<NodeId, double>& nodes);
+    // What Lookahead wants done before the load arrives.
+    std::optional<Draft> prepare(Instant now);
     // A merge, when there is more than enough room.
     std::optional<Draft> shrink(Instant now, const std::map<NodeId, double>& nodes);
     // Moves, when a node has far less than its part, as behind an absence.
@@ -131,6 +137,7 @@ private:
     const Planner& planner_;
     const Placement& placement_;
     StandbyAdvice standbys_;
+    Lookahead* ahead_;  // null: only the current load counts
     BalanceMode mode_;
     Instant looked_;
     std::uint64_t tick_ = 0;        // of the edge's report that was looked at

@@ -16,8 +16,6 @@ constexpr double kEvenShare = 0.1;
 constexpr double kEvenPpm = 2 * kIdle;
 constexpr std::size_t kMovesMax = 256;
 constexpr double kIsolated = 1e12;  // more than any load
-// What a node takes up of a checkpoint, about.
-constexpr double kLoadBytesPerMs = 200'000;
 // A split or merge is committed at once, but is in the way of the next until two checkpoints hold
 // what has changed hands: about so long.
 constexpr double kReslotMs = 20;

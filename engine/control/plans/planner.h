@@ -18,6 +18,8 @@ namespace foreshard {
 class Planner {
 public:
     static constexpr std::size_t kStepsAtOnce = MoveBudget::kStepsAtOnce;
+    // Roughly how fast a node loads a checkpoint.
+    static constexpr double kLoadBytesPerMs = 200'000;
 
     Planner(const ControlView& view, const LoadTracker& loads, const MoveBudget& budget)
         : view_(view), loads_(loads), budget_(budget)

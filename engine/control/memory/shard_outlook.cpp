@@ -1,0 +1,67 @@
+#include "engine/control/memory/shard_outlook.h"
+
+#include "engine/control/memory/capacity_clock.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace foreshard {
+
+void ShardOutlook::update(const CapacityAdvice& advice,
+                          const std::vector<LoadExpectation>& expectations)
+{
+    curve_.clear();
+    if (advice.gate == CapacityGate::kOpen) curve_ = advice.curve;
+    expectations_ = expectations;
+}
+
+double ShardOutlook::forecastAt(Minute minute, Ppm ForecastPoint::*quantile) const
+{
+    const auto next = std::ranges::lower_bound(curve_, minute, {}, &ForecastPoint::minute);
+    if (next == curve_.end()) return 0;
+    const double after = (*next).*quantile;
+    if (next == curve_.begin()) return after;
+    const ForecastPoint& before = *std::prev(next);
+    const auto start = static_cast<double>(before.minute);
+    const double part =
+        (static_cast<double>(minute) - start) / (static_cast<double>(next->minute) - start);
+    return std::lerp(static_cast<double>(before.*quantile), after, part);
+}
+
+std::optional<ShardPeak> ShardOutlook::peak(Minute first, Minute end,
+                                            Ppm ForecastPoint::*quantile) const
+{
+    ShardPeak peak;
+    for (Minute minute = first; minute < end; ++minute)
+        if (const double load = forecastAt(minute, quantile); load > peak.total)
+            peak = {minute, load};
+    for (const LoadExpectation& event : expectations_) {
+        const Minute minute = std::max(first, minuteOfTime(event.fromMs));
+        const double load = event.factor * event.baseLoad;
+        if (minute < end && startOfMinute(minute) < event.untilMs && load > peak.total)
+            peak = {minute, load, CapacityCause::kExpectation, event.declaredMs};
+    }
+    if (peak.total <= 0) return std::nullopt;
+    distribute(peak);
+    return peak;
+}
+
+void ShardOutlook::distribute(ShardPeak& peak) const
+{
+    if (view_.assignment.routing == RoutingMode::kKeyed)
+        peak.profile = history_.usualProfile(peak.minute);
+    std::map<std::uint32_t, int> sharers;  // `isolate --over` gives a slot to several shards
+    for (const auto& [id, shard] : view_.assignment.shards)
+        if (countOf(shard.slots) == 1) ++sharers[shard.slots.front().first];
+    double sum = 0;
+    for (const auto& [id, shard] : view_.assignment.shards) {
+        double weight = peak.profile.shareOf(shard.slots);
+        if (countOf(shard.slots) == 1) weight /= sharers[shard.slots.front().first];
+        if (peak.profile.empty()) weight = loads_.of(id).rate.load + 1.0;
+        sum += peak.shards[id] = weight;
+    }
+    for (auto& [id, load] : peak.shards)
+        load *= peak.total / sum;
+}
+
+}  // namespace foreshard
