@@ -3,9 +3,11 @@
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
 #include "app/cli/reply_output.h"
+#include "app/cli/run_settings.h"
 #include "app/host/run_options.h"
 #include "app/report/plan_report.h"
 #include "app/report/report_json.h"
+#include "engine/model/event_time.h"
 #include "engine/model/policy_text.h"
 
 #include <algorithm>
@@ -40,6 +42,8 @@ struct CtlFlags {
     bool faultGiven = false;
     bool noWait = false;
     LocateCommand locate;
+    AutoscaleWords autoscale;
+    ExpectWords expect;
 };
 
 Result<Message> ask(const CtlFlags& flags, CommandBody body)
@@ -117,6 +121,25 @@ int setBalance(const CtlFlags& flags)
     if (mode) return tell(flags, BalanceCommand{*mode});
     return reportError(
         Error{Errc::kInvalid, "balance " + flags.word + ": use off, propose or auto"});
+}
+
+int setAutoscale(const CtlFlags& flags)
+{
+    const Result<AutoscaleCommand> command = autoscaleCommand(flags.autoscale);
+    return command.ok() ? tell(flags, *command) : reportError(command.error());
+}
+
+int expectLoad(const CtlFlags& flags)
+{
+    // A usage error is reported before the engine is asked for its clock.
+    Result<ExpectCommand> command = expectCommand(flags.expect, kDayMs);
+    if (command.ok() && command->atMs != 0) {
+        const Result<Message> answer = ask(flags, StatusCommand{});
+        if (!answer.ok()) return reportError(answer.error());
+        if (const auto* snapshot = std::get_if<ClusterSnapshot>(&*answer))
+            command = expectCommand(flags.expect, snapshot->capacity.nowMs);
+    }
+    return command.ok() ? tell(flags, *command) : reportError(command.error());
 }
 
 // Whose drills an engine lists, and the newest of them.
@@ -337,6 +360,25 @@ void addDecisions(CLI::App& ctl, const Flags& flags, int& exitCode)
     }
 }
 
+void addAutoscaling(CLI::App& ctl, const Flags& flags, int& exitCode)
+{
+    ctl.add_subcommand("capacity", "show the wanted nodes, the load forecast and recent scaling")
+        ->callback([flags, &exitCode] { exitCode = show(*flags, "capacity"); });
+    CLI::App* command = ctl.add_subcommand(
+        "autoscale", "change the autoscaling settings, or accept the proposed node count");
+    addOption(*command, "mode off|propose|auto|accept", flags->autoscale.mode);
+    addOption(*command, "--nodes MIN..MAX", flags->autoscale.nodes, "limits of the node count");
+    addWaitTargetOptions(*command, flags->autoscale);
+    command->callback([flags, &exitCode] { exitCode = setAutoscale(*flags); });
+    command = ctl.add_subcommand("expect", "declare higher load, so that nodes are ready for it");
+    addOption(*command, "factor FACTOR", flags->expect.factor, "multiple of the load, such as 3x");
+    addOption(*command, "--at TIME", flags->expect.at, "start: 20:00 (UTC), or a date and time");
+    addOption(*command, "--in DURATION", flags->expect.in, "start after this time, such as 30m");
+    addOption(*command, "--for DURATION", flags->expect.duration, "length, such as 1h");
+    command->add_option("--cancel", flags->expect.cancel, "cancel this expectation");
+    command->callback([flags, &exitCode] { exitCode = expectLoad(*flags); });
+}
+
 void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     CLI::App* command = ctl.add_subcommand("move", "move shards to a node");
@@ -426,6 +468,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
                     "refuse unless the shard map is at this version");
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
+    addAutoscaling(*ctl, flags, exitCode);
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");
     CLI::Option* offset =
         addOption(*command, "--offset OFFSET", flags->locate.offset, "record at this offset");

@@ -121,6 +121,15 @@ void addMemberOptions(CLI::App& command, RunWords& words)
               "limit on state moved between nodes by plans, in bytes per second; 0: no limit");
 }
 
+void addAutoscaleOptions(CLI::App& command, AutoscaleWords& words)
+{
+    addOption(command, "--autoscale MIN..MAX", words.nodes,
+              "add and remove nodes with the load, within these limits");
+    addOption(command, "--autoscale-mode off|propose|auto", words.mode,
+              "propose only reports the wanted node count (default with --autoscale: auto)");
+    addWaitTargetOptions(command, words);
+}
+
 // What lies on the disk, and for how long.
 void addStorageOptions(CLI::App& command, RunWords& words)
 {
@@ -148,6 +157,14 @@ void addStorageOptions(CLI::App& command, RunWords& words)
 
 }  // namespace
 
+void addWaitTargetOptions(CLI::App& command, AutoscaleWords& words)
+{
+    addOption(command, "--max-wait DURATION", words.maxWait,
+              "for autoscaling: a record that waits longer to be processed is late (10s)");
+    addOption(command, "--late-share PERCENT", words.lateShare,
+              "for autoscaling: the share of records that may exceed --max-wait (1%)");
+}
+
 void addEngineOptions(CLI::App& command, RunWords& words)
 {
     addStreamOptions(command, words);
@@ -165,6 +182,7 @@ void addEngineOptions(CLI::App& command, RunWords& words)
     command.add_option("--shards", words.shards, "shards (default: 16)")
         ->check(CLI::Range(1U, kSlotCount));
     addMemberOptions(command, words);
+    addAutoscaleOptions(command, words.autoscale);
     addOption(command, "--policy promise|promise:LIMITS|classes|fixed:MS", words.policy,
               "checkpoint interval policy (promise: meet a recovery target of 1 s), e.g. "
               "promise:1s,10%,64MB or fixed:500");

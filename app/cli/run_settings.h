@@ -17,6 +17,7 @@ inline constexpr char kCurrentRulesLine[] = "#rules=2";
 
 // The flags of `run` that say what the engine does; `words` outlives `command`.
 void addEngineOptions(CLI::App& command, RunWords& words);
+void addWaitTargetOptions(CLI::App& command, AutoscaleWords& words);
 // After the parse, all sources are in `moreSources`.
 void takeFirstSource(RunWords& words);
 

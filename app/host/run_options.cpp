@@ -35,6 +35,17 @@ Error invalid(const std::string& flag, const std::string& value, const std::stri
     return Error{Errc::kInvalid, flag + " " + value + ": invalid value: use " + wanted};
 }
 
+Status chooseNodes(const RunWords& words, ControlOptions& control)
+{
+    FS_TRY(control.autoscale, autoscaleSettings(words.autoscale));
+    const AutoscaleSettings& limits = control.autoscale;
+    control.nodes = words.nodes == 0 ? 4 : words.nodes;
+    if (words.nodes == 0 && limits.mode == AutoscaleMode::kAuto)
+        control.nodes = std::clamp(control.nodes, limits.minNodes, limits.maxNodes);
+    if (control.nodes > 256) return invalid("--nodes", std::to_string(control.nodes), "1 to 256");
+    return {};
+}
+
 Result<double> parseRate(const std::string& text)
 {
     if (text == "max") return 0.0;
@@ -395,10 +406,9 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     options.membersEndpoint = words.membersAt;
     options.nodesGiven = words.nodes != 0;
     options.shardsGiven = words.shards != 0;
-    control.nodes = words.nodes == 0 ? 4 : words.nodes;
+    FS_TRY_STATUS(chooseNodes(words, control));
     control.shards = words.shards == 0 ? 16 : words.shards;
     control.policy = fitted(control.policy, words.retain, control.nodes);
-    if (control.nodes > 256) return invalid("--nodes", std::to_string(control.nodes), "1 to 256");
     if (control.shards > kSlotCount) {
         return invalid("--shards", std::to_string(control.shards),
                        "1 to " + std::to_string(kSlotCount));

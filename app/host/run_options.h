@@ -1,6 +1,7 @@
 #pragma once
 // The words of `foreshard run` (and of the console's embedded engine) turned into an engine's
 // options.
+#include "app/host/autoscale_options.h"
 #include "app/host/engine_host.h"
 
 #include <cstdint>
@@ -29,6 +30,7 @@ struct RunWords {
     std::string standby = "none";
     std::uint64_t moveBytes = 0;
     std::string balance = "propose";
+    AutoscaleWords autoscale;
     std::string provisioner = "local";
     std::string provisionDelay;    // empty: none
     std::string provisionTimeout;  // empty: the default

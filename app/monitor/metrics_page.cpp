@@ -252,6 +252,41 @@ void addPredictor(Families& out, const PredictorStatus& predictor)
             predictor.errorRatio);
 }
 
+void addCapacity(Families& out, const CapacitySnapshot& capacity)
+{
+    // Without a decision, an external autoscaler is told to keep the current count.
+    const auto orCurrent = [&capacity](std::uint32_t nodes) {
+        return nodes > 0 ? nodes : capacity.live + capacity.starting;
+    };
+    out.add("foreshard_capacity_wanted_nodes", "The node count that autoscaling wants.",
+            orCurrent(capacity.wanted));
+    out.add("foreshard_capacity_reactive_nodes", "The wanted count without any forecast.",
+            orCurrent(capacity.reactiveWanted));
+    for (const auto& [state, nodes] : {std::pair{"live", capacity.live},
+                                       {"starting", capacity.starting},
+                                       {"draining", capacity.draining}})
+        out.add("foreshard_capacity_nodes", "Nodes in each state.", nodes, {{"state", state}});
+    out.add("foreshard_capacity_offered_load_ratio", "Offered load; 1 is a node's capacity.",
+            ofOneNode(capacity.offeredLoad));
+    out.add("foreshard_capacity_lead_seconds", "Time from an order to the node's first live shard.",
+            seconds(capacity.terms.leadMs));
+    out.add("foreshard_capacity_gate_open", "1 while the outcome gate accepts the forecast.",
+            capacity.advice.gate == CapacityGate::kOpen);
+    out.add("foreshard_capacity_problem", "1 while the provisioner has a problem.",
+            !capacity.problem.empty());
+    const CapacityTotals& totals = capacity.totals;
+    out.add("foreshard_capacity_used_node_seconds", "Time of live, starting and draining nodes.",
+            totals.nodeSeconds);
+    out.add("foreshard_capacity_late_records", "Records that waited longer than --max-wait.",
+            totals.lateRecords);
+    out.add("foreshard_capacity_saved_node_seconds",
+            "Estimated node time saved against the reactive rule; may be negative.",
+            totals.nodeHoursSaved * 3600);
+    out.add("foreshard_capacity_saved_late_records",
+            "Estimated late records avoided against the reactive rule; may be negative.",
+            totals.lateRecordsSaved);
+}
+
 }  // namespace
 
 std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot)
@@ -277,6 +312,7 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     addTotals(out, snapshot);
     addRaft(out, snapshot.raft);
     addPredictor(out, snapshot.predictor);
+    addCapacity(out, snapshot.capacity);
     return out.text();
 }
 

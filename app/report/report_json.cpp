@@ -1,5 +1,6 @@
 #include "app/report/report_json.h"
 
+#include "app/report/capacity_report.h"
 #include "app/report/machine_report.h"
 #include "app/report/operator_report.h"
 #include "app/report/plan_report.h"
@@ -315,6 +316,7 @@ Json fullJson(const ClusterSnapshot& s)
                          {"batch_ms", s.predictor.batchMs},
                          {"answered", s.predictor.answered},
                          {"missed", s.predictor.missed}};
+    json["capacity"] = capacityJson(s.capacity);
     json["events"] = eventsJson(s);
     return json;
 }
@@ -526,7 +528,8 @@ std::string statusText(const ClusterSnapshot& s)
            + "\nshard map version " + std::to_string(s.raft.commit)
            + " (for --expect-version)\npredictor: " + s.predictor.gate + scoreText(s.predictor)
            + "\nintervals: " + textOf(s.policy) + promiseText(s) + "\nplanner: " + nameOf(s.balance)
-           + openProposal(s) + sourceLines(s.source) + sinkLine(s.sink) + "\n" + operatorLines(s)
+           + openProposal(s) + capacitySummary(s.capacity) + sourceLines(s.source)
+           + sinkLine(s.sink) + "\n" + operatorLines(s)
            + (s.machines.empty() ? "" : "\n" + machinesTable(s)) + "\n" + nodeLines(s) + "\n"
            + shardLines(s);
 }
@@ -541,6 +544,7 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
     if (part == "plans") return planLines(s);
     if (part == "proposals") return proposalLines(s);
     if (part == "operators") return operatorLines(s);
+    if (part == "capacity") return capacityLines(s.capacity);
     if (part == "drills") return drillLines(s);
     return statusText(s);
 }

@@ -32,6 +32,13 @@ fs_add_module(engine_control_core
         pool/node_pool.cpp
         pool/pool_moves.cpp
         pool/provision_orders.cpp
+        scaling/action_log.cpp
+        scaling/autoscaler.cpp
+        scaling/capacity_core.cpp
+        scaling/demand_window.cpp
+        scaling/expectations.cpp
+        scaling/late_counter.cpp
+        scaling/savings_estimate.cpp
         shards/assign_message.cpp
         shards/checkpoint_core.cpp
         shards/owned_shards.cpp
@@ -50,7 +57,7 @@ fs_add_module(engine_control_core
         view/node_speeds.cpp
         view/node_table.cpp
         view/sink_monitor.cpp
-    DEPENDS fs_engine_control_log fs_engine_predict)
+    DEPENDS fs_engine_capacity fs_engine_control_log fs_engine_predict)
 # How it meets the world.
 fs_add_module(engine_control
     SOURCES control_driver.cpp history_watch.cpp log_writer.cpp repository_keeper.cpp space_reserve.cpp

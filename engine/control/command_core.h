@@ -40,6 +40,8 @@ public:
     {
     }
 
+    // Why `command` may not be done now, for reasons that hold for every command.
+    Status admissible(const Command& command) const;
     void take(Instant now, const std::string& from, const Command& command, Effects& effects);
     void located(const LocateReply& reply, Effects& effects);
     // Outcome of an append with a ticket of this part.
@@ -70,8 +72,6 @@ private:
         Instant since;
     };
 
-    // Why `command` may not be done now, for reasons that hold for every command.
-    Status admissible(const Command& command) const;
     Status knownShard(ShardId shard) const;
     void plan(Instant now, const std::string& from, const Command& command, Effects& effects);
     Result<std::string> member(const Command& command, const MemberCommand& member,

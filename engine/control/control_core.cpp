@@ -88,15 +88,15 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
               life_,
               {ownership_, restores_, plans_.commands, plans_.balancer, asked_.drills},
               firstId}},
-      scaling_{
-          {view_,
-           loads_.tracker(),
-           {options.capacityClock, options.machines != nullptr, options.wallNow}},
-          {{view_, loads_.tracker(), ownership_, plans_.budget},
-           loads_.tracker(),
-           plans_.planner,
-           scaling_.memory},
-          {view_, {nodes_, ownership_, plans_.planner, loads_.tracker(), supervisor}, options}},
+      scaling_{{view_,
+                loads_.tracker(),
+                {options.capacityClock, options.machines != nullptr, options.wallNow}},
+               {{view_, loads_.tracker(), ownership_, plans_.budget},
+                loads_.tracker(),
+                plans_.planner,
+                scaling_.memory},
+               {view_, {nodes_, ownership_, plans_.planner, loads_.tracker(), supervisor}, options},
+               {view_, {scaling_.memory, scaling_.pool, scaling_.ahead}, options, firstId}},
       quarantine_(view_, options.onPoison),
       sink_(options.sinkUri),
       ending_(view_, {ownership_, restores_, checkpoints_, sink_}, options.untilEnd,
@@ -173,12 +173,15 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
                    [&](const Recovered& m) { recovered(now, m, effects); },
                    [&](const Retained& m) { restores_.retained(m, effects); },
                    [&](const PredictReply& m) { loads_.tracker().onPredictReply(m, now); },
+                   [&](const CapacityReply& m) { scaling_.autoscaler.heard(m); },
                    [&](const SinkStatus& m) { sink_.heard(m, now); },
                    // A sink in another process answers control, which dialed it: pass it on to the
                    // node.
                    [&](const OutputTaken& m) { effects.send(nodeAddress(m.node), m); },
                    [&](const Command& m) {
                        if (scaling_.memory.take(life_, from, m, effects)) return;
+                       if (Autoscaler::handles(m) && asked_.commands.admissible(m).ok())
+                           return scaling_.autoscaler.take(from, m, effects);
                        life_.leaving = supervisor_.membersLeaving();
                        asked_.commands.take(now, from, m, effects);
                    },
@@ -194,6 +197,7 @@ void ControlCore::nodeHeard(Instant now, const NodeReport& report, Effects& effe
     if (report.failure && !options_.places.empty()) return nodeFailed(now, report, effects);
     if (!nodes_.heard(report, now)) return;
     snapshots_.heard(report);
+    scaling_.autoscaler.heard(report);
     loads_.tracker().onNodeReport(report);
     if (report.failure) return effects.fail(report.failure->during(nameOf(report.node)));
     if (!life_.ready || life_.over) return;
@@ -284,6 +288,7 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     ownership_.routes().repeat(now, effects);
     if (life_.stopping) effects.send("edge", Stop{});
     ticks_.end = ending_.check(now, life_.stopping, effects);
+    scaling_.autoscaler.tick(now, life_.stopping || ticks_.end != EndCore::Step::kGoOn, effects);
     const bool settled = ticks_.end == EndCore::Step::kSettled;
     scaling_.memory.tick(now, settled, effects);
     if (settled && !scaling_.memory.isSaved()) ticks_.end = EndCore::Step::kDrains;

@@ -11,6 +11,7 @@
 //   LoadMemory      the offered load, now and over five weeks
 //   Lookahead       prepares shards for forecast load
 //   NodePool        nodes that join and leave
+//   Autoscaler      how many nodes are wanted
 //   DrillCore       faults on purpose, and how the cluster comes through them
 //   CommandCore     what operators ask for
 //   QuarantineCore  records on which the operator fails
@@ -30,6 +31,7 @@
 #include "engine/control/plans/planner.h"
 #include "engine/control/plans/promise_watch.h"
 #include "engine/control/pool/node_pool.h"
+#include "engine/control/scaling/autoscaler.h"
 #include "engine/control/shards/checkpoint_core.h"
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/quarantine_core.h"
@@ -103,6 +105,7 @@ public:
     SnapshotBuilder& snapshots() { return snapshots_; }
     Balancer& balancer() { return plans_.balancer; }
     DrillCore& drills() { return asked_.drills; }
+    const Autoscaler& autoscaler() const { return scaling_.autoscaler; }
 
 private:
     struct Plans {
@@ -149,6 +152,7 @@ private:
         LoadMemory memory;
         Lookahead ahead;
         NodePool pool;
+        Autoscaler autoscaler;
     } scaling_;
     QuarantineCore quarantine_;
     SinkMonitor sink_;

@@ -423,6 +423,7 @@ ClusterSnapshot ControlDriver::snapshot()
     engine.balance = core_->balancer().mode();
     ClusterSnapshot built =
         core_->snapshots().build(now, env_.strand.wallNow(), engine, log_->log().view());
+    built.capacity = core_->autoscaler().snapshot();
     if (!options_.machines) return built;
     built.machines = options_.machines();
     // By it a client knows the engine again, whichever machine leads.

@@ -55,6 +55,17 @@ std::string textOf(const CommandBody& body)
                        return "restore " + nameOf(m.shard) + " to checkpoint "
                               + std::to_string(m.checkpoint.value);
                    },
+                   [](const AutoscaleCommand& m) {
+                       return std::string("autoscale ")
+                              + (m.accept     ? "accept"
+                                 : m.setsMode ? nameOf(m.mode)
+                                              : "settings");
+                   },
+                   [](const ExpectCommand& m) {
+                       return m.cancel != 0
+                                  ? "cancel expectation " + std::to_string(m.cancel)
+                                  : "expect " + plainDecimal(m.factor) + " times the load";
+                   },
                    [](const StopCommand&) { return std::string("stop"); },
                    [](const SplitCommand& m) {
                        return "split " + nameOf(m.shard) + ", with the new shard on "

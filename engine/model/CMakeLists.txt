@@ -5,5 +5,6 @@ fs_add_module(engine_model
         operator_spec.cpp plain_text.cpp plan_score.cpp policy_text.cpp record.cpp record_cost.cpp slot_cover.cpp
         snapshot_change.cpp time_limits.cpp time_zone.cpp version_skew.cpp window_alignment.cpp work_cost.cpp
         scaling/slot_profile.cpp
+        scaling/autoscale_text.cpp
     DEPENDS fs_engine_base
     PRIVATE_DEPENDS PkgConfig::XXHASH ${CCTZ_LIBRARY})

@@ -17,9 +17,10 @@ void addLowerParts(FolderTable& table)
 {
     for (auto& [folder, seen] : table) {
         if (folder == "source" || seen.contains("source")) seen.insert("format");
+        if (folder == "model" || seen.contains("model")) seen.insert("model/scaling");
         if (seen.contains("control"))
             seen.insert({"control/view", "control/memory", "control/shards", "control/plans",
-                         "control/pool"});
+                         "control/pool", "control/scaling"});
     }
 }
 
@@ -48,6 +49,7 @@ const FolderTable& allowedFolders()
         FolderTable table = {
             {"base", {}},
             {"model", {"base"}},
+            {"model/scaling", {"base", "model"}},
             {"env", {"base", "model"}},
             {"env/real", {"base", "model", "env"}},
             {"env/zmq", {"base", "model", "env", "env/real"}},
@@ -97,7 +99,9 @@ const FolderTable& allowedFolders()
             layers.insert(layer);
         }
         table["control/pool"] = layers;
-        table["control"].insert("control/pool");
+        layers.insert("control/pool");
+        table["control/scaling"] = layers;
+        table["control"].insert({"control/pool", "control/scaling"});
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");
         table["directory"] = table["migration"];

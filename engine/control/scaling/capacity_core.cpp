@@ -1,0 +1,287 @@
+#include "engine/control/scaling/capacity_core.h"
+
+#include "engine/capacity/capacity_rule.h"
+#include "engine/control/scaling/expectations.h"
+#include "engine/model/event_time.h"
+#include "engine/model/scaling/autoscale_text.h"
+
+#include <cstdlib>
+#include <utility>
+
+namespace foreshard {
+
+CapacityCore::CapacityCore(const Options& options, CapacityState stored)
+    : options_(options), state_(std::move(stored))
+{
+    if (state_.configured == options.settings) return;
+    state_.configured = state_.settings = options.settings;
+    state_.requested = 0;
+    changed_ = true;
+}
+
+CapacityTerms CapacityCore::terms() const
+{
+    const AutoscaleSettings& settings = state_.settings;
+    const std::uint32_t most = settings.maxNodes == 0 ? kNodesMax : settings.maxNodes;
+    const std::int64_t leadMs = state_.leadMs > 0 ? state_.leadMs : options_.assumedLeadMs;
+    return {std::clamp(settings.minNodes, 1U, most), most, std::min(leadMs, kDayMs),
+            settings.lateAfterMs, settings.lateShare};
+}
+
+bool CapacityCore::takeChanged() { return std::exchange(changed_, false); }
+
+void CapacityCore::tick(const CapacityInputs& inputs, const LoadSeries& series,
+                        CapacityAdvice advice, Effects& effects)
+{
+    measure(inputs);
+    if ((advice.gate == CapacityGate::kOpen) != (advice_.gate == CapacityGate::kOpen)) {
+        effects.say(EventSeverity::kInfo, EventCode::kCapacityGateChanged,
+                    "capacity forecast: " + describe(advice));
+    }
+    advice_ = std::move(advice);
+    if (!window_.isFull()) return;
+
+    const std::int64_t leadMs = terms().leadMs;
+    const auto due = [this] {
+        return std::ranges::count(state_.expectations, true, &LoadExpectation::baseFixed);
+    };
+    const auto dueBefore = due();
+    advanceExpectations(state_.expectations, inputs.nowMs, leadMs, window_.usualLoad());
+    if (due() != dueBefore) changed_ = true;
+    if (state_.settings.mode == AutoscaleMode::kOff) return;
+
+    if (target_.nodes() == 0) {
+        if (inputs.live == 0) return;
+        // A new control has yet to hear from the predictor, so it keeps the nodes for a while.
+        constexpr double kRealHoldMs = 5000;
+        restartTargets(
+            std::max(kCapacityMinuteMs, static_cast<std::int64_t>(kRealHoldMs * inputs.speed)));
+    }
+    actions_.noteForecast(advice_);
+    closeMinutes(series);
+    follow({reactiveCapacity_, CapacityCause::kLoad}, reactiveTarget_);
+    cause_ = follow(planned(), target_);
+    if (state_.settings.mode == AutoscaleMode::kAuto) {
+        request(effects);
+    } else {
+        propose(effects);
+    }
+    if (actions_.observe(inputs_, reactiveTarget_.nodes(), leadMs, effects)) changed_ = true;
+}
+
+void CapacityCore::measure(const CapacityInputs& inputs)
+{
+    CapacityTotals& totals = state_.totals;
+    if (std::exchange(started_, true)) {
+        totals.nodeSeconds +=
+            inputs_.paidFor() * static_cast<double>(inputs.steadyMs - inputs_.steadyMs) / 1000;
+    }
+    totals.records += inputs.records;
+    totals.lateRecords += inputs.lateRecords;
+    window_.add(inputs);
+    inputs_ = inputs;
+    inputs_.load = window_.load();
+    inputs_.knownWork = window_.knownWork();
+
+    // Both rules are tuned again for a new lead, so a small difference is ignored.
+    if (inputs.leadMs > 0 && std::abs(inputs.leadMs - state_.leadMs) > state_.leadMs / 5) {
+        state_.leadMs = inputs.leadMs;
+        changed_ = true;
+    }
+}
+
+void CapacityCore::closeMinutes(const LoadSeries& series)
+{
+    if (closedUntil_ == series.end()) return;
+    const Minute from = std::max(series.first, closedUntil_.value_or(series.end()));
+    closedUntil_ = series.end();
+    reactiveCapacity_ = policy_.capacity(series, terms());
+    if (state_.settings.mode != AutoscaleMode::kAuto) return;
+    if (!savings_ || savings_->terms() != terms())
+        savings_.emplace(terms(), target_.nodes(), inputs_.speed);
+    // A longer stretch was seeded or skipped by the clock, not served.
+    constexpr Minute kServedAtOnceMax = 60;
+    if (series.end() - from > kServedAtOnceMax) return;
+    for (Minute minute = from; minute < series.end(); ++minute) {
+        savings_->step(series.minutes[static_cast<std::size_t>(minute - series.first)],
+                       {planned().capacity, reactiveCapacity_}, state_.totals);
+    }
+}
+
+CapacityCore::Demand CapacityCore::planned() const
+{
+    Demand demand{reactiveCapacity_, CapacityCause::kLoad};
+    if (advice_.gate == CapacityGate::kOpen)
+        demand = {nodesOfLoad(advice_.capacity), CapacityCause::kForecast};
+    if (const LoadExpectation* expected = dueExpectation(state_.expectations)) {
+        const double capacity = policy_.capacityFor(declaredLoad(*expected));
+        if (capacity > demand.capacity) demand = {capacity, CapacityCause::kExpectation};
+    }
+    return demand;
+}
+
+CapacityCause CapacityCore::follow(Demand demand, NodeTarget& target) const
+{
+    const double load = inputs_.load;
+    // An overload cannot wait for the end of the minute.
+    const double measured = load > target.nodes() ? policy_.capacityFor(load) : load;
+    if (measured > demand.capacity) demand = {measured, CapacityCause::kLoad};
+    const CapacityTerms limits = terms();
+    const std::uint32_t nodes = nodesWanted(demand.capacity, load, inputs_.knownWork, limits);
+    target.demand(nodes, inputs_.steadyMs, limits.leadMs);
+    if (nodes > nodesWanted(demand.capacity, load, 0, limits)) return CapacityCause::kBacklog;
+    return demand.cause;
+}
+
+void CapacityCore::restartTargets(std::int64_t holdMs)
+{
+    const std::uint32_t current = state_.requested != 0 ? state_.requested : inputs_.ordered();
+    const std::uint32_t nodes = std::clamp(current, terms().minNodes, terms().maxNodes);
+    target_.reset(nodes, inputs_.steadyMs + holdMs);
+    reactiveTarget_ = target_;
+}
+
+CapacityAction CapacityCore::proposal() const
+{
+    CapacityAction action;
+    action.fromNodes = state_.requested != 0 ? state_.requested : inputs_.ordered();
+    action.toNodes = target_.nodes();
+    action.kind = action.toNodes > action.fromNodes ? CapacityActionKind::kOrder
+                                                    : CapacityActionKind::kRelease;
+    const CapacityTerms limits = terms();
+    const bool forced =
+        action.toNodes == std::clamp(action.fromNodes, limits.minNodes, limits.maxNodes);
+    action.cause = forced ? CapacityCause::kLimits : cause_;
+    action.reactiveNodes = reactiveTarget_.nodes();
+    action.load = action.expectedLoad = loadOfNodes(inputs_.load);
+    action.takenMs = inputs_.nowMs;
+    if (action.cause == CapacityCause::kForecast) actions_.explain(action, advice_, limits.leadMs);
+    const LoadExpectation* expected = dueExpectation(state_.expectations);
+    if (action.cause == CapacityCause::kExpectation && expected != nullptr) {
+        action.expectedLoad = loadOfNodes(declaredLoad(*expected));
+        action.forecastMs = expected->declaredMs;
+    }
+    return action;
+}
+
+void CapacityCore::propose(Effects& effects)
+{
+    // Once an accepted proposal is complete, the operator or an external autoscaler is in charge.
+    if (state_.requested != 0 && state_.requested == inputs_.live
+        && inputs_.live == inputs_.paidFor()) {
+        state_.requested = 0;
+        changed_ = true;
+    }
+    if (std::exchange(proposed_, target_.nodes()) == target_.nodes()) return;
+    const CapacityAction action = proposal();
+    if (action.fromNodes == action.toNodes) return;
+    effects.say(EventSeverity::kInfo, EventCode::kCapacityProposed,
+                "proposal: " + describe(action) + "; `ctl autoscale accept` applies it");
+}
+
+void CapacityCore::request(Effects& effects)
+{
+    if (state_.requested == target_.nodes()) return;
+    CapacityAction action = proposal();
+    state_.requested = action.toNodes;
+    changed_ = true;
+    if (action.fromNodes != action.toNodes) actions_.add(std::move(action), effects);
+}
+
+Result<AutoscaleSettings> CapacityCore::changedSettings(const AutoscaleCommand& command) const
+{
+    const auto invalid = [](const std::string& text) {
+        return Error{Errc::kInvalid, "autoscale: " + text};
+    };
+    AutoscaleSettings settings = state_.settings;
+    if (command.setsMode) settings.mode = command.mode;
+    if (command.minNodes != 0) settings.minNodes = command.minNodes;
+    if (command.maxNodes != 0) settings.maxNodes = command.maxNodes;
+    if (command.lateAfterMs != 0) settings.lateAfterMs = command.lateAfterMs;
+    if (command.lateShare != 0) settings.lateShare = command.lateShare;
+    if (settings.mode != AutoscaleMode::kOff && settings.minNodes == 0)
+        return invalid("no limits are set: add --nodes MIN..MAX");
+    if (settings.minNodes > settings.maxNodes || settings.maxNodes > kNodesMax)
+        return invalid("the limits are out of range: use MIN..MAX within 1..256");
+    if (settings.mode == AutoscaleMode::kAuto && settings.maxNodes > options_.nodesMax) {
+        return invalid("this process was started for at most " + nodeCountText(options_.nodesMax)
+                       + ": restart it with a higher --autoscale MIN..MAX");
+    }
+    if (settings.lateAfterMs < 1 || settings.lateAfterMs > kDayMs)
+        return invalid("the maximum wait is out of range: use 1ms to 1d");
+    if (!(settings.lateShare > 0 && settings.lateShare <= 0.5))
+        return invalid("the late share is out of range: use more than 0% and at most 50%");
+    return settings;
+}
+
+Result<std::string> CapacityCore::accept(bool dryRun, Effects& effects)
+{
+    if (state_.settings.mode != AutoscaleMode::kPropose) {
+        return Error{Errc::kInvalid, std::string("autoscale accept: the mode is ")
+                                         + nameOf(state_.settings.mode)
+                                         + ": use `autoscale propose` first"};
+    }
+    const CapacityAction action = proposal();
+    if (action.toNodes == 0 || action.toNodes == action.fromNodes)
+        return Error{Errc::kNotFound, "autoscale accept: no change is proposed: see `capacity`"};
+    if (!dryRun) request(effects);
+    return describe(action);
+}
+
+Result<std::string> CapacityCore::take(const AutoscaleCommand& command, bool dryRun,
+                                       Effects& effects)
+{
+    if (command.accept) return accept(dryRun, effects);
+    FS_TRY(const AutoscaleSettings settings, changedSettings(command));
+    std::string text = "autoscaling: " + describe(settings);
+    if (dryRun || settings == state_.settings) return text;
+    state_.settings = settings;
+    if (settings.mode != AutoscaleMode::kAuto) state_.requested = 0;
+    target_ = reactiveTarget_ = {};
+    proposed_ = 0;
+    closedUntil_.reset();
+    savings_.reset();
+    changed_ = true;
+    effects.say(EventSeverity::kInfo, EventCode::kAutoscaleChanged, text);
+    return text;
+}
+
+Result<std::string> CapacityCore::take(const ExpectCommand& command, bool dryRun, Effects& effects)
+{
+    CapacityState next = state_;
+    FS_TRY(std::string text, applyExpect(command, inputs_.nowMs, next));
+    if (command.cancel == 0 && state_.settings.mode == AutoscaleMode::kOff)
+        text += "; autoscaling is off, so no nodes will be ordered";
+    if (dryRun) return text;
+    const bool wasDue = dueExpectation(state_.expectations) != nullptr;
+    state_ = std::move(next);
+    if (wasDue && dueExpectation(state_.expectations) == nullptr) target_ = reactiveTarget_;
+    changed_ = true;
+    effects.say(EventSeverity::kInfo, EventCode::kLoadExpected, text);
+    return text;
+}
+
+CapacitySnapshot CapacityCore::snapshot() const
+{
+    CapacitySnapshot shown;
+    shown.mode = state_.settings.mode;
+    shown.terms = terms();
+    shown.nowMs = inputs_.nowMs;
+    shown.clockSpeed = inputs_.speed;
+    shown.wanted = target_.nodes();
+    shown.reactiveWanted = reactiveTarget_.nodes();
+    shown.cause = cause_;
+    shown.live = inputs_.live;
+    shown.starting = inputs_.starting;
+    shown.draining = inputs_.draining;
+    shown.offeredLoad = loadOfNodes(inputs_.load);
+    shown.knownWork = inputs_.knownWork;
+    shown.leadMeasured = state_.leadMs > 0;
+    shown.advice = advice_;
+    shown.expectations = state_.expectations;
+    shown.actions = state_.actions;
+    shown.totals = state_.totals;
+    return shown;
+}
+
+}  // namespace foreshard

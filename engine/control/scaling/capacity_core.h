@@ -1,0 +1,79 @@
+#pragma once
+// CapacityCore decides how many nodes the job needs. It follows the forecast while the outcome gate
+// is open and the reactive rule otherwise. Declared load, measured load and known work can only
+// raise the count. Pure; Autoscaler connects it to the other parts of control.
+#include "engine/capacity/reactive_policy.h"
+#include "engine/control/scaling/action_log.h"
+#include "engine/control/scaling/demand_window.h"
+#include "engine/control/scaling/node_target.h"
+#include "engine/control/scaling/savings_estimate.h"
+
+#include <optional>
+#include <string>
+
+namespace foreshard {
+
+class CapacityCore {
+public:
+    static constexpr std::uint32_t kNodesMax = 256;
+
+    struct Options {
+        AutoscaleSettings settings = {};  // replace the stored ones if the flags have changed
+        std::int64_t assumedLeadMs = kCapacityMinuteMs;
+        std::uint32_t nodesMax = kNodesMax;  // that this engine can run
+    };
+
+    CapacityCore(const Options& options, CapacityState stored);
+    CapacityCore(const CapacityCore&) = delete;
+    CapacityCore& operator=(const CapacityCore&) = delete;
+
+    void tick(const CapacityInputs& inputs, const LoadSeries& series, CapacityAdvice advice,
+              Effects& effects);
+    // Both return the reply's text. REQUIRES: tick() has been called.
+    Result<std::string> take(const AutoscaleCommand& command, bool dryRun, Effects& effects);
+    Result<std::string> take(const ExpectCommand& command, bool dryRun, Effects& effects);
+
+    CapacityTerms terms() const;
+    const CapacityAdvice& advice() const { return advice_; }
+    // `requested` is the count for the node pool.
+    const CapacityState& state() const { return state_; }
+    // True once after each change that should be stored promptly.
+    bool takeChanged();
+    CapacitySnapshot snapshot() const;
+
+private:
+    struct Demand {
+        double capacity = 0;
+        CapacityCause cause = CapacityCause::kLoad;
+    };
+
+    void measure(const CapacityInputs& inputs);
+    void closeMinutes(const LoadSeries& series);
+    Demand planned() const;
+    CapacityCause follow(Demand demand, NodeTarget& target) const;
+    void restartTargets(std::int64_t holdMs);
+    CapacityAction proposal() const;
+    void propose(Effects& effects);
+    void request(Effects& effects);
+    Result<AutoscaleSettings> changedSettings(const AutoscaleCommand& command) const;
+    Result<std::string> accept(bool dryRun, Effects& effects);
+
+    Options options_;
+    CapacityState state_;
+    ActionLog actions_{state_.actions};
+    bool changed_ = false;
+    bool started_ = false;
+    CapacityInputs inputs_;  // with the smoothed load and known work
+    DemandWindow window_;
+    CapacityAdvice advice_;
+    ReactivePolicy policy_;
+    double reactiveCapacity_ = 0;
+    std::optional<Minute> closedUntil_;
+    std::optional<SavingsEstimate> savings_;
+    NodeTarget target_;
+    NodeTarget reactiveTarget_;
+    CapacityCause cause_ = CapacityCause::kLoad;
+    std::uint32_t proposed_ = 0;
+};
+
+}  // namespace foreshard

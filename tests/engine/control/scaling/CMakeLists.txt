@@ -1,0 +1,1 @@
+fs_add_test(tst_capacity_core SOURCES tst_capacity_core.cpp DEPENDS fs_engine_control_core)

@@ -1,0 +1,266 @@
+#include "engine/base/latency_histogram.h"
+#include "engine/control/scaling/capacity_core.h"
+#include "engine/control/scaling/late_counter.h"
+#include "engine/wire/codec.h"
+
+#include <QObject>
+#include <QTest>
+
+#include <cmath>
+
+using namespace foreshard;
+
+namespace {
+
+constexpr Minute kStartMinute = 29'000'000;
+constexpr int kLeadSeconds = 300;
+constexpr AutoscaleSettings kAutoSettings{AutoscaleMode::kAuto, 1, 40};
+
+// A core with a pool that delivers each node after the lead. One step is a second.
+struct ScalingRig {
+    explicit ScalingRig(AutoscaleSettings settings = kAutoSettings, CapacityState stored = {})
+        : core({settings, kLeadSeconds * 1000LL}, std::move(stored))
+    {
+    }
+
+    void run(int seconds, double load)
+    {
+        for (inputs.load = load; seconds > 0; --seconds) {
+            inputs.steadyMs += 1000;
+            inputs.nowMs += 1000;
+            minuteLoad += load / 60;
+            if (inputs.steadyMs % kCapacityMinuteMs == 0)
+                series.minutes.push_back(
+                    {loadOfNodes(std::exchange(minuteLoad, 0)), 0, 0, 1'000'000});
+            advice.at = series.end();
+            core.tick(inputs, series, advice, effects);
+            provision(core.state().requested);
+        }
+    }
+    void provision(std::uint32_t requested)
+    {
+        if (requested == 0) return;
+        inputs.live = std::min(inputs.live, requested);
+        arrivals.resize(requested - inputs.live, inputs.steadyMs + kLeadSeconds * 1000LL);
+        inputs.live += static_cast<std::uint32_t>(std::erase(arrivals, inputs.steadyMs));
+        inputs.starting = static_cast<std::uint32_t>(arrivals.size());
+    }
+    void forecast(double capacity, CapacityGate gate = CapacityGate::kOpen)
+    {
+        advice.gate = gate;
+        advice.peak = advice.capacity = loadOfNodes(capacity);
+    }
+    bool take(const auto& command) { return core.take(command, false, effects).ok(); }
+    std::uint32_t wanted() const { return core.snapshot().wanted; }
+    int count(EventCode code) const
+    {
+        return static_cast<int>(std::ranges::count_if(effects.list(), [code](const Effect& effect) {
+            return std::get<Say>(effect).code == code;
+        }));
+    }
+    CapacityAction order(CapacityCause cause) const
+    {
+        for (const CapacityAction& action : core.state().actions)
+            if (action.kind == CapacityActionKind::kOrder && action.cause == cause) return action;
+        return {};
+    }
+
+    CapacityCore core;
+    CapacityInputs inputs{.nowMs = kStartMinute * kCapacityMinuteMs, .live = 3};
+    LoadSeries series{kStartMinute, {}};
+    CapacityAdvice advice;
+    Effects effects;
+    std::vector<std::int64_t> arrivals;
+    double minuteLoad = 0;
+};
+
+}  // namespace
+
+class CapacityCoreTest : public QObject {
+    Q_OBJECT
+
+private Q_SLOTS:
+    void tick_overload_ordersWithinSeconds()
+    {
+        ScalingRig rig;
+        rig.run(610, 1.5);
+        rig.run(7, 9);
+        QVERIFY(rig.core.state().requested >= 9);
+        rig.run(7, 500);
+        QCOMPARE(rig.wanted(), 40U);
+        rig.run(4 * 3600, 0.1);
+        QCOMPARE(rig.inputs.live, 1U);
+    }
+
+    void tick_noisyLoad_doesNotFlap()
+    {
+        ScalingRig rig;
+        rig.forecast(3);
+        for (int i = 0; i < 100; ++i) {
+            rig.run(10, 2.5);
+            rig.run(10, 3.2);
+        }
+        QCOMPARE(rig.count(EventCode::kNodesOrdered), 1);
+        QVERIFY(rig.count(EventCode::kNodesReduced) <= 1);
+    }
+
+    void tick_backlog_addsNodesOnlyIfItLasts()
+    {
+        ScalingRig rig;
+        rig.run(600, 1.5);
+        const std::uint32_t before = rig.wanted();
+        rig.inputs.knownWork = 6000;
+        rig.run(2, 1.5);
+        QCOMPARE(rig.wanted(), before);
+        rig.run(6, 1.5);
+        QVERIFY(rig.order(CapacityCause::kBacklog).toNodes > before);
+    }
+
+    void tick_closedGate_ignoresTheForecastAndSavesNothing()
+    {
+        ScalingRig rig;
+        rig.forecast(30, CapacityGate::kNoSaving);
+        for (const double load : {1.0, 6.0, 2.0}) {
+            rig.run(900, load);
+            QCOMPARE(rig.wanted(), rig.core.snapshot().reactiveWanted);
+        }
+        QCOMPARE(rig.core.state().totals.nodeHoursSaved, 0.0);
+        QCOMPARE(rig.core.state().totals.lateRecordsSaved, 0.0);
+    }
+
+    void tick_openGate_ordersAheadAndRecordsTheOutcome()
+    {
+        ScalingRig rig;
+        rig.forecast(2);
+        rig.advice.curve = {{kStartMinute + 35, 6 * kOneNode, 7 * kOneNode, 8 * kOneNode}};
+        rig.run(1800, 1.5);
+        rig.forecast(8);
+        rig.run(420, 1.5);
+        QCOMPARE(rig.inputs.live, 8U);
+        const std::int64_t rise = rig.inputs.nowMs;
+        rig.run(900, 7);
+        const CapacityAction action = rig.order(CapacityCause::kForecast);
+        QVERIFY(action.evaluated);
+        QCOMPARE(action.forecastMs, kStartMinute * kCapacityMinuteMs);
+        QVERIFY(action.takenMs < action.readyMs && action.readyMs < rise);
+        QVERIFY(action.loadCameMs > rise && action.reactiveMs > rise);
+        QVERIFY(action.reactiveNodes < action.toNodes);
+        QVERIFY(rig.core.state().totals.lateRecordsSaved > 0);
+        QCOMPARE(rig.count(EventCode::kCapacityGateChanged), 1);
+    }
+
+    void tick_wrongForecast_showsTheLossAndCoversTheMeasuredLoad()
+    {
+        ScalingRig rig;
+        rig.forecast(20);
+        rig.run(3600, 1.5);
+        QVERIFY(rig.core.state().totals.nodeHoursSaved < -10);
+        const CapacityAction action = rig.order(CapacityCause::kForecast);
+        QVERIFY(action.evaluated && action.loadCameMs == 0);
+        rig.forecast(0.1);
+        rig.run(3600, 5.5);
+        QVERIFY(rig.wanted() >= 6 && rig.wanted() < 20);
+    }
+
+    void expect_declaredLoad_isReadyInTimeAndDoesNotCompound()
+    {
+        ScalingRig rig;
+        rig.run(600, 2);
+        QVERIFY(rig.take(ExpectCommand{.factor = 3, .inMs = 1'200'000, .forMs = 1'800'000}));
+        QVERIFY(rig.take(ExpectCommand{.factor = 3, .inMs = 2'400'000, .forMs = 1'200'000}));
+        rig.run(780, 2);
+        QVERIFY(rig.wanted() < 6);
+        rig.run(420, 2);
+        QVERIFY(rig.inputs.live >= 6);
+        rig.run(2300, 6);
+        QVERIFY(rig.wanted() < 12);
+        rig.run(4 * 3600, 2);
+        QVERIFY(rig.core.state().expectations.empty());
+        QVERIFY(rig.wanted() < 6);
+    }
+
+    void expect_cancelled_withdrawsTheOrder()
+    {
+        ScalingRig rig;
+        rig.run(600, 2);
+        const std::uint32_t before = rig.wanted();
+        QVERIFY(rig.take(ExpectCommand{.factor = 10, .forMs = 600'000}));
+        rig.run(1, 2);
+        QVERIFY(rig.wanted() >= 20);
+        QVERIFY(rig.take(ExpectCommand{.cancel = 1}));
+        rig.run(1, 2);
+        QCOMPARE(rig.core.state().requested, before);
+    }
+
+    void take_invalidOrDryRun_changesNothing()
+    {
+        ScalingRig rig(AutoscaleSettings{});
+        rig.run(10, 20);
+        const CapacityState before = rig.core.state();
+        QVERIFY(!rig.take(AutoscaleCommand{true, AutoscaleMode::kAuto}));
+        QVERIFY(!rig.take(AutoscaleCommand{.minNodes = 5, .maxNodes = 2}));
+        QVERIFY(!rig.take(AutoscaleCommand{.lateShare = std::nan("")}));
+        QVERIFY(!rig.take(AutoscaleCommand{.accept = true}));
+        QVERIFY(!rig.take(ExpectCommand{.cancel = 7}));
+        QVERIFY(!rig.take(ExpectCommand{.factor = std::nan(""), .forMs = 60'000}));
+        QVERIFY(!rig.take(ExpectCommand{.factor = 2, .atMs = 1, .forMs = 60'000}));
+        QVERIFY(!rig.take(ExpectCommand{.factor = 2, .atMs = INT64_MAX, .forMs = 60'000}));
+        QVERIFY(rig.core.take(ExpectCommand{.factor = 2, .forMs = 60'000}, true, rig.effects).ok());
+        QVERIFY(rig.core.take(AutoscaleCommand{.lateAfterMs = 5}, true, rig.effects).ok());
+        QVERIFY(rig.core.state() == before && before.requested == 0);
+        QVERIFY(rig.effects.empty() && !rig.core.takeChanged());
+    }
+
+    void propose_untilAccepted_requestsNothing()
+    {
+        ScalingRig rig({AutoscaleMode::kPropose, 1, 6});
+        rig.run(600, 9);
+        QCOMPARE(rig.wanted(), 6U);
+        QCOMPARE(rig.inputs.ordered(), 3U);
+        QCOMPARE(rig.count(EventCode::kCapacityProposed), 1);
+        QVERIFY(rig.take(AutoscaleCommand{.accept = true}));
+        rig.run(400, 9);
+        QCOMPARE(rig.inputs.live, 6U);
+        QCOMPARE(rig.core.state().requested, 0U);
+    }
+
+    void restart_keepsTheStateUnlessTheFlagsChanged()
+    {
+        ScalingRig first;
+        first.inputs.leadMs = 123'000;
+        first.run(60, 9);
+        QVERIFY(first.take(AutoscaleCommand{.minNodes = 2, .maxNodes = 30}));
+        QVERIFY(first.take(ExpectCommand{.factor = 2, .inMs = 7'200'000, .forMs = 60'000}));
+        const auto stored = decodeCapacityState(encodeCapacityState(first.core.state()));
+        ScalingRig second(kAutoSettings, stored.value());
+        QVERIFY(second.core.state() == first.core.state());
+        second.run(30, 0);
+        QCOMPARE(second.wanted(), first.core.state().requested);
+        QCOMPARE(second.core.terms().leadMs, 123'000);
+        const ScalingRig third({AutoscaleMode::kAuto, 1, 5}, stored.value());
+        QCOMPARE(third.core.terms().maxNodes, 5U);
+        QCOMPARE(third.core.state().expectations.size(), std::size_t{1});
+    }
+
+    void lateCounter_repeatedReportsAndRestarts_countEachRecordOnce()
+    {
+        LatencyHistogram histogram;
+        histogram.record(1000, 90);
+        histogram.record(20'000'000, 10);
+        NodeReport report;
+        report.latencyBuckets = histogram.counts();
+        for (const bool resumes : {false, true}) {
+            LateCounter counter(resumes);
+            for (const std::uint32_t incarnation : {1U, 1U, 2U}) {
+                report.incarnation = incarnation;
+                counter.heard(report, 1e7);
+            }
+            const LateCounter::Counts counts = counter.take();
+            QCOMPARE(counts.records, resumes ? 100U : 200U);
+            QCOMPARE(counts.late, resumes ? 10U : 20U);
+        }
+    }
+};
+
+QTEST_GUILESS_MAIN(CapacityCoreTest)
+#include "tst_capacity_core.moc"
