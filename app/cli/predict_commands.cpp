@@ -1,6 +1,7 @@
 // `foreshard predict train|eval` and `foreshard predictor`.
 #include "engine/predict/training/predict_commands.h"
 
+#include "app/bench/arrival_series.h"
 #include "app/bench/cost_trial.h"
 #include "app/bench/stream_ticks.h"
 #include "app/cli/add_option.h"
@@ -113,8 +114,10 @@ int runPredictor(const PredictorFlags& flags)
     return code;
 }
 
-Status mayWrite(const TrainOptions& options)
+Status mayWrite(const TrainOptions& options, const ArrivalSources& sources)
 {
+    for (const std::string& uri : sources.uris)
+        FS_TRY_STATUS(refuseTheSource(uri, options.out, "out"));
     for (const std::string& trace : options.traces)
         FS_TRY_STATUS(refuseTheSource("csv:" + trace, options.out, "out"));
     return WholeFile("out", options.out).write("");
@@ -122,18 +125,22 @@ Status mayWrite(const TrainOptions& options)
 
 // Training takes minutes: a key that cannot be read, or a model that cannot be written, is refused
 // before.
-int train(TrainOptions& options, const std::string& keyPath)
+int train(TrainOptions& options, const ArrivalSources& sources, const std::string& keyPath)
 {
     Result<Bytes> secret = keyPath.empty() ? Result<Bytes>(Bytes()) : readSigningSecret(keyPath);
     if (!secret.ok()) return reportError(secret.error());
-    if (const Status free = mayWrite(options); !free.ok()) return reportError(free.error());
+    if (const Status free = mayWrite(options, sources); !free.ok())
+        return reportError(free.error());
+    PosixDisk disk;
+    auto arrivals = readArrivalSeries(disk, sources);
+    if (!arrivals.ok()) return reportError(arrivals.error());
+    options.arrivals = std::move(arrivals).value();
     auto streams = trainingStreams(options.seed);
     if (!streams.ok()) return reportError(streams.error());
     auto heldOut = heldOutStreams();
     if (!heldOut.ok()) return reportError(heldOut.error());
     options.streams = std::move(streams).value();
     options.heldOut = std::move(heldOut).value();
-    PosixDisk disk;
     const StrandThread clock("fs-clock");
     options.modulePaths = predictorModulePaths();
     options.wallMs = clock.wallNow();
@@ -155,11 +162,18 @@ void addTrain(CLI::App& predict, int& exitCode)
     addOption(*command, "--trace FILE", options->traces,
               "CSV files of load series, in addition to generated streams");
     addOption(*command, "--column NAME", options->column, "column of the traces (the last one)");
+    const auto sources = std::make_shared<ArrivalSources>();
+    addOption(*command, "--source csv:FILE|jsonl:FILE|lines:FILE", sources->uris,
+              "also train on the arrival rates of these recorded streams");
+    addOption(*command, "--time FIELD", sources->timeFields,
+              "field with the event time: one for all sources, or one for each");
+    addOption(*command, "--pattern REGEX", sources->pattern, "applies to --source, as in `run`");
     addOption(*command, "--out FILE", options->out, "model file to write")->required();
     command->add_option("--seed", options->seed, "seed for the generated streams and the weights");
     command->add_option("--epochs", options->epochs, "passes over the data");
     addOption(*command, "--key FILE", *key, "sign the model, as `foreshard predict sign` does");
-    command->callback([options, key, &exitCode] { exitCode = train(*options, *key); });
+    command->callback(
+        [options, sources, key, &exitCode] { exitCode = train(*options, *sources, *key); });
 }
 
 // A stream for `goals` whose records cost what their value says.

@@ -1,5 +1,6 @@
 #include "engine/predict/training/predict_commands.h"
 
+#include "engine/base/split_mix.h"
 #include "engine/predict/features.h"
 #include "engine/predict/model_manifest.h"
 #include "engine/predict/predictor_module.h"
@@ -81,13 +82,17 @@ Result<TrainingSet> trainingSet(Disk& disk, const TrainOptions& options, std::st
         builder.add(stream);
     if (!options.streams.empty())
         trainedOn += "; " + std::to_string(options.streams.size()) + " streams of synth:NAME";
+    std::vector<TrainingSeries> recorded = options.arrivals;
     for (const std::string& path : options.traces) {
         FS_TRY(const ColumnValues trace, readTrace(disk, path, options.column));
-        const auto ticks = ticksOfSeries(trace.values, trace.values.size());
-        builder.add(ticks, ForecastTarget::kPoint, 1);
-        builder.add(ticks, ForecastTarget::kMean, 2);
-        trainedOn += "; " + fileNameOf(path) + " (" + trace.column + ", "
-                     + std::to_string(trace.values.size()) + " values)";
+        recorded.push_back({fileNameOf(path) + " (" + trace.column + ", "
+                                + std::to_string(trace.values.size()) + " values)",
+                            trace.values});
+    }
+    SplitMix64 seeds(options.seed);
+    for (const TrainingSeries& series : recorded) {
+        addRecorded(series.values, seeds.next(), builder);
+        trainedOn += "; " + series.name;
     }
     return builder.take();
 }

@@ -15,6 +15,11 @@
 
 namespace foreshard {
 
+struct TrainingSeries {
+    std::string name;  // for the manifest
+    std::vector<double> values;
+};
+
 struct TrainOptions {
     std::vector<std::string> traces;  // CSV files with a header, beside the synthetic streams
     std::string column;               // of the traces; empty: the last column
@@ -22,8 +27,9 @@ struct TrainOptions {
     std::vector<TickStream> heldOut;  // only scored, one by one
     std::string out;                  // the model file; its manifest gets the ending .json
     std::vector<std::string> modulePaths;
+    std::vector<TrainingSeries> arrivals;  // of recorded streams; used like the traces
     std::string name = "shard_predictor";
-    std::uint32_t version = 1;
+    std::uint32_t version = 2;
     std::uint64_t seed = 1;
     int epochs = 30;
     WallMillis wallMs = 0;                        // written into the manifest as the day of making

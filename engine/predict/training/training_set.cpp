@@ -1,6 +1,8 @@
 #include "engine/predict/training/training_set.h"
 
+#include "engine/base/split_mix.h"
 #include "engine/predict/training/tick_generator.h"
+#include "engine/predict/training/trace_replay.h"
 
 #include <algorithm>
 #include <cmath>
@@ -112,6 +114,19 @@ void addSynthetic(const SyntheticOptions& options, TrainingSetBuilder& builder)
         builder.add(ticks, ForecastTarget::kPoint, 2);
         builder.add(ticks, ForecastTarget::kMean, 8);
     }
+}
+
+void addRecorded(const std::vector<double>& values, std::uint64_t seed, TrainingSetBuilder& builder)
+{
+    constexpr std::size_t kReplayTicks = 700;
+    constexpr std::size_t kValuesPerReplay = 25;
+    constexpr std::size_t kReplaysMax = 800;
+    const auto ticks = ticksOfSeries(values, values.size());
+    builder.add(ticks, ForecastTarget::kPoint, 1);
+    builder.add(ticks, ForecastTarget::kMean, 2);
+    SplitMix64 seeds(seed);
+    for (std::size_t i = 0; i < std::min(values.size() / kValuesPerReplay, kReplaysMax); ++i)
+        builder.add(replayAsShard(values, kReplayTicks, seeds.next()), ForecastTarget::kMean, 4);
 }
 
 }  // namespace foreshard

@@ -43,5 +43,8 @@ struct SyntheticOptions {
     std::uint32_t seriesLength = 1500;
 };
 void addSynthetic(const SyntheticOptions& options, TrainingSetBuilder& builder);
+// A recorded series as it is, and replayed as many shards (trace_replay.h).
+void addRecorded(const std::vector<double>& values, std::uint64_t seed,
+                 TrainingSetBuilder& builder);
 
 }  // namespace foreshard
