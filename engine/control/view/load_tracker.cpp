@@ -12,6 +12,7 @@ namespace {
 
 constexpr double kTickNanos = 1e8;
 constexpr std::size_t kTicksPerSecond = 10;
+constexpr std::uint64_t kGoneAfterTicks = 100;
 constexpr double kNetworkFullBytes = 12.5e6;  // per tick: 1 Gbit/s, the scale of nodeNetwork
 constexpr std::int64_t kSecond = 1'000'000'000;
 constexpr double kNewInUsual = 0.02;  // of each tick: the last five seconds, about
@@ -30,19 +31,20 @@ double intervalLoad(const LoadTracker::ShardLoad& load)
     return std::max(load.forecast.p50, load.outlook) / 1e6;
 }
 
-}  // namespace
-
-LoadTracker::LoadTracker(Options options) : options_(options)
+LoadClassifier::Options classThresholds(std::uint32_t shards, std::uint32_t nodes)
 {
     // A shard is judged by its fair part of a node: with four shards a node, high begins at 17.5 %.
-    const auto perNode =
-        static_cast<Ppm>(std::max(1U, options.shards / std::max(1U, options.nodes)));
+    const auto perNode = static_cast<Ppm>(std::max(1U, shards / std::max(1U, nodes)));
     LoadClassifier::Options classes;
     classes.high /= perNode;
     classes.medium /= perNode;
     classes.margin /= perNode;
-    classifier_.setOptions(classes);
+    return classes;
 }
+
+}  // namespace
+
+LoadTracker::LoadTracker(Options options) : options_(options) {}
 
 void LoadTracker::onNodeReport(const NodeReport& report)
 {
@@ -64,6 +66,7 @@ void LoadTracker::onNodeReport(const NodeReport& report)
     // The newest report that is a second old stays: the share is that of a whole second.
     while (node.second.size() > 2 && node.second[1].uptimeNanos <= report.uptimeNanos - kSecond)
         node.second.pop_front();
+    node.heardAtTick = number_;
     node.incarnation = report.incarnation;
     node.uptimeNanos = report.uptimeNanos;
     node.busyNanos = report.busyNanos;
@@ -157,6 +160,10 @@ PredictRequest LoadTracker::onEdgeReport(const EdgeReport& report,
 {
     PredictRequest request;
     request.tick = ++number_;
+    // The costs of a node that has left are outdated.
+    std::erase_if(costs_, [this](const auto& entry) {
+        return number_ - nodes_.at(entry.first).heardAtTick > kGoneAfterTicks;
+    });
     closings_.onStreamTime(report.source.streamTimeMs, now);
     if (std::exchange(newCosts_, false) && options_.measuresSpeeds) speeds_.measure(costs_);
     ticksAReport_ = slowPace(owner.size());
@@ -237,6 +244,8 @@ void LoadTracker::addClosing(ShardId id, ShardLoad& load) const
 
 void LoadTracker::decide(const AssignmentState& assignment, Instant now)
 {
+    const std::uint32_t nodeCount = assignment.nodes > 0 ? assignment.nodes : options_.nodes;
+    classifier_.setOptions(classThresholds(options_.shards, nodeCount));
     const double mean = meanOfUsual(assignment);
     for (const auto& [id, shard] : assignment.shards) {
         ShardLoad& load = loads_[id];

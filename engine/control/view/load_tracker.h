@@ -91,6 +91,7 @@ private:
         std::int64_t uptimeNanos = 0;
         std::int64_t busyNanos = 0;
         std::uint64_t netBytes = 0;
+        std::uint64_t heardAtTick = 0;
         std::deque<Busy> second;  // the reports of the last second
         Ppm cpu = 0;
         Ppm memory = 0;

@@ -182,6 +182,12 @@ private Q_SLOTS:
         QCOMPARE(costs.size(), std::size_t{2});
         QCOMPARE(costs[0].nanos, 125.0);
         QCOMPARE(costs[0].records, 40.0);
+        // Node 0 has left.
+        for (int i = 0; i < 110; ++i) {
+            tracker.onNodeReport(report);
+            tracker.onEdgeReport({}, {}, kBegin + i * Nanos{100ms});
+        }
+        QCOMPARE(tracker.costs()[0].nanos, 200.0);
     }
 
     void shard_withoutAnOwner_isNotAskedAbout()
