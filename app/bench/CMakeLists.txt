@@ -4,7 +4,7 @@ fs_add_module(app_bench
         json_limit.cpp memory_limits.cpp memory_source.cpp meter.cpp node_latencies.cpp peer.cpp policy_bench.cpp
         operator_benches.cpp raft_bench.cpp report.cpp reshard_bench.cpp scratch_folder.cpp shard_benches.cpp
         file_trials.cpp kafka_trial.cpp nats_trial.cpp producer_trial.cpp source_trial.cpp
-        arrival_series.cpp
+        arrival_series.cpp bundled_model.cpp drill_bench.cpp
         cost_trial.cpp stream_ticks.cpp child_command.cpp growth_bench.cpp
     DEPENDS fs_app_host fs_app_report fs_engine_simulation
     PRIVATE_DEPENDS cppzmq nlohmann_json::nlohmann_json PkgConfig::SIMDJSON PkgConfig::XXHASH Threads::Threads

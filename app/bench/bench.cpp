@@ -2,6 +2,7 @@
 
 #include "app/bench/bench_context.h"
 #include "app/bench/disk_limit.h"
+#include "app/bench/drill_bench.h"
 #include "app/bench/engine_benches.h"
 #include "app/bench/growth_bench.h"
 #include "app/bench/memory_limits.h"
@@ -158,7 +159,8 @@ constexpr KnownBench kKnown[] = {
     {"scale", runScale},       {"latency", runLatency},     {"start", runStart},
     {"produce", runProduce},   {"move", runMove},           {"recovery", runRecovery},
     {"policy", runPolicy},     {"reshard", runReshard},     {"raft", runRaft},
-    {"sources", runSources},   {"limits", runLimits},       {"growth", runGrowth}};
+    {"sources", runSources},   {"limits", runLimits},       {"growth", runGrowth},
+    {"drills", runDrills}};
 
 Status checkNumbers(const BenchOptions& options)
 {

@@ -33,6 +33,8 @@ const std::vector<NodeId> kAllNodes = {NodeId{0}, NodeId{1}, NodeId{2}, NodeId{3
 constexpr double kRate = 3000;  // records a second, on average
 constexpr milliseconds kLook{5};
 constexpr milliseconds kCalm{350};  // between two drills
+// Until costs and loads are known, and the model has loaded and passed its trial.
+constexpr milliseconds kWarmUp{12'000};
 constexpr milliseconds kEnds = std::chrono::minutes(2);
 constexpr std::int64_t kPromisedMs = 1000;
 constexpr double kNoiseMs = 5;
@@ -51,6 +53,7 @@ struct Part {
     std::string policy;
     bool dear = false;  // checkpoints, as if there were much state: see `work?state=large`
     double seconds = 0;
+    bool hasModel = true;
 };
 
 struct Stream {
@@ -115,6 +118,7 @@ Result<std::unique_ptr<EngineHost>> start(const Stream& stream, const std::strin
     words.data = data;
     words.nodes = kNodes;
     words.policy = part.policy;
+    if (!part.hasModel) words.predictor = "off";
     words.rate = std::to_string(kRate);
     words.operators.emplace_back() =
         line("work?mode=wait&scale=%.6f", scale) + (part.dear ? "&state=large" : "");
@@ -176,6 +180,7 @@ struct Sight {
     std::map<LoadClass, std::uint64_t> classes;  // of shards, looked at before each drill
     std::uint64_t intervals = 0;  // shards whose interval was another one than before
     std::uint64_t looks = 0;
+    std::uint64_t withModel = 0;  // drills that began with the model in use
     double overhead = 0;
     double busiest = 0;  // node, at any look
     double p99Ms = 0;
@@ -203,7 +208,7 @@ Result<Sight> drillFor(const Bench& bench, const Stream& stream, const Part& par
 {
     const std::string data = bench.path("data");
     FS_TRY(const std::unique_ptr<EngineHost> host, start(stream, data, part, scale));
-    host->waitUntilOver(milliseconds(3000));  // until costs and loads are known
+    host->waitUntilOver(kWarmUp);
     Sight sight;
     std::map<ShardId, std::uint32_t> before;
     const Meter meter;
@@ -213,6 +218,7 @@ Result<Sight> drillFor(const Bench& bench, const Stream& stream, const Part& par
     for (std::uint32_t i = 0; meter.elapsedSeconds() < part.seconds; ++i) {
         const ClusterSnapshot now = host->snapshot();
         sight.busiest = std::max(sight.busiest, busiest(now));
+        sight.withModel += now.predictor.gateCode == GateCode::kModel ? 1U : 0U;
         for (const ShardSnapshot& shard : now.shards) {
             ++sight.looks;
             ++sight.classes[shard.loadClass];
@@ -261,7 +267,8 @@ std::string dearGoal(const Sight& sight, double p99Ms)
 
 void add(Bench& bench, const Part& part, const Sight& sight)
 {
-    const std::string policy = part.policy + (part.dear ? "_dear" : "");
+    const std::string policy =
+        part.policy + (part.dear ? "_dear" : "") + (part.hasModel ? "" : "_predictor_off");
     std::vector<double> micros;
     std::uint64_t kept = 0;
     std::uint64_t foreseen = 0;
@@ -304,6 +311,9 @@ void add(Bench& bench, const Part& part, const Sight& sight)
                              "interval changed in %.0f %% of the samples",
                              shareOf(LoadClass::kHigh), shareOf(LoadClass::kMedium),
                              shareOf(LoadClass::kLow), percent(sight.intervals, sight.looks)));
+    bench.report.note(name
+                      + line("model in use at %.0f %% of the drills",
+                             percent(sight.withModel, sight.drills.size())));
     bench.report.note(name + (part.dear ? dearGoal(sight, p99Ms) : goal(sight, p99Ms)));
 }
 
@@ -344,7 +354,8 @@ Round loadTicks(double seconds)
     return meter.lap(ticks, 0);
 }
 
-// They take as long together as if each policy had --seconds.
+// The parts with the model take as long together as if each policy had --seconds. Those of the
+// first policy are repeated without the model.
 std::vector<Part> partsOf(const BenchOptions& options)
 {
     std::vector<Part> parts;
@@ -359,7 +370,13 @@ std::vector<Part> partsOf(const BenchOptions& options)
     for (Part& part : parts)
         part.seconds =
             options.seconds * static_cast<double>(policies) / static_cast<double>(parts.size());
-    return parts;
+    std::vector<Part> all;
+    for (const Part& part : parts) {
+        all.push_back(part);
+        if (part.policy == parts.front().policy)
+            all.push_back({part.policy, part.dear, part.seconds, false});
+    }
+    return all;
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "app/bench/reshard_bench.h"
 
+#include "app/bench/bundled_model.h"
 #include "app/report/text_line.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/predict/training/predict_commands.h"
@@ -30,6 +31,7 @@ struct Outcome {
     double meanMs = 0;
     double fullSeconds = 0;
     double movesAMinute = 0;
+    double modelShare = 0;
 };
 
 // All nodes together have the same to do in every second, so that places decide, and not how many
@@ -95,14 +97,16 @@ Result<Case> traces(const std::vector<std::string>& paths)
     return made;
 }
 
-Result<Outcome> play(RecordedLoads loads, BalanceMode mode, bool forecasts)
+Result<Outcome> play(RecordedLoads loads, BalanceMode mode, bool forecasts,
+                     const ModelFactory& model = {})
 {
+    loads.model = model;
     loads.forecasts = forecasts;
     loads.policy.kind = PolicyKind::kPromise;
     FS_TRY(const Rehearsed played, rehearse(loads, {BalanceCommand{mode}}));
     const double minutes = static_cast<double>(loads.seconds.size()) / 60;
     return Outcome{1000 * played.waitP99, 1000 * played.waitMean, played.fullSeconds,
-                   static_cast<double>(played.moves) / minutes};
+                   static_cast<double>(played.moves) / minutes, played.modelShare};
 }
 
 double ratio(double a, double b) { return b > 0 ? a / b : 1; }
@@ -156,15 +160,27 @@ Status runReshard(Bench& bench)
     }
     Ratios keyed;
     Ratios recorded;
+    Ratios ofModel;
+    PosixDisk disk;
+    const ModelFactory model = bundledModel(disk, bench.report);
     for (const Case& one : cases) {
         FS_TRY(const Outcome stays, play(one.loads, BalanceMode::kOff, true));
         FS_TRY(const Outcome reacts, play(one.loads, BalanceMode::kAuto, false));
-        FS_TRY(const Outcome foresees, play(one.loads, BalanceMode::kAuto, true));
+        FS_TRY(const Outcome modelOff, play(one.loads, BalanceMode::kAuto, true));
+        FS_TRY(const Outcome foresees, play(one.loads, BalanceMode::kAuto, true, model));
         tell(bench, one, "no moves", stays);
         tell(bench, one, "by recent loads", reacts);
+        tell(bench, one, "by forecasts with --predictor off", modelOff);
         tell(bench, one, "by forecasts", foresees);
+        bench.report.note(one.name
+                          + line(": model in use %.0f %% of the time", 100 * foresees.modelShare));
+        ofModel.add(foresees, modelOff);
         (one.isRecorded ? recorded : keyed).add(foresees, reacts);
     }
+    bench.report.note(
+        line("model compared with --predictor off, all loads: p99 %.2f times, mean %.2f, "
+             "overload %.2f, moves %.2f",
+             ofModel.p99(), ofModel.mean(), ofModel.tooMuch(), ofModel.moves()));
     bench.report.note(
         line("goal: forecasts compared with recent loads, keyed streams: p99 %.2f times (at most "
              "0.55), overload %.2f (0.5), %s",

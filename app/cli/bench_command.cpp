@@ -17,7 +17,7 @@ void addBenchCommand(CLI::App& app, int& exitCode)
         names += (names.empty() ? "" : "|") + name;
     addOption(*command, "name " + names, options->name, "the benchmark to run")->required();
     command->add_option("--seconds", options->seconds,
-                        "duration of each part (default: 3); growth: scales the sizes");
+                        "duration of each part (default: 3); growth, drills: scales the sizes");
     command->add_option("--rounds", options->rounds,
                         "number of rounds; each runs every part once (default: 3)");
     command->add_option("--rows", options->rows,
@@ -33,7 +33,7 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--key FIELD", options->key, "applies to --source, as in `run`");
     addOption(*command, "--pattern REGEX", options->pattern, "applies to --source, as in `run`");
     addOption(*command, "--policy promise|promise:LIMITS|classes|fixed:MS", options->policy,
-              "policy: measure only this policy; same syntax as in `run`");
+              "policy, drills: measure only this policy; same syntax as in `run`");
     addOption(*command, "--trace FILE", options->traces,
               "reshard: also replay these recorded loads (CSV files with a header)");
     command->add_flag("--json", options->json, "print one JSON document");

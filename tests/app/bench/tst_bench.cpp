@@ -77,7 +77,22 @@ private Q_SLOTS:
     void ingest_runsTheEdgeAlone();
     void json_isReadByTheEngineAndByThePeer();
     void limits_measuresEveryPart();
+    void drills_inRisingLoad_meetOnlyAReachableTarget();
 };
+
+void BenchTest::drills_inRisingLoad_meetOnlyAReachableTarget()
+{
+    const QTemporaryDir directory;
+    BenchOptions options = quick("drills", directory);
+    options.rounds = 1;
+    options.policy = "promise:400ms";  // loading large state alone takes longer
+    const Result<std::string> report = runBench(options);
+    QVERIFY2(report.ok(), report.ok() ? "" : report.error().message.c_str());
+    const auto says = [&](const char* text) { return report->find(text) != std::string::npos; };
+    QVERIFY2(says("small_state_predictor_off: 2 of 2"), report->c_str());
+    QVERIFY2(says("large_state_predictor_off: 0 of 2"), report->c_str());
+    QVERIFY2(says("small_state: 2 of 2") != says("without the model"), report->c_str());
+}
 
 void BenchTest::unknownName_isRefusedWithTheKnownOnes()
 {
