@@ -1,2 +1,3 @@
 fs_add_test(tst_shard_state SOURCES tst_shard_state.cpp DEPENDS fs_engine_node)
 fs_add_test(tst_node_driver SOURCES tst_node_driver.cpp DEPENDS fs_engine_node fs_engine_archive fs_engine_env_sim)
+fs_add_test(tst_pack_queue SOURCES tst_pack_queue.cpp DEPENDS fs_engine_node)

@@ -12,3 +12,4 @@ fs_add_test(tst_stream_forecast SOURCES tst_stream_forecast.cpp
 if(TARGET foreshard_predictor)
     add_dependencies(tst_stream_forecast foreshard_predictor)
 endif()
+fs_add_test(tst_recorded_training SOURCES tst_recorded_training.cpp DEPENDS fs_app_bench)

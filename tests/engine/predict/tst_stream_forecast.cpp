@@ -75,13 +75,19 @@ void StreamForecastTest::shippedModel_onHeldOutStreams_isLetSpeakByTheGate()
     WholeFileDisk disk;
     TorchForecaster forecaster(disk, {.modelPath = kModel, .modulePaths = {kModule}});
     QVERIFY(forecaster.load().ok());
-    const auto streams = heldOutStreams();
+    auto streams = heldOutStreams();
     QVERIFY(streams.ok());
+    // The demo's stream, which the model is not trained on either.
+    const auto demo = streamTicks(
+        {.source = "synth:shop?scenario=shop&rate=50000", .workScale = 0.8, .ticks = 600});
+    QVERIFY(demo.ok());
+    streams->push_back(*demo);
     for (const TickStream& stream : *streams) {
         ForecastCore core;
         FeatureBuilder features;
         Instant now{};
         std::uint64_t number = 0;
+        std::uint64_t inUse = 0;
         for (const auto& ticks : stream.ticks) {
             if (number == 600) break;  // a minute: what the gate remembers
             now = now + 100ms;
@@ -97,11 +103,13 @@ void StreamForecastTest::shippedModel_onHeldOutStreams_isLetSpeakByTheGate()
             QVERIFY(loads.ok());
             reply.loads = std::move(loads).value();
             core.reply(now, reply);
+            inUse += core.status(now).gateCode == GateCode::kModel ? 1U : 0U;
         }
         const PredictorStatus status = core.status(now);
         qInfo("%s: error %.3f of the reactive one, %.3f below p90", stream.name.c_str(),
               status.maeRatio, status.coverageP90);
         QVERIFY2(status.maeRatio < 1.0, stream.name.c_str());
+        QVERIFY2(inUse >= number * 8 / 10, stream.name.c_str());
         QCOMPARE(status.gate, std::string("model"));
     }
 }
