@@ -194,7 +194,8 @@ Result<std::string> runBench(const BenchOptions& options)
         for (const std::string& name : benchNames())
             names += (names.empty() ? "" : ", ") + name;
         return Error{Errc::kInvalid, "bench '" + options.name
-                                         + "' not found: no benchmark has this name: use " + names};
+                                         + "' not found: no benchmark has this name: use " + names
+                                         + ", capacity"};
     }
     FS_TRY_STATUS(checkNumbers(options));
     FS_TRY(const std::unique_ptr<ScratchFolder> folder, ScratchFolder::make(options.directory));

@@ -1,11 +1,38 @@
 // `foreshard bench NAME`: figures beside the limits they were measured against in the same run.
 #include "app/bench/bench.h"
+#include "app/bench/capacity/capacity_bench.h"
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 
 #include <memory>
 
 namespace foreshard {
+namespace {
+
+void addCapacityBenchOptions(CLI::App& command, CapacityBenchOptions& options)
+{
+    addOption(command, "--column NAME", options.column,
+              "capacity: column with the load (the last one); the time column counts rows");
+    addOption(command, "--step DURATION", options.step,
+              "capacity: time between rows (default: from the trace's times)");
+    addOption(command, "--lead DURATION", options.lead,
+              "capacity: time that a new node takes to start (default: 10m)");
+    addOption(command, "--max-wait DURATION", options.maxWait,
+              "capacity: a record that waits longer is late (default: 10s)");
+    addOption(command, "--late-share PERCENT", options.lateShare,
+              "capacity: share of the records that may be late (default: 1%)");
+    addOption(command, "--mean-nodes N", options.meanNodes,
+              "capacity: scale the load to this mean (default: 20); 0: the values are nodes");
+    CLI::Option* model = addOption(command, "--capacity-model linear|FILE", options.model,
+                                   "capacity: the model to score (the bundled one)");
+    addOption(command, "--train-on FILE", options.trainOn,
+              "capacity: first train a network on these other traces")
+        ->excludes(model);
+    addOption(command, "--fault stale|constant|tenfold|holiday|daylight-saving|lost-history",
+              options.fault, "capacity: a fault that starts one day before the scored part");
+}
+
+}  // namespace
 
 void addBenchCommand(CLI::App& app, int& exitCode)
 {
@@ -15,7 +42,8 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     std::string names;
     for (const std::string& name : benchNames())
         names += (names.empty() ? "" : "|") + name;
-    addOption(*command, "name " + names, options->name, "the benchmark to run")->required();
+    addOption(*command, "name " + names + "|capacity", options->name, "the benchmark to run")
+        ->required();
     command->add_option("--seconds", options->seconds,
                         "duration of each part (default: 3); growth, drills: scales the sizes");
     command->add_option("--rounds", options->rounds,
@@ -35,12 +63,19 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--policy promise|promise:LIMITS|classes|fixed:MS", options->policy,
               "policy, drills: measure only this policy; same syntax as in `run`");
     addOption(*command, "--trace FILE", options->traces,
-              "reshard: also replay these recorded loads (CSV files with a header)");
+              "capacity, reshard: recorded load to replay (CSV with a header)");
+    const auto capacity = std::make_shared<CapacityBenchOptions>();
+    addCapacityBenchOptions(*command, *capacity);
     command->add_flag("--json", options->json, "print one JSON document");
-    command->callback([options, &exitCode] {
-        ProgressLine progress("bench " + options->name, "parts", errorScreen());
+    command->callback([options, capacity, &exitCode] {
+        ProgressLine progress("bench " + options->name,
+                              options->name == "capacity" ? "steps" : "parts", errorScreen());
         options->watch = progress.watch();
-        const Result<std::string> report = runBench(*options);
+        capacity->traces = options->traces;
+        capacity->json = options->json;
+        capacity->watch = options->watch;
+        const Result<std::string> report =
+            options->name == "capacity" ? runCapacityBench(*capacity) : runBench(*options);
         progress.clear();
         exitCode = report.ok() ? printOut(*report) : reportError(report.error());
     });

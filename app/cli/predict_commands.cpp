@@ -2,12 +2,14 @@
 #include "engine/predict/training/predict_commands.h"
 
 #include "app/bench/arrival_series.h"
+#include "app/bench/capacity/capacity_bench.h"
 #include "app/bench/cost_trial.h"
 #include "app/bench/stream_ticks.h"
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/host/model_cage.h"
 #include "app/host/model_keys.h"
+#include "app/host/predictor_model.h"
 #include "app/host/program_paths.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/posix_disk.h"
@@ -17,6 +19,7 @@
 #include "engine/env/real/whole_file.h"
 #include "engine/env/zmq/zmq_network.h"
 #include "engine/model/endpoint.h"
+#include "engine/predict/capacity/capacity_training.h"
 #include "engine/predict/predictor_service.h"
 #include "engine/predict/torch_forecaster.h"
 
@@ -56,10 +59,12 @@ struct PredictorFlags {
     WireSecurity security;
     std::string listen;
     std::string model;
+    std::string capacityModel;
     std::vector<std::string> keys;
 };
 
-int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, SideThread& side)
+int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, SideThread& side,
+                   SideThread& advisor)
 {
     PosixDisk disk;
     const TorchForecaster::Options model{flags.model, predictorModulePaths(),
@@ -82,8 +87,10 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
     std::unique_ptr<PredictorService> service;
     Status started;
     strand.post([&] {
+        PredictorService::Options options;
+        options.advice = capacityAdvice(disk, advisor, flags.capacityModel, model.keys);
         service = std::make_unique<PredictorService>(
-            env, std::make_unique<TorchForecaster>(disk, model), PredictorService::Options{});
+            env, std::make_unique<TorchForecaster>(disk, model), options);
         started = service->start();
     });
     const Status listening = network.listen(flags.listen, "predictor");
@@ -107,10 +114,13 @@ int runPredictor(const PredictorFlags& flags)
     if (!written.ok()) return reportError(written.error());
     Result<std::vector<SigningKey>> keys = readModelKeys(flags.keys);
     if (!keys.ok()) return reportError(keys.error());
+    const Status usable = checkCapacityModel(flags.capacityModel, *keys);
+    if (!usable.ok()) return reportError(usable.error());
     blockSignals();
+    SideThread advisor("fs-advisor", "the capacity forecast");
     SideThread side("fs-model", "the model");
-    const int code = servePredictor(flags, std::move(*keys), side);
-    if (!side.end(kModelPatience)) leaveAtOnce(code);
+    const int code = servePredictor(flags, std::move(*keys), side, advisor);
+    if (!side.end(kModelPatience) || !advisor.end(kModelPatience)) leaveAtOnce(code);
     return code;
 }
 
@@ -123,29 +133,40 @@ Status mayWrite(const TrainOptions& options, const ArrivalSources& sources)
     return WholeFile("out", options.out).write("");
 }
 
+struct TrainFlags {
+    std::string keyPath;
+    bool isCapacity = false;
+    std::string step;
+};
+
+Result<std::string> trainModel(Disk& disk, TrainOptions& options, const ArrivalSources& sources,
+                               const TrainFlags& flags)
+{
+    if (flags.isCapacity) {
+        FS_TRY(const double stepMinutes, traceStepMinutes(flags.step));
+        return trainCapacityCommand(disk, options, stepMinutes);
+    }
+    FS_TRY(options.arrivals, readArrivalSeries(disk, sources));
+    FS_TRY(options.streams, trainingStreams(options.seed));
+    FS_TRY(options.heldOut, heldOutStreams());
+    return trainCommand(disk, options);
+}
+
 // Training takes minutes: a key that cannot be read, or a model that cannot be written, is refused
 // before.
-int train(TrainOptions& options, const ArrivalSources& sources, const std::string& keyPath)
+int train(TrainOptions& options, const ArrivalSources& sources, const TrainFlags& flags)
 {
+    const std::string& keyPath = flags.keyPath;
     Result<Bytes> secret = keyPath.empty() ? Result<Bytes>(Bytes()) : readSigningSecret(keyPath);
     if (!secret.ok()) return reportError(secret.error());
     if (const Status free = mayWrite(options, sources); !free.ok())
         return reportError(free.error());
     PosixDisk disk;
-    auto arrivals = readArrivalSeries(disk, sources);
-    if (!arrivals.ok()) return reportError(arrivals.error());
-    options.arrivals = std::move(arrivals).value();
-    auto streams = trainingStreams(options.seed);
-    if (!streams.ok()) return reportError(streams.error());
-    auto heldOut = heldOutStreams();
-    if (!heldOut.ok()) return reportError(heldOut.error());
-    options.streams = std::move(streams).value();
-    options.heldOut = std::move(heldOut).value();
     const StrandThread clock("fs-clock");
     options.modulePaths = predictorModulePaths();
     options.wallMs = clock.wallNow();
     options.log = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
-    const Result<std::string> json = trainCommand(disk, options);
+    const Result<std::string> json = trainModel(disk, options, sources, flags);
     if (json.ok() && !keyPath.empty()) {
         const Result<std::string> signature = signModel(options.out, *secret);
         if (!signature.ok()) return reportError(signature.error());
@@ -156,7 +177,7 @@ int train(TrainOptions& options, const ArrivalSources& sources, const std::strin
 void addTrain(CLI::App& predict, int& exitCode)
 {
     const auto options = std::make_shared<TrainOptions>();
-    const auto key = std::make_shared<std::string>();
+    const auto flags = std::make_shared<TrainFlags>();
     CLI::App* command =
         predict.add_subcommand("train", "train a TorchScript model and write its manifest");
     addOption(*command, "--trace FILE", options->traces,
@@ -171,9 +192,16 @@ void addTrain(CLI::App& predict, int& exitCode)
     addOption(*command, "--out FILE", options->out, "model file to write")->required();
     command->add_option("--seed", options->seed, "seed for the generated streams and the weights");
     command->add_option("--epochs", options->epochs, "passes over the data");
-    addOption(*command, "--key FILE", *key, "sign the model, as `foreshard predict sign` does");
+    CLI::Option* capacity = command->add_flag("--capacity", flags->isCapacity,
+                                              "train the long-horizon model, on the traces alone");
+    capacity->excludes("--source");
+    addOption(*command, "--step DURATION", flags->step,
+              "time between the rows of traces without times")
+        ->needs(capacity);
+    addOption(*command, "--key FILE", flags->keyPath,
+              "sign the model, as `foreshard predict sign` does");
     command->callback(
-        [options, sources, key, &exitCode] { exitCode = train(*options, *sources, *key); });
+        [options, sources, flags, &exitCode] { exitCode = train(*options, *sources, *flags); });
 }
 
 // A stream for `goals` whose records cost what their value says.
@@ -296,6 +324,8 @@ void addPredictCommands(CLI::App& app, int& exitCode)
         ->required();
     addListenOptions(*command, flags->security);
     addOption(*command, "--model FILE", flags->model, "model file (the bundled one)");
+    addOption(*command, "--capacity-model FILE", flags->capacityModel,
+              "long-horizon model (the bundled one)");
     addOption(*command, "--model-key FILE", flags->keys, "see `foreshard run --help`");
     command->callback([flags, &exitCode] {
         if (flags->model.empty()) flags->model = findModel();

@@ -4,5 +4,6 @@ fs_add_module(app_host
         predictor_model.cpp producer.cpp program_paths.cpp run_options.cpp scenario_player.cpp
         wire_keys.cpp autoscale_options.cpp clock_option.cpp
     DEPENDS fs_engine_assembly fs_engine_directory fs_engine_history fs_engine_predict_training
+        fs_engine_predict_capacity
     PRIVATE_DEPENDS fs_engine_broker_source fs_engine_sink_real nlohmann_json::nlohmann_json)
 target_compile_definitions(fs_app_host PRIVATE FORESHARD_VERSION="${PROJECT_VERSION}")

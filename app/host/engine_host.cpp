@@ -138,7 +138,8 @@ EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options))
 EngineHost::~EngineHost()
 {
     if (close()) return;
-    learner_.end(kModelPatience);
+    background_.learner.end(kModelPatience);
+    background_.advisor.end(kModelPatience);
     model_.end(kModelPatience);
 }
 
@@ -161,7 +162,8 @@ void EngineHost::stopStrands()
 bool EngineHost::close()
 {
     model_.callOff();  // so that the predictor's strand comes back from it
-    learner_.callOff();
+    background_.learner.callOff();
+    background_.advisor.callOff();
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
     if (disk_) disk_->endWork();
@@ -183,7 +185,7 @@ bool EngineHost::close()
     }
     directory_.lock.reset();
     // The model comes last: nothing else depends on it.
-    const bool idle = learner_.end(Nanos{0});
+    const bool idle = background_.learner.end(Nanos{0}) && background_.advisor.end(Nanos{0});
     return model_.end(Nanos{0}) && idle;
 }
 
@@ -456,14 +458,16 @@ Status EngineHost::startPredictor()
     predictorStrand_ = std::make_unique<StrandThread>("fs-predictor");
     predictorEnv_ = envOn(*predictorStrand_);
     predictorStrand_->post([this] {
-        auto model = predictorModel({*disk_, model_, learner_, options_.modelPath,
+        auto model = predictorModel({*disk_, model_, background_.learner, options_.modelPath,
                                      options_.modulePaths, options_.modelKeys});
         // Missing or damaged files fail without LibTorch, so even a short run reports them. The
         // console has chosen the moment itself.
         const bool delayed = !options_.predictorWaits
                              && readModel(*disk_, options_.modelPath, options_.modelKeys).ok();
         parts_->startPredictor(*predictorEnv_, std::move(model),
-                               delayed ? kModelLoadDelay : Nanos{0});
+                               delayed ? kModelLoadDelay : Nanos{0},
+                               capacityAdvice(*disk_, background_.advisor,
+                                              options_.capacityModelPath, options_.modelKeys));
     });
     return {};
 }

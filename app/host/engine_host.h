@@ -48,6 +48,7 @@ struct EngineHostOptions {
     std::string predictorEndpoint;  // or ask a microservice there
     bool predictorWaits = false;    // for EngineHost::startPredictor()
     std::string modelPath;
+    std::string capacityModelPath;  // empty: the bundled one
     std::vector<std::string> modulePaths;
     std::vector<SigningKey> modelKeys;  // TorchForecaster::Options::keys
     // With EdgeOptions::boxes.compress: after a good end every box segment is compressed, the
@@ -162,7 +163,10 @@ private:
     std::unique_ptr<Env> controlEnv_, edgeEnv_, queryEnv_, predictorEnv_, watchEnv_, sinkEnv_;
     std::unique_ptr<HistoryDriver> history_;
     SideThread model_{"fs-model", "the model"};
-    SideThread learner_{"fs-learner", "the online model"};
+    struct {
+        SideThread learner{"fs-learner", "the online model"};
+        SideThread advisor{"fs-advisor", "the capacity forecast"};
+    } background_;
     std::unique_ptr<SinkDriver> sink_;
     std::vector<Seat> members_;  // of the control log, beside the first
     std::unique_ptr<MemberDoor> memberDoor_;

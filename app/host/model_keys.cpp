@@ -52,11 +52,20 @@ Result<Bytes> readSigningSecret(const std::string& path)
 Result<std::string> signModel(const std::string& modelPath, const Bytes& secret)
 {
     PosixDisk disk;
-    FS_TRY_STATUS(readModel(disk, modelPath));
+    FS_TRY_STATUS(readModel(disk, modelPath, {}, std::nullopt));
     FS_TRY(const Bytes manifest, disk.readWhole(manifestPathOf(modelPath)));
     const std::string path = signaturePathOf(modelPath);
     FS_TRY_STATUS(disk.writeWhole(path, signatureOf(secret, manifest)));
     return path;
+}
+
+Status checkCapacityModel(const std::string& path, const std::vector<SigningKey>& keys)
+{
+    if (path.empty()) return {};
+    PosixDisk disk;
+    const auto model = readModel(disk, path, keys, ModelKind::kCapacity);
+    if (model.ok()) return {};
+    return Error{Errc::kInvalid, "--capacity-model: " + model.error().message};
 }
 
 }  // namespace foreshard

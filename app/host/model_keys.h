@@ -18,5 +18,7 @@ Result<SigningKey> makeSigningKey(const std::string& folder, const std::string& 
 Result<Bytes> readSigningSecret(const std::string& path);
 // Writes the signature file beside the model, and gives its path. Refuses what readModel() does.
 Result<std::string> signModel(const std::string& modelPath, const Bytes& secret);
+// Checks the files of --capacity-model, if the option is given.
+Status checkCapacityModel(const std::string& path, const std::vector<SigningKey>& keys);
 
 }  // namespace foreshard

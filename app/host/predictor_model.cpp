@@ -1,6 +1,8 @@
 #include "app/host/predictor_model.h"
 
 #include "app/host/model_cage.h"
+#include "app/host/program_paths.h"
+#include "engine/predict/capacity/torch_load_network.h"
 #include "engine/predict/training/learning_forecaster.h"
 
 #include <sys/resource.h>
@@ -13,6 +15,7 @@ constexpr int kNice =
     15;  // a lesson takes a second or two of one processor, and nobody waits for it
 // Higher priority than a lesson: no other thread can open a library while LibTorch is opened.
 constexpr int kPreloadNice = 14;
+constexpr int kAdviceNice = 5;  // advice matters most when the processors are busy
 
 }  // namespace
 
@@ -40,6 +43,23 @@ std::unique_ptr<ForecastModel> predictorModel(const PredictorPlace& place)
         static_cast<void>(learns.run(std::move(politely), Nanos{0}));
     };
     return std::make_unique<LearningForecaster>(place.disk, std::move(options));
+}
+
+AdviceOptions capacityAdvice(Disk& disk, SideThread& thread, const std::string& modelPath,
+                             const std::vector<SigningKey>& keys)
+{
+    const std::string path = modelPath.empty() ? findCapacityModel() : modelPath;
+    AdviceOptions options;
+    options.network = loadNetworkOf(readModel(disk, path, keys, ModelKind::kCapacity),
+                                    {path, predictorModulePaths(), nullptr, modelCage()});
+    options.background = [&thread](std::function<void()> work) {
+        auto lowered = [work = std::move(work)] {
+            setpriority(PRIO_PROCESS, 0, kAdviceNice);
+            work();
+        };
+        static_cast<void>(thread.run(std::move(lowered), Nanos{0}));
+    };
+    return options;
 }
 
 }  // namespace foreshard

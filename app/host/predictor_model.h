@@ -2,6 +2,7 @@
 // The model as the engine and `foreshard predictor` run it.
 #include "engine/env/env.h"
 #include "engine/env/real/side_thread.h"
+#include "engine/predict/advice_service.h"
 #include "engine/predict/forecast_model.h"
 #include "engine/predict/model_signature.h"
 
@@ -20,5 +21,9 @@ struct PredictorPlace {
     std::vector<SigningKey> keys;  // TorchForecaster::Options
 };
 std::unique_ptr<ForecastModel> predictorModel(const PredictorPlace& place);
+
+// The long-horizon forecast, computed on `thread`. An empty `modelPath` means the bundled model.
+AdviceOptions capacityAdvice(Disk& disk, SideThread& thread, const std::string& modelPath,
+                             const std::vector<SigningKey>& keys);
 
 }  // namespace foreshard

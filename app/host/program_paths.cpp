@@ -27,6 +27,11 @@ std::string findModel()
     return installed.lexically_normal().string();
 }
 
+std::string findCapacityModel()
+{
+    return std::filesystem::path(findModel()).replace_filename("capacity_predictor.pt").string();
+}
+
 std::vector<std::string> predictorModulePaths()
 {
     const std::filesystem::path here = programDirectory();

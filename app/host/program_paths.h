@@ -7,6 +7,7 @@ namespace foreshard {
 
 // The shipped model; the first that exists, or the first place it should be at.
 std::string findModel();
+std::string findCapacityModel();
 std::vector<std::string> predictorModulePaths();
 // `foreshard`, also for the console beside it.
 std::string commandLineProgram();

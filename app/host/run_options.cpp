@@ -117,6 +117,8 @@ Status chooseModel(const RunWords& words, EngineHostOptions& options)
     }
     FS_TRY(options.modelKeys, readModelKeys(words.modelKeys));
     if (!words.model.empty()) FS_TRY_STATUS(checkModel(words.model, options.modelKeys));
+    FS_TRY_STATUS(checkCapacityModel(words.capacityModel, options.modelKeys));
+    options.capacityModelPath = words.capacityModel;
     options.modelPath = words.model.empty() ? findModel() : words.model;
     return {};
 }

@@ -44,6 +44,7 @@ struct RunWords {
     WireSecurity security;
     std::string predictor;  // "", "off" or an endpoint
     std::string model;
+    std::string capacityModel;
     std::vector<std::string> modelKeys;  // files of keys that a model must be signed with
     std::string onPoison = "skip";
     double operatorTimeout = 10;  // seconds

@@ -335,6 +335,7 @@ void MachineHost::openPredictor()
     one.strand.post([this, &one] {
         PredictorService::Options service;
         service.log = options_.log;
+        service.advice = capacityAdvice(*disk_, one.advisor, {}, {});
         one.service = std::make_unique<PredictorService>(
             Env{one.strand, *disk_, *door_, random_},
             predictorModel(

@@ -89,6 +89,7 @@ private:
         StrandThread strand{"fs-predictor"};
         SideThread model{"fs-model", "the model"};
         SideThread learner{"fs-learner", "the online model"};
+        SideThread advisor{"fs-advisor", "the capacity forecast"};
         std::unique_ptr<PredictorService> service;
     };
 

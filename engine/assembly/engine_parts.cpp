@@ -108,12 +108,14 @@ void EngineParts::drill(DrillKind kind, std::uint32_t member, const StandStill& 
     }));
 }
 
-void EngineParts::startPredictor(Env& env, std::unique_ptr<ForecastModel> model, Nanos loadDelay)
+void EngineParts::startPredictor(Env& env, std::unique_ptr<ForecastModel> model, Nanos loadDelay,
+                                 AdviceOptions advice)
 {
     PredictorService::Options service;
     service.name = options_.control.predictorName;
     service.log = options_.control.log;
     service.loadDelay = loadDelay;
+    service.advice = std::move(advice);
     predictor_ = std::make_unique<PredictorService>(env, std::move(model), service);
     // An error does not end the engine: measured load decides, and the status says so.
     static_cast<void>(predictor_->start());

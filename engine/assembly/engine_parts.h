@@ -9,6 +9,7 @@
 #include "engine/env/env.h"
 #include "engine/node/node_driver.h"
 #include "engine/operator/hang_watch.h"
+#include "engine/predict/advice_service.h"
 #include "engine/predict/predictor_service.h"
 
 #include <atomic>
@@ -61,7 +62,8 @@ public:
     // Everything but the predictor, in order; the first error ends it.
     Status start();
     // On the predictor's strand. Without it the reactive estimate decides.
-    void startPredictor(Env& env, std::unique_ptr<ForecastModel> model, Nanos loadDelay = {});
+    void startPredictor(Env& env, std::unique_ptr<ForecastModel> model, Nanos loadDelay = {},
+                        AdviceOptions advice = {});
     // dropControl() ends control without any message, as a crash would; startControlAgain() starts
     // a fresh one on the same log, on the strand of `env`. Edge and nodes live on.
     void dropControl() { control_->drop(); }

@@ -10,14 +10,17 @@ constexpr Minute kRetuneMinutes = 60;
 
 // The list is short because a longer one fits single bursts and does worse on later load.
 constexpr std::array kReactiveShapes{
-    RuleShape{},
-    RuleShape{.holdMinutes = 60},
-    RuleShape{.smoothMinutes = 15, .capped = true},
-    RuleShape{.holdMinutes = 240, .growth = HeadroomGrowth::kConstant, .capped = true},
-    RuleShape{.holdMinutes = 60, .weight = 0.5, .floorMinutes = 480},
-    RuleShape{.smoothMinutes = 60, .floorMinutes = 480, .growth = HeadroomGrowth::kConstant},
-    RuleShape{.smoothMinutes = 15, .holdMinutes = 60, .growth = HeadroomGrowth::kSquareRoot},
-    RuleShape{.growth = HeadroomGrowth::kConstant, .capped = true},
+    // smooth, hold, weight, floor, growth, capped
+    RuleShape{0, 0, 1, 0, HeadroomGrowth::kProportional, false},
+    RuleShape{0, 0, 1, 0, HeadroomGrowth::kConstant, true},
+    RuleShape{0, 0, 0.5, 120, HeadroomGrowth::kProportional, false},
+    RuleShape{0, 60, 1, 0, HeadroomGrowth::kProportional, false},
+    RuleShape{0, 240, 1, 480, HeadroomGrowth::kProportional, true},
+    RuleShape{0, 240, 0.5, 120, HeadroomGrowth::kSquareRoot, true},
+    RuleShape{15, 0, 1, 0, HeadroomGrowth::kProportional, true},
+    RuleShape{15, 0, 0.5, 120, HeadroomGrowth::kSquareRoot, false},
+    RuleShape{15, 60, 1, 0, HeadroomGrowth::kSquareRoot, true},
+    RuleShape{0, 0, 0, 0, HeadroomGrowth::kConstant, false},
 };
 
 }  // namespace
@@ -36,7 +39,7 @@ double ReactivePolicy::capacity(const LoadSeries& history, const CapacityTerms& 
     if (measured < kMinutesPerDay) return latestCapacity(loads, 1, {});
     if (!tunedAt_ || terms != tunedFor_ || std::abs(history.end() - *tunedAt_) >= kRetuneMinutes
         || std::abs(measured - tunedOnMinutes_) >= kRetuneMinutes) {
-        setting_ = tuneReactiveRule(period).setting;
+        setting_ = tuneReactiveRule(period.warmedUp()).setting;
         tunedFor_ = terms;
         tunedAt_ = history.end();
         tunedOnMinutes_ = measured;

@@ -25,22 +25,38 @@ ReplayPeriod ReplayPeriod::last(Minute minutes) const
     return end;
 }
 
-HeadroomFit fitHeadroom(const HeadroomReplay& replay, double lateShare, int bisections)
+ReplayPeriod ReplayPeriod::warmedUp() const
 {
-    // Searches from -0.8 to 1,100, in fine steps near zero.
+    ReplayPeriod rest = *this;
+    rest.from += std::min((loads.size() - from) / 8, stepsIn(kMinutesPerDay / 2, stepMinutes));
+    return rest;
+}
+
+double bisectHeadroom(int rounds, const std::function<bool(double headroom)>& isEnough)
+{
+    // The scale is linear near zero and logarithmic above.
     const auto headroomAt = [](double position) { return 0.1 * std::sinh(position); };
     double low = -2.8;
     double high = 10;
+    for (int round = 0; round < rounds; ++round) {
+        const double middle = (low + high) / 2;
+        (isEnough(headroomAt(middle)) ? high : low) = middle;
+    }
+    return headroomAt(high);
+}
+
+HeadroomFit fitHeadroom(const HeadroomReplay& replay, double lateShare, int bisections)
+{
     FluidTotals missed;
     FluidTotals met{.nodeSteps = std::numeric_limits<double>::infinity()};
-    for (int round = 0; round < bisections; ++round) {
-        const double middle = (low + high) / 2;
-        const FluidTotals totals = replay(headroomAt(middle));
+    HeadroomFit fit;
+    fit.headroom = bisectHeadroom(bisections, [&](double headroom) {
+        const FluidTotals totals = replay(headroom);
         const bool isMet = totals.lateShare() <= lateShare;
-        (isMet ? high : low) = middle;
         (isMet ? met : missed) = totals;
-    }
-    HeadroomFit fit{headroomAt(high), met.nodeSteps};
+        return isMet;
+    });
+    fit.nodeSteps = met.nodeSteps;
     // Whole nodes make lateness jump. Interpolating compares all rules at the same lateness.
     if (missed.nodeSteps < met.nodeSteps && met.nodeSteps < 1.2 * missed.nodeSteps)
         fit.nodeSteps =

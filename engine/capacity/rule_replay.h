@@ -24,6 +24,8 @@ struct ReplayPeriod {
     Minute measuredMinutes() const;
     // The end of this period.
     ReplayPeriod last(Minute minutes) const;
+    // Without the first hours, in which a rule knows little about the load.
+    ReplayPeriod warmedUp() const;
 };
 
 // `decide(step, cluster)` gives the nodes wanted after each step.
@@ -59,6 +61,9 @@ FluidTotals replayCapacity(const ReplayPeriod& period, Capacity capacity)
                               period.terms);
         });
 }
+
+// The least headroom that is enough, between -0.8 and 1,100.
+double bisectHeadroom(int rounds, const std::function<bool(double headroom)>& isEnough);
 
 using HeadroomReplay = std::function<FluidTotals(double headroom)>;
 

@@ -1,7 +1,6 @@
 #include "engine/predict/caged_model.h"
 
 #include "engine/model/plain_text.h"
-#include "engine/predict/features.h"
 
 #include <cmath>
 #include <cstring>
@@ -15,6 +14,7 @@ constexpr Nanos kLoadPatience = 60s;
 constexpr Nanos kForecastPatience = 1s;
 
 constexpr char kLoad = 'L';
+constexpr char kLoadCapacity = 'C';
 constexpr char kPredict = 'P';
 constexpr char kDone = '+';
 constexpr char kFailed = '-';
@@ -56,7 +56,8 @@ Result<Bytes> CagedModel::ask(const Bytes& question, Nanos patience)
 Status CagedModel::load()
 {
     lost_.reset();
-    const Result<Bytes> done = ask(kLoad + model_, kLoadPatience);
+    const Result<Bytes> done =
+        ask((kind_ == ModelKind::kShard ? kLoad : kLoadCapacity) + model_, kLoadPatience);
     return done.ok() ? Status{} : Status(done.error());
 }
 
@@ -68,7 +69,7 @@ Result<std::vector<float>> CagedModel::predict(const std::vector<float>& in)
     }
     FS_TRY(const Bytes answer, ask(packed(kPredict, in), kForecastPatience));
     std::vector<float> out = unpacked(answer);
-    bool sound = out.size() == in.size() / kFeatureCount * kOutputCount;
+    bool sound = out.size() == in.size() / inputCountOf(kind_) * outputCountOf(kind_);
     for (const float value : out)
         sound = sound && std::isfinite(value);
     if (sound) return out;
@@ -79,13 +80,15 @@ Result<std::vector<float>> CagedModel::predict(const std::vector<float>& in)
 Result<Bytes> CagedModelServer::reply(BytesView question)
 {
     const BytesView rest = question.substr(question.empty() ? 0 : 1);
-    if (question.starts_with(kLoad)) {
-        FS_TRY(TorchModel model, module_.load(rest));
+    if (question.starts_with(kLoad) || question.starts_with(kLoadCapacity)) {
+        const auto kind = question.starts_with(kLoad) ? ModelKind::kShard : ModelKind::kCapacity;
+        FS_TRY(TorchModel model, module_.load(rest, kind));
+        kind_ = kind;
         model_ = std::move(model);
         return Bytes(1, kDone);
     }
     const std::vector<float> rows = unpacked(rest);
-    if (!question.starts_with(kPredict) || !model_ || rows.size() % kFeatureCount != 0)
+    if (!question.starts_with(kPredict) || !model_ || rows.size() % inputCountOf(kind_) != 0)
         return Error{Errc::kInvalid, "no model is loaded, or the request is invalid"};
     FS_TRY(const std::vector<float> out, model_->predict(rows));
     return packed(kDone, out);

@@ -1,8 +1,9 @@
 #pragma once
 // A model that is not the shipped one is a program of somebody else: it runs in a process that can
 // do nothing but answer (env/real/cage.h). CagedModel is the engine's end of the talk with it,
-// CagedModelServer the other. A question is 'L' and the model file, or 'P' and rows of floats; an
-// answer '+' and what was asked for, or '-' and a reason. Pure but for what is handed in.
+// CagedModelServer the other. A question is 'L' ('C' for a capacity model) and the model file, or
+// 'P' and rows of floats; an answer '+' and what was asked for, or '-' and a reason. Pure but for
+// what is handed in.
 #include "engine/base/time.h"
 #include "engine/predict/predictor_module.h"
 
@@ -21,7 +22,10 @@ public:
     // After a process that was lost, so many forecasts are not asked for: about ten seconds.
     static constexpr int kRest = 100;
 
-    CagedModel(AskCage ask, Bytes model) : ask_(std::move(ask)), model_(std::move(model)) {}
+    CagedModel(AskCage ask, Bytes model, ModelKind kind = ModelKind::kShard)
+        : ask_(std::move(ask)), model_(std::move(model)), kind_(kind)
+    {
+    }
 
     Status load();
     // Errors as TorchModel::predict(); loads the model again where that is due.
@@ -33,6 +37,7 @@ private:
 
     AskCage ask_;
     Bytes model_;
+    ModelKind kind_;
     std::optional<Error> lost_;
     int rest_ = 0;
 };
@@ -47,6 +52,7 @@ private:
 
     TorchModule module_;
     std::optional<TorchModel> model_;
+    ModelKind kind_ = ModelKind::kShard;
 };
 
 }  // namespace foreshard

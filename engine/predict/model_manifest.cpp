@@ -2,6 +2,7 @@
 
 #include "engine/base/hex.h"
 #include "engine/base/sha256.h"
+#include "engine/capacity/forecast/load_network.h"
 #include "engine/predict/features.h"
 
 #include <cmath>
@@ -13,11 +14,13 @@ namespace {
 Status checkShape(const std::string& path, const ModelManifest& manifest)
 {
     const std::vector<int> horizons(kHorizonTicks.begin(), kHorizonTicks.end());
-    if (manifest.columns != FeatureBuilder::columns() || manifest.horizons != horizons)
+    if (manifest.kind == ModelKind::kShard
+        && (manifest.columns != FeatureBuilder::columns() || manifest.horizons != horizons))
         return Error{Errc::kUnsupported,
                      path + " describes a model with different inputs or horizons: it was "
                             "trained for another version: retrain with `foreshard predict train`"};
-    if (manifest.goldenInput.size() != kFeatureCount || manifest.goldenOutput.size() != kOutputCount
+    if (manifest.goldenInput.size() != inputCountOf(manifest.kind)
+        || manifest.goldenOutput.size() != outputCountOf(manifest.kind)
         || manifest.sha256.size() != 64)
         return Error{Errc::kCorrupt,
                      path + " is incomplete: the file is damaged: reinstall or retrain"};
@@ -25,6 +28,16 @@ Status checkShape(const std::string& path, const ModelManifest& manifest)
 }
 
 }  // namespace
+
+std::size_t inputCountOf(ModelKind kind)
+{
+    return kind == ModelKind::kShard ? kFeatureCount : kLoadFeatureCount;
+}
+
+std::size_t outputCountOf(ModelKind kind)
+{
+    return kind == ModelKind::kShard ? kOutputCount : kLoadOutputCount;
+}
 
 Result<ModelManifest> parseManifest(const std::string& path, BytesView json)
 {
@@ -40,6 +53,8 @@ Result<ModelManifest> parseManifest(const std::string& path, BytesView json)
         root.at("golden_output").get_to(manifest.goldenOutput);
         root.at("trained_on").get_to(manifest.trainedOn);
         root.at("created").get_to(manifest.created);
+        if (root.contains("fingerprints")) root.at("fingerprints").get_to(manifest.fingerprints);
+        if (manifest.columns == LoadFeatures::columns()) manifest.kind = ModelKind::kCapacity;
     } catch (const nlohmann::json::exception& problem) {
         return Error{Errc::kCorrupt, path + " is not a model manifest: " + problem.what()
                                          + ": reinstall or retrain"};
@@ -60,6 +75,7 @@ std::string manifestJson(const ModelManifest& manifest)
     root["golden_output"] = manifest.goldenOutput;
     root["trained_on"] = manifest.trainedOn;
     root["created"] = manifest.created;
+    if (!manifest.fingerprints.empty()) root["fingerprints"] = manifest.fingerprints;
     return root.dump(1) + "\n";
 }
 
@@ -76,7 +92,12 @@ Status verifyModelBytes(const ModelManifest& manifest, const std::string& modelP
                                      + "): the file is damaged: reinstall or retrain"};
 }
 
-bool isShipped(const ModelManifest& manifest) { return manifest.sha256 == FORESHARD_SHIPPED_MODEL; }
+bool isShipped(const ModelManifest& manifest)
+{
+    return manifest.sha256
+           == (manifest.kind == ModelKind::kShard ? FORESHARD_SHIPPED_MODEL
+                                                  : FORESHARD_SHIPPED_CAPACITY_MODEL);
+}
 
 std::string manifestPathOf(const std::string& modelPath)
 {

@@ -12,6 +12,15 @@
 
 namespace foreshard {
 
+// kShard forecasts each shard seconds ahead; kCapacity the whole job, up to a day ahead.
+enum class ModelKind : std::uint8_t {
+    kShard,
+    kCapacity
+};
+std::size_t inputCountOf(ModelKind kind);
+// Three quantiles for each target.
+std::size_t outputCountOf(ModelKind kind);
+
 struct ModelManifest {
     std::string name;
     std::uint32_t version = 1;
@@ -22,6 +31,8 @@ struct ModelManifest {
     std::vector<float> goldenOutput;
     std::string trainedOn;
     std::string created;  // ISO date
+    ModelKind kind = ModelKind::kShard;            // follows from the columns
+    std::vector<std::uint32_t> fingerprints = {};  // of the training traces, sorted
 
     // "shard_predictor 1"
     std::string title() const { return name + " " + std::to_string(version); }

@@ -1,7 +1,5 @@
 #include "engine/predict/predictor_module.h"
 
-#include "engine/predict/features.h"
-
 #include <array>
 #include <cmath>
 #include <cstdlib>
@@ -35,13 +33,16 @@ void takeModel(void* context, const char* model, std::size_t bytes)
 
 Result<std::vector<float>> TorchModel::predict(const std::vector<float>& in) const
 {
-    FS_CHECK(in.size() % kFeatureCount == 0);
-    const std::size_t rows = in.size() / kFeatureCount;
-    std::vector<float> out(rows * kOutputCount);
+    const std::size_t inputs = inputCountOf(kind_);
+    const std::size_t outputs = outputCountOf(kind_);
+    FS_CHECK(in.size() % inputs == 0);
+    const std::size_t rows = in.size() / inputs;
+    std::vector<float> out(rows * outputs);
     if (rows == 0) return out;
     ErrorText error{};
-    if (api_->predict(handle_.get(), static_cast<std::int32_t>(rows), kFeatureCount, in.data(),
-                      kOutputCount, out.data(), error.data(), error.size())
+    if (api_->predict(handle_.get(), static_cast<std::int32_t>(rows),
+                      static_cast<std::int32_t>(inputs), in.data(),
+                      static_cast<std::int32_t>(outputs), out.data(), error.data(), error.size())
         != 0)
         return Error{Errc::kUnavailable, std::string("the model returned no forecast: ")
                                              + error.data() + ": using the reactive estimate"};
@@ -78,7 +79,7 @@ Result<TorchModule> TorchModule::open(const std::vector<std::string>& paths)
                      + ": install the predictor package, or continue with reactive estimates"};
 }
 
-Result<TorchModel> TorchModule::load(BytesView model) const
+Result<TorchModel> TorchModule::load(BytesView model, ModelKind kind) const
 {
     ErrorText error{};
     TorchModel::Handle handle(api_->create(model.data(), model.size(), error.data(), error.size()),
@@ -86,14 +87,14 @@ Result<TorchModel> TorchModule::load(BytesView model) const
     if (!handle)
         return Error{Errc::kCorrupt, std::string("the model cannot be loaded: ") + error.data()
                                          + ": reinstall or retrain"};
-    return TorchModel(api_, std::move(handle));
+    return TorchModel(api_, std::move(handle), kind);
 }
 
 Result<TorchModel> TorchModule::loadVerified(const ModelManifest& manifest,
                                              const std::string& modelPath, BytesView model) const
 {
     FS_TRY_STATUS(verifyModelBytes(manifest, modelPath, model));
-    auto loaded = load(model);
+    auto loaded = load(model, manifest.kind);
     if (!loaded.ok()) return loaded.error().during(modelPath);
     FS_TRY_STATUS(checkAnswers(manifest, modelPath, [&loaded](const std::vector<float>& rows) {
         return loaded->predict(rows);
@@ -111,7 +112,7 @@ Status checkAnswers(const ModelManifest& manifest, const std::string& modelPath,
                          modelPath + " fails its manifest's known-answer test: this machine's "
                                      "LibTorch computes differently, or the manifest belongs to "
                                      "another model: reinstall or retrain"};
-    const std::vector<float> blank(64 * kFeatureCount);
+    const std::vector<float> blank(64 * inputCountOf(manifest.kind));
     for (int i = 0; i < kWarmUps; ++i)
         if (const auto warm = ask(blank); !warm.ok()) return warm.error();
     return {};
@@ -119,8 +120,8 @@ Status checkAnswers(const ModelManifest& manifest, const std::string& modelPath,
 
 Result<Bytes> TorchModule::train(const TrainingSet& data, const FitOptions& options) const
 {
-    FS_CHECK(data.inputs.size() == data.rows * kFeatureCount);
-    FS_CHECK(data.targets.size() == data.rows * kHorizonCount);
+    FS_CHECK(data.inputs.size() == data.rows * inputCountOf(options.kind));
+    FS_CHECK(data.targets.size() == data.rows * outputCountOf(options.kind) / 3);
     TrainContext context{&options, {}};
     FsTrainRequest request{};
     request.initialModel = options.initialModel.empty() ? nullptr : options.initialModel.data();
@@ -129,8 +130,8 @@ Result<Bytes> TorchModule::train(const TrainingSet& data, const FitOptions& opti
     request.targets = data.targets.data();
     request.rows = data.rows;
     request.validationRows = data.validationRows;
-    request.columns = kFeatureCount;
-    request.horizons = kHorizonCount;
+    request.columns = static_cast<std::int32_t>(inputCountOf(options.kind));
+    request.horizons = static_cast<std::int32_t>(outputCountOf(options.kind) / 3);
     request.epochs = options.epochs;
     request.patience = options.patience;
     request.batch = options.batch;

@@ -18,16 +18,20 @@ namespace foreshard {
 // One loaded model; moves, does not copy. Use it from one strand.
 class TorchModel {
 public:
-    // `in` is rows x kFeatureCount; the answer is rows x kOutputCount, all finite.
+    // `in` is rows x inputCountOf(); the answer is rows x outputCountOf(), all finite.
     Result<std::vector<float>> predict(const std::vector<float>& in) const;
 
 private:
     friend class TorchModule;
     using Handle = std::unique_ptr<void, void (*)(void*)>;
-    TorchModel(const FsPredictorApi* api, Handle handle) : api_(api), handle_(std::move(handle)) {}
+    TorchModel(const FsPredictorApi* api, Handle handle, ModelKind kind)
+        : api_(api), handle_(std::move(handle)), kind_(kind)
+    {
+    }
 
     const FsPredictorApi* api_;
     Handle handle_;
+    ModelKind kind_;
 };
 
 struct FitOptions {
@@ -38,6 +42,7 @@ struct FitOptions {
     float learningRate = 2e-3F;
     std::uint64_t seed = 1;
     std::function<void(const std::string&)> log;  // one line per epoch
+    ModelKind kind = ModelKind::kShard;
 };
 
 // Rows of inputs and their answers; the last `validationRows` are later in time than the others.
@@ -62,7 +67,7 @@ public:
     static Result<TorchModule> open(const std::vector<std::string>& paths);
 
     // Runs the bytes as they are; for models this process has just made.
-    Result<TorchModel> load(BytesView model) const;
+    Result<TorchModel> load(BytesView model, ModelKind kind = ModelKind::kShard) const;
     // Refuses a model that is not the manifest's, or that does not give the golden answer.
     Result<TorchModel> loadVerified(const ModelManifest& manifest, const std::string& modelPath,
                                     BytesView model) const;

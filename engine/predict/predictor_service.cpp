@@ -93,6 +93,11 @@ void PredictorService::onMessage(const std::string& from, const Bytes& bytes)
                                     + " dropped: " + message.error().message);
         return;
     }
+    if (const auto* capacity = std::get_if<CapacityRequest>(&*message)) {
+        return advice_.onRequest(*capacity, [this, from](const CapacityReply& reply) {
+            env_.network.send(options_.name, from, encode(reply));
+        });
+    }
     const auto* request = std::get_if<PredictRequest>(&*message);
     if (request == nullptr || request->shards.size() > kShardsMax) return;
     observe(*request);

@@ -6,6 +6,7 @@
 #include "engine/base/log.h"
 #include "engine/env/env.h"
 #include "engine/model/message.h"
+#include "engine/predict/advice_service.h"
 #include "engine/predict/features.h"
 #include "engine/predict/forecast_model.h"
 
@@ -22,6 +23,7 @@ public:
         LogSink log;
         // Until the model is loaded, requests only extend the history of the features.
         Nanos loadDelay{0};
+        AdviceOptions advice{};
     };
 
     // `env` must outlive it. Call everything on env.strand.
@@ -44,6 +46,7 @@ private:
     Env env_;
     std::unique_ptr<ForecastModel> model_;
     Options options_;
+    AdviceService advice_{env_.strand, options_.advice};
     FeatureBuilder features_;
     std::string failure_ = "model loading";  // empty: the model is ready
     std::uint64_t lastTick_ = 0;

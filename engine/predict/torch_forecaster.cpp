@@ -21,7 +21,8 @@ bool runsCaged(const TorchForecaster::Options& options, const VerifiedModel& fil
 Result<AskModel> startModel(const TorchForecaster::Options& options, VerifiedModel files)
 {
     if (runsCaged(options, files)) {
-        const auto caged = std::make_shared<CagedModel>(options.cage, std::move(files.bytes));
+        const auto caged =
+            std::make_shared<CagedModel>(options.cage, std::move(files.bytes), files.manifest.kind);
         FS_TRY_STATUS(caged->load().during(options.modelPath));
         AskModel ask = [caged](const std::vector<float>& rows) { return caged->predict(rows); };
         FS_TRY_STATUS(checkAnswers(files.manifest, options.modelPath, ask));
@@ -39,7 +40,7 @@ std::string VerifiedModel::title() const
 }
 
 Result<VerifiedModel> readModel(Disk& disk, const std::string& modelPath,
-                                const std::vector<SigningKey>& keys)
+                                const std::vector<SigningKey>& keys, std::optional<ModelKind> kind)
 {
     VerifiedModel model;
     // The model is read first, so that an error names the path that was given.
@@ -50,6 +51,15 @@ Result<VerifiedModel> readModel(Disk& disk, const std::string& modelPath,
     if (!text.ok()) return text.error().during("the model's manifest");
     auto manifest = parseManifest(manifestPath, *text);
     if (!manifest.ok()) return manifest.error();
+    if (kind && manifest->kind != kind) {
+        return Error{
+            Errc::kInvalid,
+            modelPath
+                + (kind == ModelKind::kShard
+                       ? " is a capacity model, not a shard model: pass it with --capacity-model"
+                       : " is a shard model, not a capacity model: create one with `foreshard "
+                         "predict train --capacity`")};
+    }
     model.manifest = std::move(*manifest);
     model.bytes = std::move(*bytes);
     FS_TRY_STATUS(verifyModelBytes(model.manifest, modelPath, model.bytes));

@@ -65,9 +65,10 @@ struct VerifiedModel {
 };
 // Reads a model and its manifest and compares the two; does not run the model. With `keys` it is
 // refused (kInvalid) unless it is the shipped one, whose SHA-256 is built into this program, or one
-// of them has signed it.
+// of them has signed it. Without `kind`, either kind is accepted.
 Result<VerifiedModel> readModel(Disk& disk, const std::string& modelPath,
-                                const std::vector<SigningKey>& keys = {});
+                                const std::vector<SigningKey>& keys = {},
+                                std::optional<ModelKind> kind = ModelKind::kShard);
 // Any thread. The model runs where it may (Options::cage): the answer reaches it. `run` is not
 // used.
 Result<AskModel> startModel(const TorchForecaster::Options& options, VerifiedModel files);

@@ -24,6 +24,16 @@ void addLowerParts(FolderTable& table)
     }
 }
 
+void addCapacity(FolderTable& table)
+{
+    table["capacity"] = {"base", "model", "format"};
+    table["capacity/forecast"] = {"base", "model", "capacity"};
+    table["capacity/study"] = {"base", "model", "capacity", "capacity/forecast"};
+    table["predict"].insert("capacity/forecast");
+    table["predict/capacity"] = table["capacity/study"];
+    table["predict/capacity"].insert({"env", "predict", "predict/training"});
+}
+
 void addAssemblyAndSimulation(FolderTable& table, const Names& belowArchive)
 {
     table["assembly"] = belowArchive;
@@ -66,7 +76,6 @@ const FolderTable& allowedFolders()
             {"history", {"base", "model", "env", "sqlite"}},
             {"correlation", {"base", "model", "wire"}},
             {"journal", {"base", "model", "env", "wire"}},
-            {"capacity", {"base", "model", "format"}},
             {"predict", {"base", "model", "env", "wire"}},
             {"predict/torch", {"base", "model", "predict"}},
             {"predict/training", {"base", "model", "env", "predict"}},
@@ -108,6 +117,7 @@ const FolderTable& allowedFolders()
         table["directory"].insert({"migration", "env/real", "env/zmq", "broker", "consensus",
                                    "node", "repository", "sink", "sink/real"});
         addAssemblyAndSimulation(table, kBelowArchive);
+        addCapacity(table);
         addLowerParts(table);
         return table;
     }();
@@ -140,10 +150,11 @@ const FolderTable& allowedProgramFolders()
         {"manual", {}},
         {"report", {}},
         {"bench", {"host", "report"}},
+        {"bench/capacity", {"host"}},
         {"links", {"host", "report"}},
         {"monitor", {"host", "report"}},
         {"machine", {"host", "report", "monitor"}},
-        {"cli", {"host", "manual", "report", "bench", "monitor", "machine"}},
+        {"cli", {"host", "manual", "report", "bench", "bench/capacity", "monitor", "machine"}},
         {"console", {"host", "manual", "report", "links"}},
     };
     return kTable;

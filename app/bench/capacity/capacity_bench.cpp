@@ -1,0 +1,141 @@
+#include "app/bench/capacity/capacity_bench.h"
+
+#include "app/bench/capacity/capacity_report.h"
+#include "app/host/model_cage.h"
+#include "app/host/program_paths.h"
+#include "engine/env/real/posix_disk.h"
+#include "engine/format/field_values.h"
+#include "engine/model/event_time.h"
+#include "engine/predict/capacity/capacity_training.h"
+#include "engine/predict/capacity/torch_load_network.h"
+
+namespace foreshard {
+namespace {
+
+constexpr double kTuningShare = 0.6;
+constexpr int kPretrainingEpochs = 10;
+
+Error badValue(const std::string& flag, const std::string& value, const std::string& allowed)
+{
+    return {Errc::kInvalid, flag + " '" + value + "' is invalid: use " + allowed};
+}
+
+Result<std::int64_t> durationMs(const std::string& flag, const std::string& text)
+{
+    const std::int64_t ms = parseSpanMs(text).value_or(0);
+    if (ms <= 0 || ms > kDayMs)
+        return badValue(flag, text, "a duration of up to 1d, such as 30s or 10m");
+    return ms;
+}
+
+Result<CapacityTerms> termsOf(const CapacityBenchOptions& options)
+{
+    CapacityTerms terms{.maxNodes = 1'000'000};
+    FS_TRY(terms.leadMs, durationMs("--lead", options.lead));
+    FS_TRY(terms.lateAfterMs, durationMs("--max-wait", options.maxWait));
+    const std::string& share = options.lateShare;
+    const double percent =
+        share.ends_with('%') ? parseNumber(share.substr(0, share.size() - 1)).value_or(0) : 0;
+    if (percent < 0.001 || percent > 50)
+        return badValue("--late-share", share, "0.001% to 50%, such as 1%");
+    terms.lateShare = percent / 100;
+    if (!(options.meanNodes >= 0 && options.meanNodes <= 1000))
+        return badValue("--mean-nodes", std::to_string(options.meanNodes), "0 to 1000");
+    return terms;
+}
+
+Result<ForecastRun> scaledRun(const LoadTrace& trace, double meanNodes, StudyFault fault)
+{
+    const Minute days = fault == StudyFault::kNone ? 1 : 4;
+    const Minute minutes = ReplayPeriod{trace.values, 0, trace.stepMinutes, {}}.measuredMinutes();
+    if (minutes < days * kMinutesPerDay)
+        return Error{Errc::kInvalid, "the trace covers only " + std::to_string(minutes)
+                                         + " minutes: give at least " + std::to_string(24 * days)
+                                         + " hours, or better several weeks"};
+    ForecastRun run{
+        trace.values, trace.stepMinutes,
+        static_cast<std::size_t>(kTuningShare * static_cast<double>(trace.values.size()))};
+    const double mean = meanLoadOf(std::span(run.loads).first(run.scoredFrom));
+    if (mean <= 0 || meanLoadOf(std::span(run.loads).subspan(run.scoredFrom)) <= 0)
+        return Error{
+            Errc::kInvalid,
+            "the first 60 % or the rest of the trace has no load: check --column and the times"};
+    if (meanNodes == 0 && mean > 1000)
+        return Error{Errc::kInvalid, "the values are too large to be nodes: set --mean-nodes"};
+    for (double& load : run.loads)
+        load *= meanNodes > 0 ? meanNodes / mean : 1;
+    return run;
+}
+
+// Never gives a network that was trained on the trace. Null: only the linear model runs.
+Result<std::shared_ptr<LoadNetwork>> networkFor(Disk& disk, const CapacityBenchOptions& options,
+                                                const TraceOptions& format, std::string& origin)
+{
+    origin = "not used";
+    if (options.model == "linear") return std::shared_ptr<LoadNetwork>();
+    const bool trains = !options.trainOn.empty();
+    const bool isBundled = options.model.empty() && !trains;
+    const std::string path = isBundled ? findCapacityModel() : options.model;
+    TrainOptions training;
+    training.traces = options.trainOn;
+    training.epochs = kPretrainingEpochs;
+    training.modulePaths = predictorModulePaths();
+    Result<VerifiedModel> model = trains ? trainCapacityModel(disk, training, format.stepMinutes)
+                                         : readModel(disk, path, {}, ModelKind::kCapacity);
+    if (!model.ok() && !isBundled) return model.error();
+    FS_TRY(const LoadTrace trace, readTrainingTrace(disk, options.traces.front(), format));
+    if (model.ok() && wasTrainedOn(model->manifest, trace)) {
+        if (!isBundled)
+            return Error{Errc::kInvalid,
+                         "cannot score the model: it was trained on this trace: train it on other "
+                         "traces or on another period"};
+        origin = "starts from random weights, because the bundled model was trained on this trace";
+        return loadNetworkOf(Bytes(), training.modulePaths);
+    }
+    if (model.ok()) origin = trains ? "trained on the traces of --train-on" : model->title();
+    if (trains) return loadNetworkOf(model->bytes, training.modulePaths);
+    return loadNetworkOf(std::move(model), TorchForecaster::Options{path, training.modulePaths,
+                                                                    nullptr, modelCage()});
+}
+
+}  // namespace
+
+Result<double> traceStepMinutes(const std::string& text)
+{
+    if (text.empty()) return 0.0;
+    FS_TRY(const std::int64_t ms, durationMs("--step", text));
+    return static_cast<double>(ms) / 60'000;
+}
+
+Result<std::string> runCapacityBench(const CapacityBenchOptions& options)
+{
+    if (options.traces.size() != 1)
+        return Error{Errc::kInvalid,
+                     "bench capacity needs exactly one trace: give --trace FILE, for example from "
+                     "`ctl load-history export`"};
+    const auto fault = named<StudyFault>(options.fault);
+    if (!fault)
+        return badValue("--fault", options.fault,
+                        "stale, constant, tenfold, holiday, daylight-saving or lost-history");
+    CapacityReport report;
+    report.trace = options.traces.front();
+    report.fault = options.fault;
+    FS_TRY(report.terms, termsOf(options));
+    TraceOptions format{options.column};
+    FS_TRY(format.stepMinutes, traceStepMinutes(options.step));
+    PosixDisk disk;
+    FS_TRY(const Bytes text, disk.readWhole(report.trace));
+    FS_TRY(const LoadTrace trace, parseLoadTrace(report.trace, text, format));
+    FS_TRY(report.run,
+           scaledRun(trace, options.meanNodes, *fault).during("cannot replay " + report.trace));
+    FS_TRY(const auto network, networkFor(disk, options, format, report.network));
+
+    runForecaster(report.run, leadStepsOf(report.terms, trace.stepMinutes), *fault, network.get(),
+                  options.watch);
+    if (!report.run.networkProblem.empty())
+        report.network = "unavailable: " + report.run.networkProblem;
+    report.study = studyCapacity(report.run, report.terms);
+    return options.json ? report.json() : report.text();
+}
+
+}  // namespace foreshard

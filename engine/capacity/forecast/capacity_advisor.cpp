@@ -1,0 +1,67 @@
+#include "engine/capacity/forecast/capacity_advisor.h"
+
+#include <cmath>
+
+namespace foreshard {
+namespace {
+
+LoadStep loadStepOf(const MinuteLoad& minute)
+{
+    return {demandOf(minute), static_cast<float>(minute.nanosPerRecord),
+            static_cast<float>(minute.bytesPerRecord),
+            static_cast<float>(minute.backlog) / kOneNode,
+            static_cast<float>(minute.cpu) / kOneNode};
+}
+
+// The measured lead varies a little from node to node.
+bool isSimilarLead(std::size_t one, std::size_t other)
+{
+    return std::max(one, other) <= std::min(one, other) * 5 / 4 + 1;
+}
+
+}  // namespace
+
+LeadForecaster& CapacityAdvisor::update(std::uint64_t historyId, const LoadSeries& history,
+                                        std::size_t lead)
+{
+    if (!forecaster_ || historyId != historyId_ || end_ < history.first || end_ > history.end()
+        || !isSimilarLead(lead, forecaster_->leadSteps())) {
+        forecaster_ = std::make_unique<LeadForecaster>(1, lead, network_.get());
+        historyId_ = historyId;
+        end_ = nextReview_ = history.first;
+    }
+    std::vector<LoadStep> steps(static_cast<std::size_t>(history.end() - end_));
+    std::ranges::transform(std::span(history.minutes).last(steps.size()), steps.begin(),
+                           loadStepOf);
+    forecaster_->extend(steps);
+    end_ = history.end();
+    return *forecaster_;
+}
+
+CapacityAdvice CapacityAdvisor::advise(std::uint64_t historyId, const LoadSeries& history,
+                                       const CapacityTerms& terms)
+{
+    LeadForecaster& forecaster = update(historyId, history, leadStepsOf(terms, 1));
+    const ForecastRecord record = forecaster.record();
+    if (end_ >= nextReview_ || terms != judgedFor_ || verdict_.gate == CapacityGate::kShortHistory
+        || std::isnan(record.peaks[verdict_.model].back())) {
+        verdict_ = judgeOutcomes(record, terms);
+        judgedFor_ = terms;
+        nextReview_ = end_ + kGateReviewMinutes;
+    }
+    constexpr double kPpmPerDemand = kOneNode * kUsableNodeShare;
+    const std::span<const double> peaks = record.peaks[verdict_.model];
+    CapacityAdvice advice;
+    advice.at = end_;
+    advice.gate = verdict_.gate;
+    advice.model = verdict_.model == kNetworkModel ? network_->title() : "linear";
+    advice.savedShare = verdict_.savedShare;
+    advice.replayedMinutes = verdict_.replayedMinutes;
+    advice.peak = clampPpm(kPpmPerDemand * peaks.back());
+    advice.capacity = clampPpm(kOneNode * latestCapacity(peaks, 1, verdict_.forecast));
+    advice.curve = forecaster.curve(verdict_.model, end_, kPpmPerDemand);
+    advice.problem = forecaster.networkProblem();
+    return advice;
+}
+
+}  // namespace foreshard
