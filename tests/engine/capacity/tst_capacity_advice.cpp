@@ -41,7 +41,7 @@ struct Exchange {
 
 class CapacityAdviceTest : public QObject {
     Q_OBJECT
-private slots:
+private Q_SLOTS:
     void advice_ordersCapacityALeadBeforeTheBurst()
     {
         Exchange exchange;

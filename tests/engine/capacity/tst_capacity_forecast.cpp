@@ -39,7 +39,7 @@ double relativeCost(const CapacityStudy& study)
 
 class CapacityForecastTest : public QObject {
     Q_OBJECT
-private slots:
+private Q_SLOTS:
     void forecasts_useNoLaterLoad()
     {
         std::vector<double> loads = hourlyLoad(4, 5);

@@ -10,7 +10,7 @@ using namespace foreshard;
 
 class CapacityRulesTest : public QObject {
     Q_OBJECT
-private slots:
+private Q_SLOTS:
     void orderedNode_isPaidAtOnce_andWorksAfterTheLead()
     {
         FluidCluster cluster(1, 2, 0.5);
