@@ -23,13 +23,10 @@
 #include "engine/sink/sink_identity.h"
 #include "engine/source/source.h"
 
-#include <array>
 #include <filesystem>
-#include <iostream>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <sstream>
-#include <unistd.h>
 
 namespace foreshard {
 namespace {
@@ -53,14 +50,6 @@ struct ClusterFlags {
     std::function<std::string()> configFile;
 };
 
-std::string hostName()
-{
-    std::array<char, 256> name{};
-    ::gethostname(name.data(), name.size() - 1);
-    const std::string whole = name.data();
-    return whole.substr(0, whole.find('.'));
-}
-
 Status checkOwner(const MachineFolder& folder)
 {
     return checkDirectoryOwner(folder.path).during("use data directory " + folder.path);
@@ -70,9 +59,7 @@ Result<Machine> machineOf(const ClusterFlags& flags, MachineRoles usual)
 {
     FS_TRY_STATUS(checkEndpoint("--data: its socket", flags.folder.localEndpoint()));
     FS_TRY_STATUS(checkOwner(flags.folder));
-    Machine machine = flags.machine;
-    if (machine.name.empty()) machine.name = hostName();
-    if (machine.place.host.empty()) machine.place.host = hostName();
+    Machine machine = withHostDefaults(flags.machine);
     machine.roles = usual;
     if (!flags.roles.empty()) {
         FS_TRY(machine.roles, parseRoles(flags.roles));
@@ -219,25 +206,9 @@ Status init(ClusterFlags& flags)
     return printToken(tokenText(roster, token.secret, rolesOfToken(roster)));
 }
 
-// A command line can be read by every user of the machine.
-Result<Token> readToken(const std::string& given)
-{
-    if (given.starts_with("fs1,")) return parseToken(given);
-    std::string line;
-    if (given == "-") {
-        std::getline(std::cin, line);
-        return parseToken(line);
-    }
-    const Result<Bytes> text = PosixDisk().readWhole(given);
-    if (text.ok()) return parseToken(*text);
-    return Error{Errc::kInvalid,
-                 "--token is neither a token nor a readable file: pass the line printed by "
-                 "`foreshard cluster init`, a file containing it, or -"};
-}
-
 Status join(ClusterFlags& flags)
 {
-    FS_TRY(const Token token, readToken(flags.token));
+    FS_TRY(const Token token, readToken(flags.token, "--token"));
     const MachineRoles usual = flags.machine.address.empty()
                                    ? bitOf(MachineRole::kNode)
                                    : token.roles & ~bitOf(MachineRole::kPredictor);
@@ -260,9 +231,12 @@ Status leave(ClusterFlags& flags)
     if (machineNamed(here.roster, name) == nullptr)
         return Error{Errc::kNotFound,
                      "there is no machine " + name + ": see `foreshard cluster status`"};
-    FS_TRY(const Roster roster, ask(flags, here, LeaveAsked{name}));
+    const Result<Roster> answer = ask(flags, here, LeaveAsked{name});
+    if (!answer.ok() && answer.error().code == Errc::kTimeout)
+        say("if the node was still being drained, repeat the command with a longer --timeout");
+    FS_TRY(const Roster roster, answer);
     if (name == here.self.name) FS_TRY_STATUS(writePrivate(flags.folder.leftMark(), {}));
-    say(name + " has left: its key is revoked, and its shards move to the other nodes");
+    say(name + " has left: its key is revoked, and the other nodes have taken over its shards");
     if (name != here.self.name)
         say("that machine is not notified: stop its `foreshard serve` if it is still running");
     if (roster.etcd.empty() && countOf(roster, MachineRole::kControl) == 2)
@@ -435,7 +409,7 @@ void addClusterCommand(CLI::App& app, int& exitCode)
               "token from `cluster init` or `cluster token`")
         ->required();
     addMachineOptions(*next, *flags, "edge,node with --address, otherwise node");
-    addOption(*add("leave", "remove a machine permanently; `ctl drain` its node first", leave),
+    addOption(*add("leave", "drain a machine's node and remove the machine permanently", leave),
               "name NAME", flags->name, "name of the machine (this one)");
     add("status", "list the machines and the leader", status)
         ->add_flag("--json", flags->json, "print the full status as JSON");

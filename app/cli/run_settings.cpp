@@ -119,6 +119,12 @@ void addMemberOptions(CLI::App& command, RunWords& words)
               "clock of the load history and autoscaling; for a replay, 600x@2014-10-06T00:00");
     addOption(command, "--move-bytes BYTES", words.moveBytes,
               "limit on state moved between nodes by plans, in bytes per second; 0: no limit");
+    addOption(command, "--provisioner local|exec:COMMAND|kubernetes:STATEFULSET", words.provisioner,
+              "how autoscaling starts and stops nodes (default: local); the others need a cluster");
+    addOption(command, "--provision-delay DURATION", words.provisionDelay,
+              "start-up delay of the local provisioner, to imitate slower machines, e.g. 30s");
+    addOption(command, "--provision-timeout DURATION", words.provisionTimeout,
+              "report and repeat a request to the provisioner after this long (default: 10m)");
 }
 
 void addAutoscaleOptions(CLI::App& command, AutoscaleWords& words)

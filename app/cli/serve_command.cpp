@@ -2,11 +2,15 @@
 #include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
+#include "app/machine/elastic_machine.h"
 #include "app/machine/machine_host.h"
+#include "engine/env/real/helper_thread.h"
 
 #include <filesystem>
 #include <memory>
 #include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 namespace foreshard {
 namespace {
@@ -16,6 +20,10 @@ constexpr int kStepMillis = 10;
 struct ServeFlags {
     MachineOptions machine;
     std::string metrics;
+    std::string token;
+    Machine joining;
+    std::uint32_t drainSeconds = 20;
+    bool exitWithStdin = false;
     bool verbose = false;
 };
 
@@ -40,10 +48,45 @@ LogSink logFor(bool verbose)
     };
 }
 
+void exitAtEndOfInput()
+{
+    for (char byte = 0; ::read(STDIN_FILENO, &byte, 1) > 0;) {
+    }
+    ::_exit(0);
+}
+
+// A process that restarts in place inherits the exited children of its provisioner.
+void reapChildren()
+{
+    while (::waitpid(-1, nullptr, WNOHANG) > 0) {
+    }
+}
+
+void addElasticOptions(CLI::App& command, ServeFlags& flags)
+{
+    CLI::Option* const join =
+        addOption(command, "--join TOKEN|FILE", flags.token,
+                  "join the cluster as a node at the start, and leave it at the end");
+    addOption(command, "--name NAME", flags.joining.name,
+              "name of the joining machine (the host name)")
+        ->needs(join);
+    addOption(command, "--host NAME", flags.joining.place.host, "its physical host (the host name)")
+        ->needs(join);
+    addOption(command, "--zone NAME", flags.joining.place.zone, "its rack or availability zone")
+        ->needs(join);
+    addOption(command, "--drain-timeout SECONDS", flags.drainSeconds,
+              "on SIGTERM, seconds to wait for the node's shards to move away (default: 20)")
+        ->check(CLI::Range(0U, 86'400U));
+    command.add_flag("--exit-with-stdin", flags.exitWithStdin,
+                     "exit immediately when standard input is closed");
+}
+
 Status serve(ServeFlags& flags)
 {
     blockSignals();
     allowMoreFiles();
+    reapChildren();
+    if (flags.exitWithStdin) startHelperThread("fs-stdin", exitAtEndOfInput).detach();
     MachineOptions options = flags.machine;
     options.folder.path = std::filesystem::absolute(options.folder.path).lexically_normal();
     FS_TRY(std::unique_ptr<MetricsServer> metrics, MetricsServer::listen(flags.metrics));
@@ -54,6 +97,16 @@ Status serve(ServeFlags& flags)
         return *asked = *asked || waitForSignal(millis) != 0;
     };
     options.stopAsked = [stopAsked] { return stopAsked(0); };
+    options.drainTimeout = std::chrono::seconds(flags.drainSeconds);
+    options.elastic = !flags.token.empty();
+    if (flags.token == "-")
+        return Error{Errc::kInvalid, "--join: the token is read again after a restart: use a file"};
+    if (options.elastic) {
+        FS_TRY(const bool joined,
+               joinElastic(options.folder, flags.token, withHostDefaults(flags.joining),
+                           options.stopAsked, options.log));
+        if (!joined) return {};
+    }
     FS_TRY(MachineHost* const host, MachineHost::start(std::move(options)));
     while (!stopAsked(kStepMillis)) {
         FS_TRY(const bool belongs, host->step());
@@ -83,6 +136,7 @@ void addServeCommand(CLI::App& app, int&)
               "listen for producers on this address instead of the one in the zmq: source");
     addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
               "serve Prometheus /metrics on this address while this machine is the leader");
+    addElasticOptions(*command, *flags);
     command
         ->add_option("--protocol", machine.protocol, "for tests: advertise this protocol version")
         ->check(CLI::Range(1U, 1000U));

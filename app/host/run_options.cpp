@@ -12,6 +12,7 @@
 #include "engine/format/row_shaper.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/endpoint.h"
+#include "engine/model/event_time.h"
 #include "engine/model/job_rules.h"
 #include "engine/model/policy_text.h"
 #include "engine/operator/user_operator.h"
@@ -280,6 +281,27 @@ Result<OperatorSpec> operatorOf(const RunWords& words)
     return invalid("--operator", words.operators[0], "it with --value, the field with the cost");
 }
 
+Status chooseProvisioner(const RunWords& words, ControlOptions& control)
+{
+    constexpr std::int64_t kLongestMs = 24h / 1ms;
+    if (words.provisioner != "local")
+        return Error{Errc::kInvalid,
+                     "--provisioner: a single process supports only local: for exec: or "
+                     "kubernetes:, create a cluster with `foreshard cluster init`"};
+    if (!words.provisionDelay.empty()) {
+        const std::int64_t ms = parseSpanMs(words.provisionDelay).value_or(-1);
+        if (ms < 0 || ms > kLongestMs)
+            return invalid("--provision-delay", words.provisionDelay, "0 to 1d, such as 30s");
+        control.provisionDelay = std::chrono::milliseconds(ms);
+    }
+    if (words.provisionTimeout.empty()) return {};
+    const std::int64_t ms = parseSpanMs(words.provisionTimeout).value_or(-1);
+    if (ms < 1000 || ms > kLongestMs)
+        return invalid("--provision-timeout", words.provisionTimeout, "1s to 1d, such as 10m");
+    control.provisionTimeout = std::chrono::milliseconds(ms);
+    return {};
+}
+
 }  // namespace
 
 Status useScenario(RunWords& words)
@@ -415,6 +437,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
         return invalid("--shards", std::to_string(control.shards),
                        "1 to " + std::to_string(kSlotCount));
     }
+    FS_TRY_STATUS(chooseProvisioner(words, control));
     FS_TRY_STATUS(checkEndpoints(words));
     FS_TRY_STATUS(chooseModel(words, options));
     options.modulePaths = predictorModulePaths();

@@ -89,7 +89,9 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
 Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, Machine machine,
                                Nanos patience)
 {
-    FS_TRY(machine.key, folder.prepare());
+    if (machine.key.empty()) {
+        FS_TRY(machine.key, folder.prepare());
+    }
     const KeyFolder joining{folder.path + "/joining"};
     PosixDisk disk;
     disk.keepPrivate(folder.path);

@@ -11,7 +11,7 @@ namespace foreshard {
 // roster as it is then. kTimeout: none did; the wish may hold all the same, and may be repeated.
 Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const RosterWish& wish,
                          Nanos patience);
-// `machine` gets its key here.
+// `machine` gets its key here, unless it has one.
 Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, Machine machine,
                                Nanos patience);
 // By way of the `serve` that runs in the folder. kTimeout.

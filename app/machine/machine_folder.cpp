@@ -10,6 +10,7 @@
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/envelope.h"
 
+#include <array>
 #include <unistd.h>
 
 namespace foreshard {
@@ -36,7 +37,22 @@ Result<Roster> decodeRosterFile(BytesView file)
 // The mark is unreadable if root ran `cluster leave`.
 bool hasLeft(const MachineFolder& folder) { return ::access(folder.leftMark().c_str(), F_OK) == 0; }
 
+std::string hostName()
+{
+    std::array<char, 256> name{};
+    ::gethostname(name.data(), name.size() - 1);
+    const std::string whole = name.data();
+    return whole.substr(0, whole.find('.'));
+}
+
 }  // namespace
+
+Machine withHostDefaults(Machine machine)
+{
+    if (machine.name.empty()) machine.name = hostName();
+    if (machine.place.host.empty()) machine.place.host = hostName();
+    return machine;
+}
 
 Result<std::string> MachineFolder::prepare() const
 {

@@ -19,6 +19,7 @@ struct MachineFolder {
     KeyFolder keys() const { return {path + "/keys"}; }
     std::string rosterFile() const { return path + "/roster"; }
     std::string nodeData() const { return path + "/node"; }
+    std::string provisioner() const { return path + "/provisioner"; }
     // There since its copy of the control log was begun: a copy that is lost must not vote again.
     std::string memberMark() const { return path + "/member.begun"; }
     std::string leftMark() const { return path + "/LEFT"; }
@@ -32,6 +33,9 @@ struct MachineFolder {
     // And lets its machines in.
     Status keep(const Roster& roster) const;
 };
+
+// Fills in the host name where the machine has no name or host.
+Machine withHostDefaults(Machine machine);
 
 // How a machine with kControl is dialed, and the role that its key has.
 std::string endpointOf(const KeyFolder& keys, const Machine& machine);

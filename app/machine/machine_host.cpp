@@ -2,6 +2,7 @@
 
 #include "app/host/predictor_model.h"
 #include "app/host/program_paths.h"
+#include "app/machine/elastic_machine.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/consensus/role_text.h"
 #include "engine/directory/data_format.h"
@@ -13,19 +14,15 @@
 #include "engine/env/real/private_file.h"
 #include "engine/format/source_uri.h"
 
+#include <future>
 #include <thread>
 #include <unistd.h>
 
 namespace foreshard {
 namespace {
 
-// Both leave room below a second, in which a lost machine is to be noticed.
+// Leaves room below a second, in which a lost machine is to be noticed.
 constexpr Nanos kElectionTimeout = 600ms;
-constexpr Nanos kNodeSilence = 800ms;
-// A process that starts again in place is back by then, and has its checkpoints on its own disk.
-constexpr Nanos kSpreadAfter = 300ms;
-// These two alone take the second that one process promises; in vain every interval would shrink.
-constexpr char kPromise[] = "promise:3s";
 constexpr Nanos kControlReady = 150ms;
 constexpr Nanos kSayAgain = 10s;
 constexpr std::size_t kRefusalsKept = 256;
@@ -123,34 +120,19 @@ Status finishCopy(EngineHost& engine, const Roster& roster, const std::atomic<bo
                  "becomes the leader: start this machine before JetStream recovers"};
 }
 
-}  // namespace
-
-Result<EngineHostOptions> clusterEngineOptions(RunWords words, const Roster& roster,
-                                               const std::string& dataDirectory)
+// False: no leader answers.
+bool drainNode(Strand& strand, MachineDoor& door, const MachineOptions& options)
 {
-    words.data = dataDirectory;
-    if (words.policy == RunWords{}.policy) words.policy = kPromise;
-    words.security.keys = MachineFolder{dataDirectory}.keys().path;
-    FS_TRY(EngineHostOptions options, engineOptions(words));
-    FS_TRY(const SourceUri source, parseSourceUri(options.edge.schema.source));
-    if (source.kind == SourceKind::kStandardInput)
-        return Error{Errc::kInvalid,
-                     "standard input cannot fail over to another machine: use a broker, zmq: or "
-                     "files as the source"};
-    ControlOptions& control = options.control;
-    control.places = placesOf(roster);
-    control.nodes = static_cast<std::uint32_t>(control.places.size());
-    control.silence = kNodeSilence;
-    control.spreadAfter = kSpreadAfter;
-    options.nodesGiven = true;
-    options.edge.boxes.boxes = control.nodes;
-    options.edge.ack = roster.localAck ? AckMode::kLocal : AckMode::kReplicated;
-    if (countOf(roster, MachineRole::kPredictor) > 0) {
-        options.predictor = false;
-        options.predictorEndpoint.clear();
-    }
-    return options;
+    const auto drained = std::make_shared<std::promise<bool>>();
+    std::future<bool> outcome = drained->get_future();
+    strand.post([&door, drained] { door.drain([drained](bool led) { drained->set_value(led); }); });
+    if (outcome.wait_for(options.drainTimeout) == std::future_status::ready) return outcome.get();
+    options.log(LogLevel::kWarning,
+                "machine: --drain-timeout is over: other nodes restore the remaining shards");
+    return true;
 }
+
+}  // namespace
 
 Result<MachineHost*> MachineHost::start(MachineOptions options)
 {
@@ -225,6 +207,7 @@ Status MachineHost::openDoor()
                      "machine: no leader: most control machines are unreachable, the next edge is "
                      "waiting for JetStream, or this machine was removed: run `foreshard cluster "
                      "status` on another machine");
+        if (options_.elastic && !stopping_) CrashHandler::startAnew();  // joins again
     };
     if (edge_) heard.led = [this] { edge_->outage.leaderHeard(doorStrand_.now()); };
     MachineDoor::Options options{now_.self, now_.roster, programVersion(), options_.protocol};
@@ -394,8 +377,9 @@ Result<bool> MachineHost::step()
     }
     const Status outcome = engine->outcome();
     FS_TRY_STATUS(outcome);
+    edge_->seats->setCanDrain(engine->state() == EngineState::kRunning);
     if (now_.roster.version > edge_->roster.version && !isSameEngine(edge_->roster, now_.roster)) {
-        options_.log(LogLevel::kInfo, "machine: node list or settings changed: restarting");
+        options_.log(LogLevel::kInfo, "machine: the predictor or the settings changed: restarting");
         if (const Status copied = finishCopy(*engine, edge_->roster, member_->leads); !copied.ok())
             options_.log(LogLevel::kError, copied.error().message);
         std::this_thread::sleep_for(kLastWords);  // who has asked for it gets the answer
@@ -469,8 +453,8 @@ Status MachineHost::startEngine(Term term)
         if (edge_->replica->foundLoss())
             awaitNodes(*member_->env, *member_->keeper, options_.stopAsked);
     }
-    edge_->seats = std::make_unique<NodeSeats>(
-        options.control.nodes, [this](DrillKind kind, const StandStill& still) {
+    edge_->seats =
+        std::make_unique<NodeSeats>(kMachinesMax, [this](DrillKind kind, const StandStill& still) {
             EngineHost* const engine = edge_->engine;
             if (kind == DrillKind::kDelayBox && engine != nullptr) engine->holdBack(still);
             if (kind != DrillKind::kFreezeNode) return;
@@ -478,6 +462,12 @@ Status MachineHost::startEngine(Term term)
                 edge_->seats->freeze(*still.node, doorStrand_.now() + still.span);
             });
         });
+    FS_TRY(const RunWords words, options_.readSettings(edge_->roster.settings));
+    FS_TRY(const ProvisionerSpec provisioner, parseProvisioner(words.provisioner));
+    const MachinePool::Leader leader{options_.folder, now_.self, member_->strand, *member_->keeper,
+                                     *edge_->seats};
+    edge_->pool = std::make_unique<MachinePool>(leader, provisioner, options.control);
+    options.control.provider = edge_->pool.get();
     options.edge.mayWriteColumns = [this] { return edge_->writesColumns.load(); };
     options.control.log = options_.log;
     options.control.member = member_->log;
@@ -527,6 +517,7 @@ Status MachineHost::stop()
     awaitAudit();
     EngineHost* const engine = edge_ ? edge_->engine.load() : nullptr;
     if (engine != nullptr) FS_TRY_STATUS(finishCopy(*engine, edge_->roster, member_->leads));
+    const bool led = engine == nullptr && node_ && drainNode(doorStrand_, *door_, options_);
     bool handed = false;
     if (member_) {
         FS_TRY_STATUS(EngineHost::runOn(*member_->env, [&]() -> Status {
@@ -547,6 +538,7 @@ Status MachineHost::stop()
     if (handed) waitUntil(kHandOverMax, [this] { return !member_->leads; });
     if (engine == nullptr) doorStrand_.post([this] { door_->sayFarewell(); });
     std::this_thread::sleep_for(kLastWords);
+    if (led && options_.elastic) leaveElastic(options_.folder, now_, options_.log);
     return engine != nullptr && !handed ? engine->outcome() : Status{};
 }
 

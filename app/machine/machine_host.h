@@ -5,9 +5,10 @@
 // lead can act, and every start of an engine is the one that follows a crash.
 //
 // Called on one thread, which may wait.
-#include "app/host/run_options.h"
+#include "app/machine/cluster_options.h"
 #include "app/machine/machine_folder.h"
 #include "app/machine/machine_node.h"
+#include "app/machine/machine_pool.h"
 #include "app/machine/outage_watch.h"
 #include "app/monitor/engine_monitor.h"
 #include "engine/cluster/roster_keeper.h"
@@ -33,15 +34,13 @@ struct MachineOptions {
     std::string producers;  // where it listens for them; empty: where the source says
     MetricsServer* metrics = nullptr;
     std::uint32_t protocol = kProtocol;
+    bool elastic = false;  // see elastic_machine.h
+    Nanos drainTimeout{0};
     // Roster::settings as the flags that they are.
     std::function<Result<RunWords>(const Bytes& settings)> readSettings;
     std::function<bool()> stopAsked;  // does not wait
     LogSink log;                      // on any thread
 };
-
-// What an engine is started with in this cluster. kInvalid: the settings are not for one.
-Result<EngineHostOptions> clusterEngineOptions(RunWords words, const Roster& roster,
-                                               const std::string& dataDirectory);
 
 class MachineHost {
 public:
@@ -51,7 +50,8 @@ public:
     // To be called again and again; starts the engine when its time has come. An error ends the
     // machine. False: it has left the cluster.
     Result<bool> step();
-    // Hands the lead on and says farewell, or, as the only edge, lets the engine end well.
+    // Drains the node or hands the lead on, and says farewell, or, as the only edge, lets the
+    // engine end well.
     Status stop();
 
 private:
@@ -77,6 +77,7 @@ private:
         std::atomic<bool> began{false};  // to take over: the lead must not end from here on
         Roster roster;                   // of that moment
         std::unique_ptr<NodeSeats> seats;
+        std::unique_ptr<MachinePool> pool;
         std::atomic<EngineHost*> engine{nullptr};
         std::unique_ptr<EngineMonitor> monitor;
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};

@@ -2,9 +2,11 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/base/hex.h"
+#include "engine/env/real/posix_disk.h"
 #include "engine/model/peer_key.h"
 
 #include <charconv>
+#include <iostream>
 #include <vector>
 
 namespace foreshard {
@@ -60,6 +62,22 @@ Result<Token> parseToken(std::string_view text)
         edge.roles = bitOf(MachineRole::kControl) | bitOf(MachineRole::kEdge);
     }
     return token;
+}
+
+// A command line can be read by every user of the machine.
+Result<Token> readToken(const std::string& given, const std::string& flag)
+{
+    if (given.starts_with("fs1,")) return parseToken(given);
+    std::string line;
+    if (given == "-") {
+        std::getline(std::cin, line);
+        return parseToken(line);
+    }
+    const Result<Bytes> text = PosixDisk().readWhole(given);
+    if (text.ok()) return parseToken(*text);
+    return Error{Errc::kInvalid,
+                 flag + " is neither a token nor a readable file: pass the line printed by "
+                 "`foreshard cluster init`, a file containing it, or -"};
 }
 
 }  // namespace foreshard

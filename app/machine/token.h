@@ -18,5 +18,7 @@ struct Token {
 std::string tokenText(const Roster& roster, const Bytes& secret, MachineRoles roles);
 // kInvalid; never repeats the text.
 Result<Token> parseToken(std::string_view text);
+// `given`: the token, a file that contains it, or "-" for standard input. Errors name `flag`.
+Result<Token> readToken(const std::string& given, const std::string& flag);
 
 }  // namespace foreshard

@@ -18,6 +18,7 @@ namespace {
 
 constexpr Nanos kHelloEvery = 100ms;
 constexpr Nanos kAloneFor = 15s;
+constexpr Nanos kDrainNeedsLeaderWithin = 2s;
 constexpr Nanos kCountAgain = 1s;
 constexpr Nanos kTroubleAgain = 10s;
 constexpr std::size_t kTroubleBytesMax = 600;
@@ -116,6 +117,7 @@ Status MachineDoor::start()
 
 void MachineDoor::tick()
 {
+    if (hello_.ends && hello_.leaving) return;  // its key may be revoked at any moment
     env_.strand.postAfter(kHelloEvery, lifetime_.guard([this] { tick(); }));
     const Instant now = env_.strand.now();
     if (lead_) lead_->seats->tick(now);
@@ -129,6 +131,8 @@ void MachineDoor::tick()
             say(dialedName(machine), hello_);
     }
     if (leader_.heard == Instant{}) leader_.heard = now;
+    if (drained_ && now - leader_.heard > kDrainNeedsLeaderWithin)
+        std::exchange(drained_, {})(false);
     if (now - leader_.heard > kAloneFor) {
         leader_.heard = now;
         heard_.alone();
@@ -136,6 +140,13 @@ void MachineDoor::tick()
     table_.speaks(options_.self, options_.protocol);
     if (options_.self.is(MachineRole::kControl)) say(kHere, hello_);
     heard_.machines(table_.snapshot(lead_ ? options_.self.key : leader_.key, now));
+}
+
+void MachineDoor::drain(std::function<void(bool)> done)
+{
+    hello_.leaving = true;
+    leavingSince_ = env_.strand.now();
+    drained_ = std::move(done);
 }
 
 void MachineDoor::sayFarewell()
@@ -244,6 +255,8 @@ void MachineDoor::seatNode(const Machine& sender, const Hello& hello, Welcome& w
 {
     NodeSeats& seats = *lead_->seats;
     const NodeId node = sender.node;
+    seats.setLeaving(node, hello.leaving);
+    welcome.draining = hello.leaving && seats.canDrain() && !seats.isDismissed(node);
     if (seats.isFrozen(node, welcome.now)) return;
     if (hello.ends) {
         if (seats.living(node) != 0) lead_->nodeEnded(node);
@@ -282,6 +295,8 @@ void MachineDoor::onWelcome(const Machine& sender, const Welcome& welcome)
     leader_.heard = env_.strand.now();
     if (heard_.led) heard_.led();
     edgeAhead_ = leader_.clock.heard(welcome.sentAt, welcome.now, env_.strand.now()).count();
+    if (drained_ && welcome.sentAt > leavingSince_ && !welcome.draining)
+        std::exchange(drained_, {})(true);
     if (welcome.marksCounted) hello_.marks.clear();
     const NodeLife& now = hello_.life;
     const bool later = welcome.life.term == welcome.term

@@ -84,6 +84,9 @@ public:
     void lead(Lead lead) { lead_ = std::move(lead); }
     void adopt(const Roster& roster);
     void answer(const std::string& to, RosterAnswered answered);
+    // Asks the leader to drain this machine's node. `done` is called once, with false if no leader
+    // answers.
+    void drain(std::function<void(bool)> done);
     // This machine is about to end: nobody has to wait for its silence.
     void sayFarewell();
     // See NodeOptions; any thread.
@@ -118,6 +121,8 @@ private:
     Heard heard_;
     MachineTable table_;
     Hello hello_;  // the next one
+    Instant leavingSince_;
+    std::function<void(bool)> drained_;
     struct Leader {
         std::string key;  // empty: none was heard yet
         Term term = 0;

@@ -31,7 +31,6 @@ public:
         drill_(kind, still);
     }
 
-    // A machine that has joined since the engine was started has none yet.
     bool has(NodeId node) const { return node.value < seats_.size(); }
     // Gives the incarnation that the node is to be in.
     std::uint32_t seat(NodeId node, std::uint64_t process);
@@ -47,11 +46,26 @@ public:
         return now < seats_.at(node.value).frozenUntil;
     }
 
+    // A stopping machine is leaving, and waits until control dismisses its node. Any thread.
+    void setLeaving(NodeId node, bool leaving);
+    bool isLeaving(NodeId node) const { return seats_.at(node.value).exit != Exit::kStaying; }
+    void dismiss(NodeId node);
+    bool isDismissed(NodeId node) const { return seats_.at(node.value).exit == Exit::kDismissed; }
+    // Only a running engine moves shards.
+    void setCanDrain(bool can) { canDrain_ = can; }
+    bool canDrain() const { return canDrain_; }
+
 private:
+    enum class Exit : std::uint8_t {
+        kStaying,
+        kLeaving,
+        kDismissed
+    };
     struct Seat {
         std::atomic<std::uint32_t> incarnation{1};
         std::atomic<std::uint64_t> beat{0};
         std::atomic<bool> behind{false};
+        std::atomic<Exit> exit{Exit::kStaying};
         std::uint32_t given = 0;
         std::uint64_t process = 0;  // that it was given to
         Instant heard;
@@ -60,6 +74,7 @@ private:
 
     std::vector<Seat> seats_;
     Drill drill_;
+    std::atomic<bool> canDrain_{false};
 };
 
 }  // namespace foreshard

@@ -295,8 +295,7 @@ bool isSameEngine(const Roster& before, const Roster& now)
     const auto predicts = [](const Roster& roster) {
         return countOf(roster, MachineRole::kPredictor) > 0;
     };
-    return placesOf(before) == placesOf(now) && predicts(before) == predicts(now)
-           && before.settings == now.settings;
+    return predicts(before) == predicts(now) && before.settings == now.settings;
 }
 
 }  // namespace foreshard

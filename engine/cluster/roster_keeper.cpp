@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/cluster/roster_core.h"
+#include "engine/model/machine_silence.h"
 #include "engine/wire/cluster_codec.h"
 
 #include <algorithm>
@@ -111,7 +112,8 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
 {
     if (!isReady() || proposing_ || !options_.self.is(MachineRole::kEdge)) return;
     const std::string who = whoHas(*logged_, key);
-    const Result<Roster> next = changed(*logged_, key, asked.wish, strand_.wallNow());
+    const Result<Roster> next =
+        changed(withoutPredecessor(asked.wish), key, asked.wish, strand_.wallNow());
     if (!next.ok()) {
         if (next.error().code == Errc::kReadOnly)
             options_.refused(who + " may not change the cluster: " + next.error().message);
@@ -136,6 +138,23 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
         options_.audit(text);
         options_.answer(from, answered);
     });
+}
+
+Roster RosterKeeper::withoutPredecessor(const RosterWish& wish) const
+{
+    Roster roster = *logged_;
+    const auto* joins = std::get_if<JoinAsked>(&wish);
+    if (joins == nullptr || !nodeRules_ || !nodeRules_->isProvisioned(joins->machine))
+        return roster;
+    const Machine& next = joins->machine;
+    const auto seen = std::ranges::find(machines_, next.name, &MachineSnapshot::name);
+    if (seen == machines_.end()
+        || (seen->lastHeardMs >= 0 && seen->lastHeardMs <= kMachineSilentAfterMs))
+        return roster;
+    std::erase_if(roster.machines, [&next](const Machine& one) {
+        return one.name == next.name && one.roles == next.roles && one.key != next.key;
+    });
+    return roster;
 }
 
 Status RosterKeeper::checkMajority(const Machine& without) const
@@ -165,6 +184,7 @@ bool RosterKeeper::letGo(const Machine& machine)
         handOver();  // the next leader is asked again
         return false;
     }
+    if (machine.is(MachineRole::kNode) && nodeRules_ && !nodeRules_->drain(machine)) return false;
     if (options_.raft == nullptr || !machine.is(MachineRole::kControl)) return true;
     lettingGoUntil_ = strand_.now() + kAskedAgain;
     const RaftSelf& self = options_.raft->core().self();

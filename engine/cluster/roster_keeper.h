@@ -29,13 +29,22 @@ public:
         std::function<void(const std::string&)> refused = {};  // who has tried
     };
 
+    // Of a leader whose engine runs.
+    struct NodeRules {
+        // Drains the machine's node; true once the machine may leave.
+        std::function<bool(const Machine&)> drain;
+        // Such a machine may come back with an empty disk, and then replaces its old entry.
+        std::function<bool(const Machine&)> isProvisioned;
+    };
+
     // `log` outlives it.
     RosterKeeper(Strand& strand, ReplicatedLog& log, Options options);
 
     void lead(bool leads) { leads_ = leads; }
+    void setNodeRules(NodeRules rules) { nodeRules_ = std::move(rules); }
     // It leads, and the log has a roster and all that was ever committed on this disk.
     bool isReady() const;
-    // Of the log. REQUIRES: isReady().
+    // Of the log. REQUIRES: isReady() has been true.
     const Roster& roster() const { return *logged_; }
     void ask(const std::string& from, const std::string& key, const RosterAsked& asked);
     void saw(std::vector<MachineSnapshot> machines) { machines_ = std::move(machines); }
@@ -47,6 +56,7 @@ private:
     void tick();
     void readLog();
     void propose(const Roster& roster, std::function<void()> done);
+    Roster withoutPredecessor(const RosterWish& wish) const;
     Status checkMajority(const Machine& without) const;
     // True once the machine is no member of the Raft log, for good.
     bool letGo(const Machine& machine);
@@ -56,6 +66,7 @@ private:
     Strand& strand_;
     ReplicatedLog& log_;
     Options options_;
+    std::optional<NodeRules> nodeRules_;
     Bytes sealed_;  // of logged_
     std::optional<Roster> logged_;
     std::vector<MachineSnapshot> machines_;

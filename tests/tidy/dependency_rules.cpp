@@ -153,7 +153,8 @@ const FolderTable& allowedProgramFolders()
         {"bench/capacity", {"host"}},
         {"links", {"host", "report"}},
         {"monitor", {"host", "report"}},
-        {"machine", {"host", "report", "monitor"}},
+        {"provision", {}},
+        {"machine", {"provision", "host", "report", "monitor"}},
         {"cli", {"host", "manual", "report", "bench", "bench/capacity", "monitor", "machine"}},
         {"console", {"host", "manual", "report", "links"}},
     };

@@ -16,6 +16,7 @@ namespace {
 // Nodes of one order arrive almost together, and one plan for all of them needs fewer moves.
 constexpr Nanos kGatherArrivals = 200ms;
 constexpr Nanos kPoolPlanPause = 250ms;
+constexpr Nanos kRemoveReleasedAfter = 2s;
 
 std::string poolTaskText(const char* verb, const std::set<NodeId>& nodes)
 {
@@ -195,7 +196,10 @@ void NodePool::State::release(const Target& target, Effects& effects)
         const auto member = members_.find(id);
         const bool drains =
             member == members_.end() || member->second.leaving || target.surplus.contains(id);
-        if (node.draining && !drains) unfilled_.insert(id);
+        if (node.draining && !drains) {
+            unfilled_.insert(id);
+            if (!isUp(id)) unannounced_.insert(id);  // a new machine has the seat
+        }
         parts_.nodes.setDraining(id, drains);
         if (drains && isDrained(id)) drained.push_back(id);
     }
@@ -268,7 +272,8 @@ void NodePool::State::dismiss(Instant now, Effects& effects)
             effects.add(CallProvider{CallProvider::Kind::kDismiss, id.value});
         if (!member.ordinal || member.running || !isEmpty(id)) continue;
         const Instant since = stoppedSince_[id] = before.contains(id) ? before.at(id) : now;
-        if (orders_.isReleased(*member.ordinal) || now - since >= options_.provisionTimeout)
+        const bool released = orders_.isReleased(*member.ordinal);
+        if (now - since >= (released ? kRemoveReleasedAfter : options_.provisionTimeout))
             effects.add(CallProvider{CallProvider::Kind::kRemove, id.value});
     }
 }

@@ -29,7 +29,8 @@ public:
     virtual PoolMembers members(Instant now) const = 0;
     // The highest possible scale.
     virtual std::uint32_t scaleMax() const = 0;
-    // The outcome of the newest scale(); none while it is in progress.
+    // The outcome of the newest scale(); none while it is in progress. A success may turn into a
+    // failure later.
     virtual std::optional<Status> outcome() const = 0;
 
     virtual void scale(Instant now, std::uint32_t count) = 0;

@@ -42,8 +42,10 @@ std::optional<std::uint32_t> ProvisionOrders::step(Instant now, const Demand& de
         finishRequest(now, outcome.value_or(Error{Errc::kTimeout,
                                                   "no answer within " + wholeSecondsText(timeout_)
                                                       + ": check the provisioner"}));
+    } else if (open_.accepted && outcome && !outcome->ok()) {
+        finishRequest(now, *outcome);
     }
-    if (problem().empty()) open_.pause = kFirstPause;
+    if (problem().empty() && demand.missing.empty()) open_.pause = kFirstPause;
     const bool changed = !open_.accepted || demand.scale != open_.requested;
     const bool retries = !problem().empty() && now >= open_.retryAt;
     if (!retries && !(changed && open_.failure.empty())) return std::nullopt;
@@ -59,7 +61,7 @@ void ProvisionOrders::finishRequest(Instant now, const Status& outcome)
     open_.accepted = outcome.ok();
     open_.failure = outcome.ok() ? "" : "the provisioner failed: " + outcome.error().message;
     open_.retryAt = now + open_.pause;
-    open_.pause = std::min(2 * open_.pause, kLongestPause);
+    if (!problem().empty()) open_.pause = std::min(2 * open_.pause, kLongestPause);
 }
 
 std::string ProvisionOrders::lateness(Instant now) const

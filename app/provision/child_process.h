@@ -1,0 +1,40 @@
+#pragma once
+// A child in its own process group, with an empty signal mask and its output in a log file. Its
+// standard input is a pipe, which closes when this process exits or restarts in place.
+#include "engine/base/result.h"
+#include "engine/base/time.h"
+#include "engine/env/real/unique_fd.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+class ChildProcess {
+public:
+    // `variables`: NAME=VALUE, added to the environment. The log file is replaced.
+    static Result<std::unique_ptr<ChildProcess>> start(std::vector<std::string> arguments,
+                                                       std::vector<std::string> variables,
+                                                       const std::string& log);
+    ChildProcess(pid_t process, UniqueFd input, UniqueFd log);
+    // Kills the process group, unless the child has exited.
+    ~ChildProcess();
+
+    void closeInput() { input_ = UniqueFd(); }
+    void terminate() const;
+    // True once the child has exited.
+    bool wait(Nanos timeout);
+    bool succeeded() const { return status_ == 0; }
+    // "exited with code 3 (the last line of its log)". REQUIRES: wait() returned true.
+    std::string exitText() const;
+
+private:
+    pid_t process_;
+    UniqueFd input_;
+    UniqueFd log_;
+    std::optional<int> status_;
+};
+
+}  // namespace foreshard
