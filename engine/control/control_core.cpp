@@ -274,6 +274,7 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     if (due) reshards_.step(now, effects);
     const bool goesOn = !life_.stopping && ticks_.end == EndCore::Step::kGoOn;
     if (goesOn) scaling_.pool.tick(now, effects);
+    if (!options_.places.empty()) plans_.budget.setMachines(nodes_.all().size());
     if (goesOn && plans_.core.any())
         plans_.core.step(now, std::chrono::microseconds(snapshots_.latency().p99), effects);
     if (!due) return;

@@ -91,6 +91,19 @@ std::vector<PlannedCommand> drawStandbys(std::uint64_t seed, Nanos span, const C
     return drawn;
 }
 
+std::vector<PlannedCommand> drawScalings(std::uint64_t seed, Nanos span, const ClusterShape& shape)
+{
+    Draw draw(seed ^ 0x7363616C65ULL, span);
+    std::vector<PlannedCommand> drawn;
+    for (std::uint32_t left = 2 + draw.below(16); left > 0; --left) {
+        const Nanos at = draw.moment();
+        const std::uint32_t nodes = 1 + draw.below(shape.nodes);
+        const AutoscaleMode mode = draw.chance(900) ? AutoscaleMode::kAuto : AutoscaleMode::kOff;
+        drawn.push_back({at, AutoscaleCommand{true, mode, nodes, nodes}});
+    }
+    return drawn;
+}
+
 std::vector<PlannedCommand> drawElections(std::uint64_t seed, Nanos span, const ClusterShape& shape)
 {
     Draw draw(seed ^ 0x656C656374ULL, span);

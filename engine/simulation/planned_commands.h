@@ -21,6 +21,8 @@ std::vector<PlannedCommand> drawReshards(std::uint64_t seed, Nanos span, const C
 std::vector<PlannedCommand> drawPlans(std::uint64_t seed, Nanos span, const ClusterShape& shape);
 // Standbys that operators give and take.
 std::vector<PlannedCommand> drawStandbys(std::uint64_t seed, Nanos span, const ClusterShape& shape);
+// Changes of the node count.
+std::vector<PlannedCommand> drawScalings(std::uint64_t seed, Nanos span, const ClusterShape& shape);
 // The member that leads ends or is heard by nobody, and disks of members are slow.
 std::vector<PlannedCommand> drawElections(std::uint64_t seed, Nanos span,
                                           const ClusterShape& shape);

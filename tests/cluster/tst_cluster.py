@@ -135,7 +135,7 @@ class Cluster(ClusterTest):
                    policy="fixed:100")
         Feed(self, 200)
         self.add(hosts[1], "node")
-        self.until(lambda status: len(status["nodes"]) == 2 and is_live(status))
+        self.until(lambda status: len(status["machines"]) == 2 and is_live(status))
         (self.folder / "login").write_text("tls.required = true\n")
         self.machines[1].start()
         self.whole()

@@ -21,6 +21,7 @@ public:
     }
 
     std::size_t stepsAtOnce() const { return stepsAtOnce_; }
+    void setMachines(std::size_t machines) { stepsAtOnce_ = std::max(kStepsAtOnce, machines / 4); }
     void pass(Instant now) { now_ = now; }
     bool allows() const { return now_ >= paidAt_; }
     void take(std::uint64_t bytes) { paidAt_ = std::max(paidAt_, now_) + timeFor(bytes); }

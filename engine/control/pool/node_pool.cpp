@@ -86,6 +86,7 @@ private:
     std::set<NodeId> filling_;  // by the entry that is being appended
     std::set<NodeId> unannounced_;
     std::map<NodeId, Instant> stoppedSince_;
+    std::uint32_t stopping_ = 0;  // drained, and still running
     bool appending_ = false;
     Instant admittedAt_;
     Instant planAt_;
@@ -233,7 +234,7 @@ void NodePool::State::announce(Instant now, Effects& effects)
 
 void NodePool::State::order(Instant now, const Target& target, Effects& effects)
 {
-    status_.starting = 0;
+    status_.starting = stopping_ = 0;
     if (wanted_ == 0) return orders_.suspend();
     ProvisionOrders::Demand demand;
     demand.scale = target.scale;
@@ -248,8 +249,9 @@ void NodePool::State::order(Instant now, const Target& target, Effects& effects)
             demand.scale = std::max(demand.scale, ordinal + 1);
             demand.absent.erase(ordinal);
             if (isUp(id)) demand.missing.erase(ordinal);
-        } else if (member.running && !orders_.isRequested(ordinal)) {
-            demand.lingering.insert(ordinal);
+        } else if (member.running && ordinal >= target.scale) {
+            ++stopping_;
+            if (!orders_.isRequested(ordinal)) demand.lingering.insert(ordinal);
         }
     }
     status_.starting = static_cast<std::uint32_t>(demand.missing.size());
@@ -355,7 +357,8 @@ void NodePool::State::committed(const Status& status, Effects& effects)
 
 void NodePool::State::report(const Target& target, Effects& effects)
 {
-    status_.live = status_.draining = 0;
+    status_.live = 0;
+    status_.draining = stopping_;
     for (const auto& [id, node] : view_.nodes.all()) {
         if (node.state != NodeState::kUp) continue;
         if (node.draining)

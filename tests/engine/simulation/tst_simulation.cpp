@@ -87,6 +87,7 @@ private Q_SLOTS:
     void seed_whenRunTwice_hasTheSameTrace();
     void seed_withoutFaults_passesToo();
     void seed_whoseOperatorHangs_comesBack();
+    void scaling_underFaults_keepsEveryInvariant();
     void plansStandbysAndElections_keepEveryInvariant();
     void seed_thatFailedOnce_passes();
     void unsyncedDisk_whenPlanted_isNoticed();
@@ -188,6 +189,15 @@ void SimulationTest::seed_whoseOperatorHangs_comesBack()
     for (const std::uint64_t seed :
          {119U, 609U, 1124U, 1234U, 100312U, 101185U, 4428U, 1017158U, 1020013U}) {
         const SimulationReport report = simulate({.seed = seed});
+        QVERIFY2(report.ok, storyOf(report).c_str());
+    }
+}
+
+void SimulationTest::scaling_underFaults_keepsEveryInvariant()
+{
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        const SimulationReport report =
+            simulate({.seed = seed, .faultSet = "all,plans,standby,machines,scale"});
         QVERIFY2(report.ok, storyOf(report).c_str());
     }
 }

@@ -1,0 +1,70 @@
+# Node pods for `provisioner = "kubernetes:foreshard-node"`. See docs/reference/provisioners.md.
+# The machines with the edge role use this service account.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: foreshard-edge
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: foreshard-scale
+rules:
+  - apiGroups: [apps]
+    resources: [statefulsets/scale]
+    resourceNames: [foreshard-node]
+    verbs: [patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: foreshard-scale
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: foreshard-scale
+subjects:
+  - kind: ServiceAccount
+    name: foreshard-edge
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: foreshard-node
+spec:
+  # No `replicas`, so that applying this file again keeps the current scale.
+  serviceName: foreshard-node
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {app: foreshard-node}
+  template:
+    metadata:
+      labels: {app: foreshard-node}
+    spec:
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 130  # longer than --drain-timeout
+      securityContext: {runAsNonRoot: true, runAsUser: 10001}
+      containers:
+        - name: node
+          image: registry.example/foreshard  # your image: Debian 12 with the foreshard package
+          command:
+            - foreshard
+            - serve
+            - --data=/data/node
+            - --join=/join/token
+            - --host=$(HOST)
+            - --drain-timeout=120
+          env:
+            - name: HOST
+              valueFrom:
+                fieldRef: {fieldPath: spec.nodeName}
+          resources:
+            requests: {cpu: "1", memory: 1Gi}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: join, mountPath: /join, readOnly: true}
+      volumes:
+        - name: data
+          emptyDir: {}
+        - name: join
+          secret: {secretName: foreshard-join}

@@ -1,0 +1,121 @@
+"""Real processes join and leave a cluster under load: by hand, and through `local` and `exec:`."""
+import os
+import pathlib
+import signal
+import unittest
+
+from elastic import ElasticTest
+from machines import Feed
+from program import PROGRAM
+
+
+def children_of(machine):
+    tasks = pathlib.Path(f"/proc/{machine.process.pid}/task")
+    return [int(pid) for file in tasks.glob("*/children") for pid in file.read_text().split()]
+
+
+def is_running(pid):
+    try:
+        return bool(pathlib.Path(f"/proc/{pid}/cmdline").read_bytes())
+    except OSError:
+        return False
+
+
+class Elastic(ElasticTest):
+    def test_nodes_join_and_leave_by_live_moves(self):
+        hosts = self.hosts(2)
+        self.found(hosts[:1], ["edge,node"], balance="off", sink=f"jsonl:{self.folder}/out.jsonl")
+        feed = Feed(self, 1000)
+        self.goes_on()
+        second = self.add(hosts[1], "node").start()
+        third = self.elastic("third")
+        self.settled(3)
+        self.assertEqual(second.end(signal.SIGTERM), 0)
+        self.settled(2, machines=3)
+        second.start()
+        self.settled(3)
+        second.call("cluster", "leave")
+        self.assertEqual([node["id"] for node in self.settled(2)["nodes"]], [0, 2])
+        self.assertEqual(third.end(signal.SIGTERM), 0)
+        self.settled(1)
+        third.start()
+        self.assertEqual([node["id"] for node in self.settled(2)["nodes"]], [0, 1])
+        self.assert_undisturbed()
+        self.assert_exact(feed)
+        self.until(lambda status: status["sink"]["caught_up"])
+        self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
+        self.assertEqual(len(self.read("out.jsonl").splitlines()), len(feed.lines))
+
+    def test_local_children_follow_the_wanted_count_and_end_with_their_parent(self):
+        self.found(self.hosts(1), ["edge,node"], provision_delay="300ms")
+        leader = self.machines[0]
+        feed = Feed(self, 1000)
+        for count in 3, 2:
+            self.scale(count)
+            self.settled(count)
+        self.assertRegex(leader.said(), r"first live shard, \d+ ms after the request")
+        self.assert_undisturbed()
+        self.wait_for(lambda: not (leader.data / "provisioner/1").exists())
+        [child] = children_of(leader)
+        os.kill(child, signal.SIGKILL)
+        self.wait_for(lambda: "autoscale-0 was killed by signal 9" in leader.said())
+        [child] = self.wait_for(lambda: children_of(leader))
+        self.settled(2)
+        leader.end()
+        self.wait_for(lambda: not is_running(child))
+        leader.start()
+        self.settled(2)
+        self.assertEqual(leader.said().count("a token ("), 1)
+        self.assert_exact(feed)
+
+    def test_a_command_that_fails_hangs_or_is_late_costs_no_data(self):
+        script, request = self.folder / "scale.sh", self.folder / "request"
+
+        def behave(text):
+            script.with_suffix(".new").write_text(text)
+            script.with_suffix(".new").rename(script)
+
+        behave("echo no quota >&2; exit 7")
+        self.found(self.hosts(1), ["edge,node"], provisioner=f"exec:sh {script}",
+                   provision_timeout="2s")
+        feed = Feed(self, 500)
+        self.scale(2)
+        self.problem("exited with code 7 (no quota)")
+        behave("sleep 100")
+        self.problem("exceeded --provision-timeout")
+        behave("echo $FORESHARD_NODE_COUNT $FORESHARD_NODE_PREFIX $FORESHARD_TOKEN_FILE"
+               f" > {request}.new; mv {request}.new {request}")
+        self.problem("has not joined")
+        count, prefix, token = request.read_text().split()
+        self.assertEqual(count, "1")
+        self.token = pathlib.Path(token).read_text()
+        node = self.elastic(prefix + "0")
+        self.settled(2)
+        self.until(lambda status: not status["capacity"]["problem"])
+        self.scale(1)
+        self.wait_for(lambda: request.read_text().startswith("0 "))
+        node.end()  # already drained, so even SIGKILL restores nothing
+        self.settled(1)
+        self.assert_undisturbed()
+        self.assert_exact(feed)
+
+    def test_invalid_settings_are_refused(self):
+        host = self.hosts(1)[0]
+        server = f"kubernetes:nodes?server=http://{host.at('unused')}"
+        for value, advice in [("exec:", "use local"), ("kubernetes:", "invalid StatefulSet"),
+                              ("kubernetes:a/b/c", "invalid StatefulSet"),
+                              (f"{server}&token=secret", "invalid option"),
+                              (f"{server}&token={self.folder}/token", "unencrypted")]:
+            with self.assertRaisesRegex(AssertionError, advice):
+                self.add(host, "edge,node", provisioner=value)
+        with self.assertRaisesRegex(AssertionError, "--provision-timeout"):
+            self.add(host, "edge,node", provision_timeout="0")
+        self.append("in.csv", "k", "1")
+        done = host.run(PROGRAM, "run", "--source", f"csv:{self.folder}/in.csv", "--key", "k",
+                        "--data", host.folder / "run", "--provisioner", "exec:true", check=False)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("supports only local", done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()

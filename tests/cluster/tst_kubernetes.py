@@ -1,0 +1,165 @@
+"""The Kubernetes provisioner, against a mock and against a real kube-apiserver on the loopback.
+
+The tests play the kubelet: they start and stop a process for each replica.
+"""
+import http.client
+import http.server
+import json
+import re
+import shutil
+import signal
+import ssl
+import threading
+import unittest
+
+from elastic import ElasticTest
+from machines import Feed, Service
+from program import ROOT
+
+NAME = "foreshard-node"
+SCALE = f"/apis/apps/v1/namespaces/default/statefulsets/{NAME}/scale"
+
+
+class MockApi(http.server.BaseHTTPRequestHandler):
+    def do_PATCH(self):
+        patch = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.headers["Authorization"] != "Bearer valid":
+            code, reply = 401, {"kind": "Status", "message": "Unauthorized"}
+        elif (self.path, self.headers["Content-Type"]) != (SCALE, "application/merge-patch+json"):
+            code, reply = 400, {"kind": "Status", "message": "unexpected request"}
+        else:
+            self.server.replicas = patch["spec"]["replicas"]
+            code, reply = 200, {"kind": "Scale", **patch}
+        body = json.dumps(reply).encode()
+        self.send_response(code)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+class Kubernetes(ElasticTest):
+    def setUp(self):
+        super().setUp()
+        self.host = self.hosts(1)[0]
+        self.cert, self.key = self.certificate("api")
+        self.bearer = self.folder / "bearer"
+
+    def certificate(self, name):
+        cert, key = self.folder / f"{name}.crt", self.folder / f"{name}.key"
+        self.host.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                      "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}", "-addext",
+                      "subjectAltName=IP:127.0.0.1", "-out", cert, "-keyout", key)
+        return cert, key
+
+    def shrink_from_two_pods(self, replicas):
+        """Returns the remaining pod."""
+        self.wait_for(lambda: replicas() == 2)
+        high = self.elastic(f"{NAME}-1")  # first, so that it has the lower node number
+        self.settled(2)
+        low = self.elastic(f"{NAME}-0")
+        self.settled(3)
+        self.scale(2)
+        self.wait_for(lambda: replicas() == 1)
+        self.assertNotIn(1, {shard["node"] for shard in self.until(bool)["shards"]})
+        self.assertEqual(high.end(signal.SIGTERM), 0)
+        self.settled(2)
+        self.assert_undisturbed()
+        return low
+
+    def test_with_a_mock_and_the_address_of_a_pods_environment(self):
+        server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), MockApi))
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.cert, self.key)
+        server.socket, server.replicas = tls.wrap_socket(server.socket, server_side=True), 0
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        self.host.environment.update(KUBERNETES_SERVICE_HOST="127.0.0.1",
+                                     KUBERNETES_SERVICE_PORT=str(server.server_port))
+        authority, _ = self.certificate("other")
+        self.bearer.write_text("expired\n")
+        self.found([self.host], ["edge,node"],
+                   provisioner=f"kubernetes:default/{NAME}?token={self.bearer}&cacert={authority}")
+        feed = Feed(self, 500)
+        self.scale(3)
+        self.problem("SSL peer certificate")
+        shutil.copy(self.cert, authority)
+        self.problem("HTTP 401 (Unauthorized)")
+        self.bearer.write_text("valid\n")
+        self.shrink_from_two_pods(lambda: server.replicas).end()
+        self.elastic(f"{NAME}-0", folder="empty-disk")
+        self.wait_for(lambda: self.machines[0].said().count("joins as node") == 3)
+        self.settled(2)
+        self.assert_exact(feed)
+
+    def api(self, path, body=None):
+        """Sends a request as the administrator. Returns None after an error."""
+        connection = http.client.HTTPSConnection(
+            self.host.at("api"), timeout=60, context=ssl.create_default_context(cafile=self.cert))
+        try:
+            connection.request("POST" if body else "GET", path, body, {
+                "Authorization": "Bearer admin", "Content-Type": "application/yaml"})
+            reply = connection.getresponse()
+            return json.load(reply) if reply.status < 300 else None
+        except OSError:
+            return None
+        finally:
+            connection.close()
+
+    def start_api_server(self):
+        url, peers = (f"http://{self.host.at(purpose)}" for purpose in ("etcd", "etcd-peers"))
+        Service(self.host, "etcd", [
+            "etcd", "--data-dir", self.folder / "etcd", "--listen-client-urls", url,
+            "--advertise-client-urls", url, "--listen-peer-urls", peers]).start()
+        (self.folder / "users.csv").write_text("admin,admin,1,system:masters\n")
+        Service(self.host, "apiserver", [
+            "kube-apiserver", f"--etcd-servers={url}", "--bind-address=127.0.0.1",
+            "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
+            f"--secure-port={self.host.port('api')}", "--authorization-mode=RBAC",
+            f"--tls-cert-file={self.cert}", f"--tls-private-key-file={self.key}",
+            f"--token-auth-file={self.folder}/users.csv", "--service-account-issuer=test",
+            f"--service-account-key-file={self.cert}",
+            f"--service-account-signing-key-file={self.key}"]).start()
+        self.wait_for(lambda: self.api("/api/v1/namespaces/default"), 180)
+
+    def create(self, kind):
+        """Creates that object of the example manifest."""
+        documents = (ROOT / "resources/examples/kubernetes.yaml").read_text().split("---\n")
+        [text] = [one for one in documents if f"\nkind: {kind}\n" in one]
+        version = re.search("^apiVersion: (.*)", text, re.MULTILINE)[1]
+        group = "/api/v1" if version == "v1" else f"/apis/{version}"
+        self.assertTrue(self.api(
+            f"{group}/namespaces/default/{kind.lower()}s?fieldValidation=Strict", text), kind)
+
+    @unittest.skipUnless(shutil.which("kube-apiserver") and shutil.which("etcd"),
+                         "kube-apiserver or etcd is not installed")
+    def test_with_a_real_api_server_and_the_example_manifest(self):
+        self.start_api_server()
+        self.create("ServiceAccount")
+        self.create("Role")
+        issued = self.api("/api/v1/namespaces/default/serviceaccounts/foreshard-edge/token",
+                          "spec: {}")
+        self.bearer.write_text(issued["status"]["token"])
+        self.found([self.host], ["edge,node"], provisioner=(
+            f"kubernetes:{NAME}?server=https://{self.host.at('api')}"
+            f"&token={self.bearer}&cacert={self.cert}"))
+        feed = Feed(self, 500)
+        self.scale(3)
+        self.problem("HTTP 403")
+        self.create("RoleBinding")
+        self.problem("HTTP 404")
+        self.create("StatefulSet")
+
+        def replicas():
+            return self.api(SCALE)["spec"].get("replicas", 0)
+
+        self.shrink_from_two_pods(replicas)
+        self.scale(1)
+        self.wait_for(lambda: replicas() == 0)
+        self.assert_exact(feed)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,1 @@
+fs_add_test(tst_node_pool SOURCES tst_node_pool.cpp DEPENDS fs_engine_control_core)
