@@ -4,6 +4,7 @@
 #include "app/cli/ctl_client.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/run_settings.h"
+#include "app/host/load_transfer.h"
 #include "app/host/run_options.h"
 #include "app/report/plan_report.h"
 #include "app/report/report_json.h"
@@ -308,6 +309,36 @@ void addPlans(CLI::App& ctl, const Flags& flags, int& exitCode)
     });
 }
 
+void addLoadHistory(CLI::App& ctl, const Flags& flags, int& exitCode)
+{
+    const EngineRequest request = [flags](CommandBody body) {
+        return ask(*flags, std::move(body));
+    };
+    CLI::App* history =
+        ctl.add_subcommand("load-history", "import or export the load of the last five weeks");
+    history->require_subcommand(1);
+    history->add_subcommand("export", "print the load of each minute as CSV, in nodes")
+        ->callback([flags, request, &exitCode] {
+            const Result<std::string> text = exportLoadHistory(request, flags->json);
+            exitCode = text.ok() ? printOut(*text) : reportError(text.error());
+        });
+    const auto trace = std::make_shared<LoadImport>();
+    CLI::App* command = history->add_subcommand("import", "seed the history from a recorded trace");
+    addOption(*command, "file FILE", trace->file, "CSV file with a header")->required();
+    addOption(*command, "--column NAME", trace->column, "column with the load (the last one)");
+    addOption(*command, "--step DURATION", trace->step, "time between rows (from their times)");
+    addOption(*command, "--unit records|nodes", trace->unit,
+              "unit of the values (records per step; nodes in an exported file)")
+        ->check(CLI::IsMember({"records", "nodes"}));
+    addOption(*command, "--scale FACTOR", trace->scale, "multiply the values by this factor");
+    command->callback([flags, trace, request, &exitCode] {
+        trace->dryRun = flags->dryRun;
+        const Result<CommandReply> reply = importLoadHistory(request, *trace);
+        exitCode = reply.ok() ? printOut(flags->json ? replyJson(*reply) : reply->message + "\n")
+                              : reportError(reply.error());
+    });
+}
+
 void addIsolate(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     CLI::App* command = ctl.add_subcommand("isolate", "give a key's slot a shard of its own");
@@ -469,6 +500,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
     addAutoscaling(*ctl, flags, exitCode);
+    addLoadHistory(*ctl, flags, exitCode);
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");
     CLI::Option* offset =
         addOption(*command, "--offset OFFSET", flags->locate.offset, "record at this offset");

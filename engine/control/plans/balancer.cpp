@@ -117,6 +117,42 @@ double leastWith(const ShardAssignment& owner, const LoadTracker& loads, const P
     return least;
 }
 
+Ppm busiestBehind(const Planner& planner, const std::vector<PlanStep>& steps,
+                  const std::map<NodeId, double>& nodes)
+{
+    std::map<NodeId, double> after = nodes;
+    for (const NodeForecast& node : planner.forecast(steps, {}).nodes)
+        after[node.node] = node.after;
+    return clampPpm(busiest(after)->second);
+}
+
+// Splits the shard or spreads its hottest key. Nothing if neither is possible.
+std::optional<Balancer::Draft> relief(const ControlView& view, const LoadTracker& loads,
+                                      const Planner& planner, ShardId shard,
+                                      const std::map<NodeId, double>& nodes)
+{
+    const EdgeShardReport& edge = view.edge.of(shard);
+    const ShardAssignment& owner = *view.owner(shard);
+    if (countOf(owner.slots) < 2) return std::nullopt;  // it is as small as it gets
+    if (edge.hottestSlotPpm < kOneKeyPpm) {
+        const std::optional<NodeId> idlest = planner.idlestNode();
+        if (!idlest) return std::nullopt;
+        std::vector<PlanStep> split{{PlanStepKind::kSplit, shard, *idlest}};
+        const Ppm after = busiestBehind(planner, split, nodes);
+        return Balancer::Draft{PlanCommand{std::move(split)}, after,
+                               "split " + std::to_string(shard.value)};
+    }
+    // Only a whole key can be named.
+    const Bytes& key = edge.hottestKey;
+    if (key.empty() || key.size() >= kHottestKeyBytesMax) return std::nullopt;
+    const double ofKey = loads.planned(shard).p50 * (edge.hottestSlotPpm / 1e6);
+    const auto over = std::clamp(static_cast<std::uint32_t>(std::ceil(ofKey / kPartOfKey)), 2U,
+                                 std::max(2U, view.assignment.nodes));
+    const double left = busiest(nodes)->second - ofKey * (over - 1) / over;
+    return Balancer::Draft{IsolateCommand{key, kAnyNode, over}, clampPpm(left),
+                           "isolate '" + printable(key) + "' --over " + std::to_string(over)};
+}
+
 }  // namespace
 
 std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effects)
@@ -202,7 +238,7 @@ std::optional<Balancer::Draft> Balancer::shrink(Instant now, const std::map<Node
     const ShardId ends = *born_.rbegin();  // the newest: what was split last was needed least
     const ShardId stays = view_.owner(ends)->parent.shard;
     std::vector<PlanStep> merge{{PlanStepKind::kMerge, stays, {}, {}, ends}};
-    const Ppm after = busiestBehind(merge, nodes);
+    const Ppm after = busiestBehind(planner_, merge, nodes);
     return Draft{PlanCommand{std::move(merge)}, after,
                  "merge " + std::to_string(stays.value) + " " + std::to_string(ends.value),
                  "every node has been below " + percent(kIdle) + " load for five minutes"};
@@ -218,7 +254,7 @@ std::optional<Balancer::Draft> Balancer::refill(Instant now, const std::map<Node
     std::vector<PlanStep> moves = planner_.rebalance(moved_);
     std::erase_if(moves, [this](const PlanStep& step) { return !placement_.isOpen(step.to); });
     if (std::ranges::find(moves, found->first, &PlanStep::to) == moves.end()) return std::nullopt;
-    const Ppm after = busiestBehind(moves, nodes);
+    const Ppm after = busiestBehind(planner_, moves, nodes);
     return Draft{PlanCommand{std::move(moves)}, after, "rebalance", needOf(*found, view_, nodes)};
 }
 
@@ -257,7 +293,7 @@ bool Balancer::renew(const std::map<NodeId, double>& nodes, Effects& effects)
     const auto* plan = std::get_if<PlanCommand>(&open_->body);
     std::optional<Draft> now;
     if (plan != nullptr && open_->version == view_.assignment.version) {
-        const Ppm after = busiestBehind(plan->steps, nodes);
+        const Ppm after = busiestBehind(planner_, plan->steps, nodes);
         if (after + kWorth / 2 <= busiest(nodes)->second)
             now = Draft{open_->body, after, open_->shown.command};
     } else if (plan == nullptr) {
@@ -417,39 +453,6 @@ std::map<NodeId, double> Balancer::loadsWith(const Owners& owners) const
     return nodes;
 }
 
-Ppm Balancer::busiestBehind(const std::vector<PlanStep>& steps,
-                            const std::map<NodeId, double>& nodes) const
-{
-    std::map<NodeId, double> after = nodes;
-    for (const NodeForecast& node : planner_.forecast(steps, {}).nodes)
-        after[node.node] = node.after;
-    return clampPpm(busiest(after)->second);
-}
-
-std::optional<Balancer::Draft> Balancer::relief(ShardId shard,
-                                                const std::map<NodeId, double>& nodes) const
-{
-    const EdgeShardReport& edge = view_.edge.of(shard);
-    const ShardAssignment& owner = *view_.owner(shard);
-    if (countOf(owner.slots) < 2) return std::nullopt;  // it is as small as it gets
-    if (edge.hottestSlotPpm < kOneKeyPpm) {
-        const std::optional<NodeId> idlest = planner_.idlestNode();
-        if (!idlest) return std::nullopt;
-        std::vector<PlanStep> split{{PlanStepKind::kSplit, shard, *idlest}};
-        const Ppm after = busiestBehind(split, nodes);
-        return Draft{PlanCommand{std::move(split)}, after, "split " + std::to_string(shard.value)};
-    }
-    // Only a whole key can be named.
-    const Bytes& key = edge.hottestKey;
-    if (key.empty() || key.size() >= kHottestKeyBytesMax) return std::nullopt;
-    const double ofKey = loads_.planned(shard).p50 * (edge.hottestSlotPpm / 1e6);
-    const auto over = std::clamp(static_cast<std::uint32_t>(std::ceil(ofKey / kPartOfKey)), 2U,
-                                 std::max(2U, view_.assignment.nodes));
-    const double left = busiest(nodes)->second - ofKey * (over - 1) / over;
-    return Draft{IsolateCommand{key, kAnyNode, over}, clampPpm(left),
-                 "isolate '" + printable(key) + "' --over " + std::to_string(over)};
-}
-
 std::optional<Balancer::Draft> Balancer::draft(const std::map<NodeId, double>& nodes) const
 {
     const double most = busiest(nodes)->second;
@@ -459,7 +462,7 @@ std::optional<Balancer::Draft> Balancer::draft(const std::map<NodeId, double>& n
         std::erase_if(moves, [this](const PlanStep& step) { return !placement_.isOpen(step.to); });
     if (moves.size() > kStepsMax) moves.resize(kStepsMax);
     if (!moves.empty()) {
-        const Ppm after = busiestBehind(moves, nodes);
+        const Ppm after = busiestBehind(planner_, moves, nodes);
         best = Draft{PlanCommand{std::move(moves)}, after, "rebalance"};
     }
     // A shard that is too much for any node is taken apart.
@@ -468,7 +471,8 @@ std::optional<Balancer::Draft> Balancer::draft(const std::map<NodeId, double>& n
         const bool more = !heaviest || loads_.planned(id).p50 > loads_.planned(*heaviest).p50;
         if (shard.node == busiest(nodes)->first && more) heaviest = id;
     }
-    std::optional<Draft> apart = heaviest ? relief(*heaviest, nodes) : std::nullopt;
+    std::optional<Draft> apart =
+        heaviest ? relief(view_, loads_, planner_, *heaviest, nodes) : std::nullopt;
     if (apart && apart->after + kWorth <= (best ? best->after : most)) best = std::move(apart);
     const double worth = std::max<double>(kWorth, kWorthPart * most);
     if (!best || best->after + worth > most) return std::nullopt;

@@ -47,6 +47,16 @@ public:
     static constexpr Nanos kCatchesUp = 30s;     // a new standby, at the latest
     static constexpr Nanos kBackFor = 5s;        // a node, before it gets its part again
 
+    struct Draft {
+        CommandBody body;
+        Ppm after = 0;          // the busiest node would have
+        std::string help;       // the command for it
+        std::string need = {};  // empty: the busiest node's load
+        Nanos away{0};          // of a standby: see ProposalSnapshot
+        Nanos awayAfter{0};
+        std::optional<Preparation> preparation = {};
+    };
+
     Balancer(const ControlView& view, const LoadTracker& loads, const Planner& planner,
              const OwnershipCore& ownership, BalanceMode mode, Lookahead* ahead = nullptr)
         : view_(view),
@@ -79,15 +89,6 @@ public:
 
 private:
     using Owners = std::map<ShardId, NodeId>;
-    struct Draft {
-        CommandBody body;
-        Ppm after = 0;          // the busiest node would have
-        std::string help;       // the command for it
-        std::string need = {};  // empty: the busiest node's load
-        Nanos away{0};          // of a standby: see ProposalSnapshot
-        Nanos awayAfter{0};
-        std::optional<Preparation> preparation = {};
-    };
     struct Proposal {
         ProposalSnapshot shown;
         CommandBody body;
@@ -113,10 +114,6 @@ private:
     bool isCalm(Instant now) const;
     std::map<NodeId, double> loadsWith(const Owners& owners) const;
     std::optional<Draft> draft(const std::map<NodeId, double>& nodes) const;
-    // Of the busiest node's heaviest shard; nothing when it cannot be taken apart.
-    std::optional<Draft> relief(ShardId shard, const std::map<NodeId, double>& nodes) const;
-    Ppm busiestBehind(const std::vector<PlanStep>& steps,
-                      const std::map<NodeId, double>& nodes) const;
     void propose(Instant now, const std::map<NodeId, double>& nodes, Draft draft, Effects& effects);
     void make(Instant now, const std::string& actor, Effects& effects);
     bool mayBeJudged(Instant now, const Proposal& made) const;

@@ -38,6 +38,8 @@ public:
                 return ownership(shard, static_cast<std::uint32_t>(random_.below(2)),
                                  owner.epoch.value + 1);
             case 1:
+                if (known.index % 2 == 0)
+                    return BlobWritten{std::to_string(shard), Bytes(known.index % 3 * 20, 'b')};
                 return FenceRaised{ShardId{shard}};
             case 2:
                 return letterAt(known.index * 7, Bytes(random_.below(300), 'x'));

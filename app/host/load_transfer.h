@@ -1,0 +1,26 @@
+#pragma once
+// Imports and exports the load history of a running engine.
+#include "engine/base/result.h"
+#include "engine/model/message.h"
+
+#include <functional>
+#include <string>
+
+namespace foreshard {
+
+// Returns a snapshot for a StatusCommand, and a CommandReply otherwise.
+using EngineRequest = std::function<Result<Message>(CommandBody)>;
+
+struct LoadImport {
+    std::string file;
+    std::string column;
+    std::string step;
+    std::string unit;  // "records" or "nodes"; empty: nodes only for an exported file
+    double scale = 1;
+    bool dryRun = false;  // the request sends dry runs
+};
+
+Result<std::string> exportLoadHistory(const EngineRequest& request, bool json);
+Result<CommandReply> importLoadHistory(const EngineRequest& request, const LoadImport& flags);
+
+}  // namespace foreshard
