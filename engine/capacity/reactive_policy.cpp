@@ -12,11 +12,13 @@ constexpr Minute kRetuneMinutes = 60;
 constexpr std::array kReactiveShapes{
     // smooth, hold, weight, floor, growth, capped
     RuleShape{0, 0, 1, 0, HeadroomGrowth::kProportional, false},
+    RuleShape{0, 0, 1, 0, HeadroomGrowth::kProportional, true},
     RuleShape{0, 0, 1, 0, HeadroomGrowth::kConstant, true},
     RuleShape{0, 0, 0.5, 120, HeadroomGrowth::kProportional, false},
     RuleShape{0, 60, 1, 0, HeadroomGrowth::kProportional, false},
     RuleShape{0, 15, 0.5, 60, HeadroomGrowth::kSquareRoot, true},
     RuleShape{0, 240, 0.5, 180, HeadroomGrowth::kSquareRoot, true},
+    RuleShape{0, 240, 1, 480, HeadroomGrowth::kProportional, true},
     RuleShape{15, 0, 1, 0, HeadroomGrowth::kProportional, true},
     RuleShape{15, 0, 0.5, 120, HeadroomGrowth::kSquareRoot, false},
     RuleShape{0, 60, 1, 0, HeadroomGrowth::kSquareRoot, true},

@@ -8,6 +8,7 @@ namespace foreshard {
 namespace {
 
 constexpr double kSavingRequired = 0.1;
+constexpr int kEvidenceDays = 4;
 constexpr double kLossTolerated = 0.1;   // of the cost of a usual day
 constexpr double kBurstShareMax = 0.25;  // of the late work that the target allows
 
@@ -104,8 +105,11 @@ GateVerdict judgePeriod(const ForecastRecord& record, const ReplayPeriod& period
     if (std::isfinite(forecast.nodeSteps + reactive.nodeSteps))
         verdict.savedShare = 1 - forecast.nodeSteps / reactive.nodeSteps;
 
+    // A shorter replay must save as many node-hours as one of kEvidenceDays.
+    const double days = static_cast<double>(verdict.replayedMinutes) / kMinutesPerDay;
+    const double required = kSavingRequired * std::max(kEvidenceDays / days, 1.0);
     const std::span<const double> peaks = record.peaks[verdict.model];
-    if (verdict.savedShare < kSavingRequired || isDecidedByOneBurst(period)
+    if (verdict.savedShare < required || isDecidedByOneBurst(period)
         || !isSavingRobust(period, peaks, verdict))
         verdict.gate = CapacityGate::kNoSaving;
     else
@@ -130,7 +134,7 @@ GateVerdict judgeOutcomes(const ForecastRecord& whole, const CapacityTerms& term
     if (overall.gate != CapacityGate::kNoSaving) return overall;
     if (isDecidedByOneBurst(period)) return overall;
     // A pattern that is new in the history earns nothing on its first days.
-    for (const Minute days : {14, 7, 4}) {
+    for (const Minute days : {14, 7, kEvidenceDays}) {
         if (days * kMinutesPerDay >= overall.replayedMinutes) continue;
         const GateVerdict recent = judgePeriod(record, period.last(days * kMinutesPerDay));
         if (recent.gate == CapacityGate::kOpen) return recent;

@@ -90,6 +90,8 @@ std::string describe(const CapacityAdvice& advice)
         case CapacityGate::kShortHistory:
             return "gate closed: the load history is too short";
         case CapacityGate::kNoSaving:
+            if (advice.savedShare >= 0.1)
+                return "gate closed: the forecast saved " + saved + ", which may be chance";
             return "gate closed: the forecast saved only " + saved;
         case CapacityGate::kRecentLoss:
             return "gate closed: the forecast recently did worse than the reactive rule";
