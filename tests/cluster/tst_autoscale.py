@@ -23,8 +23,8 @@ class Autoscale(ProgramTest):
     def test_declared_load_is_proposed_ordered_and_explained(self):
         engine = self.start(*JOB, "--operator", "work?mode=wait&scale=5", "--autoscale", "1..3",
                             "--autoscale-mode", "propose")
-        self.capacity(lambda now: now["wanted"] and now["offered_load"] > 0
-                      and now["history_minutes"] >= 2)
+        self.capacity(lambda now: now["wanted"] and now["offered_load"] > 0.01
+                      and now["records"] > 400)
         self.tell("expect", "1000x", "--in", "0", "--for", "1d")
         self.assertEqual(self.capacity(lambda now: now["wanted"] == 3)["actions"], [])
         self.tell("autoscale", "accept")

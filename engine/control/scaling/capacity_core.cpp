@@ -167,8 +167,11 @@ CapacityAction CapacityCore::proposal() const
 void CapacityCore::propose(Effects& effects)
 {
     // Once an accepted proposal is complete, the operator or an external autoscaler is in charge.
-    if (state_.requested != 0 && state_.requested == inputs_.live
-        && inputs_.live == inputs_.paidFor()) {
+    // The delay lets the pool fill the new nodes and measure the lead.
+    constexpr double kRealSettleMs = 30'000;
+    if (state_.requested != inputs_.live || inputs_.live != inputs_.paidFor())
+        settledAtMs_ = inputs_.steadyMs + static_cast<std::int64_t>(kRealSettleMs * inputs_.speed);
+    if (state_.requested != 0 && inputs_.steadyMs >= settledAtMs_) {
         state_.requested = 0;
         changed_ = true;
     }

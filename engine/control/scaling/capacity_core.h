@@ -74,6 +74,7 @@ private:
     NodeTarget reactiveTarget_;
     CapacityCause cause_ = CapacityCause::kLoad;
     std::uint32_t proposed_ = 0;
+    std::int64_t settledAtMs_ = 0;  // of an accepted proposal
 };
 
 }  // namespace foreshard

@@ -220,6 +220,7 @@ void CodecTest::encode_everyFilledValue_hasTheBytesItAlwaysHad()
     ledger.noteFilled<CheckpointData>(encodeCheckpointData);
     ledger.noteFilled<DeadLetter>(encodeDeadLetter);
     ledger.noteFilled<SuspectList>(encodeSuspects);
+    ledger.noteFilled<CapacityState>(encodeCapacityState);
     ledger.noteFilled<StreamSchema>(encodeSchema);
     ledger.noteFilled<SinkProgress>(encodeSinkProgress);
     ledger.noteFilled<SinkBinding>(encodeSinkBinding);
