@@ -67,7 +67,7 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
                          std::uint64_t firstId)
     : options_(options),
       supervisor_(supervisor),
-      firstLife_(log.state.assignment.shards.empty()),
+      life_{.first = log.state.assignment.shards.empty()},
       nodes_(nodesAtStart(options, log.state.assignment), options.silence),
       view_{log.state, log.suspects, log.pending, settingBack_, nodes_, edge_},
       loads_(view_, loadOptions(options), options.predictorName),
@@ -114,7 +114,7 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
 void ControlCore::begin(Instant now, Effects& effects)
 {
     AssignmentEntry entry;
-    if (firstLife_) {
+    if (life_.first) {
         entry = makeBootstrap(options_.nodes, options_.shards, options_.routing, options_.policy);
         entry.balance = options_.balance;
         dealOverZones(options_.places, entry.shards);
@@ -140,7 +140,7 @@ void ControlCore::begin(Instant now, Effects& effects)
                        entry.shards);
         }
     }
-    if (!firstLife_) plans_.balancer.set(view_.assignment.balance);
+    if (!life_.first) plans_.balancer.set(view_.assignment.balance);
     for (const auto& [id, node] : nodes_.all())
         nodes_.find(id, supervisor_.newestIncarnation(id));
     ownership_.begin(now, options_.goesOn);

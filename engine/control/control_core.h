@@ -93,7 +93,7 @@ public:
 
     bool ready() const { return life_.ready; }
     bool stopping() const { return life_.stopping; }
-    bool firstLife() const { return firstLife_; }
+    bool firstLife() const { return life_.first; }
     // What the last tick found; kSettled: nothing is missing any more.
     EndCore::Step end() const { return ticks_.end; }
     const ControlView& view() const { return view_; }
@@ -129,7 +129,6 @@ private:
     const ControlOptions& options_;
     const NodeSupervisor& supervisor_;
     EngineLife life_;
-    bool firstLife_;
     struct Ticks {
         std::uint64_t count = 0;
         EndCore::Step end = EndCore::Step::kGoOn;  // what the last one found

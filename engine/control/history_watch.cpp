@@ -19,6 +19,18 @@ std::string planOf(LogIndex plan)
     return plan == 0 ? "the latest plan" : "plan " + std::to_string(plan);
 }
 
+std::string autoscaleText(const AutoscaleCommand& command)
+{
+    if (command.accept) return "autoscale accept";
+    return std::string("autoscale ") + (command.setsMode ? nameOf(command.mode) : "settings");
+}
+
+std::string expectText(const ExpectCommand& command)
+{
+    if (command.cancel != 0) return "cancel expectation " + std::to_string(command.cancel);
+    return "expect " + plainDecimal(command.factor) + " times the load";
+}
+
 constexpr std::size_t kMovesMax = 8192;  // more than can be under way: one per shard
 
 std::string textOf(const CommandBody& body)
@@ -55,17 +67,8 @@ std::string textOf(const CommandBody& body)
                        return "restore " + nameOf(m.shard) + " to checkpoint "
                               + std::to_string(m.checkpoint.value);
                    },
-                   [](const AutoscaleCommand& m) {
-                       return std::string("autoscale ")
-                              + (m.accept     ? "accept"
-                                 : m.setsMode ? nameOf(m.mode)
-                                              : "settings");
-                   },
-                   [](const ExpectCommand& m) {
-                       return m.cancel != 0
-                                  ? "cancel expectation " + std::to_string(m.cancel)
-                                  : "expect " + plainDecimal(m.factor) + " times the load";
-                   },
+                   [](const AutoscaleCommand& m) { return autoscaleText(m); },
+                   [](const ExpectCommand& m) { return expectText(m); },
                    [](const StopCommand&) { return std::string("stop"); },
                    [](const SplitCommand& m) {
                        return "split " + nameOf(m.shard) + ", with the new shard on "

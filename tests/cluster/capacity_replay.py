@@ -82,7 +82,7 @@ class Replay(ClusterTest):
         due, count, last = 0, 0, time.monotonic()
         with pipe:
             while clock() < self.end:
-                time.sleep(0.05)
+                time.sleep(0.025)
                 now = time.monotonic()
                 due += self.trace.at(clock()) * (now - last) * 1000 / self.options.cost
                 records = [(n % KEYS, n % 10) for n in range(count, int(due))]
@@ -153,13 +153,13 @@ def parse_options():
     parser.add_argument("--column", help="column with the load, instead of the last one")
     for flag, default, text in (
             ("--hours", 24, "scored hours of the trace"),
-            ("--warm-up", 4, "hours that are replayed before --start"),
-            ("--speed", 360, "speed of the capacity clock"),
+            ("--warm-up", 3, "hours that are replayed before --start"),
+            ("--speed", 240, "speed of the capacity clock"),
             ("--lead", 30, "start-up delay of a node, in minutes of the trace"),
             ("--mean-nodes", 6.0, "mean load of the trace, in nodes"),
-            ("--max-nodes", 20, "upper limit of autoscaling"),
-            ("--shards", 96, "number of shards"),
-            ("--cost", 5.0, "milliseconds that a node sleeps for each record"),
+            ("--max-nodes", 16, "upper limit of autoscaling"),
+            ("--shards", 64, "number of shards"),
+            ("--cost", 12.0, "milliseconds that a node sleeps for each record"),
             ("--max-wait", "2m", "wait after which a record is late, on the trace's clock"),
             ("--late-share", "1%", "share of records that may be late")):
         parser.add_argument(flag, type=type(default), default=default, help=text)

@@ -97,11 +97,15 @@ bool ActionLog::observe(const CapacityInputs& inputs, std::uint32_t reactiveNode
         };
         if (action.kind == CapacityActionKind::kOrder) {
             stamp(action.readyMs, inputs.live >= action.toNodes);
-            stamp(action.reactiveMs, reactiveNodes > action.fromNodes);
+            stamp(action.reactiveMs,
+                  reactiveNodes >= action.toNodes
+                      || reactiveNodes > std::max(action.fromNodes, action.reactiveNodes));
             stamp(action.loadCameMs, hasLoadCome(action, inputs.load));
         } else {
             stamp(action.readyMs, inputs.paidFor() <= action.toNodes);
-            stamp(action.reactiveMs, reactiveNodes < action.fromNodes);
+            stamp(action.reactiveMs,
+                  reactiveNodes <= action.toNodes
+                      || reactiveNodes < std::min(action.fromNodes, action.reactiveNodes));
         }
         if (!complete && inputs.nowMs < action.takenMs + patienceMs) continue;
         closeAction(action, effects);

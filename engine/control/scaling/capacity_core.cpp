@@ -51,9 +51,10 @@ void CapacityCore::tick(const CapacityInputs& inputs, const LoadSeries& series,
     if (state_.settings.mode == AutoscaleMode::kOff) return;
 
     if (target_.nodes() == 0) {
-        if (inputs.live == 0) return;
         // A new control has yet to hear from the predictor, so it keeps the nodes for a while.
         constexpr double kRealHoldMs = 5000;
+        if (inputs.live == 0 && static_cast<double>(inputs.steadyMs) < kRealHoldMs * inputs.speed)
+            return;
         restartTargets(
             std::max(kCapacityMinuteMs, static_cast<std::int64_t>(kRealHoldMs * inputs.speed)));
     }

@@ -11,6 +11,7 @@ struct EngineLife {
     std::uint32_t members = 1;      // of the control log
     bool membersElsewhere = false;  // see ControlOptions
     std::uint32_t leaving = 0;      // of them; see NodeSupervisor
+    bool first = false;             // no engine has run on this data directory before
 };
 
 }  // namespace foreshard

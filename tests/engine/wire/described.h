@@ -44,6 +44,9 @@ template <>
 inline constexpr std::size_t kMembers<ShardTick> = 11;
 template <>
 inline constexpr std::size_t kMembers<Command> = 6;
+// The two members of `backfill` are described one by one.
+template <>
+inline constexpr std::size_t kMembers<SourceOffer> = countMembers<SourceOffer>() + 1;
 // The members of its two notes are described one by one.
 template <>
 inline constexpr std::size_t kMembers<SourceSnapshot> = countMembers<SourceSnapshot>()

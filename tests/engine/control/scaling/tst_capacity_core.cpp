@@ -92,6 +92,14 @@ private Q_SLOTS:
         QCOMPARE(rig.inputs.live, 1U);
     }
 
+    void tick_noNodeAtAll_ordersTheMinimum()
+    {
+        ScalingRig rig;
+        rig.inputs.live = 0;
+        rig.run(10, 0);
+        QCOMPARE(rig.order(CapacityCause::kLimits).toNodes, 1U);
+    }
+
     void tick_noisyLoad_doesNotFlap()
     {
         ScalingRig rig;
