@@ -16,7 +16,6 @@ import time
 from machines import ClusterTest
 from program import PROGRAM, rows_of
 
-HISTORY_MINUTES = 35 * 1440
 KEYS = 20011
 RECORD = '{"key":"%05d","value":%d}\n'
 RECORD_SECONDS = 20e-6 + 20e-9 * len(RECORD % (0, 0))  # of the `work` operator at scale 1
@@ -66,7 +65,7 @@ class Replay(ClusterTest):
             max_wait=options.max_wait, late_share=options.late_share, policy="fixed:5000",
             provision_delay=f"{options.lead * 60000 // options.speed}ms",
             capacity_clock=f"{options.speed}x@{text_of(self.begin)}")
-        first = max(math.ceil(self.trace.minutes[0]), self.begin - HISTORY_MINUTES)
+        first = max(math.ceil(self.trace.minutes[0]), self.begin - 1440 * options.history)
         self.append("seed.csv", "timestamp,load", *(
             f"{text_of(minute)},{self.trace.at(minute + 0.5):.4f}"
             for minute in range(first, self.begin)))
@@ -154,6 +153,7 @@ def parse_options():
     for flag, default, text in (
             ("--hours", 24, "scored hours of the trace"),
             ("--warm-up", 3, "hours that are replayed before --start"),
+            ("--history", 21, "days that seed the load history"),
             ("--speed", 240, "speed of the capacity clock"),
             ("--lead", 30, "start-up delay of a node, in minutes of the trace"),
             ("--mean-nodes", 6.0, "mean load of the trace, in nodes"),
