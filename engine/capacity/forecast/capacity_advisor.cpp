@@ -48,6 +48,11 @@ CapacityAdvice CapacityAdvisor::advise(std::uint64_t historyId, const LoadSeries
         verdict_ = judgeOutcomes(record, terms);
         judgedFor_ = terms;
         nextReview_ = end_ + kGateReviewMinutes;
+        nextCheck_ = end_;
+    }
+    if (end_ >= nextCheck_) {
+        verdict_ = checkLateness(verdict_, record, terms);
+        nextCheck_ = end_ + kGateCheckMinutes;
     }
     constexpr double kPpmPerDemand = kOneNode * kUsableNodeShare;
     const std::span<const double> peaks = record.peaks[verdict_.model];

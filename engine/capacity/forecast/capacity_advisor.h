@@ -27,6 +27,7 @@ private:
     GateVerdict verdict_;
     CapacityTerms judgedFor_;
     Minute nextReview_ = 0;
+    Minute nextCheck_ = 0;
 };
 
 }  // namespace foreshard

@@ -204,7 +204,8 @@ void LoadFeatures::appendRow(std::size_t step, std::size_t horizon, std::vector<
         appendSeason(step, horizon, season, rows);
     for (float& value : std::span(rows).subspan(start))
         value = std::clamp(value, -kLogLimit, kLogLimit) / scale;
-    rows.insert(rows.end(), trend.live.begin(), trend.live.end());
+    for (const float value : trend.live)
+        rows.push_back(kLiveFeatureRange * value);
 }
 
 double LoadFeatures::loadOf(std::size_t step, std::size_t horizon, double output) const

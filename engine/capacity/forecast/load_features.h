@@ -21,8 +21,9 @@ struct LoadStep {
 
 inline constexpr std::size_t kLoadFeatureCount = 67;
 inline constexpr std::size_t kLiveFeatureCount = 4;  // the last ones: record mix and node metrics
-inline constexpr std::size_t kPeakTarget = 0;        // the highest load up to the horizon
-inline constexpr std::size_t kPointTarget = 1;       // the load at the horizon
+inline constexpr float kLiveFeatureRange = 4;   // like the others, or the ridge would suppress them
+inline constexpr std::size_t kPeakTarget = 0;   // the highest load up to the horizon
+inline constexpr std::size_t kPointTarget = 1;  // the load at the horizon
 inline constexpr std::size_t kLoadTargetCount = 2;
 
 struct LoadExamples {

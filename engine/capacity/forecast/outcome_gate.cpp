@@ -142,6 +142,19 @@ GateVerdict judgeOutcomes(const ForecastRecord& whole, const CapacityTerms& term
     return overall;
 }
 
+GateVerdict checkLateness(GateVerdict verdict, const ForecastRecord& whole,
+                          const CapacityTerms& terms)
+{
+    if (verdict.gate != CapacityGate::kOpen) return verdict;
+    const ForecastRecord record = lastMinutes(whole, kLoadHistoryMinutes);
+    const ReplayPeriod recent = forecastPeriod(record, terms).last(kGateReviewMinutes);
+    const double extra = replayRule(recent, record.peaks[verdict.model], verdict.forecast).lateWork
+                         - replayRule(recent, record.loads, verdict.reactive).lateWork;
+    const double dailyWork = verdict.reactive.meanLoad * kMinutesPerDay / record.stepMinutes;
+    if (extra > terms.lateShare * dailyWork) verdict.gate = CapacityGate::kRecentLoss;
+    return verdict;
+}
+
 TunedRule tuneForecastRule(const ReplayPeriod& period, std::span<const double> peaks)
 {
     return tuneRule(period, peaks, kForecastShapes);

@@ -18,9 +18,15 @@ struct GateVerdict {
 
 // How often a verdict is renewed.
 inline constexpr Minute kGateReviewMinutes = 360;
+// How often an open gate is checked in between.
+inline constexpr Minute kGateCheckMinutes = 60;
 
 // Uses at most the last kLoadHistoryMinutes of the record.
 GateVerdict judgeOutcomes(const ForecastRecord& record, const CapacityTerms& terms);
+// Closes the gate if, within the last kGateReviewMinutes, the forecast rule made more work late
+// than the reactive rule, by more than the target allows in a day.
+GateVerdict checkLateness(GateVerdict verdict, const ForecastRecord& record,
+                          const CapacityTerms& terms);
 TunedRule tuneForecastRule(const ReplayPeriod& period, std::span<const double> peaks);
 
 }  // namespace foreshard

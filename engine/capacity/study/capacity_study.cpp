@@ -15,11 +15,15 @@ public:
     CapacityScorer(const ForecastRun& run, const CapacityTerms& terms)
         : run_(run),
           scored_{run.loads, run.scoredFrom, run.stepMinutes, terms},
-          reviewSteps_(stepsIn(kGateReviewMinutes, run.stepMinutes))
+          checkSteps_(stepsIn(kGateCheckMinutes, run.stepMinutes))
     {
-        for (std::size_t step = run.scoredFrom; step < run.loads.size(); step += reviewSteps_) {
-            reactive_.push_back(tuneReactiveRule(before(step)).setting);
-            verdicts_.push_back(judgeOutcomes(run.record().slice(0, step), terms));
+        for (std::size_t step = run.scoredFrom; step < run.loads.size(); step += checkSteps_) {
+            const ForecastRecord record = run.record().slice(0, step);
+            const bool isReview = verdicts_.size() % (kGateReviewMinutes / kGateCheckMinutes) == 0;
+            reactive_.push_back(isReview ? tuneReactiveRule(before(step)).setting
+                                         : reactive_.back());
+            verdicts_.push_back(checkLateness(
+                isReview ? judgeOutcomes(record, terms) : verdicts_.back(), record, terms));
         }
     }
 
@@ -70,9 +74,9 @@ private:
 
     double hours(double steps) const { return steps * run_.stepMinutes / 60; }
 
-    std::size_t reviewOf(std::size_t step) const
+    std::size_t checkOf(std::size_t step) const
     {
-        return (std::max(step, scored_.from) - scored_.from) / reviewSteps_;
+        return (std::max(step, scored_.from) - scored_.from) / checkSteps_;
     }
 
     HeadroomFit fit(const HeadroomReplay& replay) const
@@ -114,7 +118,7 @@ private:
         return [this, ratio, fallback = curveOf(run_.loads, reactive),
                 forecast = curveOf(run_.peaks[open->model], open->forecast)](double headroom) {
             return replayCapacity(scored_, [&](std::size_t step) {
-                return verdicts_[reviewOf(step)].gate == CapacityGate::kOpen
+                return verdicts_[checkOf(step)].gate == CapacityGate::kOpen
                            ? forecast.at(step, (1 + headroom) * ratio - 1)
                            : fallback.at(step, headroom);
             });
@@ -124,14 +128,14 @@ private:
     UnattendedScore unattended(bool usesForecast) const
     {
         std::optional<CapacityCurve> curve;
-        std::size_t review = 0;
+        std::size_t check = 0;
         RuleSetting setting;
         const FluidTotals totals = replayCapacity(scored_, [&](std::size_t step) {
-            if (!curve || review != reviewOf(step)) {
-                review = reviewOf(step);
-                const GateVerdict& verdict = verdicts_[review];
+            if (!curve || check != checkOf(step)) {
+                check = checkOf(step);
+                const GateVerdict& verdict = verdicts_[check];
                 const bool follows = usesForecast && verdict.gate == CapacityGate::kOpen;
-                setting = follows ? verdict.forecast : reactive_[review];
+                setting = follows ? verdict.forecast : reactive_[check];
                 curve = curveOf(follows ? run_.peaks[verdict.model] : run_.loads, setting);
             }
             return curve->at(step, setting.headroom);
@@ -157,8 +161,8 @@ private:
 
     const ForecastRun& run_;
     ReplayPeriod scored_;
-    std::size_t reviewSteps_;
-    std::vector<GateVerdict> verdicts_;  // one for each review
+    std::size_t checkSteps_;
+    std::vector<GateVerdict> verdicts_;  // one for each check
     std::vector<RuleSetting> reactive_;
 };
 

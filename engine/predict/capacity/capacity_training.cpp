@@ -52,7 +52,7 @@ void randomiseLiveInputs(SplitMix64& random, LoadExamples& examples)
     for (std::size_t row = 1; row <= examples.size(); ++row)
         for (float& input :
              std::span(examples.inputs).first(row * kLoadFeatureCount).last(kLiveFeatureCount))
-            input = static_cast<float>(2 * random.unit() - 1);
+            input = kLiveFeatureRange * static_cast<float>(2 * random.unit() - 1);
 }
 
 }  // namespace
