@@ -54,6 +54,27 @@ std::string bindAddress(const std::string& given, const std::string& address)
     return digits ? address : "0.0.0.0" + address.substr(colon);
 }
 
+Status checkListen(const MachineOptions& options, const Machine& self)
+{
+    if (!options.listen.empty() && !self.is(MachineRole::kControl))
+        return Error{Errc::kInvalid,
+                     "--listen: only machines with the role control forward remote commands: "
+                     "remove the flag on this machine"};
+    return {};
+}
+
+Status listenAsMachine(ZmqNetwork& wires, const MachineOptions& options, const Machine& self)
+{
+    const MachineFolder& folder = options.folder;
+    FS_TRY_STATUS(wires.listen(folder.localEndpoint(), kClientsDoor, outsiderBounds()));
+    FS_TRY_STATUS(noteInLock(DataDirectory(folder.path).lock(), folder.localEndpoint()));
+    if (!self.is(MachineRole::kControl)) return {};
+    FS_TRY_STATUS(wires.listen("tcp://" + bindAddress(options.bind, self.address), kMachinesDoor,
+                               machineBounds()));
+    if (options.listen.empty()) return {};
+    return wires.listen(options.listen, kClientsDoor, outsiderBounds());
+}
+
 bool waitUntil(Nanos patience, const std::function<bool()>& isSo)
 {
     constexpr Nanos kLookAgain = 10ms;
@@ -147,10 +168,7 @@ Status MachineHost::open()
     const DataDirectory data = folder.path;
     FS_TRY(now_, folder.read());
     const Machine& self = now_.self;
-    if (!options_.listen.empty() && !self.is(MachineRole::kControl))
-        return Error{Errc::kInvalid,
-                     "--listen: only machines with the role control forward remote commands: "
-                     "remove the flag on this machine"};
+    FS_TRY_STATUS(checkListen(options_, self));
     disk_->keepPrivate(folder.path);
     FS_TRY(lock_, disk_->lock(data.lock()).during("use data directory " + folder.path));
     FS_TRY_STATUS(stampDataFormat(*disk_, data));
@@ -169,7 +187,7 @@ Status MachineHost::open()
     if (self.is(MachineRole::kEdge)) edge_ = std::make_unique<Edge>();
     if (self.is(MachineRole::kControl)) member_ = std::make_unique<Member>();
     FS_TRY_STATUS(openDoor());
-    FS_TRY_STATUS(listen());
+    FS_TRY_STATUS(listenAsMachine(*wires_, options_, self));
     if (edge_) FS_TRY_STATUS(openEdge());
     if (member_) FS_TRY_STATUS(openMember());
     FS_TRY_STATUS(follow(now_.roster));
@@ -215,18 +233,6 @@ Status MachineHost::openDoor()
     doorEnv_.emplace(Env{doorStrand_, *disk_, *wires_, random_});
     door_ = std::make_unique<MachineDoor>(*doorEnv_, std::move(options), std::move(heard));
     return EngineHost::runOn(*doorEnv_, [this] { return door_->start(); });
-}
-
-Status MachineHost::listen()
-{
-    const MachineFolder& folder = options_.folder;
-    FS_TRY_STATUS(wires_->listen(folder.localEndpoint(), kClientsDoor, outsiderBounds()));
-    FS_TRY_STATUS(noteInLock(DataDirectory(folder.path).lock(), folder.localEndpoint()));
-    if (!member_) return {};
-    FS_TRY_STATUS(wires_->listen("tcp://" + bindAddress(options_.bind, now_.self.address),
-                                 kMachinesDoor, machineBounds()));
-    if (options_.listen.empty()) return {};
-    return wires_->listen(options_.listen, kClientsDoor, outsiderBounds());
 }
 
 Result<EngineHostOptions> MachineHost::engineOptions(const Roster& roster) const

@@ -101,7 +101,6 @@ private:
     Status openLog();
     Status openEdge();
     void openPredictor();
-    Status listen();
     Status follow(const Roster& roster);
     Status takeNews();
     void onLead(bool leads);

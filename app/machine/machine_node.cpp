@@ -12,6 +12,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kTroubleLasts = 3;  // seconds, before it is said
+constexpr std::uint64_t kTroubleRepeats = 10;  // seconds
 
 }  // namespace
 
@@ -66,9 +67,10 @@ void MachineNode::watchRepository()
     strand_.postAfter(1s, [this] { watchRepository(); });
     const std::string trouble = disk_.repository()->trouble();
     troubledFor_ = trouble.empty() || !life_ ? 0 : troubledFor_ + 1;
-    if (troubledFor_ != kTroubleLasts) return;
-    options_.log(LogLevel::kError,
-                 nameOf(options_.id) + " is waiting for the repository: " + trouble);
+    if (troubledFor_ % kTroubleRepeats != kTroubleLasts) return;
+    if (troubledFor_ == kTroubleLasts)
+        options_.log(LogLevel::kError,
+                     nameOf(options_.id) + " is waiting for the repository: " + trouble);
     life_->port.send(nodeAddress(options_.id), kTroubleDoor, Bytes(trouble));
 }
 

@@ -47,6 +47,7 @@ PoolMembers MachinePool::members(Instant now) const
         const auto seen = std::ranges::find(heard, machine.name, &MachineSnapshot::name);
         member.running =
             seen != heard.end() && seen->lastHeardMs >= 0 && seen->lastHeardMs < kRunningWithinMs;
+        member.troubled = leader_.seats.isTroubled(machine.node);
         const auto departure = departures_.find(machine.key);
         member.leaving = leader_.seats.isLeaving(machine.node)
                          || (departure != departures_.end() && now < departure->second.until);

@@ -344,7 +344,8 @@ bool MachineDoor::fromNode(const Machine& sender, Carried carried)
         return false;
     if (incarnation != seats.living(node) || seats.isFrozen(node, env_.strand.now())) return true;
     if (carried.to == kTroubleDoor) {
-        tellTrouble(sender, carried.message);
+        if (!seats.isTroubled(node)) tellTrouble(sender, carried.message);
+        seats.noteTrouble(node, env_.strand.now());
         return true;
     }
     const Result<Message> message = decode(carried.message);

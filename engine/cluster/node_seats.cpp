@@ -5,6 +5,8 @@ namespace {
 
 // A machine that has died while it was busy must not count as busy for ever.
 constexpr Nanos kBusyFor = 150ms;
+// A node repeats its report every 10 s.
+constexpr Nanos kTroubledFor = 15s;
 
 }  // namespace
 
@@ -19,6 +21,7 @@ std::uint32_t NodeSeats::seat(NodeId node, std::uint64_t process)
     Seat& seat = seats_.at(node.value);
     std::uint32_t newest = seat.incarnation;
     if (newest == seat.given && process != seat.process) newest = ++seat.incarnation;
+    if (process != seat.process) seat.troubled = false;
     seat.process = process;
     return seat.given = newest;
 }
@@ -49,10 +52,18 @@ void NodeSeats::dismiss(NodeId node)
     seats_.at(node.value).exit.compare_exchange_strong(expected, Exit::kDismissed);
 }
 
+void NodeSeats::noteTrouble(NodeId node, Instant now)
+{
+    seats_.at(node.value).troubled = true;
+    seats_.at(node.value).troubledAt = now;
+}
+
 void NodeSeats::tick(Instant now)
 {
-    for (Seat& seat : seats_)
+    for (Seat& seat : seats_) {
         if (now - seat.heard > kBusyFor) seat.behind = false;
+        if (now - seat.troubledAt > kTroubledFor) seat.troubled = false;
+    }
 }
 
 }  // namespace foreshard

@@ -51,6 +51,9 @@ public:
     bool isLeaving(NodeId node) const { return seats_.at(node.value).exit != Exit::kStaying; }
     void dismiss(NodeId node);
     bool isDismissed(NodeId node) const { return seats_.at(node.value).exit == Exit::kDismissed; }
+    // The node has recently reported that it cannot use the repository.
+    void noteTrouble(NodeId node, Instant now);
+    bool isTroubled(NodeId node) const { return seats_.at(node.value).troubled; }
     // Only a running engine moves shards.
     void setCanDrain(bool can) { canDrain_ = can; }
     bool canDrain() const { return canDrain_; }
@@ -66,6 +69,8 @@ private:
         std::atomic<std::uint64_t> beat{0};
         std::atomic<bool> behind{false};
         std::atomic<Exit> exit{Exit::kStaying};
+        std::atomic<bool> troubled{false};
+        Instant troubledAt;
         std::uint32_t given = 0;
         std::uint64_t process = 0;  // that it was given to
         Instant heard;

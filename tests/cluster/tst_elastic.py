@@ -1,17 +1,22 @@
 """Real processes join and leave a cluster under load: by hand, and through `local` and `exec:`."""
+import contextlib
+import json
 import os
 import pathlib
 import signal
 import unittest
 
 from elastic import ElasticTest
-from machines import Feed
-from program import PROGRAM
+from machines import Feed, Service, is_live
+from program import PROGRAM, rows_of
 
 
 def children_of(machine):
-    tasks = pathlib.Path(f"/proc/{machine.process.pid}/task")
-    return [int(pid) for file in tasks.glob("*/children") for pid in file.read_text().split()]
+    children = []
+    for thread in pathlib.Path(f"/proc/{machine.process.pid}/task").iterdir():
+        with contextlib.suppress(OSError):  # the thread has exited
+            children += map(int, (thread / "children").read_text().split())
+    return children
 
 
 def is_running(pid):
@@ -98,6 +103,33 @@ class Elastic(ElasticTest):
         self.settled(1)
         self.assert_undisturbed()
         self.assert_exact(feed)
+
+    def test_threads_enter_and_leave_service_in_one_process(self):
+        host = self.hosts(1)[0]
+        data, endpoint = host.folder / "data", f"ipc://{host.folder}/ctl.sock"
+        self.append("in.csv", "k,v")
+        engine = Service(host, "run", [
+            PROGRAM, "run", "--source", f"csv:{self.folder}/in.csv", "--follow", "--key", "k",
+            "--value", "v", "--data", data, "--nodes", 1, "--autoscale", "1..4",
+            "--predictor", "off", "--listen", endpoint]).start()
+
+        def has(nodes, records):
+            done = host.run(PROGRAM, "ctl", "--connect", endpoint, "status", "--json", check=False)
+            status = json.loads(done.stdout) if done.returncode == 0 else None
+            return (status and is_live(status) and status["records_applied"] == records
+                    and len(status["nodes"]) == len({s["node"] for s in status["shards"]}) == nodes
+                    and status)
+
+        self.wait_for(lambda: has(1, 0))
+        for step, count in enumerate([4, 1, 3], 1):
+            host.run(PROGRAM, "ctl", "--connect", endpoint, "autoscale", "auto", "--nodes",
+                     f"{count}..{count}")
+            self.append("in.csv", *(f"{key},1" for key in range(200)))
+            last = self.wait_for(lambda: has(count, 200 * step))
+        self.assertEqual((last["recovery_count"], last["restore_count"]), (0, 0))
+        self.assertEqual(engine.end(signal.SIGTERM), 0)
+        results = rows_of(host.run(PROGRAM, "results", "--data", data).stdout)[1:]
+        self.assertEqual([row[1] for row in results], ["3"] * 200)
 
     def test_invalid_settings_are_refused(self):
         host = self.hosts(1)[0]

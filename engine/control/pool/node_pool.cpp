@@ -25,11 +25,14 @@ std::string poolTaskText(const char* verb, const std::set<NodeId>& nodes)
            + (nodes.size() == 1 ? nameOf(*nodes.begin()) : std::to_string(nodes.size()) + " nodes");
 }
 
-bool hasOpenPoolPlan(const AssignmentState& assignment)
+const OpenPlan* openPoolPlan(const AssignmentState& assignment)
 {
-    return std::ranges::any_of(assignment.plans, [&assignment](const PlanRecord& plan) {
-        return assignment.open.contains(plan.index) && plan.actor == kPoolActor;
-    });
+    if (assignment.open.empty()) return nullptr;
+    for (const PlanRecord& plan : assignment.plans) {
+        if (assignment.open.contains(plan.index) && plan.actor == kPoolActor)
+            return &assignment.open.at(plan.index);
+    }
+    return nullptr;
 }
 
 }  // namespace
@@ -61,6 +64,7 @@ private:
     bool isUp(NodeId node) const { return view_.nodes.of(node).state == NodeState::kUp; }
     bool isEmpty(NodeId node) { return owned_.by(node, view_.assignment).empty(); }
     bool isDrained(NodeId node);
+    bool mayReceive(NodeId node) const;
     Target target() const;
     void admit(Instant now, const Target& target);
     void release(const Target& target, Effects& effects);
@@ -68,6 +72,7 @@ private:
     void dismiss(Instant now, Effects& effects);
     void order(Instant now, const Target& target, Effects& effects);
     void updateMap(Effects& effects);
+    void review(Instant now, const OpenPlan& open, Effects& effects);
     void plan(Instant now, Effects& effects);
     void propose(AssignmentEntry entry, LogIndex version, Effects& effects);
     void report(const Target& target, Effects& effects);
@@ -87,6 +92,7 @@ private:
     std::set<NodeId> unannounced_;
     std::map<NodeId, Instant> stoppedSince_;
     std::uint32_t stopping_ = 0;  // drained, and still running
+    LogIndex stoppedPlan_ = 0;
     bool appending_ = false;
     Instant admittedAt_;
     Instant planAt_;
@@ -131,6 +137,10 @@ NodePool::State::Target NodePool::State::target() const
     std::uint32_t live = 0;
     for (const auto& [id, member] : members_) {
         if (serves(id) && isUp(id)) ++live;
+        if (member.troubled)
+            target.limit =
+                nameOf(id)
+                + " receives no shards: it cannot use the checkpoint repository: check its log";
         if (member.ordinal)
             provisioned[*member.ordinal] = id;
         else if (serves(id) && !parts_.ownership.placement().isAway(id))
@@ -266,7 +276,7 @@ void NodePool::State::dismiss(Instant now, Effects& effects)
     if (options_.provider == nullptr) return;
     const bool hasReceiver = std::ranges::any_of(view_.nodes.all(), [this](const auto& one) {
         const bool starts = one.second.state == NodeState::kStarting && !one.second.draining;
-        return starts || parts_.ownership.placement().isOpen(one.first);
+        return starts || mayReceive(one.first);
     });
     const std::map<NodeId, Instant> before = std::exchange(stoppedSince_, {});
     for (const auto& [id, member] : members_) {
@@ -302,18 +312,48 @@ void NodePool::State::updateMap(Effects& effects)
     propose(std::move(entry), 0, effects);
 }
 
+bool NodePool::State::mayReceive(NodeId node) const
+{
+    const auto member = members_.find(node);
+    return member != members_.end() && !member->second.troubled
+           && parts_.ownership.placement().isOpen(node);
+}
+
+// Stops a plan with an unusable target, so that its shards stay live and the next plan can start.
+void NodePool::State::review(Instant now, const OpenPlan& open, Effects& effects)
+{
+    const auto step = std::ranges::find_if(
+        open.left, [this](const PlanStep& one) { return isUp(one.to) && !mayReceive(one.to); });
+    if (step == open.left.end()) return;
+    for (const PlanStep& one : open.left)
+        if (view_.nodes.has(one.to)) unfilled_.insert(one.to);
+    AssignmentEntry entry;
+    entry.kind = AssignmentEntryKind::kPlanChanged;
+    entry.group = stoppedPlan_ = open.index;
+    entry.reason = "stopped: " + nameOf(step->to) + " cannot receive shards";
+    planAt_ = now + kPoolPlanPause;
+    propose(std::move(entry), 0, effects);
+}
+
 void NodePool::State::plan(Instant now, Effects& effects)
 {
+    if (const OpenPlan* open = openPoolPlan(view_.assignment)) return review(now, *open, effects);
+    if (const LogIndex stopped = std::exchange(stoppedPlan_, 0); stopped != 0) {
+        for (const MoveCore& move : parts_.ownership.moves()) {
+            // A shard whose source has failed needs the new epoch of its move.
+            if (move.group() == stopped && !move.over() && !move.hasLostSource())
+                parts_.ownership.cancelMoves(now, 0, move.shard(), effects);
+        }
+    }
     if (now < planAt_ || (status_.starting > 0 && now - admittedAt_ < kGatherArrivals)) return;
     PoolNodes nodes;
     for (const auto& [id, node] : view_.nodes.all()) {
         if (node.draining && isUp(id) && !isEmpty(id)) nodes.draining.insert(id);
-        if (!parts_.ownership.placement().isOpen(id)) continue;
+        if (!mayReceive(id)) continue;
         nodes.open.insert(id);
         if (unfilled_.contains(id) || (wanted_ > 0 && isEmpty(id))) nodes.fresh.insert(id);
     }
-    if ((nodes.fresh.empty() && nodes.draining.empty()) || hasOpenPoolPlan(view_.assignment))
-        return;
+    if (nodes.fresh.empty() && nodes.draining.empty()) return;
     planAt_ = now + kPoolPlanPause;
     std::vector<PlacedShard> shards;
     for (const auto& [id, shard] : view_.assignment.shards) {

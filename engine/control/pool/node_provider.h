@@ -17,7 +17,8 @@ struct PoolMember {
     NodePlace place;
     std::optional<std::uint32_t> ordinal;  // none: started by the operator, and never released
     bool running = false;
-    bool leaving = false;  // asks to be drained
+    bool leaving = false;   // asks to be drained
+    bool troubled = false;  // cannot use the checkpoint repository
 };
 using PoolMembers = std::map<NodeId, PoolMember>;
 

@@ -6,9 +6,10 @@
 namespace foreshard {
 namespace {
 
-// Added to the load of every shard. Smaller loads are mostly measurement noise.
-constexpr double kBaseWeightPpm = 2000;
-constexpr double kBaseWeightOfMean = 0.1;
+// This load for each node is divided evenly among the shards and added to their own, because small
+// loads are mostly measurement noise.
+constexpr double kBaseLoadPpm = 150'000;
+constexpr double kRoundingPpm = 0.1;
 
 using NodeWeights = std::map<NodeId, double>;
 
@@ -27,7 +28,7 @@ PlacedShard* bestDonation(std::vector<PlacedShard>& shards, const NodeWeights& w
     for (PlacedShard& shard : shards) {
         const auto from = weights.find(shard.node);
         if (from == weights.end()) continue;
-        const double gain = shard.load * (from->second - target - shard.load - kBaseWeightPpm / 2);
+        const double gain = shard.load * (from->second - target - shard.load - kRoundingPpm);
         if (gain <= bestGain || moved.contains(shard.shard)) continue;
         best = &shard;
         bestGain = gain;
@@ -40,14 +41,12 @@ PlacedShard* bestDonation(std::vector<PlacedShard>& shards, const NodeWeights& w
 std::vector<PlanStep> poolMoves(std::vector<PlacedShard> shards, const PoolNodes& nodes)
 {
     if (nodes.open.empty()) return {};
-    double mean = 0;
-    for (const PlacedShard& shard : shards)
-        mean += shard.load / static_cast<double>(shards.size());
+    const double base = kBaseLoadPpm * static_cast<double>(nodes.open.size());
     NodeWeights weights;
     for (const NodeId node : nodes.open)
         weights[node] = 0;
     for (PlacedShard& shard : shards) {
-        shard.load += kBaseWeightPpm + kBaseWeightOfMean * mean;
+        shard.load += base / static_cast<double>(shards.size());
         if (nodes.open.contains(shard.node)) weights[shard.node] += shard.load;
     }
     std::ranges::stable_sort(shards, std::greater{}, &PlacedShard::load);

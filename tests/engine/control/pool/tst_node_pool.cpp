@@ -163,6 +163,24 @@ private Q_SLOTS:
         QVERIFY(rig.dismissed.contains(kNode) && !rig.nodes.has(kNode));
     }
 
+    void troubledNode_getsNoShardsAndBlocksNoOther()
+    {
+        PoolRig rig;
+        rig.movesStall = true;
+        rig.deliver(2, 0);
+        rig.want(4);
+        rig.machines.list[NodeId{2}].troubled = true;
+        rig.movesStall = false;
+        rig.deliver(3, 1);
+        rig.assignment.nodes = 4;
+        rig.run();
+        QCOMPARE(rig.shardCounts(), (Counts{4, 4, 0, 4}));
+        QVERIFY(rig.hasProblem("node 2 receives no shards"));
+        rig.machines.list[NodeId{2}].troubled = false;
+        rig.run();
+        QCOMPARE(rig.shardCounts(), (Counts{3, 3, 3, 3}));
+    }
+
     void nodes_whenAllLeave_doNotWait()
     {
         PoolRig rig;
