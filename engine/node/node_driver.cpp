@@ -25,6 +25,9 @@ constexpr Nanos kReportAShard = 200us;  // with thousands: a tenth of it also be
 constexpr std::size_t kTickedAtOnce = 512;
 // What one tick may spend on beginning checkpoints: frames wait behind it.
 constexpr Nanos kCheckpointsATick = 1ms;
+// Of the time that an idle node uses, the most that counts as the cost of its next frame. Otherwise
+// the first record after a pause would seem a hundred times as expensive as it is.
+constexpr Nanos kIdleCostMax = 50us;
 constexpr Nanos kCostsEvery = 1s;
 constexpr std::size_t kAppliedAtOnce = 8;
 
@@ -326,7 +329,7 @@ void NodeDriver::tick()
         std::max(kReportEveryMax, kReportAShard * static_cast<std::int64_t>(shards_.size()));
     const bool due = now - ticks_.report >= std::min(every, most);
     if (due && now - ticks_.sent >= most / 10 - kReportEveryMax / 10) sendReport(now);
-    clock_.resume(open);
+    clock_.resume(inbox_.empty() ? std::min(open, kIdleCostMax) : open);
     env_.strand.postAfter(kTick, lifetime_.guard([this] { tick(); }));
 }
 
