@@ -83,6 +83,7 @@ void ShardCore::started(Instant now, CheckpointKind kind)
     repeated_ = applied_ == checkpointed_ && !rebase_;
     startedN_ = applied_;
     lastStart_ = now;
+    packDeadline_ = requested_ ? now : now + interval_ / 2;
     requested_.reset();
     deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;
     if (kind == CheckpointKind::kFull) needFull_ = rebase_ = false;

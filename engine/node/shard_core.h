@@ -59,7 +59,11 @@ public:
     // The newest checkpoint of this shard that the node knows to be listed.
     CheckpointId newest() const { return newest_; }
 
-    void setInterval(Nanos interval) { interval_ = interval; }
+    void setInterval(Nanos interval)
+    {
+        interval_ = interval;
+        packDeadline_ = std::min(packDeadline_, lastStart_ + interval / 2);
+    }
     Nanos interval() const { return interval_; }
     // Asks for a checkpoint as soon as possible, whatever the interval.
     void request(CheckpointReason reason) { requested_ = reason; }
@@ -68,6 +72,9 @@ public:
     // The checkpoint to start now, if any. At most one is under way.
     std::optional<Due> due(Instant now) const;
     void started(Instant now, CheckpointKind kind);
+    // The started checkpoint gives way to frames until then. A longer delay would endanger the
+    // recovery target, and a requested checkpoint is being waited for.
+    Instant packDeadline() const { return requested_ ? lastStart_ : packDeadline_; }
     // `bytes`: of the checkpoint.
     void committed(CheckpointId id, std::uint64_t bytes);
     // The checkpoint could not be stored, or was not listed; the next one must be full.
@@ -102,6 +109,7 @@ private:
     CheckpointId newest_;
     Nanos interval_;
     Instant lastStart_;
+    Instant packDeadline_;
     std::optional<FrameNo> target_;
     ShardState state_ = ShardState::kReplaying;
     std::optional<CheckpointReason> requested_;

@@ -163,11 +163,7 @@ void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
     info.slotsSince = seam_->stateSince();
     state_->beginPack(full ? KeyedState::Pack::kFull : KeyedState::Pack::kChanges);
     const Nanos toSpend = context_.operatorSpec.declaredPacking(info.keys);
-    // A longer delay would endanger the recovery target. A requested checkpoint is being waited
-    // for.
-    const bool mayYield = due.reason == CheckpointReason::kInterval;
-    const Instant deadline = mayYield ? now + core_.interval() / 2 : now;
-    packed_ = std::make_unique<Packed>(Packed{std::move(info), outputs_.pack(), toSpend, deadline});
+    packed_ = std::make_unique<Packed>(Packed{std::move(info), outputs_.pack(), toSpend});
     core_.started(now, due.kind);
     packSome();
 }
@@ -186,7 +182,7 @@ void ShardRunner::packSome()
     packed_->took += context_.env.strand.now() - began;
     if (all) return storePacked();
     checkpointNanos_ += context_.clock.lap().count();
-    context_.packLater(lifetime_.guard([this] { packSome(); }), packed_->deadline);
+    context_.packLater(lifetime_.guard([this] { packSome(); }), core_.packDeadline());
 }
 
 void ShardRunner::storePacked()
@@ -294,16 +290,12 @@ void ShardRunner::onTaken(const OutputTaken& taken)
 void ShardRunner::onCheckpointNow(CheckpointReason reason)
 {
     core_.request(reason);
-    if (packed_) packed_->deadline = context_.env.strand.now();
     if (reason == CheckpointReason::kClose) core_.hurry(context_.env.strand.now());
 }
 
 void ShardRunner::onInterval(std::uint32_t intervalMs)
 {
-    const Nanos before = core_.interval();
     core_.setInterval(std::chrono::milliseconds(intervalMs));
-    if (packed_ && core_.interval() < before)
-        packed_->deadline = packed_->deadline - (before - core_.interval()) / 2;
 }
 
 void ShardRunner::onFrame(const SharedFrame& frame)

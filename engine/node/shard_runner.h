@@ -164,7 +164,6 @@ private:
         CheckpointInfo info;
         Bytes outputs;
         Nanos toSpend{0};  // see OperatorSpec::declaredPacking
-        Instant deadline;  // see NodeContext::packLater
         Nanos took{0};
     };
     std::unique_ptr<Packed> packed_;

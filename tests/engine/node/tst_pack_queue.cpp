@@ -1,5 +1,6 @@
 #include "engine/base/result.h"
 #include "engine/node/pack_queue.h"
+#include "engine/node/shard_core.h"
 
 #include <QTest>
 
@@ -35,6 +36,20 @@ private Q_SLOTS:
     void idleNode_packsWithoutPause() { QCOMPARE(piecesRun({1s}, false), 600); }
     void emptyQueue_isNeverDue() { QCOMPARE(piecesRun({}, false), 0); }
     void waitingFrames_leaveFivePercent() { QCOMPARE(piecesRun({1s, 1s, 1s}, true), 30); }
+    void deadline_isHalfTheInterval_unlessRequested()
+    {
+        const Instant start = Instant{} + 10s;
+        ShardCore core(0, {}, 4s, Instant{});
+        core.started(start, CheckpointKind::kFull);
+        QVERIFY(core.packDeadline() == start + 2s);
+        core.setInterval(2s);
+        QVERIFY(core.packDeadline() == start + 1s);
+        core.request(CheckpointReason::kClose);
+        QVERIFY(core.packDeadline() == start);
+        core.committed(CheckpointId{1}, 1);
+        core.started(start + 1s, CheckpointKind::kDelta);
+        QVERIFY(core.packDeadline() == start + 1s);
+    }
     void earliestDeadline_raisesTheShareToAThird()
     {
         QCOMPARE(piecesRun({1s, 300ms}, true), 15 + 100);
