@@ -161,7 +161,8 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     reading_.openRowLine = news.openRowLine;
     const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
     reading_.offer.noteRead(env_.strand.now(),
-                            {news.records, full, news.due, news.sight ? &*news.sight : nullptr});
+                            {news.records, full, news.due, news.sight ? &*news.sight : nullptr,
+                             !pipeline_.reader().replayable(), news.bytes});
     if (news.sight) notes_.saw(std::move(*news.sight));
     const bool waits = reading_.holds || !notes_.report().sight.waitingFor.empty();
     reading_.quiet.noteRead(news.records == 0 && !waits && !news.hasBacklog, env_.strand.now());

@@ -14,6 +14,11 @@ constexpr double kTrendSeconds = 2;
 // An extrapolation that was too high reduces the later reports for this long at most.
 constexpr double kCorrectionSecondsMax = 10;
 constexpr double kLaggingRowsMin = 1000;
+// A pipe holds 64 KiB, so its reads are never full.
+constexpr std::uint64_t kFullPipeBytes = 48U << 10U;
+constexpr int kFullPipeReads = 8;
+// After this time, a saturated stream is taken for live load.
+constexpr Nanos kStreamedBackfillMax = 10min;
 constexpr double kOfferedRecordsMax = 1e18;
 
 }  // namespace
@@ -34,8 +39,18 @@ void OfferCounter::noteRead(Instant now, const Read& read)
         waiting_ = std::max(0.0, waiting_ - rows);
     }
     if (read.sight != nullptr || waiting_ <= 0) observedAt_ = now;
-    if (!start_.firstRow || start_.over) return;
-    if (read.full || waiting_ > std::max(rows, kLaggingRowsMin)) {
+    if (start_.firstRow && !start_.over) noteStart(now, read);
+}
+
+void OfferCounter::noteStart(Instant now, const Read& read)
+{
+    if (read.streamed) {
+        start_.grows = now - *start_.firstRow >= kStreamedBackfillMax;
+        start_.largeReads =
+            read.bytes >= kFullPipeBytes ? std::min(start_.largeReads + 1, kFullPipeReads) : 0;
+    }
+    const bool lags = waiting_ > std::max(static_cast<double>(read.rows), kLaggingRowsMin);
+    if (read.full || lags || start_.largeReads == kFullPipeReads) {
         start_.wasBehind = true;
         start_.behindAt = now;
     }

@@ -18,6 +18,8 @@ public:
         bool full = false;  // the source probably had more
         SourceTiming due = {};
         const SourceSight* sight = nullptr;
+        bool streamed = false;  // from a pipe or a producer, whose lag is not visible
+        std::uint64_t bytes = 0;
     };
 
     void noteRead(Instant now, const Read& read);
@@ -37,6 +39,7 @@ private:
     struct Start {
         std::optional<Instant> firstRow;
         Instant behindAt;
+        int largeReads = 0;  // consecutive ones
         bool wasBehind = false;
         bool grows = false;  // the source gets new input meanwhile
         bool over = false;
@@ -50,6 +53,7 @@ private:
 
     // Returns the rows that the source has gained since the last sight.
     double noteSight(Instant now, const SourceSight& sight);
+    void noteStart(Instant now, const Read& read);
     void notePaced(Instant now, const Read& read);
     double extrapolated(Instant now);
 

@@ -88,6 +88,16 @@ private Q_SLOTS:
         QVERIFY(std::abs(file.run(50, 300, 10'000) - 300) < 1);
     }
 
+    void backfill_ofASaturatedPipe_lastsTenMinutesAtMost()
+    {
+        OfferCounter counter;
+        for (Nanos time = 100ms; time < 11min; time += 100ms) {
+            counter.noteRead(Instant{} + time, {1000, false, {}, nullptr, true, 65'000});
+            const bool backfilling = counter.report(Instant{} + time, false).backfilling;
+            if (time > 1s) QCOMPARE(backfilling, time <= 10min);
+        }
+    }
+
     void eventTimes_ordered_areCountedExactly()
     {
         std::vector<Minute> minutes;
