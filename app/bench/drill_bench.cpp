@@ -19,6 +19,9 @@ constexpr std::uint32_t kDrillShards = 16;
 constexpr double kQuietLoad = 0.2;  // of each node
 constexpr double kPeakLoad = 0.8;
 constexpr double kDrillsPerRound = 100;  // with the default --seconds
+// A rehearsal has a limited number of records. In a longer run, most ticks of a quiet shard would
+// have none.
+constexpr double kDrillsPerRunMax = 50;
 constexpr std::uint64_t kRiseSecondsMax = 5;
 
 struct DrillSetup {
@@ -65,16 +68,17 @@ RecordedLoads risingLoads(std::uint32_t rises, std::uint64_t seed)
 
 Status measureDrills(Bench& bench, const DrillSetup& setup)
 {
-    const std::uint32_t rounds = bench.options.rounds;
-    const auto rises = static_cast<std::uint32_t>(
-        std::ceil(kDrillsPerRound * bench.options.seconds / BenchOptions{}.seconds));
+    const double drills =
+        kDrillsPerRound * bench.options.rounds * bench.options.seconds / BenchOptions{}.seconds;
+    const auto runs = static_cast<std::uint32_t>(std::ceil(drills / kDrillsPerRunMax));
+    const auto rises = static_cast<std::uint32_t>(std::ceil(drills / runs));
     std::vector<double> micros;
     std::uint32_t met = 0;
     std::uint64_t lost = 0;
     std::int64_t longestMs = 0;
     double overhead = 0;
     double modelShare = 0;
-    for (std::uint32_t seed = 1; seed <= rounds; ++seed) {
+    for (std::uint32_t seed = 1; seed <= runs; ++seed) {
         RecordedLoads loads = risingLoads(rises, seed);
         loads.policy = setup.policy;
         loads.hasLargeState = setup.hasLargeState;
@@ -87,14 +91,14 @@ Status measureDrills(Bench& bench, const DrillSetup& setup)
             lost += drill.framesLost;
             longestMs = std::max(longestMs, drill.totalMs);
         }
-        overhead += played.checkpointOverhead / rounds;
-        modelShare += played.modelShare / rounds;
+        overhead += played.checkpointOverhead / runs;
+        modelShare += played.modelShare / runs;
     }
     bench.report.addLatency(setup.name + "_recovery", std::move(micros));
     bench.report.note(
         setup.name
         + line(": %u of %u drills recovered within %u ms (the longest took %lld), %llu frames lost",
-               met, rises * rounds, setup.policy.backWithinMs, static_cast<long long>(longestMs),
+               met, rises * runs, setup.policy.backWithinMs, static_cast<long long>(longestMs),
                static_cast<unsigned long long>(lost))
         + line("; %.2f %% of the nodes' time on checkpoints; model in use %.0f %% of the time",
                100 * overhead, 100 * modelShare));
