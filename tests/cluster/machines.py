@@ -200,6 +200,11 @@ class ClusterTest(ProgramTest):
             prepare(machine)
             machine.start()
             flags, settings = (), {}
+        self.whole()
+        # New nodes are filled by moves. One that has failed meanwhile stays empty.
+        end = time.monotonic() + 10
+        self.until(lambda status: all(node["shards"] for node in status["nodes"])
+                   or time.monotonic() > end)
         return self.whole()
 
     def keys_for(self, role):

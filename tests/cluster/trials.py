@@ -265,7 +265,7 @@ class Calm(Trial):
         feed = Feed(self, 5000)
         viewer, seconds = self.keys_for("viewer"), asked("SECONDS", 600)
         thief = self.add(self.clients, "node")  # its key is let in, and its node never comes
-        self.until(lambda status: len(status["nodes"]) == 4 and is_live(status))
+        self.until(lambda status: len(status["machines"]) == 4 and is_live(status))
         calm = [time.sleep(12) or self.p99() for _ in range(3)]
         tell(f"undisturbed: p99 median {statistics.median(calm):.1f} ms, most {max(calm):.1f} ms")
         strangers = self.strangers(("crowd", "-"), ("noise", "-"), ("noise", viewer), ("deaf", viewer),
