@@ -63,6 +63,49 @@ std::string sinkNamesOf(const EngineHostOptions& options)
     return names;
 }
 
+// Everything but the callbacks into the host.
+EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirectory& directory,
+                              Disk& disk)
+{
+    EngineOptions engine;
+    engine.control = options.control;
+    engine.edge = options.edge;
+    engine.edge.makeWorkers = [](Env&) { return std::make_unique<WorkerPool>(); };
+    engine.edge.batchBytes = batchBytes(options.control.shards);
+    // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
+    // limited.
+    if (directory.stream == 0) engine.edge.frameBytes *= 4;
+    engine.operatorSpec = options.operatorSpec;
+    engine.operatorTimeout = options.operatorTimeout;
+    ControlOptions& control = engine.control;
+    control.memoryTotalBytes = memoryTotalBytes();
+    control.members = std::max(1U, options.members);
+    control.membersElsewhere = !options.membersEndpoint.empty();
+    const DataDirectory names = DataDirectory::names();
+    control.keptFiles = {names.lock(), names.schema()};
+    if (disk.repository() != nullptr) control.keptFiles.emplace_back(kRepositoryNote);
+    if (directory.stream != 0) control.keptFiles.push_back(names.sinkBinding());
+    if (directory.stream != 0) control.sinkUri = sinkNamesOf(options);
+    control.sinkMode = options.sink.mode;
+    NodeOptions& node = engine.node;
+    node.outputs.on = directory.stream != 0;
+    node.outputs.stream = directory.stream;
+    node.outputs.mode = options.sink.mode;
+    node.outputs.pendingBytesMax = outputBytesMax(control.shards);
+    node.sharesEdgeMemory = true;
+    node.rssBytes = [] { return readProcessStats().rssBytes; };
+    return engine;
+}
+
+// Missing or damaged files fail without LibTorch, so even a short run reports them. The console has
+// chosen the moment itself.
+Nanos modelLoadDelay(const EngineHostOptions& options, Disk& disk)
+{
+    const bool delayed =
+        !options.predictorWaits && readModel(disk, options.modelPath, options.modelKeys).ok();
+    return delayed ? kModelLoadDelay : Nanos{0};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
@@ -233,42 +276,17 @@ Status EngineHost::runOn(Env& env, const std::function<Status()>& work)
 
 EngineOptions EngineHost::engineOptions()
 {
-    EngineOptions engine;
-    engine.control = options_.control;
-    engine.edge = options_.edge;
-    engine.edge.makeWorkers = [](Env&) { return std::make_unique<WorkerPool>(); };
-    engine.edge.batchBytes = batchBytes(options_.control.shards);
-    // So that a shard gets its share of a batch in one frame. With a sink, a frame's rows are
-    // limited.
-    if (directory_.stream == 0) engine.edge.frameBytes *= 4;
-    engine.operatorSpec = options_.operatorSpec;
-    engine.operatorTimeout = options_.operatorTimeout;
+    EngineOptions engine = engineOptionsOf(options_, directory_, *disk_);
     ControlOptions& control = engine.control;
-    control.memoryTotalBytes = memoryTotalBytes();
-    control.members = std::max(1U, options_.members);
-    control.membersElsewhere = !options_.membersEndpoint.empty();
     control.memberRemoved = [this](std::uint32_t member) {
         if (memberDoor_) memberDoor_->forget(MemberId{member});
     };
-    const DataDirectory names = DataDirectory::names();
-    control.keptFiles = {names.lock(), names.schema()};
-    if (disk_->repository() != nullptr) control.keptFiles.emplace_back(kRepositoryNote);
-    if (directory_.stream != 0) control.keptFiles.push_back(names.sinkBinding());
-    if (directory_.stream != 0) control.sinkUri = sinkNamesOf(options_);
-    control.sinkMode = options_.sink.mode;
     control.onState = [this](EngineState s, const Error* e) { stateChanged(s, e); };
     if (witness_) {
         control.marks = witness_->marks();
         control.marksTaken = [this] { witness_->clear(); };
     }
     prepareHistory(control);
-    NodeOptions& node = engine.node;
-    node.outputs.on = directory_.stream != 0;
-    node.outputs.stream = directory_.stream;
-    node.outputs.mode = options_.sink.mode;
-    node.outputs.pendingBytesMax = outputBytesMax(control.shards);
-    node.sharesEdgeMemory = true;
-    node.rssBytes = [] { return readProcessStats().rssBytes; };
     return engine;
 }
 
@@ -460,12 +478,7 @@ Status EngineHost::startPredictor()
     predictorStrand_->post([this] {
         auto model = predictorModel({*disk_, model_, background_.learner, options_.modelPath,
                                      options_.modulePaths, options_.modelKeys});
-        // Missing or damaged files fail without LibTorch, so even a short run reports them. The
-        // console has chosen the moment itself.
-        const bool delayed = !options_.predictorWaits
-                             && readModel(*disk_, options_.modelPath, options_.modelKeys).ok();
-        parts_->startPredictor(*predictorEnv_, std::move(model),
-                               delayed ? kModelLoadDelay : Nanos{0},
+        parts_->startPredictor(*predictorEnv_, std::move(model), modelLoadDelay(options_, *disk_),
                                capacityAdvice(*disk_, background_.advisor,
                                               options_.capacityModelPath, options_.modelKeys));
     });

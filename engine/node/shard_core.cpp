@@ -11,7 +11,7 @@ ShardCore::ShardCore(FrameNo restoredN, CheckpointId newest, Nanos interval, Ins
       checkpointed_(restoredN),
       newest_(newest),
       interval_(interval),
-      lastStart_(now)
+      last_{now, {}}
 {
     // The restored chain may be long already. The first checkpoint of this owner is full, so that
     // chains stay bounded.
@@ -52,7 +52,7 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now) const
 {
     const bool idle = applied_ == checkpointed_ && !rebase_;
     const bool repeats = newest_.value != 0 && state_ == ShardState::kLive
-                         && now - lastStart_ > (repeated_ ? kIdleAgain : kIdle);
+                         && now - last_.start > (repeated_ ? kIdleAgain : kIdle);
     if (inFlight_ || (idle && !repeats)) return std::nullopt;
     if (now < pausedUntil_) return std::nullopt;
     if (!requested_ && !beatOver(now)) return std::nullopt;
@@ -67,7 +67,7 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now) const
 bool ShardCore::beatOver(Instant now) const
 {
     const std::int64_t beat = std::max<std::int64_t>(1, interval_.count());
-    return now.nanos / beat != lastStart_.nanos / beat;
+    return now.nanos / beat != last_.start.nanos / beat;
 }
 
 bool ShardCore::hasLongChain() const
@@ -82,8 +82,8 @@ void ShardCore::started(Instant now, CheckpointKind kind)
     inFlight_ = true;
     repeated_ = applied_ == checkpointed_ && !rebase_;
     startedN_ = applied_;
-    lastStart_ = now;
-    packDeadline_ = requested_ ? now : now + interval_ / 2;
+    last_.start = now;
+    last_.packDeadline = requested_ ? now : now + interval_ / 2;
     requested_.reset();
     deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;
     if (kind == CheckpointKind::kFull) needFull_ = rebase_ = false;

@@ -62,7 +62,7 @@ public:
     void setInterval(Nanos interval)
     {
         interval_ = interval;
-        packDeadline_ = std::min(packDeadline_, lastStart_ + interval / 2);
+        last_.packDeadline = std::min(last_.packDeadline, last_.start + interval / 2);
     }
     Nanos interval() const { return interval_; }
     // Asks for a checkpoint as soon as possible, whatever the interval.
@@ -74,7 +74,7 @@ public:
     void started(Instant now, CheckpointKind kind);
     // The started checkpoint gives way to frames until then. A longer delay would endanger the
     // recovery target, and a requested checkpoint is being waited for.
-    Instant packDeadline() const { return requested_ ? lastStart_ : packDeadline_; }
+    Instant packDeadline() const { return requested_ ? last_.start : last_.packDeadline; }
     // `bytes`: of the checkpoint.
     void committed(CheckpointId id, std::uint64_t bytes);
     // The checkpoint could not be stored, or was not listed; the next one must be full.
@@ -108,8 +108,10 @@ private:
     FrameNo startedN_ = 0;
     CheckpointId newest_;
     Nanos interval_;
-    Instant lastStart_;
-    Instant packDeadline_;
+    struct {
+        Instant start;
+        Instant packDeadline;
+    } last_;  // checkpoint
     std::optional<FrameNo> target_;
     ShardState state_ = ShardState::kReplaying;
     std::optional<CheckpointReason> requested_;

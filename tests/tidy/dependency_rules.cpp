@@ -24,6 +24,20 @@ void addLowerParts(FolderTable& table)
     }
 }
 
+// Each layer of control sees the ones before it.
+void addControlLayers(FolderTable& table, Names layers)
+{
+    for (const char* layer :
+         {"control/view", "control/memory", "control/shards", "control/plans", "control"}) {
+        table[layer] = layers;
+        layers.insert(layer);
+    }
+    table["control/pool"] = layers;
+    layers.insert("control/pool");
+    table["control/scaling"] = layers;
+    table["control"].insert({"control/pool", "control/scaling"});
+}
+
 void addCapacity(FolderTable& table)
 {
     table["capacity"] = {"base", "model", "format"};
@@ -100,17 +114,7 @@ const FolderTable& allowedFolders()
         };
         table["cluster"] = kBelowControl;
         table["cluster"].insert({"control", "consensus"});
-        // Each layer of control sees the ones before it.
-        Names layers = kBelowControl;
-        for (const char* layer :
-             {"control/view", "control/memory", "control/shards", "control/plans", "control"}) {
-            table[layer] = layers;
-            layers.insert(layer);
-        }
-        table["control/pool"] = layers;
-        layers.insert("control/pool");
-        table["control/scaling"] = layers;
-        table["control"].insert({"control/pool", "control/scaling"});
+        addControlLayers(table, kBelowControl);
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");
         table["directory"] = table["migration"];
