@@ -13,11 +13,11 @@ using namespace foreshard;
 namespace {
 
 // A minute in which node 0 has two shards of 70 % each, and node 1 nothing to do.
-struct Minute {
+struct SampledMinute {
     ClusterSnapshot now;
     ui::SnapshotHistory history;
 
-    Minute()
+    SampledMinute()
     {
         now.nodes.resize(2);
         now.nodes[1].id = NodeId{1};
@@ -41,7 +41,7 @@ class ConsoleInsightTest : public QObject {
 private Q_SLOTS:
     void rehearsal_ofTheLastMinute_saysWhatAMoveWouldBring()
     {
-        const Minute minute;
+        const SampledMinute minute;
         const PlanStep move{PlanStepKind::kMove, ShardId{1}, NodeId{1}};
         const auto result = consoleInsight({}).rehearse(minute.now, minute.history, {move})({});
         QVERIFY(result.ok());
@@ -55,7 +55,7 @@ private Q_SLOTS:
 
     void why_withoutADataDirectory_isAnsweredFromMemory()
     {
-        Minute minute;
+        SampledMinute minute;
         ShardSnapshot& shard = minute.now.shards[1];
         shard.intervalReason = "high: predicted 70 % of a node";
         shard.predicted = 650'000;
@@ -101,7 +101,7 @@ private Q_SLOTS:
     {
         const QTemporaryDir folder;
         const std::string data = folder.path().toStdString();
-        ClusterSnapshot sample = Minute().now;
+        ClusterSnapshot sample = SampledMinute().now;
         sample.shards[1].actual = 330'000;
         {
             const auto store = HistoryStore::open(DataDirectory(data).history(), 1U << 24U);
@@ -109,11 +109,11 @@ private Q_SLOTS:
             QVERIFY((*store)->write({}, {sample}).ok());
         }
         const auto why = consoleInsight(data).why;
-        const auto kept = why(Minute().history, ShardId{1}, {})({});
+        const auto kept = why(SampledMinute().history, ShardId{1}, {})({});
         QVERIFY(kept.ok());
         QVERIFY2(kept->find("load: 33 %") != std::string::npos, kept->c_str());
         // What the file does not know, the console may remember.
-        const auto earlier = why(Minute().history, ShardId{1}, sample.wallMs - 30'000)({});
+        const auto earlier = why(SampledMinute().history, ShardId{1}, sample.wallMs - 30'000)({});
         QVERIFY(earlier.ok());
         QVERIFY2(earlier->find("load: 70 %") != std::string::npos, earlier->c_str());
     }
