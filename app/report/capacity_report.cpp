@@ -91,7 +91,7 @@ std::string capacityForecastLine(const CapacitySnapshot& capacity)
     const auto peak = std::ranges::max_element(advice.curve, {}, &ForecastPoint::p50);
     if (peak == advice.curve.end()) return out;
     return out
-           + line("\n  highest forecast load: %.2f at %s UTC", inNodes(peak->p50),
+           + line("\n  highest forecast load (p50): %.2f at %s UTC", inNodes(peak->p50),
                   capacityTimeText(peak->minute * 60'000).c_str());
 }
 
@@ -210,8 +210,8 @@ std::string textOf(const CapacityPast& past)
         out += timeText(event.wallMs) + " " + printable(event.text) + "\n";
     if (out.empty()) out = "no autoscaling events up to that time\n";
     if (!past.state) return out;
-    return out + "\nautoscaling, as last stored: " + describe(past.state->settings)
-           + capacityTotalLines(past.state->totals) + "\n";
+    return out + "\nlatest stored autoscaling settings and totals: "
+           + describe(past.state->settings) + capacityTotalLines(past.state->totals) + "\n";
 }
 
 std::string jsonOf(const CapacityPast& past)

@@ -51,7 +51,8 @@ std::string CapacityReport::text() const
         << std::fixed << std::setprecision(1) << "Replay:  step " << run.stepMinutes
         << " min, lead " << leadMinutesOf(*this) << " min, tuned on " << daysOf(run.scoredFrom, run)
         << " days, scored on " << daysOf(run.loads.size() - run.scoredFrom, run)
-        << " days\nNetwork: " << network
+        << " days\nLoad:    " << meanLoadOf(std::span(run.loads).first(run.scoredFrom))
+        << " nodes on average while tuning (--mean-nodes)\nNetwork: " << network
         << "\n\npolicy              node-hours  relative  node starts a day  late at equal cost\n";
     for (const PolicyScore& score : study.policies)
         printScore(out, score.name, score, study.baseline.nodeHours);

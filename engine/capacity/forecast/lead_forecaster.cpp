@@ -142,6 +142,13 @@ std::vector<ForecastPoint> LeadForecaster::curve(std::size_t model, Minute now, 
         features_.appendRow(step, horizon, rows);
     const std::vector<float> outputs =
         model == kNetworkModel ? askNetwork(rows) : std::vector<float>{};
+    // After a sudden change of level, the models can extrapolate far beyond any recorded load.
+    double lowest = std::numeric_limits<double>::max();
+    double highest = 0;
+    for (const double load : features_.loads()) {
+        lowest = std::fmin(lowest, load);
+        highest = std::fmax(highest, load);
+    }
     std::vector<ForecastPoint> points;
     for (std::size_t row = 0; row < horizons.size(); ++row) {
         const auto inputs = std::span(rows).subspan(row * kLoadFeatureCount);
@@ -150,7 +157,8 @@ std::vector<ForecastPoint> LeadForecaster::curve(std::size_t model, Minute now, 
             const double output = outputs.empty()
                                       ? curveModel(horizons[row])[i].predict(inputs)
                                       : outputs[row * kLoadOutputCount + 3 * kPointTarget + i];
-            loads[i] = clampPpm(ppmPerLoad * features_.loadOf(step, horizons[row], output));
+            const double load = features_.loadOf(step, horizons[row], output);
+            loads[i] = clampPpm(ppmPerLoad * std::min(std::max(load, lowest), 2 * highest));
         }
         std::ranges::sort(loads);
         const Minute minute =

@@ -104,8 +104,10 @@ void CapacityCore::closeMinutes(const LoadSeries& series)
     constexpr Minute kServedAtOnceMax = 60;
     if (series.end() - from > kServedAtOnceMax) return;
     for (Minute minute = from; minute < series.end(); ++minute) {
-        savings_->step(series.minutes[static_cast<std::size_t>(minute - series.first)],
-                       {planned().capacity, reactiveCapacity_}, state_.totals);
+        savings_->step(
+            series.minutes[static_cast<std::size_t>(minute - series.first)],
+            {static_cast<double>(target_.nodes()), static_cast<double>(reactiveTarget_.nodes())},
+            state_.totals);
     }
 }
 

@@ -86,13 +86,13 @@ std::string describe(const CapacityAdvice& advice)
                               + "replay of " + capacitySpanText(advice.replayedMinutes * 60'000);
     switch (advice.gate) {
         case CapacityGate::kNoPredictor:
-            return "gate closed: no forecast from a predictor";
+            return "gate closed: no forecast yet, or no predictor";
         case CapacityGate::kShortHistory:
             return "gate closed: the load history is too short";
         case CapacityGate::kNoSaving:
             if (advice.savedShare >= 0.1)
                 return "gate closed: the forecast saved " + saved + ", which may be chance";
-            return "gate closed: the forecast saved only " + saved;
+            return "gate closed: the forecast saved only " + saved + " (10 % required)";
         case CapacityGate::kRecentLoss:
             return "gate closed: the forecast recently did worse than the reactive rule";
         case CapacityGate::kOpen:

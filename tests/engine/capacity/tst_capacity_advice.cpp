@@ -84,6 +84,16 @@ private Q_SLOTS:
         QVERIFY(std::abs(exchange.settle().peak - kOneNode) < kOneNode / 10);
     }
 
+    void suddenDrop_keepsTheCurveNearTheRecordedRange()
+    {
+        Exchange exchange;
+        exchange.history.minutes.push_back({kOneNode / 10});
+        const CapacityAdvice advice = exchange.settle();
+        QVERIFY(!advice.curve.empty());
+        for (const ForecastPoint& point : advice.curve)
+            QVERIFY(point.p10 >= kOneNode / 10 && point.p90 < 53 * kOneNode);
+    }
+
     void historyWithoutLoad_ordersNothing()
     {
         for (const Ppm load : {MinuteLoad::kMissing, 0}) {

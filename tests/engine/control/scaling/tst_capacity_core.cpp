@@ -157,6 +157,15 @@ private Q_SLOTS:
         QCOMPARE(rig.count(EventCode::kCapacityGateChanged), 1);
     }
 
+    void tick_needlessEventWithinOneMinute_showsAsALoss()
+    {
+        ScalingRig rig;
+        rig.run(610, 2);
+        QVERIFY(rig.take(ExpectCommand{.factor = 10, .forMs = 10'000}));
+        rig.run(900, 2);
+        QVERIFY(rig.core.state().totals.nodeHoursSaved < -1);
+    }
+
     void tick_wrongForecast_showsTheLossAndCoversTheMeasuredLoad()
     {
         ScalingRig rig;
