@@ -88,7 +88,12 @@ Result<TraceTable> splitTrace(BytesView text)
 
 Result<std::size_t> valueColumnOf(const TraceTable& table, const std::string& wanted)
 {
-    if (wanted.empty()) return table.names.size() - 1;
+    if (wanted.empty()) {
+        const std::vector<std::string>& row = table.rows.front().fields;
+        const bool isLoadFirst = row.size() == 2 && parseNumber(row[0]) && !parseNumber(row[1])
+                                 && parseEventTime(row[1]);
+        return isLoadFirst ? 0 : row.size() - 1;
+    }
     std::string names;
     for (std::size_t column = 0; column < table.names.size(); ++column) {
         if (table.names[column] == wanted) return column;
@@ -122,8 +127,9 @@ Result<std::vector<TracePoint>> pointsOf(const TraceTable& table, std::size_t va
         if (timeColumn != valueColumn) {
             std::string text = row.fields[valueColumn];
             if (table.delimiter == ';') std::ranges::replace(text, ',', '.');
-            point.value =
-                text.empty() || text == "NaN" ? kTraceGap : parseNumber(text).value_or(-1);
+            point.value = text.empty() || text == "NaN" || text == "nan"
+                              ? kTraceGap
+                              : parseNumber(text).value_or(-1);
             if (point.value < 0 || point.value > 1e30)
                 return badTraceLine(row.line, "has '" + text.substr(0, 40) + "' in column '"
                                                   + table.names[valueColumn]
@@ -133,6 +139,20 @@ Result<std::vector<TracePoint>> pointsOf(const TraceTable& table, std::size_t va
     }
     std::ranges::stable_sort(points, {}, &TracePoint::ms);
     return points;
+}
+
+Status checkPoints(const std::vector<TracePoint>& points)
+{
+    if (std::ranges::all_of(points, [](const TracePoint& one) { return std::isnan(one.value); }))
+        return Error{Errc::kInvalid, "the load column is empty: choose another with --column"};
+    for (std::size_t i = 1; i < points.size(); ++i) {
+        if (points[i].ms - points[i - 1].ms <= 300 * kDayMs) continue;
+        return Error{Errc::kInvalid,
+                     "there is no row between " + isoMoment(points[i - 1].ms) + " and "
+                         + isoMoment(points[i].ms)
+                         + ": correct the wrong time, or remove the rows on one side"};
+    }
+    return {};
 }
 
 // The distance between samples; 0 if the points are events.
@@ -197,6 +217,7 @@ Result<LoadTrace> traceOf(std::string_view csv, const TraceOptions& options)
             Errc::kInvalid,
             "no column has ISO 8601 or Unix times: give the time between rows with --step"};
     FS_TRY(const auto points, pointsOf(table, valueColumn, timeColumn, askedMs));
+    FS_TRY_STATUS(checkPoints(points));
     auto trace = binPoints(points, timeColumn == valueColumn ? 0 : samplingMsOf(points), askedMs);
     if (trace.ok()) trace->hasTimes = timeColumn.has_value();
     return trace;

@@ -88,6 +88,23 @@ private Q_SLOTS:
                  (std::vector<double>{2, 6}));
     }
 
+    void trace_withTheLoadFirst_isRead()
+    {
+        const auto trace =
+            parseLoadTrace("t", "n,at\n4,2020-01-01 00:00\n7,2020-01-01 00:05\n", {});
+        QCOMPARE(trace->values, (std::vector<double>{4, 7}));
+    }
+
+    void trace_withAWrongYearOrNoValues_isRefused()
+    {
+        const std::string start = "at,n\n2020-01-01 00:00,\n2020-01-01 00:05,nan\n";
+        QVERIFY(parseLoadTrace("t", start, {}).error().message.find("empty") != std::string::npos);
+        QVERIFY(parseLoadTrace("t", start + "2021-01-01 00:10,1\n", {})
+                    .error()
+                    .message.find("2021-01-01")
+                != std::string::npos);
+    }
+
     void trace_withABadRow_namesTheLine()
     {
         for (const std::string row : {"-1", "many", "1,2", "1e999"})
