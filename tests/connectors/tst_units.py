@@ -124,7 +124,8 @@ class Units(CountingTest):
         with zipfile.ZipFile(model, "a") as archive:
             archive.comment = b"Only a model with another checksum runs in the sandbox."
         manifest = json.loads(bundled.with_suffix(".json").read_text())
-        manifest.update(name="own", sha256=hashlib.sha256(model.read_bytes()).hexdigest())
+        manifest.update(name="own", version=1,
+                        sha256=hashlib.sha256(model.read_bytes()).hexdigest())
         self.write("own.json", json.dumps(manifest))
         self.write("in", "k,v\na,1\n")
         self.start_confined("run", *self.flags("csv:in"), "--model", model,
