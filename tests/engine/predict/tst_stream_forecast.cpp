@@ -79,7 +79,7 @@ void StreamForecastTest::shippedModel_onHeldOutStreams_isLetSpeakByTheGate()
     QVERIFY(streams.ok());
     // The demo's stream, which the model is not trained on either.
     const auto demo = streamTicks(
-        {.source = "synth:shop?scenario=shop&rate=50000", .workScale = 0.8, .ticks = 600});
+        {.source = "synth:shop?scenario=shop&rate=50000", .workScale = 0.8, .ticks = 3000});
     QVERIFY(demo.ok());
     streams->push_back(*demo);
     for (const TickStream& stream : *streams) {
@@ -89,7 +89,8 @@ void StreamForecastTest::shippedModel_onHeldOutStreams_isLetSpeakByTheGate()
         std::uint64_t number = 0;
         std::uint64_t inUse = 0;
         for (const auto& ticks : stream.ticks) {
-            if (number == 600) break;  // a minute: what the gate remembers
+            // A minute is what the gate remembers; the share in use needs several.
+            if (number == 600 && stream.name != demo->name) break;
             now = now + 100ms;
             core.tick(now, ++number, ticks);
             PredictReply reply;
@@ -109,7 +110,8 @@ void StreamForecastTest::shippedModel_onHeldOutStreams_isLetSpeakByTheGate()
         qInfo("%s: error %.3f of the reactive one, %.3f below p90", stream.name.c_str(),
               status.maeRatio, status.coverageP90);
         QVERIFY2(status.maeRatio < 1.0, stream.name.c_str());
-        if (stream.name == demo->name) QVERIFY(inUse >= number * 8 / 10);
+        if (stream.name == demo->name)
+            QVERIFY2(inUse >= number * 8 / 10, qPrintable(QString::number(inUse)));
         QCOMPARE(status.gate, std::string("model"));
     }
 }
