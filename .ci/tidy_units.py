@@ -46,7 +46,7 @@ def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
     # Headers, and sources that this configuration does not build, borrow their folder's flags.
     for path in sorted(pending) + [path for path in files if path.endswith(".h")]:
         folder = os.path.dirname(path)
-        near = [unit for unit in units if folder in map(os.path.dirname, unit.files)]
+        near = [unit for unit in units if folder in {os.path.dirname(one) for one in unit.files}]
         if near and path.endswith(".h"):
             near[0].files.append(path)
             continue
