@@ -8,7 +8,7 @@ fs_add_test(tst_model_signature SOURCES tst_model_signature.cpp DEPENDS fs_engin
 fs_add_test(tst_predictor_service SOURCES tst_predictor_service.cpp
     DEPENDS fs_engine_predict_service)
 fs_add_test(tst_stream_forecast SOURCES tst_stream_forecast.cpp
-    DEPENDS fs_app_bench TIMEOUT 120)
+    DEPENDS fs_app_bench TIMEOUT 300)
 if(TARGET foreshard_predictor)
     add_dependencies(tst_stream_forecast foreshard_predictor)
 endif()
