@@ -73,8 +73,8 @@ struct CapacityAdvice {
     std::string problem;    // why the network is unavailable
     double savedShare = 0;  // of the reactive rule's node-hours, in the gate's replay
     Minute replayedMinutes = 0;
-    Ppm peak = 0;      // an upper quantile of the highest load within the lead
-    Ppm capacity = 0;  // to order now by the forecast rule, including headroom
+    Ppm peak = 0;                      // an upper quantile of the highest load within the lead
+    Ppm capacity = 0;                  // to order now by the forecast rule, including headroom
     std::vector<ForecastPoint> curve;  // from one minute to a day ahead
     friend bool operator==(const CapacityAdvice&, const CapacityAdvice&) = default;
 };
