@@ -265,10 +265,15 @@ std::string dearGoal(const Sight& sight, double p99Ms)
         static_cast<double>(sight.queueMicros) / 1000, p99Ms, verdict(reached));
 }
 
+std::string figureName(const Part& part)
+{
+    const std::string policy = part.policy + (part.dear ? "_dear" : "");
+    return part.hasModel ? policy : policy + "_predictor_off";
+}
+
 void add(Bench& bench, const Part& part, const Sight& sight)
 {
-    const std::string policy =
-        part.policy + (part.dear ? "_dear" : "") + (part.hasModel ? "" : "_predictor_off");
+    const std::string policy = figureName(part);
     std::vector<double> micros;
     std::uint64_t kept = 0;
     std::uint64_t foreseen = 0;
@@ -373,8 +378,7 @@ std::vector<Part> partsOf(const BenchOptions& options)
     std::vector<Part> all;
     for (const Part& part : parts) {
         all.push_back(part);
-        if (part.policy == parts.front().policy)
-            all.push_back({part.policy, part.dear, part.seconds, false});
+        if (part.policy == parts.front().policy) all.emplace_back(part).hasModel = false;
     }
     return all;
 }
