@@ -1,4 +1,5 @@
 // foreshard-console: joins a window and engines, embedded or elsewhere.
+#include "app/console/demo_backend.h"
 #include "app/console/options.h"
 #include "app/host/engine_host.h"
 #include "app/host/program_paths.h"
@@ -54,82 +55,13 @@ namespace {
 
 volatile std::sig_atomic_t stopAsked = 0;
 
-// Behind it stands the number of the process that it belongs to.
-const QString kFolders = QStringLiteral("foreshard-console-");
-
 // By then the window has painted, and has loaded the libraries that it needs for that.
 constexpr std::uint64_t kSnapshotsBeforeModel = 3;
-
-// What stands behind a cluster; bridge and link go first, then the engine, then its folder.
-struct Backend {
-    std::unique_ptr<QTemporaryDir> folder;
-    std::unique_ptr<EngineHost> engine;
-    std::unique_ptr<ScenarioPlayer> scenario;
-    std::unique_ptr<ui::EngineLink> link;
-    std::unique_ptr<ui::EngineBridge> bridge;
-    bool modelWaits = false;
-    std::string data = {};  // the data directory, when it is on this machine
-};
 
 int fail(const Error& error, int code)
 {
     std::fprintf(stderr, "foreshard-console: %s\n", printable(error.message).c_str());
     return code;
-}
-
-RunWords streamWords(const QString& stream)
-{
-    const ui::StreamWords chosen = ui::streamOf(stream);
-    RunWords words = runWordsOf(chosen.job);
-    words.source = chosen.source.toStdString();
-    words.pattern = chosen.pattern.toStdString();
-    words.dialect = chosen.dialect;
-    words.value = chosen.value.toStdString();
-    words.rate = chosen.rate.toStdString();
-    // One left open all day must not fill the disk.
-    words.retain = 64U << 20U;
-    words.segmentBytes = 4U << 20U;
-    return words;
-}
-
-// A console that was killed could not remove its engine's folder.
-void removeLeftFolders()
-{
-    const QDir all(QDir::tempPath());
-    for (const QString& name : all.entryList({kFolders + QStringLiteral("*-*")}, QDir::Dirs)) {
-        const QString owner = name.mid(kFolders.size()).section(QLatin1Char('-'), 0, 0);
-        if (owner.toLongLong() > 0 && !QFileInfo::exists(QStringLiteral("/proc/") + owner))
-            QDir(all.filePath(name)).removeRecursively();
-    }
-}
-
-// The demo, or a file as a stream.
-Status startInside(const ui::SavedCluster& cluster, Backend& backend)
-{
-    const bool demo = cluster.kind == ui::ClusterKind::kDemo;
-    RunWords words = demo ? RunWords{} : streamWords(cluster.where);
-    if (demo) {
-        words.scenario =
-            cluster.where.isEmpty() ? scenarios().front().name : cluster.where.toStdString();
-        FS_TRY_STATUS(useScenario(words));
-    }
-    removeLeftFolders();
-    backend.folder = std::make_unique<QTemporaryDir>(
-        QDir::temp().filePath(QStringLiteral("%1%2-XXXXXX").arg(kFolders).arg(getpid())));
-    if (!backend.folder->isValid()) {
-        return Error{Errc::kReadOnly, "create a temporary folder for the engine: "
-                                          + backend.folder->errorString().toStdString()
-                                          + ": set TMPDIR to a folder with free space"};
-    }
-    backend.data = words.data = backend.folder->path().toStdString();
-    FS_TRY(EngineHostOptions options, engineOptions(words));
-    PosixDisk sampled;
-    detectSourceFormats(sampled, words.data, options.edge.schema);  // as the preview does
-    backend.modelWaits = options.predictorWaits = true;
-    FS_TRY(backend.engine, EngineHost::start(std::move(options)));
-    if (demo) backend.scenario = std::make_unique<ScenarioPlayer>(*backend.engine, words.source);
-    FS_TRY(backend.link, NetworkLink::embedded(backend.engine->network()));
-    return {};
 }
 
 // Of several with one name, the one that was used last.
@@ -177,8 +109,7 @@ std::optional<ui::SavedCluster> namedCluster(const QCommandLineParser& parser)
 Status openBackend(const ui::SavedCluster& cluster, const QString& keys, Backend& backend)
 {
     const std::string where = cluster.where.toStdString();
-    if (cluster.kind == ui::ClusterKind::kDemo || cluster.kind == ui::ClusterKind::kStream)
-        return startInside(cluster, backend);
+    if (cluster.kind == ui::ClusterKind::kDemo) return startDemo(cluster.where, backend);
     if (cluster.kind == ui::ClusterKind::kConnect) {
         FS_TRY_STATUS(checkEndpointList("--connect", where));
         FS_TRY(backend.link, NetworkLink::remote(where, cluster.mode == ui::ClusterMode::kReadOnly,

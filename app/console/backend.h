@@ -1,0 +1,25 @@
+#pragma once
+// What stands behind one tab of the console.
+#include "app/host/engine_host.h"
+#include "app/host/scenario_player.h"
+#include "ui/bridge/engine_bridge.h"
+
+#include <QTemporaryDir>
+
+#include <memory>
+#include <string>
+
+namespace foreshard {
+
+// Each member may use those above it. The first three belong to the demo.
+struct Backend {
+    std::unique_ptr<QTemporaryDir> folder;
+    std::unique_ptr<EngineHost> engine;
+    std::unique_ptr<ScenarioPlayer> scenario;
+    std::unique_ptr<ui::EngineLink> link;
+    std::unique_ptr<ui::EngineBridge> bridge;
+    bool modelWaits = false;  // the console starts the predictor after the window has painted
+    std::string data = {};    // the data directory, when it is on this machine
+};
+
+}  // namespace foreshard

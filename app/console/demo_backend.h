@@ -1,0 +1,10 @@
+#pragma once
+// The demo: an engine in this process, with its data in a temporary folder.
+#include "app/console/backend.h"
+
+namespace foreshard {
+
+// Fills all of `backend` but its bridge. An empty `scenario` selects the first one.
+Status startDemo(const QString& scenario, Backend& backend);
+
+}  // namespace foreshard
