@@ -34,6 +34,7 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
                    [&](const StatusCommand&) { effects.add(SendSnapshot{from}); },
                    [&](const SubscribeCommand&) { subscribe(now, from, command, effects); },
                    [&](const FollowCommand& m) { follow(now, from, command, m, effects); },
+                   [&](const HistoryCommand&) { readHistory(now, from, command, effects); },
                    [&](const IntervalCommand& m) { interval(from, command, m, effects); },
                    [&](const CheckpointCommand& m) { answered(checkpoint(command, m, effects)); },
                    [&](const PolicyCommand& m) { policy(from, command, m, effects); },
@@ -291,21 +292,37 @@ std::vector<CommandCore::Watcher> CommandCore::watchers(Instant now)
     return all;
 }
 
-void CommandCore::locate(Instant now, const std::string& from, const Command& command,
-                         const LocateCommand& locate, Effects& effects)
+Result<std::uint64_t> CommandCore::beginLookUp(Instant now, const std::string& from,
+                                               const Command& command)
 {
     // Forgets look-ups whose answer was lost: whoever asked has given up by then.
     std::erase_if(lookUps_, [now](const auto& one) { return now - one.second.since > kLookUpMax; });
     if (lookUps_.size() >= kLookUpsMax) {
-        return answer(
-            from, command,
-            Error{Errc::kBusy, std::to_string(kLookUpsMax)
-                                   + " lookups are already waiting: try again in a moment"},
-            effects);
+        return Error{Errc::kBusy, std::to_string(kLookUpsMax)
+                                      + " lookups are already waiting: try again in a moment"};
     }
-    const std::uint64_t id = nextId_++;
-    lookUps_[id] = {from, command.id, now};
-    effects.send("query", LocateRequest{id, "control", locate});
+    lookUps_[nextId_] = {from, command.id, now};
+    return nextId_++;
+}
+
+void CommandCore::locate(Instant now, const std::string& from, const Command& command,
+                         const LocateCommand& locate, Effects& effects)
+{
+    const Result<std::uint64_t> id = beginLookUp(now, from, command);
+    if (!id.ok()) return answer(from, command, id.error(), effects);
+    effects.send("query", LocateRequest{*id, "control", locate});
+}
+
+void CommandCore::readHistory(Instant now, const std::string& from, Command command,
+                              Effects& effects)
+{
+    const Error off{Errc::kNotFound,
+                    "read the history: this engine keeps none: set a history size above 0"};
+    if (!life_.keepsHistory) return answer(from, command, off, effects);
+    const Result<std::uint64_t> id = beginLookUp(now, from, command);
+    if (!id.ok()) return answer(from, command, id.error(), effects);
+    command.id = *id;
+    effects.send("history", std::move(command));
 }
 
 void CommandCore::located(const LocateReply& reply, Effects& effects)

@@ -103,6 +103,7 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
               options.recordPatience),
       snapshots_(view_, {ownership_, checkpoints_, loads_.tracker(), sink_}, options)
 {
+    life_.keepsHistory = options.onHistory != nullptr;
     life_.members = options.members;
     life_.membersElsewhere = options.membersElsewhere;
     ownership_.standbys().keep(options.standby, options.movesFollow);

@@ -370,6 +370,7 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.uptimeSeconds = std::max(engine.uptimeSeconds, oldestNodeSeconds());
     snapshot.state = engine.state;
     snapshot.failure = engine.failure;
+    snapshot.servesHistory = options_.onHistory != nullptr;
     snapshot.dataDirectory = options_.dataDirectory;
     snapshot.source = edge.source;
     snapshot.source.uri = options_.sourceUri;

@@ -127,6 +127,12 @@ struct SubscribeCommand {};
 struct FollowCommand {
     std::uint64_t has = 0;
 };
+// Reads a period of the history file, downsampled to at most `moments` samples.
+struct HistoryCommand {
+    WallMillis fromMs = 0;
+    WallMillis toMs = 0;
+    std::uint32_t moments = 600;
+};
 struct BalanceCommand {
     BalanceMode mode = BalanceMode::kPropose;
 };
@@ -138,7 +144,8 @@ using CommandBody =
                  SplitCommand, MergeCommand, IsolateCommand, DrainCommand, UndoCommand,
                  CordonCommand, RebalanceCommand, RescaleCommand, CancelCommand, MemberCommand,
                  PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
-                 AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand>;
+                 AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
+                 HistoryCommand>;
 
 struct Command {
     std::uint64_t id = 0;  // of the sender; answers carry it back
@@ -177,6 +184,7 @@ struct CommandReply {
     PlanForecast forecast = {};        // of a dry run
     std::vector<PlanStep> steps = {};  // that a dry run of a plan would take
     LoadSeries series = {};            // for LoadHistoryCommand
+    Bytes history = {};                // for HistoryCommand; see engine/history/FORMAT.md
 };
 
 }  // namespace foreshard

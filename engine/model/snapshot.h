@@ -253,6 +253,7 @@ struct ClusterSnapshot {
     std::vector<MachineSnapshot> machines;  // empty: the engine is one process
     std::uint32_t protocol = kProtocol;
     CapacitySnapshot capacity;
+    bool servesHistory = false;  // the engine answers HistoryCommand
 };
 
 }  // namespace foreshard

@@ -88,6 +88,13 @@ FS_DESCRIBE(MemberCommand)
     FS_FIELD(member, Member);
 }
 
+FS_DESCRIBE(HistoryCommand)
+{
+    FS_FIELD(fromMs, FromMs);
+    FS_FIELD(toMs, ToMs);
+    FS_FIELD(moments, Moments);
+}
+
 FS_DESCRIBE(BalanceCommand) { FS_FIELD(mode, Mode); }
 
 FS_DESCRIBE(StatusCommand) {}
@@ -129,6 +136,7 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(ExpectCommand, Expect, one);
     FS_CHOICE(SeedLoadCommand, SeedLoad, one);
     FS_CHOICE(LoadHistoryCommand, LoadHistory, one);
+    FS_CHOICE(HistoryCommand, History, one);
 }
 
 FS_MESSAGE(Command)
@@ -169,6 +177,7 @@ FS_MESSAGE(CommandReply)
     FS_DETAIL(forecast, Forecast);
     FS_DETAIL(steps, Steps);
     FS_DETAIL(series, Series);
+    FS_DETAIL(history, History);
 }
 
 FS_MESSAGE(LocateRequest)

@@ -265,6 +265,7 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(machines, Machines);
     FS_DETAIL(protocol, Protocol);
     FS_DETAIL(capacity, Capacity);
+    FS_DETAIL(servesHistory, ServesHistory);
 }
 
 FS_DESCRIBE(ListChange)

@@ -240,6 +240,7 @@ struct CommandReply {
   forecast @8 :PlanForecast;
   steps @9 :List(PlanStep);
   series @10 :LoadSeries;
+  history @11 :Data;
 }
 
 struct NodeForecast {
@@ -294,8 +295,15 @@ struct Command {
     expect @31 :ExpectCommand;
     seedLoad @32 :SeedLoadCommand;
     loadHistory @33 :LoadHistoryCommand;
+    history @34 :HistoryCommand;
   }
   protocol @29 :UInt32 = 1;
+}
+
+struct HistoryCommand {
+  fromMs @0 :Int64;
+  toMs @1 :Int64;
+  moments @2 :UInt32;
 }
 
 struct CordonCommand {
@@ -1207,6 +1215,7 @@ struct ClusterSnapshot {
   machines @41 :List(MachineSnapshot);
   protocol @42 :UInt32;
   capacity @43 :CapacitySnapshot;
+  servesHistory @44 :Bool;
 }
 
 # model/snapshot_change.h

@@ -12,7 +12,7 @@ bool isNode(std::string_view name) { return name.starts_with("node/"); }
 bool isPart(std::string_view name)
 {
     return isNode(name) || name == "control" || name == "edge" || name == "query" || name == "sink"
-           || name == "predictor";
+           || name == "predictor" || name == "history";
 }
 
 bool maySayToControl(std::string_view from, WireType type)
@@ -28,8 +28,9 @@ bool maySayToControl(std::string_view from, WireType type)
         case WireType::kRetained:
             return from == "edge";
         case WireType::kScrubReply:
-        case WireType::kLocateReply:
             return from == "query";
+        case WireType::kLocateReply:
+            return from == "query" || from == "history";
         case WireType::kPredictReply:
         case WireType::kCapacityReply:
             return from == "predictor";
@@ -92,6 +93,7 @@ bool maySay(std::string_view from, std::string_view to, WireType type)
     if (to == kSourceDoor) return isOutsider(from) && type == WireType::kProduce;
     if (isOutsider(from)) return false;
     if (to == "control") return maySayToControl(from, type);
+    if (to == "history") return from == "control" && type == WireType::kCommand;
     if (to == "edge") return maySayToEdge(from, type);
     if (to == "query")
         return from == "control"

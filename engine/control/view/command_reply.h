@@ -13,6 +13,7 @@ inline bool onlyAsks(const Command& command)
 {
     return std::holds_alternative<StatusCommand>(command.body)
            || std::holds_alternative<SubscribeCommand>(command.body)
+           || std::holds_alternative<HistoryCommand>(command.body)
            || std::holds_alternative<FollowCommand>(command.body)
            || std::holds_alternative<LoadHistoryCommand>(command.body)
            || std::holds_alternative<LocateCommand>(command.body);

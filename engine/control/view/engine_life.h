@@ -12,6 +12,7 @@ struct EngineLife {
     bool membersElsewhere = false;  // see ControlOptions
     std::uint32_t leaving = 0;      // of them; see NodeSupervisor
     bool first = false;             // no engine has run on this data directory before
+    bool keepsHistory = false;
 };
 
 }  // namespace foreshard
