@@ -20,6 +20,7 @@
 
 namespace foreshard {
 
+class ClusterDriver;
 class RepositoryKeeper;
 
 class ControlDriver {
@@ -77,6 +78,7 @@ private:
     std::unique_ptr<LogWriter> log_;
     std::unique_ptr<ControlCore> core_;
     std::unique_ptr<MessageGate> gate_;
+    std::shared_ptr<ClusterDriver> cluster_;
     SpaceReserve reserve_;
     HistoryWatch history_;
     std::deque<Effect> effects_;  // to be performed

@@ -23,6 +23,7 @@
 
 namespace foreshard {
 
+class MachineAdmin;
 class NodeProvider;
 class ReplicatedLog;
 
@@ -66,6 +67,7 @@ struct ControlOptions {
     // for it, as a node of this process always comes back.
     std::optional<Nanos> spreadAfter = {};
     std::function<std::vector<MachineSnapshot>()> machines = {};  // on control's strand
+    MachineAdmin* machineAdmin = nullptr;  // outlives control; null: the engine is one process
     std::uint32_t shards = 16;
     // With which a new data directory begins; empty: all alike, over the nodes in turn.
     std::vector<ShardAssignment> firstShards = {};

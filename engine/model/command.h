@@ -114,6 +114,16 @@ struct MemberCommand {
     MemberChange change = MemberChange::kAdd;
     std::uint32_t member = 0;
 };
+// The leader of the control log hands over to this member.
+struct TransferLeaderCommand {
+    std::uint32_t member = 0;
+};
+// Creates a token with which machines can join as nodes; the answer is CommandReply::joinToken.
+struct InviteMachineCommand {};
+// Drains the machine's node, then removes the machine from the cluster permanently.
+struct RemoveMachineCommand {
+    std::string name;
+};
 // "Which shard, box, segment, checkpoint holds it?" One of offset or key.
 struct LocateCommand {
     bool byKey = false;
@@ -145,7 +155,7 @@ using CommandBody =
                  CordonCommand, RebalanceCommand, RescaleCommand, CancelCommand, MemberCommand,
                  PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
                  AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
-                 HistoryCommand>;
+                 HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand>;
 
 struct Command {
     std::uint64_t id = 0;  // of the sender; answers carry it back
@@ -185,6 +195,7 @@ struct CommandReply {
     std::vector<PlanStep> steps = {};  // that a dry run of a plan would take
     LoadSeries series = {};            // for LoadHistoryCommand
     Bytes history = {};                // for HistoryCommand; see engine/history/FORMAT.md
+    std::string joinToken = {};        // a secret: never log or record it
 };
 
 }  // namespace foreshard

@@ -22,6 +22,9 @@ struct MachineSnapshot {
     std::int64_t lastHeardMs = -1;  // -1: never
     bool leads = false;             // edge and control run there
     std::uint32_t dataFormat = 0;   // the newest that it reads; 0: not known
+    std::int64_t member = -1;       // of the control log; -1: none, or not reported
+    std::int64_t node = -1;         // likewise
+    bool leaving = false;           // a RemoveMachineCommand is in progress
 };
 
 }  // namespace foreshard

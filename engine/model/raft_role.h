@@ -1,6 +1,7 @@
 #pragma once
 // What a member of the replicated control log is at the moment.
 #include "engine/base/names.h"
+#include "engine/base/time.h"
 
 #include <array>
 #include <cstdint>
@@ -18,5 +19,14 @@ enum class RaftRole : std::uint8_t {
 template <>
 inline constexpr std::array kNames<RaftRole> = {"leader",  "follower",    "candidate",
                                                 "learner", "not running", "not asked"};
+
+// One member's time as the leader of the control log.
+struct LeaderTerm {
+    std::uint64_t term = 0;
+    std::uint32_t leader = 0;
+    WallMillis fromMs = 0;
+    WallMillis untilMs = 0;  // 0: the term continues, or no later leader saw it end
+    friend bool operator==(const LeaderTerm&, const LeaderTerm&) = default;
+};
 
 }  // namespace foreshard

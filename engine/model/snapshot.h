@@ -135,6 +135,9 @@ struct RaftSnapshot {
     LogIndex applied = 0;
     std::vector<RaftMemberSnapshot> members;
     std::vector<AssignmentEntry> recent;  // newest last, at most 64
+    std::vector<LeaderTerm> terms = {};   // newest last; empty if the log is not replicated
+    bool etcd = false;                    // etcd stores the log and elects the leader
+    bool externalMembers = false;         // only member 0 can run control
 };
 
 struct RecoverySnapshot {

@@ -103,6 +103,10 @@ FS_DESCRIBE(SubscribeCommand) {}
 
 FS_DESCRIBE(StopCommand) {}
 
+FS_DESCRIBE(InviteMachineCommand) {}
+
+FS_DESCRIBE(RemoveMachineCommand) { FS_FIELD(name, Name); }
+
 FS_DESCRIBE(RebalanceCommand) {}
 
 FS_DESCRIBE(CommandBody)
@@ -137,6 +141,9 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(SeedLoadCommand, SeedLoad, one);
     FS_CHOICE(LoadHistoryCommand, LoadHistory, one);
     FS_CHOICE(HistoryCommand, History, one);
+    FS_CHOICE(TransferLeaderCommand, TransferLeader, one.member);
+    FS_CHOICE(InviteMachineCommand, InviteMachine, one);
+    FS_CHOICE(RemoveMachineCommand, RemoveMachine, one);
 }
 
 FS_MESSAGE(Command)
@@ -178,6 +185,7 @@ FS_MESSAGE(CommandReply)
     FS_DETAIL(steps, Steps);
     FS_DETAIL(series, Series);
     FS_DETAIL(history, History);
+    FS_DETAIL(joinToken, JoinToken);
 }
 
 FS_MESSAGE(LocateRequest)

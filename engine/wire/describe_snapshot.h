@@ -63,6 +63,9 @@ FS_DESCRIBE(MachineSnapshot)
     FS_DETAIL(lastHeardMs, LastHeardMs);
     FS_DETAIL(leads, Leads);
     FS_DETAIL(dataFormat, DataFormat);
+    FS_DETAIL(member, Member);
+    FS_DETAIL(node, Node);
+    FS_DETAIL(leaving, Leaving);
 }
 
 FS_DESCRIBE(NodeSnapshot)
@@ -90,6 +93,14 @@ FS_DESCRIBE(RaftMemberSnapshot)
     FS_DETAIL(lastHeardMs, LastHeardMs);
 }
 
+FS_DESCRIBE(LeaderTerm)
+{
+    FS_DETAIL(term, Term);
+    FS_DETAIL(leader, Leader);
+    FS_DETAIL(fromMs, FromMs);
+    FS_DETAIL(untilMs, UntilMs);
+}
+
 FS_DESCRIBE(RaftSnapshot)
 {
     FS_DETAIL(term, Term);
@@ -98,6 +109,9 @@ FS_DESCRIBE(RaftSnapshot)
     FS_DETAIL(applied, Applied);
     FS_DETAIL(members, Members);
     FS_DETAIL(recent, Recent);
+    FS_DETAIL(terms, Terms);
+    FS_DETAIL(etcd, Etcd);
+    FS_DETAIL(externalMembers, ExternalMembers);
 }
 
 FS_DESCRIBE(EventSnapshot)

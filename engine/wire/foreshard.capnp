@@ -241,6 +241,7 @@ struct CommandReply {
   steps @9 :List(PlanStep);
   series @10 :LoadSeries;
   history @11 :Data;
+  joinToken @12 :Text;
 }
 
 struct NodeForecast {
@@ -296,6 +297,9 @@ struct Command {
     seedLoad @32 :SeedLoadCommand;
     loadHistory @33 :LoadHistoryCommand;
     history @34 :HistoryCommand;
+    transferLeader @35 :UInt32;
+    inviteMachine @36 :Void;
+    removeMachine @37 :RemoveMachineCommand;
   }
   protocol @29 :UInt32 = 1;
 }
@@ -314,6 +318,10 @@ struct CordonCommand {
 struct CancelCommand {
   plan @0 :UInt64;
   shard @1 :UInt32 = 0xffffffff;
+}
+
+struct RemoveMachineCommand {
+  name @0 :Text;
 }
 
 struct MemberCommand {
@@ -830,6 +838,13 @@ struct RaftMemberSnapshot {
   lastHeardMs @3 :Int64;
 }
 
+struct LeaderTerm {
+  term @0 :UInt64;
+  leader @1 :UInt32;
+  fromMs @2 :Int64;
+  untilMs @3 :Int64;
+}
+
 struct RaftSnapshot {
   term @0 :UInt64;
   leader @1 :UInt32;
@@ -837,6 +852,9 @@ struct RaftSnapshot {
   applied @3 :UInt64;
   members @4 :List(RaftMemberSnapshot);
   recent @5 :List(AssignmentEntry);
+  terms @6 :List(LeaderTerm);
+  etcd @7 :Bool;
+  externalMembers @8 :Bool;
 }
 
 struct EventSnapshot {
@@ -1411,6 +1429,9 @@ struct MachineSnapshot {
   lastHeardMs @6 :Int64;
   leads @7 :Bool;
   dataFormat @8 :UInt32;
+  member @9 :Int64 = -1;
+  node @10 :Int64 = -1;
+  leaving @11 :Bool;
 }
 
 struct Machine {
