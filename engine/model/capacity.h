@@ -51,6 +51,7 @@ struct ForecastPoint {
     Ppm p10 = 0;
     Ppm p50 = 0;
     Ppm p90 = 0;
+    Ppm capacity = 0;  // that the forecast rule would provide for this minute, including headroom
     friend bool operator==(const ForecastPoint&, const ForecastPoint&) = default;
 };
 

@@ -43,6 +43,12 @@ struct ProposalSnapshot {
     // Of a standby: how long its shard is away if its node dies; if nothing is done, and with it.
     std::uint32_t awayMs = 0;
     std::uint32_t awayAfterMs = 0;
+    bool withdrawn = false;  // with kPassed: the figures above stopped holding
+    bool prepares = false;   // `idle` and `after` describe a later peak
+    // Of a proposal without steps: the shard that gets a standby, or that has the hot key.
+    ShardId shard = kNoShard;
+    std::string key = {};
+    std::uint32_t over = 0;  // shards that share `key`
 };
 
 }  // namespace foreshard

@@ -35,6 +35,7 @@ FS_DESCRIBE(ForecastPoint)
     FS_DETAIL(p10, P10);
     FS_DETAIL(p50, P50);
     FS_DETAIL(p90, P90);
+    FS_DETAIL(capacity, Capacity);
 }
 
 FS_DESCRIBE(CapacityAdvice)
@@ -143,6 +144,69 @@ FS_DESCRIBE(CapacityTotals)
     FS_DETAIL(lateRecordsSaved, LateRecordsSaved);
 }
 
+FS_DESCRIBE(CapacitySample)
+{
+    FS_DETAIL(minute, Minute);
+    FS_DETAIL(load, Load);
+    FS_DETAIL(forecast, Forecast);
+    FS_DETAIL(nodes, Nodes);
+    FS_DETAIL(reactiveNodes, ReactiveNodes);
+}
+
+FS_DESCRIBE(IncidentOutcome)
+{
+    FS_DETAIL(work, Work);
+    FS_DETAIL(lateWork, LateWork);
+    FS_DETAIL(nodeHours, NodeHours);
+    FS_DETAIL(longestWaitMs, LongestWaitMs);
+}
+
+FS_DESCRIBE(CapacityIncident)
+{
+    FS_DETAIL(id, Id);
+    FS_DETAIL(cause, Cause);
+    FS_DETAIL(forecastMs, ForecastMs);
+    FS_DETAIL(actedMs, ActedMs);
+    FS_DETAIL(readyMs, ReadyMs);
+    FS_DETAIL(loadCameMs, LoadCameMs);
+    FS_DETAIL(reactiveMs, ReactiveMs);
+    FS_DETAIL(peakMs, PeakMs);
+    FS_DETAIL(endedMs, EndedMs);
+    FS_DETAIL(fromNodes, FromNodes);
+    FS_DETAIL(toNodes, ToNodes);
+    FS_DETAIL(baseLoad, BaseLoad);
+    FS_DETAIL(expectedLoad, ExpectedLoad);
+    FS_DETAIL(peakLoad, PeakLoad);
+    FS_DETAIL(records, Records);
+    FS_DETAIL(lateRecords, LateRecords);
+    FS_DETAIL(chosen, Chosen);
+    FS_DETAIL(reactive, Reactive);
+    FS_DETAIL(failedMs, FailedMs);
+    FS_DETAIL(recoveredShards, RecoveredShards);
+    FS_DETAIL(recoveryMs, RecoveryMs);
+    FS_DETAIL(recoveryTargetMs, RecoveryTargetMs);
+    FS_DETAIL(sampleMinutes, SampleMinutes);
+    FS_DETAIL(samples, Samples);
+}
+
+FS_DESCRIBE(PlannedAction)
+{
+    FS_DETAIL(kind, Kind);
+    FS_DETAIL(cause, Cause);
+    FS_DETAIL(atMs, AtMs);
+    FS_DETAIL(readyMs, ReadyMs);
+    FS_DETAIL(fromNodes, FromNodes);
+    FS_DETAIL(toNodes, ToNodes);
+    FS_DETAIL(shard, Shard);
+    FS_DETAIL(text, Text);
+}
+
+FS_DESCRIBE(ShardShares)
+{
+    FS_DETAIL(minute, Minute);
+    FS_DETAIL(millionths, Millionths);
+}
+
 FS_DESCRIBE(CapacitySnapshot)
 {
     FS_DETAIL(mode, Mode);
@@ -165,6 +229,11 @@ FS_DESCRIBE(CapacitySnapshot)
     FS_DETAIL(expectations, Expectations);
     FS_DETAIL(actions, Actions);
     FS_DETAIL(totals, Totals);
+    FS_DETAIL(wallMs, WallMs);
+    FS_DETAIL(past, Past);
+    FS_DETAIL(planned, Planned);
+    FS_DETAIL(shares, Shares);
+    FS_DETAIL(incidents, Incidents);
 }
 
 FS_MESSAGE(CapacityState)
@@ -178,6 +247,7 @@ FS_MESSAGE(CapacityState)
     FS_DETAIL(expectations, Expectations);
     FS_DETAIL(actions, Actions);
     FS_DETAIL(totals, Totals);
+    FS_DETAIL(incidents, Incidents);
 }
 
 }  // namespace foreshard

@@ -201,6 +201,11 @@ FS_DESCRIBE(ProposalSnapshot)
     FS_DETAIL(steps, Steps);
     FS_DETAIL(awayMs, AwayMs);
     FS_DETAIL(awayAfterMs, AwayAfterMs);
+    FS_DETAIL(withdrawn, Withdrawn);
+    FS_DETAIL(prepares, Prepares);
+    FS_DETAIL(shard, Shard);
+    FS_DETAIL(key, Key);
+    FS_DETAIL(over, Over);
 }
 
 FS_DESCRIBE(DrillSnapshot)

@@ -997,6 +997,11 @@ struct ProposalSnapshot {
   steps @11 :List(PlanStep);
   awayMs @12 :UInt32;
   awayAfterMs @13 :UInt32;
+  withdrawn @14 :Bool;
+  prepares @15 :Bool;
+  shard @16 :UInt32;
+  key @17 :Text;
+  over @18 :UInt32;
 }
 
 struct DrillSnapshot {
@@ -1053,6 +1058,7 @@ struct ForecastPoint {
   p10 @1 :Int32;
   p50 @2 :Int32;
   p90 @3 :Int32;
+  capacity @4 :Int32;
 }
 
 struct CapacityAdvice {
@@ -1153,6 +1159,64 @@ struct CapacityTotals {
   lateRecordsSaved @4 :Float64;
 }
 
+struct CapacitySample {
+  minute @0 :Int64;
+  load @1 :Int32;
+  forecast @2 :Int32;
+  nodes @3 :UInt32;
+  reactiveNodes @4 :UInt32;
+}
+
+struct IncidentOutcome {
+  work @0 :Float64;
+  lateWork @1 :Float64;
+  nodeHours @2 :Float64;
+  longestWaitMs @3 :Int64;
+}
+
+struct CapacityIncident {
+  id @0 :UInt64;
+  cause @1 :UInt8;
+  forecastMs @2 :Int64;
+  actedMs @3 :Int64;
+  readyMs @4 :Int64;
+  loadCameMs @5 :Int64;
+  reactiveMs @6 :Int64;
+  peakMs @7 :Int64;
+  endedMs @8 :Int64;
+  fromNodes @9 :UInt32;
+  toNodes @10 :UInt32;
+  baseLoad @11 :Int32;
+  expectedLoad @12 :Int32;
+  peakLoad @13 :Int32;
+  records @14 :UInt64;
+  lateRecords @15 :UInt64;
+  chosen @16 :IncidentOutcome;
+  reactive @17 :IncidentOutcome;
+  failedMs @18 :Int64;
+  recoveredShards @19 :UInt32;
+  recoveryMs @20 :Int64;
+  recoveryTargetMs @21 :Int64;
+  sampleMinutes @22 :UInt32;
+  samples @23 :List(CapacitySample);
+}
+
+struct PlannedAction {
+  kind @0 :UInt8;
+  cause @1 :UInt8;
+  atMs @2 :Int64;
+  readyMs @3 :Int64;
+  fromNodes @4 :UInt32;
+  toNodes @5 :UInt32;
+  shard @6 :UInt32;
+  text @7 :Text;
+}
+
+struct ShardShares {
+  minute @0 :Int64;
+  millionths @1 :List(UInt32);
+}
+
 struct CapacitySnapshot {
   mode @0 :UInt8;
   terms @1 :CapacityTerms;
@@ -1174,6 +1238,11 @@ struct CapacitySnapshot {
   expectations @17 :List(LoadExpectation);
   actions @18 :List(CapacityAction);
   totals @19 :CapacityTotals;
+  wallMs @20 :Int64;
+  past @21 :List(CapacitySample);
+  planned @22 :List(PlannedAction);
+  shares @23 :List(ShardShares);
+  incidents @24 :List(CapacityIncident);
 }
 
 struct CapacityState {
@@ -1186,6 +1255,7 @@ struct CapacityState {
   expectations @6 :List(LoadExpectation);
   actions @7 :List(CapacityAction);
   totals @8 :CapacityTotals;
+  incidents @9 :List(CapacityIncident);
 }
 
 struct ClusterSnapshot {

@@ -3,6 +3,7 @@
 // the capacity clock; a time of 0 means "not yet" or "never".
 #include "engine/base/ids.h"
 #include "engine/base/names.h"
+#include "engine/base/time.h"
 #include "engine/model/capacity.h"
 
 #include <cstdint>
@@ -118,6 +119,73 @@ struct CapacityTotals {
     friend bool operator==(const CapacityTotals&, const CapacityTotals&) = default;
 };
 
+// Load and capacity during one or more minutes. A node count of 0 is unknown.
+struct CapacitySample {
+    Minute minute = 0;
+    Ppm load = MinuteLoad::kMissing;
+    Ppm forecast = 0;                 // the median that was forecast one lead earlier; 0: none
+    std::uint32_t nodes = 0;          // live
+    std::uint32_t reactiveNodes = 0;  // live in the queue model of the reactive rule
+    friend bool operator==(const CapacitySample&, const CapacitySample&) = default;
+};
+
+// How a queue model served the measured load of an incident.
+struct IncidentOutcome {
+    double work = 0;  // node-minutes
+    double lateWork = 0;
+    double nodeHours = 0;
+    std::int64_t longestWaitMs = 0;
+    friend bool operator==(const IncidentOutcome&, const IncidentOutcome&) = default;
+};
+
+// One peak of the load, from the first order until the load has fallen again.
+struct CapacityIncident {
+    std::uint64_t id = 0;
+    CapacityCause cause = CapacityCause::kLoad;
+    std::int64_t forecastMs = 0;
+    std::int64_t actedMs = 0;
+    std::int64_t readyMs = 0;     // the first additional node was live
+    std::int64_t loadCameMs = 0;  // the load needed more than `fromNodes`
+    std::int64_t reactiveMs = 0;  // the reactive rule would have ordered
+    std::int64_t peakMs = 0;
+    std::int64_t endedMs = 0;
+    std::uint32_t fromNodes = 0;
+    std::uint32_t toNodes = 0;  // the highest count ordered
+    Ppm baseLoad = 0;
+    Ppm expectedLoad = 0;
+    Ppm peakLoad = 0;
+    std::uint64_t records = 0;  // measured
+    std::uint64_t lateRecords = 0;
+    IncidentOutcome chosen = {};  // with the node counts that were ordered
+    IncidentOutcome reactive = {};
+    std::int64_t failedMs = 0;  // of the node failure with the slowest recovery
+    std::uint32_t recoveredShards = 0;
+    std::int64_t recoveryMs = 0;        // real time
+    std::int64_t recoveryTargetMs = 0;  // real time; 0: none
+    std::uint32_t sampleMinutes = 1;
+    std::vector<CapacitySample> samples = {};
+    friend bool operator==(const CapacityIncident&, const CapacityIncident&) = default;
+};
+
+// An action that control expects to take if the forecast holds.
+struct PlannedAction {
+    CapacityActionKind kind = CapacityActionKind::kOrder;
+    CapacityCause cause = CapacityCause::kForecast;
+    std::int64_t atMs = 0;  // in the past for nodes that are starting
+    std::int64_t readyMs = 0;
+    std::uint32_t fromNodes = 0;
+    std::uint32_t toNodes = 0;
+    ShardId shard = {};     // of kPrepareShard
+    std::string text = {};  // of kPrepareShard: the reason
+    friend bool operator==(const PlannedAction&, const PlannedAction&) = default;
+};
+
+// The share of the job's load that each shard usually has at a future time.
+struct ShardShares {
+    Minute minute = 0;
+    std::vector<std::uint32_t> millionths = {};  // by shard id; empty: as at present
+};
+
 struct CapacitySnapshot {
     AutoscaleMode mode = AutoscaleMode::kOff;
     CapacityTerms terms;
@@ -139,6 +207,11 @@ struct CapacitySnapshot {
     std::vector<LoadExpectation> expectations;
     std::vector<CapacityAction> actions;  // newest last
     CapacityTotals totals;
+    WallMillis wallMs = 0;                    // when the capacity clock showed `nowMs`
+    std::vector<CapacitySample> past;         // up to a day, evenly spaced
+    std::vector<PlannedAction> planned;       // by time
+    std::vector<ShardShares> shares;          // by time
+    std::vector<CapacityIncident> incidents;  // newest last
 };
 
 // What capacity control stores in the control log.
@@ -151,6 +224,7 @@ struct CapacityState {
     std::vector<LoadExpectation> expectations;
     std::vector<CapacityAction> actions;
     CapacityTotals totals;
+    std::vector<CapacityIncident> incidents;
     friend bool operator==(const CapacityState&, const CapacityState&) = default;
 };
 
