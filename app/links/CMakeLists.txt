@@ -1,5 +1,5 @@
 # The console's connections to an engine, a data directory or a recording.
 fs_add_module(app_links
-    SOURCES archive_link.cpp console_insight.cpp kept_history.cpp network_link.cpp recording.cpp
+    SOURCES archive_link.cpp console_insight.cpp console_rehearsal.cpp kept_history.cpp network_link.cpp recording.cpp
         remembered_rows.cpp result_rows.cpp sound_times.cpp stream_preview.cpp stream_trial.cpp
     DEPENDS fs_app_host fs_app_report fs_engine_simulation fs_ui_bridge)

@@ -1,5 +1,6 @@
 #include "app/links/console_insight.h"
 
+#include "app/links/console_rehearsal.h"
 #include "app/links/kept_history.h"
 #include "app/links/recording.h"
 #include "app/links/remembered_rows.h"
@@ -8,7 +9,6 @@
 #include "engine/directory/rebuilt_stream.h"
 #include "engine/model/data_directory.h"
 #include "engine/model/plain_text.h"
-#include "engine/simulation/rehearsal.h"
 
 #include <algorithm>
 #include <optional>
@@ -16,70 +16,6 @@
 
 namespace foreshard {
 namespace {
-
-constexpr WallMillis kRehearsedMs = 60'000;
-
-// Of the shards that there are, on the nodes where they are now: the question is what comes next.
-RecordedLoads loadsOf(const ClusterSnapshot& now, const ui::SnapshotHistory& history)
-{
-    RecordedLoads loads;
-    loads.nodes = static_cast<std::uint32_t>(now.nodes.size());
-    loads.policy = now.policy;
-    if (history.cluster().empty()) return loads;
-    const WallMillis newest = history.cluster().back().wallMs;
-    std::map<std::int64_t, std::map<ShardId, RecordedLoad>> seconds;  // by age
-    for (const ShardSnapshot& shard : now.shards) {
-        const auto& samples = history.samples(shard.id);
-        std::int64_t last = -1;
-        for (auto one = samples.rbegin(); one != samples.rend(); ++one) {
-            const WallMillis age = newest - one->wallMs;
-            if (age >= kRehearsedMs) break;
-            // Each sample is the mean of a second: one of them is enough.
-            if (std::exchange(last, age / 1000) == age / 1000) continue;
-            seconds[last][shard.id] = {shard.node, static_cast<double>(one->actual) / kOneNode,
-                                       shard.hottestKey,
-                                       static_cast<double>(shard.hottestShare) / 1e6};
-        }
-    }
-    for (auto second = seconds.rbegin(); second != seconds.rend(); ++second)
-        loads.seconds.push_back(std::move(second->second));
-    return loads;
-}
-
-ui::RehearsedLoads figuresOf(const Rehearsed& result)
-{
-    ui::RehearsedLoads figures;
-    for (const auto& [id, node] : result.nodes) {
-        const Ppm mean = clampPpm(node.mean * kOneNode);
-        if (mean > figures.mean) figures.busiest = id;
-        figures.mean = std::max(figures.mean, mean);
-        figures.most = std::max(figures.most, clampPpm(node.most * kOneNode));
-    }
-    figures.waitP99Ms = result.waitP99 * 1000;
-    figures.waitMostMs = result.waitMost * 1000;
-    return figures;
-}
-
-Result<ui::Rehearsal> rehearsed(const RecordedLoads& loads, const std::vector<PlanStep>& steps,
-                                const WorkWatch& watch)
-{
-    if (loads.seconds.empty())
-        return Error{Errc::kNotFound, "no loads are known yet: try again in a few seconds"};
-    ui::Rehearsal result;
-    result.seconds = static_cast<std::uint32_t>(loads.seconds.size());
-    // Both take about as long.
-    const auto half = [&watch](std::uint64_t before) -> WorkWatch {
-        if (!watch) return {};
-        return [&watch, before](std::uint64_t done, std::uint64_t total) {
-            watch(before * total + done, 2 * total);
-        };
-    };
-    FS_TRY(const Rehearsed idle, rehearse(loads, {}, half(0)));
-    FS_TRY(const Rehearsed plan, rehearse(loads, {PlanCommand{steps}}, half(1)));
-    result.idle = figuresOf(idle);
-    result.plan = figuresOf(plan);
-    return result;
-}
 
 Result<std::string> answerFrom(const ReadRows& read, ShardId shard, std::optional<WallMillis> at)
 {
@@ -99,12 +35,7 @@ Result<std::string> answerFrom(const std::string& data, ShardId shard, std::opti
 ui::Insight consoleInsight(const std::string& data)
 {
     ui::Insight insight;
-    insight.rehearse = [](const ClusterSnapshot& now, const ui::SnapshotHistory& history,
-                          const std::vector<PlanStep>& steps) -> ui::Work<ui::Rehearsal> {
-        return [loads = loadsOf(now, history), steps](const WorkWatch& watch) {
-            return rehearsed(loads, steps, watch);
-        };
-    };
+    insight.rehearse = consoleRehearsal;
     insight.record = [](const ClusterSnapshot& newest, const ui::SnapshotHistory& history,
                         const std::string& path) -> ui::Work<bool> {
         return [pictures = picturesOf(history, newest), path](const WorkWatch&) -> Result<bool> {

@@ -18,6 +18,9 @@
 
 namespace foreshard {
 
+// As the target of a split or an isolation: control chooses the least loaded node.
+inline constexpr NodeId kAnyNode{UINT32_MAX};
+
 struct StatusCommand {};  // answer: a snapshot
 struct MoveCommand {
     std::vector<ShardId> shards;

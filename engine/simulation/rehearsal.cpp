@@ -161,10 +161,12 @@ public:
     VirtualCluster(const VirtualCluster&) = delete;
     VirtualCluster& operator=(const VirtualCluster&) = delete;
 
-    Result<Rehearsed> run()
+    Result<Rehearsed> run(const std::stop_token& stop)
     {
         const Nanos length = std::chrono::seconds(recorded_.seconds.size());
-        world_.runUntil(world_.now() + kPatience * length, [this] { return over_ || failed_; });
+        world_.runUntil(world_.now() + kPatience * length,
+                        [&] { return over_ || failed_ || stop.stop_requested(); });
+        if (stop.stop_requested()) return Error{Errc::kUnavailable, "the rehearsal was cancelled"};
         if (failed_) return *failed_;
         const ClusterSnapshot last = engine_->snapshot();
         for (auto& [id, node] : result_.nodes)
@@ -174,6 +176,7 @@ public:
         result_.waitP99 = static_cast<double>(last.latencyOfRun.p99) / kMicros;
         result_.waitMost = static_cast<double>(last.latencyOfRun.max) / kMicros;
         result_.waitMean = meanWait() / kMicros;
+        result_.recoveries = last.recoveries;
         result_.moves = last.movesDone;
         for (const PlanSnapshot& one : last.plans)
             if (one.actor == kActor) result_.plans.push_back(withRealKeys(one));
@@ -389,7 +392,7 @@ RecordedLoads recordedLoads(const std::vector<ClusterSnapshot>& samples)
 }
 
 Result<Rehearsed> rehearse(const RecordedLoads& recorded, const std::vector<CommandBody>& commands,
-                           const WorkWatch& watch)
+                           const WorkWatch& watch, const std::stop_token& stop)
 {
     std::set<ShardId> shards;
     for (const auto& second : recorded.seconds)
@@ -402,7 +405,7 @@ Result<Rehearsed> rehearse(const RecordedLoads& recorded, const std::vector<Comm
                      "rehearse: " + std::to_string(shards.size())
                          + " shards are too many for a virtual cluster: it supports up to "
                          + std::to_string(kRehearsedShardsMax)};
-    return VirtualCluster(recorded, commands, watch).run();
+    return VirtualCluster(recorded, commands, watch).run(stop);
 }
 
 }  // namespace foreshard

@@ -16,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <stop_token>
 #include <vector>
 
 namespace foreshard {
@@ -57,6 +58,7 @@ struct Rehearsed {
     std::vector<DrillSnapshot> drills;  // likewise
     double modelShare = 0;              // of the seconds, those with the model in use
     double checkpointOverhead = 0;      // of the nodes' time
+    std::vector<RecoverySnapshot> recoveries;  // the newest, oldest first
 };
 
 inline constexpr std::size_t kRehearsedShardsMax = 4096;
@@ -65,8 +67,9 @@ inline constexpr std::size_t kRehearsedShardsMax = 4096;
 // name move as they did. The same loads and commands give the same answer. Takes some seconds for
 // an hour of loads, touches nothing outside, and runs on any thread. Errors are those of the
 // command that control refuses; kInvalid for loads of no second, or of more than
-// kRehearsedShardsMax shards. `watch` is told in seconds of loads.
+// kRehearsedShardsMax shards. `watch` is told in seconds of loads. A request on `stop` ends the
+// rehearsal with kUnavailable.
 Result<Rehearsed> rehearse(const RecordedLoads& recorded, const std::vector<CommandBody>& commands,
-                           const WorkWatch& watch = {});
+                           const WorkWatch& watch = {}, const std::stop_token& stop = {});
 
 }  // namespace foreshard

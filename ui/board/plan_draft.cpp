@@ -147,7 +147,7 @@ void PlanDraft::draw(CommandBody body, const QString& text)
     nodes_->clear();
     carryOut_->setEnabled(false);
     rehearsal_->forget();
-    rehearse_->setVisible(rehearsal_->can(steps()));
+    rehearse_->setVisible(rehearsal_->can(body_));
     showSteps();
     show();
     setFocus();
@@ -224,7 +224,7 @@ std::vector<PlanStep> PlanDraft::steps() const
 
 void PlanDraft::rehearse()
 {
-    if (open()) rehearsal_->rehearse(steps());
+    if (open()) rehearsal_->rehearse(body_);
 }
 
 void PlanDraft::ask()

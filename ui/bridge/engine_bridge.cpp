@@ -1,6 +1,8 @@
 #include "ui/bridge/engine_bridge.h"
 
+#include "ui/bridge/command_change.h"
 #include "ui/bridge/past_picture.h"
+#include "ui/bridge/shard_commands.h"
 #include "ui/theme/formatting.h"
 
 #include <QDateTime>
@@ -20,12 +22,6 @@ namespace {
 constexpr std::chrono::milliseconds kLookForAnswers{250};
 
 qint64 nowMs() { return QDeadlineTimer::current().deadline(); }
-
-QString shardList(const std::vector<ShardId>& shards)
-{
-    return shards.size() == 1 ? shardName(shards.front())
-                              : QObject::tr("%1 shards").arg(shards.size());
-}
 
 }  // namespace
 
@@ -188,11 +184,14 @@ void EngineBridge::clearSelection()
     Q_EMIT selectionChanged();
 }
 
-std::uint64_t EngineBridge::send(CommandBody body, const QString& text, Sending how)
+std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Sending& how)
 {
-    const bool asks = std::holds_alternative<LocateCommand>(body);
+    const SnapshotPtr now = newest_ ? newest_ : std::make_shared<ClusterSnapshot>();
+    const std::optional<Change> change = describeChange(body, *now);
+    const bool asks = !change;
     const WallMillis wallMs = newest_ ? newest_->wallMs + sinceNewest_.elapsed() : 0;
-    SentCommand sent{0, text, wallMs, nowMs(), asks, newest_ ? newest_->raft.commit : 0};
+    SentCommand sent{0, text, wallMs, nowMs(), asks, now->raft.commit};
+    if (change && text.isEmpty()) sent.text = change->title;
     const auto refuse = [&](Errc code, const char* message) -> std::uint64_t {
         Q_EMIT replyArrived(commands_->refused(sent, code, message));
         return 0;
@@ -213,12 +212,17 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, Sending 
     if (rewound_ && !how.preview && !asks)
         return refuse(Errc::kStale,
                       "not sent: the console is showing the past: return to live first");
-    if (access_.confirm && !how.preview && !asks && !how.confirmed) {
-        how.confirmed = true;
-        access_.confirm(text, [this, body, text, how] { send(body, text, how); });
-        return 0;
+    if (change && !how.preview) {
+        const GateVerdict verdict = judgeChange(access_, withWarning(*change, how.warning));
+        if (verdict == GateVerdict::kRefuse)
+            return refuse(Errc::kReadOnly,
+                          "not sent: the console is read-only: reopen it with changes allowed");
+        if (verdict == GateVerdict::kAsk && !how.confirmed) {
+            askBeforeSending(*this, {body}, text, how);
+            return 0;
+        }
+        setPaused(false);
     }
-    if (!how.preview && !asks) setPaused(false);
     Command command;
     command.dryRun = how.preview;
     command.expectVersion = how.expectVersion;
@@ -232,13 +236,13 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, Sending 
         return refuse(Errc::kBusy, "not sent: the command queue is full: try again in a moment");
     commands_->sent(sent);
     patience_.start(kLookForAnswers);
+    if (how.onSent) how.onSent(sent.id);
     return sent.id;
 }
 
 std::uint64_t EngineBridge::moveShards(std::vector<ShardId> shards, NodeId to)
 {
-    const QString text = tr("Move %1 to %2").arg(shardList(shards), nodeName(to));
-    return send(MoveCommand{std::move(shards), to}, text);
+    return send(MoveCommand{std::move(shards), to}, {});
 }
 
 Condition conditionOf(const EngineBridge& bridge)

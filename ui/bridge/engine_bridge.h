@@ -6,6 +6,7 @@
 #include "engine/model/command.h"
 #include "engine/model/snapshot.h"
 #include "engine/model/version_skew.h"
+#include "ui/bridge/change_gate.h"
 #include "ui/bridge/command_ledger.h"
 #include "ui/bridge/condition.h"
 #include "ui/bridge/engine_link.h"
@@ -28,13 +29,10 @@ using SnapshotPtr = std::shared_ptr<const ClusterSnapshot>;
 struct Sending {
     bool preview = false;        // only asks what it would do; the answer carries the forecast
     LogIndex expectVersion = 0;  // only if the shard map is still at this version; 0: any
-    bool confirmed = false;      // the user has already answered a question or applied a draft
-};
-
-struct Access {
-    bool readOnly = false;
-    // Set in guarded mode: asks the user about a change, and calls `send` if they agree.
-    std::function<void(const QString& text, std::function<void()> send)> confirm;
+    bool confirmed = false;      // the user has agreed to its cost, in a question or a draft
+    QString warning = {};        // replaces the gate's own, where the caller knows more
+    // Gets the command's id when it is sent: at once, or after the user has confirmed it.
+    std::function<void(std::uint64_t id)> onSent = {};
 };
 
 class EngineBridge final : public QObject {
@@ -100,8 +98,9 @@ public:
     // none came in time, which a late one may still correct. What cannot be sent has the id 0, and
     // its refusal comes at once. Sending ends a pause: nobody should act on an old picture.
     std::uint64_t moveShards(std::vector<ShardId> shards, NodeId to);
-    // Any other command; `text` says what it asks for. See shard_commands.h.
-    std::uint64_t send(CommandBody body, const QString& text, Sending how = {});
+    // Any command. A change passes the gate, and has the id 0 while the gate asks the user. `text`
+    // names the command in the ledger; empty: the gate's title does. See shard_commands.h.
+    std::uint64_t send(CommandBody body, const QString& text, const Sending& how = {});
     // All that were sent, with what they asked for and what became of them.
     CommandLedger& commands() const { return *commands_; }
 

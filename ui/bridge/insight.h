@@ -3,6 +3,7 @@
 // way of working with them. Implemented in app/, faked in tests.
 #include "engine/base/result.h"
 #include "engine/base/work_count.h"
+#include "engine/model/command.h"
 #include "engine/model/snapshot.h"
 #include "ui/bridge/result_rows.h"
 #include "ui/bridge/snapshot_history.h"
@@ -10,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -28,6 +30,7 @@ struct RehearsedLoads {
     // How long work waited for its node.
     double waitP99Ms = 0;
     double waitMostMs = 0;
+    std::optional<std::int64_t> recoveryMs = {};  // of a standby's shard, after its node is killed
 };
 struct Rehearsal {
     std::uint32_t seconds = 0;  // of recorded loads
@@ -52,8 +55,9 @@ struct KeptHistory {
 // Each is called on the Qt thread, where it takes what it needs, and returns what is left to do.
 // Empty: nobody can.
 struct Insight {
+    // Of a PlanCommand, IsolateCommand or StandbyCommand. The work fails soon after a stop request.
     std::function<Work<Rehearsal>(const ClusterSnapshot& now, const SnapshotHistory& history,
-                                  const std::vector<PlanStep>& steps)>
+                                  const CommandBody& command, const std::stop_token& stop)>
         rehearse;
     // Writes what the console remembers into one file that another console opens.
     std::function<Work<bool>(const ClusterSnapshot& newest, const SnapshotHistory& history,

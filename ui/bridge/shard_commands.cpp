@@ -1,23 +1,64 @@
 #include "ui/bridge/shard_commands.h"
 
+#include "ui/bridge/command_change.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>
 
 namespace foreshard::ui {
+namespace {
+
+// Describes the first command that warns, or else the first one.
+Change describeTogether(const EngineBridge& bridge, const std::vector<CommandBody>& bodies)
+{
+    const SnapshotPtr now = bridge.newest() ? bridge.newest() : std::make_shared<ClusterSnapshot>();
+    Change shown;
+    bool disruptive = false;
+    for (const CommandBody& body : bodies) {
+        const Change change = describeChange(body, *now).value_or(Change{});
+        disruptive = disruptive || change.disruptive;
+        if (shown.title.isEmpty() || (shown.warning.isEmpty() && !change.warning.isEmpty()))
+            shown = change;
+    }
+    shown.disruptive = disruptive;
+    if (bodies.size() > 1)
+        shown.title = QObject::tr("%1, and the same for %2 more")
+                          .arg(shown.title, QString::number(bodies.size() - 1));
+    return shown;
+}
+
+}  // namespace
+
+void askBeforeSending(EngineBridge& bridge, const std::vector<CommandBody>& bodies,
+                      const QString& text, Sending how)
+{
+    how.confirmed = true;
+    const auto describe = [&bridge, bodies, warning = how.warning] {
+        return withWarning(describeTogether(bridge, bodies), warning);
+    };
+    bridge.access().ask(describe, [&bridge, bodies, text, how] {
+        for (const CommandBody& body : bodies)
+            bridge.send(body, text, how);
+    });
+}
+
+void sendTogether(EngineBridge& bridge, const std::vector<CommandBody>& bodies)
+{
+    if (bodies.empty()) return;
+    if (judgeChange(bridge.access(), describeTogether(bridge, bodies)) == GateVerdict::kAsk)
+        return askBeforeSending(bridge, bodies, {}, {});
+    for (const CommandBody& body : bodies)
+        bridge.send(body, {});
+}
 
 std::uint64_t setInterval(EngineBridge& bridge, ShardId shard, std::uint32_t intervalMs)
 {
-    const QString interval =
-        intervalMs == 0 ? QObject::tr("automatic") : formatInterval(intervalMs);
-    return bridge.send(IntervalCommand{shard, intervalMs},
-                       QObject::tr("Set the interval of %1 to %2").arg(shardName(shard), interval));
+    return bridge.send(IntervalCommand{shard, intervalMs}, {});
 }
 
 std::uint64_t checkpointNow(EngineBridge& bridge, ShardId shard)
 {
-    return bridge.send(CheckpointCommand{shard},
-                       QObject::tr("Checkpoint %1 now").arg(shardName(shard)));
+    return bridge.send(CheckpointCommand{shard}, {});
 }
 
 std::uint64_t locateOffset(EngineBridge& bridge, Offset offset)
@@ -34,25 +75,17 @@ std::uint64_t locateKey(EngineBridge& bridge, const Bytes& key)
 
 std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& policy)
 {
-    return bridge.send(PolicyCommand{policy},
-                       QObject::tr("Set the interval policy to %1").arg(policyText(policy)));
+    return bridge.send(PolicyCommand{policy}, {});
 }
 
 std::uint64_t setStandby(EngineBridge& bridge, ShardId shard, StandbyWish standby)
 {
-    const QString text = standby == StandbyWish::kOn ? QObject::tr("Add a standby for %1")
-                         : standby == StandbyWish::kOff
-                             ? QObject::tr("Remove the standby of %1")
-                             : QObject::tr("Use the default standby setting for %1");
-    return bridge.send(StandbyCommand{shard, standby}, text.arg(shardName(shard)));
+    return bridge.send(StandbyCommand{shard, standby}, {});
 }
 
 std::uint64_t restoreShard(EngineBridge& bridge, ShardId shard, CheckpointId checkpoint)
 {
-    return bridge.send(RestoreCommand{shard, checkpoint},
-                       QObject::tr("Restore %1 to checkpoint %2")
-                           .arg(shardName(shard), QString::number(checkpoint.value)),
-                       {.confirmed = true});
+    return bridge.send(RestoreCommand{shard, checkpoint}, {});
 }
 
 bool isCordoned(const EngineBridge& bridge, NodeId node)
@@ -65,9 +98,7 @@ bool isCordoned(const EngineBridge& bridge, NodeId node)
 
 std::uint64_t cordonNode(EngineBridge& bridge, NodeId node, bool lift)
 {
-    return bridge.send(CordonCommand{node, lift},
-                       lift ? QObject::tr("Uncordon %1").arg(nodeName(node))
-                            : QObject::tr("Cordon %1").arg(nodeName(node)));
+    return bridge.send(CordonCommand{node, lift}, {});
 }
 
 void toggleCordon(EngineBridge& bridge, NodeId node)
@@ -77,25 +108,22 @@ void toggleCordon(EngineBridge& bridge, NodeId node)
 
 std::uint64_t cancelPlan(EngineBridge& bridge, LogIndex plan)
 {
-    return bridge.send(CancelCommand{plan, kNoShard}, QObject::tr("Cancel plan %1").arg(plan));
+    return bridge.send(CancelCommand{plan, kNoShard}, {});
 }
 
 std::uint64_t cancelMove(EngineBridge& bridge, ShardId shard)
 {
-    return bridge.send(CancelCommand{0, shard},
-                       QObject::tr("Cancel the move of %1").arg(shardName(shard)));
+    return bridge.send(CancelCommand{0, shard}, {});
 }
 
 std::uint64_t killNode(EngineBridge& bridge, NodeId node)
 {
-    return bridge.send(DrillCommand{DrillKind::kKillNode, node},
-                       QObject::tr("Kill %1 (drill)").arg(nodeName(node)), {.confirmed = true});
+    return bridge.send(DrillCommand{DrillKind::kKillNode, node}, {});
 }
 
 std::uint64_t undoPlan(EngineBridge& bridge, LogIndex plan)
 {
-    return bridge.send(UndoCommand{plan}, plan == 0 ? QObject::tr("Undo the latest plan")
-                                                    : QObject::tr("Undo plan %1").arg(plan));
+    return bridge.send(UndoCommand{plan}, {});
 }
 
 }  // namespace foreshard::ui

@@ -5,6 +5,12 @@
 
 namespace foreshard::ui {
 
+// Sends commands of one kind, for example one for each selected shard, with at most one question.
+void sendTogether(EngineBridge& bridge, const std::vector<CommandBody>& bodies);
+// REQUIRES: the gate's verdict is kAsk.
+void askBeforeSending(EngineBridge& bridge, const std::vector<CommandBody>& bodies,
+                      const QString& text, Sending how);
+
 std::uint64_t setInterval(EngineBridge& bridge, ShardId shard,
                           std::uint32_t intervalMs);  // 0: automatic
 std::uint64_t checkpointNow(EngineBridge& bridge, ShardId shard);

@@ -334,7 +334,7 @@ void ForecastView::rehearse()
     const ProposalSnapshot* open = openProposal();
     if (open == nullptr) return;
     rehearsed_ = open->id;
-    rehearsal_->rehearse(open->steps);
+    rehearsal_->rehearse(*open);
 }
 
 void ForecastView::decide(bool accept)
@@ -414,7 +414,7 @@ void ForecastView::refreshChoices()
     const ProposalSnapshot* open = openProposal();
     for (QPushButton* button : {accept_, reject_})
         if (button != nullptr) button->setEnabled(open != nullptr);
-    rehearseAction_->setEnabled(open != nullptr && rehearsal_->can(open->steps));
+    rehearseAction_->setEnabled(open != nullptr && rehearsal_->can(*open));
     if (editAction_ != nullptr) editAction_->setEnabled(open != nullptr && !open->steps.empty());
     if (open == nullptr || open->id != rehearsed_) rehearsal_->forget();
 }

@@ -6,9 +6,11 @@
 #include <QFrame>
 
 #include <array>
-#include <vector>
+#include <stop_token>
 
 class QLabel;
+class QProgressBar;
+class QPushButton;
 
 namespace foreshard::ui {
 
@@ -17,29 +19,29 @@ class RehearsalCard final : public QFrame {
 
 public:
     explicit RehearsalCard(EngineBridge& bridge, QWidget* parent = nullptr);
+    ~RehearsalCard() override;
 
-    // Can these steps be rehearsed here?
-    bool can(const std::vector<PlanStep>& steps) const;
-    void rehearse(const std::vector<PlanStep>& steps);
-    // What is shown, or still to come, is of no interest any more.
+    bool can(const CommandBody& command) const;
+    bool can(const ProposalSnapshot& proposal) const;
+    // Cancels the previous rehearsal.
+    void rehearse(const CommandBody& command);
+    void rehearse(const ProposalSnapshot& proposal);
+    // Cancels a running rehearsal and hides the card.
     void forget();
 
 private:
-    enum Row {
-        kTitles,
-        kBusiest,
-        kMost,
-        kWait,
-        kLongest,
-        kRows
-    };
+    static constexpr std::size_t kRows = 3;     // titles, without the plan, with the plan
+    static constexpr std::size_t kColumns = 6;  // the row's name, then the figures
+
     void showNote(const QString& text);
     void show(const Rehearsal& result);
 
     EngineBridge& bridge_;
     QLabel* note_;
-    std::array<std::array<QLabel*, 3>, kRows> cells_{};  // what, doing nothing, with the plan
-    std::uint64_t asked_ = 0;                            // grows: only the newest answer counts
+    QProgressBar* progress_;
+    QPushButton* cancel_;
+    std::array<std::array<QLabel*, kColumns>, kRows> cells_{};
+    std::stop_source stop_;  // of the newest rehearsal
 };
 
 }  // namespace foreshard::ui

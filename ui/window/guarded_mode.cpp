@@ -2,6 +2,7 @@
 
 #include "ui/board/shard_board.h"
 #include "ui/bridge/engine_bridge.h"
+#include "ui/widgets/wheel_guard.h"
 #include "ui/window/status_message_bar.h"
 
 #include <QPointer>
@@ -11,13 +12,14 @@ namespace foreshard::ui {
 void applyGuardedMode(ClusterMode mode, EngineBridge& bridge, ShardBoard& board,
                       StatusMessageBar& messages)
 {
-    if (mode != ClusterMode::kGuarded) return;
-    board.setGuarded(true);
-    bridge.access().confirm = [bar = QPointer(&messages)](const QString& text,
-                                                          std::function<void()> send) {
+    installWheelGuard();
+    board.setGuarded(mode == ClusterMode::kGuarded);
+    bridge.access().guarded = mode == ClusterMode::kGuarded;
+    bridge.access().ask = [bar = QPointer(&messages)](const DescribeChange& describe,
+                                                      std::function<void()> apply) {
         if (bar.isNull()) return;
-        bar->ask([text] { return QObject::tr("%1. Apply this change?").arg(text); },
-                 QObject::tr("Apply change"), std::move(send));
+        bar->ask([describe] { return questionText(describe()); }, describe().verb,
+                 std::move(apply));
     };
 }
 

@@ -17,9 +17,6 @@
 
 namespace foreshard {
 
-// As the target of a split: the node that has the least to do of those that may get shards.
-inline constexpr NodeId kAnyNode{UINT32_MAX};
-
 class PlanCommands {
 public:
     struct Outcome {

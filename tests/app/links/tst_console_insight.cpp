@@ -43,7 +43,8 @@ private Q_SLOTS:
     {
         const SampledMinute minute;
         const PlanStep move{PlanStepKind::kMove, ShardId{1}, NodeId{1}};
-        const auto result = consoleInsight({}).rehearse(minute.now, minute.history, {move})({});
+        const auto result =
+            consoleInsight({}).rehearse(minute.now, minute.history, PlanCommand{{move}}, {})({});
         QVERIFY(result.ok());
         QCOMPARE(result->seconds, 60U);
         QCOMPARE(result->idle.busiest, NodeId{0});
@@ -120,7 +121,7 @@ private Q_SLOTS:
 
     void rehearsal_beforeAnyLoadIsKnown_saysSo()
     {
-        const auto result = consoleInsight({}).rehearse({}, {}, {PlanStep{}})({});
+        const auto result = consoleInsight({}).rehearse({}, {}, PlanCommand{{PlanStep{}}}, {})({});
         QVERIFY(!result.ok());
         QVERIFY(result.error().message.find("try again") != std::string::npos);
     }

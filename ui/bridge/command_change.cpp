@@ -1,0 +1,26 @@
+#include "ui/bridge/command_change.h"
+
+#include "engine/base/overloaded.h"
+#include "ui/bridge/cluster_changes.h"
+#include "ui/bridge/shard_changes.h"
+
+#include <variant>
+
+namespace foreshard::ui {
+
+std::optional<Change> describeChange(const CommandBody& body, const ClusterSnapshot& snapshot)
+{
+    using Described = std::optional<Change>;
+    return std::visit(Overloaded{
+                          [](const StatusCommand&) { return Described(); },
+                          [](const LocateCommand&) { return Described(); },
+                          [](const SubscribeCommand&) { return Described(); },
+                          [](const FollowCommand&) { return Described(); },
+                          [](const LoadHistoryCommand&) { return Described(); },
+                          // Every other command needs its own overload of changeFor().
+                          [&](const auto& one) { return Described(changeFor(one, snapshot)); },
+                      },
+                      body);
+}
+
+}  // namespace foreshard::ui

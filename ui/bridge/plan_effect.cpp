@@ -1,0 +1,119 @@
+#include "ui/bridge/plan_effect.h"
+
+#include "engine/model/planned_load.h"
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+
+#include <map>
+
+namespace foreshard::ui {
+namespace {
+
+Ppm loadToPlanWith(const ShardSnapshot& shard)
+{
+    const bool far = shard.ahead.size() > kThreeSeconds;
+    return plannedLoad(far ? shard.ahead[kThreeSeconds].p50 : shard.predicted, shard.waiting);
+}
+
+// The share of the shard's load that a split takes away.
+double splitShare(const ShardSnapshot& shard, const PlanStep& step,
+                  const std::vector<PlanStep>& steps)
+{
+    const auto parts =
+        static_cast<double>(std::count_if(steps.begin(), steps.end(), [&](const PlanStep& one) {
+            return one.kind == step.kind && one.shard == step.shard && one.slots == step.slots;
+        }));
+    if (step.slots.empty() || step.slots == shard.slots) return 1 / (parts + 1);
+    if (countOf(step.slots) == 1 && shard.hottestShare > 0)
+        return static_cast<double>(shard.hottestShare) / kOneNode / parts;
+    return countOf(step.slots) / static_cast<double>(std::max(1U, countOf(shard.slots)));
+}
+
+struct PlacedShard {
+    const ShardSnapshot* shard = nullptr;
+    NodeId node;
+    Ppm load = 0;
+};
+
+}  // namespace
+
+std::vector<PlanStep> moveSteps(const std::vector<ShardId>& shards, NodeId to)
+{
+    std::vector<PlanStep> steps;
+    steps.reserve(shards.size());
+    for (const ShardId shard : shards)
+        steps.push_back({PlanStepKind::kMove, shard, to});
+    return steps;
+}
+
+PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanStep>& steps)
+{
+    std::map<ShardId, PlacedShard> placed;
+    std::map<NodeId, double> before;
+    for (const ShardSnapshot& shard : snapshot.shards) {
+        placed[shard.id] = {&shard, shard.node, loadToPlanWith(shard)};
+        before[shard.node] += loadToPlanWith(shard);
+    }
+    PlanEffect effect;
+    std::map<NodeId, double> gained;
+    for (const PlanStep& step : steps) {
+        const ShardId leaving = step.kind == PlanStepKind::kMerge ? step.ends : step.shard;
+        if (!placed.contains(leaving) || !placed.contains(step.shard)) continue;
+        PlacedShard& source = placed[leaving];
+        LoadTransfer transfer{step.kind, leaving, source.node, step.to, source.load};
+        switch (step.kind) {
+            case PlanStepKind::kMove:
+                if (source.node == step.to) continue;
+                source.node = step.to;
+                effect.replayRecords += source.shard->bufferedRecords;
+                break;
+            case PlanStepKind::kSplit:
+                transfer.load = clampPpm(loadToPlanWith(*source.shard)
+                                         * splitShare(*source.shard, step, steps));
+                source.load = clampPpm(source.load - transfer.load);
+                break;
+            case PlanStepKind::kMerge:
+                transfer.to = placed[step.shard].node;
+                placed[step.shard].load = clampPpm(placed[step.shard].load + transfer.load);
+                source.load = 0;
+                break;
+        }
+        effect.transfers.push_back(transfer);
+        if (transfer.from == transfer.to) continue;
+        gained[transfer.from] -= transfer.load;
+        gained[transfer.to] += transfer.load;
+    }
+    for (const auto& [node, load] : gained)
+        effect.changes.push_back({node, clampPpm(before[node]), clampPpm(before[node] + load)});
+    return effect;
+}
+
+QString loadWarning(const std::vector<NodeChange>& changes)
+{
+    constexpr Ppm kNoise = kOneNode / 100;
+    Ppm peak = 0;
+    for (const NodeChange& change : changes)
+        peak = std::max(peak, change.before);
+    const NodeChange* worst = nullptr;
+    for (const NodeChange& change : changes) {
+        const bool overloads = change.before <= kOneNode && change.after > kOneNode;
+        const bool raisesPeak = change.after >= kTightLoad && change.after > peak + kNoise;
+        if ((overloads || raisesPeak) && (worst == nullptr || change.after > worst->after))
+            worst = &change;
+    }
+    if (worst == nullptr) return {};
+    return (worst->after > kOneNode
+                ? QObject::tr("Overloads %1: its load rises from %2 to %3 of capacity.")
+                : QObject::tr("Leaves %1 little headroom: its load rises from %2 to %3."))
+        .arg(nodeName(worst->node), formatPercent(worst->before), formatPercent(worst->after));
+}
+
+QString nodeChangeText(const NodeChange& change)
+{
+    return QStringLiteral("%1: %2 \u2192 %3")
+        .arg(nodeName(change.node), formatPercent(change.before).section(u' ', 0, 0),
+             formatPercent(change.after));
+}
+
+}  // namespace foreshard::ui

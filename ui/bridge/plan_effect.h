@@ -1,0 +1,57 @@
+#pragma once
+// What plan steps would do to the loads of one snapshot, and whether that is worse. Pure.
+#include "engine/model/snapshot.h"
+
+#include <QString>
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+namespace foreshard::ui {
+
+// From this load on, a node has too little headroom to absorb a burst or a recovery.
+inline constexpr Ppm kTightLoad = kOneNode / 10 * 9;
+
+struct NodeChange {
+    NodeId node;
+    Ppm before = 0;  // forecast load, as a share of one node
+    Ppm after = 0;
+    friend bool operator==(const NodeChange&, const NodeChange&) = default;
+};
+
+// The load that one step takes from a shard's node to another one.
+struct LoadTransfer {
+    PlanStepKind kind = PlanStepKind::kMove;
+    ShardId shard;  // that moves, is split, or ends in a merge
+    NodeId from;
+    NodeId to;
+    Ppm load = 0;
+    friend bool operator==(const LoadTransfer&, const LoadTransfer&) = default;
+};
+
+struct PlanEffect {
+    std::vector<NodeChange> changes;  // by node
+    std::vector<LoadTransfer> transfers;
+    std::uint64_t replayRecords = 0;
+    friend bool operator==(const PlanEffect&, const PlanEffect&) = default;
+};
+
+// Null for an unknown id. Ids have gaps, so they are not indexes.
+template <class Item, class ItemId>
+const Item* itemWithId(const std::vector<Item>& items, ItemId id)
+{
+    const auto found =
+        std::find_if(items.begin(), items.end(), [id](const Item& one) { return one.id == id; });
+    return found == items.end() ? nullptr : &*found;
+}
+
+std::vector<PlanStep> moveSteps(const std::vector<ShardId>& shards, NodeId to);
+// Steps that name an unknown shard have no effect.
+PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanStep>& steps);
+// A sentence if the changes overload a node, or raise the highest load to kTightLoad or more.
+QString loadWarning(const std::vector<NodeChange>& changes);
+// "node 0: 62 -> 48 %", with a real arrow.
+QString nodeChangeText(const NodeChange& change);
+
+}  // namespace foreshard::ui
