@@ -155,6 +155,43 @@ Change changeFor(const MemberCommand& member, const ClusterSnapshot& snapshot)
     return change;
 }
 
+Change changeFor(const TransferLeaderCommand& transfer, const ClusterSnapshot& snapshot)
+{
+    QString cost = electionCost();
+    if (!snapshot.machines.empty())
+        cost +=
+            u' ' + QObject::tr("The old leader restarts, and all shards pause while they restore.");
+    return {QObject::tr("Transfer leadership from member %1 to member %2")
+                .arg(snapshot.raft.leader)
+                .arg(transfer.member),
+            QObject::tr("Transfer leadership"),
+            cost,
+            {},
+            true};
+}
+
+Change changeFor(const InviteMachineCommand& /*invite*/, const ClusterSnapshot& /*snapshot*/)
+{
+    const QString title = QObject::tr("Create a join token");
+    return {title, title, QObject::tr("Anyone who has the token can add nodes for 24 hours.")};
+}
+
+Change changeFor(const RemoveMachineCommand& remove, const ClusterSnapshot& snapshot)
+{
+    Change change{
+        QObject::tr("Remove machine %1").arg(plainText(remove.name, 80)),
+        QObject::tr("Remove machine"),
+        QObject::tr("The machine is drained and its key is revoked. This cannot be undone."),
+        {},
+        true};
+    for (const MachineSnapshot& machine : snapshot.machines) {
+        if (machine.name != remove.name || machine.node < 0) continue;
+        const DrainCommand drain{NodeId{static_cast<std::uint32_t>(machine.node)}};
+        change.warning = changeFor(drain, snapshot).warning;
+    }
+    return change;
+}
+
 Change changeFor(const StopCommand& /*stop*/, const ClusterSnapshot& snapshot)
 {
     return {

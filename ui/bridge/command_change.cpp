@@ -17,6 +17,7 @@ std::optional<Change> describeChange(const CommandBody& body, const ClusterSnaps
                           [](const SubscribeCommand&) { return Described(); },
                           [](const FollowCommand&) { return Described(); },
                           [](const LoadHistoryCommand&) { return Described(); },
+                          [](const HistoryCommand&) { return Described(); },
                           // Every other command needs its own overload of changeFor().
                           [&](const auto& one) { return Described(changeFor(one, snapshot)); },
                       },

@@ -1,15 +1,13 @@
 #pragma once
 // The command that accepting a proposal would run. Pure.
 #include "engine/model/command.h"
-#include "engine/model/snapshot.h"
+#include "engine/model/proposal.h"
 
 #include <optional>
 
 namespace foreshard::ui {
 
-// A PlanCommand, IsolateCommand or StandbyCommand. Nothing if the proposal is of an unknown kind,
-// or names an unprintable key that `snapshot` does not list.
-std::optional<CommandBody> proposedCommand(const ProposalSnapshot& proposal,
-                                           const ClusterSnapshot& snapshot);
+// A PlanCommand, IsolateCommand or StandbyCommand. Nothing for a proposal of an unknown kind.
+std::optional<CommandBody> proposedCommand(const ProposalSnapshot& proposal);
 
 }  // namespace foreshard::ui

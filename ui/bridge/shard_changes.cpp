@@ -185,7 +185,7 @@ Change changeFor(const DecideCommand& decide, const ClusterSnapshot& snapshot)
             .arg(id);
     if (!decide.accept) return {title, title, QObject::tr("No shard changes.")};
     const ProposalSnapshot* proposal = itemWithId(snapshot.proposals, id);
-    const auto body = proposal == nullptr ? std::nullopt : proposedCommand(*proposal, snapshot);
+    const auto body = proposal == nullptr ? std::nullopt : proposedCommand(*proposal);
     const auto proposed = body ? describeChange(*body, snapshot) : std::nullopt;
     if (!proposed) return {title, title, pauseCost(), {}, true};
     return {title, title, proposed->title + QStringLiteral(". ") + proposed->cost,

@@ -83,14 +83,13 @@ bool RehearsalCard::can(const CommandBody& command) const
 
 bool RehearsalCard::can(const ProposalSnapshot& proposal) const
 {
-    if (!bridge_.newest()) return false;
-    const auto command = proposedCommand(proposal, *bridge_.newest());
+    const auto command = proposedCommand(proposal);
     return command && can(*command);
 }
 
 void RehearsalCard::rehearse(const ProposalSnapshot& proposal)
 {
-    if (can(proposal)) rehearse(*proposedCommand(proposal, *bridge_.newest()));
+    if (can(proposal)) rehearse(*proposedCommand(proposal));
 }
 
 void RehearsalCard::rehearse(const CommandBody& command)
