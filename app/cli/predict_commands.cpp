@@ -324,7 +324,7 @@ void addPredictCommands(CLI::App& app, int& exitCode)
         ->required();
     addListenOptions(*command, flags->security);
     addOption(*command, "--model FILE", flags->model, "model file (the bundled one)");
-    addOption(*command, "--capacity-model FILE", flags->capacityModel,
+    addOption(*command, "--capacity-model linear|FILE", flags->capacityModel,
               "long-horizon model (the bundled one)");
     addOption(*command, "--model-key FILE", flags->keys, "see `foreshard run --help`");
     command->callback([flags, &exitCode] {

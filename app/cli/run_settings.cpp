@@ -209,7 +209,7 @@ void addEngineOptions(CLI::App& command, RunWords& words)
               "default the predictor runs in this process");
     addOption(command, "--model FILE", words.model,
               "TorchScript model; its manifest must be in the same folder");
-    addOption(command, "--capacity-model FILE", words.capacityModel,
+    addOption(command, "--capacity-model linear|FILE", words.capacityModel,
               "long-horizon model from `predict train --capacity` (the bundled one)");
     addOption(command, "--model-key FILE", words.modelKeys,
               "require a model to be signed with this public key from `foreshard keys new`, unless "

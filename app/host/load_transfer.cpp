@@ -42,21 +42,6 @@ std::string minuteStamp(Minute minute)
 
 double loadInNodes(const MinuteLoad& minute) { return static_cast<double>(minute.load) / kOneNode; }
 
-// The load of one record a minute, in nodes.
-Result<double> loadOfOneRecord(const ClusterSnapshot& status)
-{
-    double records = 0;
-    double nanos = 0;
-    for (const ShardSnapshot& shard : status.shards) {
-        records += static_cast<double>(shard.recordsIn);
-        nanos += static_cast<double>(shard.recordsIn) * shard.nanosPerRecord;
-    }
-    if (nanos > 0) return nanos / records * status.capacity.clockSpeed / 60e9;
-    return Error{Errc::kBusy,
-                 "cannot convert records to load: the engine has not measured the cost of a record "
-                 "yet: wait for input, or use --unit nodes with --scale"};
-}
-
 Result<TraceOptions> importOptions(const LoadImport& flags)
 {
     if (!std::isfinite(flags.scale) || flags.scale <= 0)
@@ -91,6 +76,20 @@ Result<LoadSeries> placedTrace(const LoadTrace& trace, double nodesPerValue, Min
 }
 
 }  // namespace
+
+Result<double> loadOfOneRecord(const ClusterSnapshot& status)
+{
+    double records = 0;
+    double nanos = 0;
+    for (const ShardSnapshot& shard : status.shards) {
+        records += static_cast<double>(shard.recordsIn);
+        nanos += static_cast<double>(shard.recordsIn) * shard.nanosPerRecord;
+    }
+    if (nanos > 0) return nanos / records * status.capacity.clockSpeed / 60e9;
+    return Error{Errc::kBusy,
+                 "cannot convert records to load: the engine has not measured the cost of a record "
+                 "yet: wait for input, or use --unit nodes with --scale"};
+}
 
 Result<std::string> exportLoadHistory(const EngineRequest& request, bool json)
 {

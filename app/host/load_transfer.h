@@ -20,6 +20,9 @@ struct LoadImport {
     bool dryRun = false;  // the request sends dry runs
 };
 
+// The load of one record a minute, in nodes.
+Result<double> loadOfOneRecord(const ClusterSnapshot& status);
+
 Result<std::string> exportLoadHistory(const EngineRequest& request, bool json);
 Result<CommandReply> importLoadHistory(const EngineRequest& request, const LoadImport& flags);
 

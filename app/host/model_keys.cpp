@@ -1,5 +1,6 @@
 #include "app/host/model_keys.h"
 
+#include "app/host/predictor_model.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/private_file.h"
 #include "engine/predict/torch_forecaster.h"
@@ -61,7 +62,7 @@ Result<std::string> signModel(const std::string& modelPath, const Bytes& secret)
 
 Status checkCapacityModel(const std::string& path, const std::vector<SigningKey>& keys)
 {
-    if (path.empty()) return {};
+    if (path.empty() || path == kLinearCapacityModel) return {};
     PosixDisk disk;
     const auto model = readModel(disk, path, keys, ModelKind::kCapacity);
     if (model.ok()) return {};

@@ -50,8 +50,9 @@ AdviceOptions capacityAdvice(Disk& disk, SideThread& thread, const std::string& 
 {
     const std::string path = modelPath.empty() ? findCapacityModel() : modelPath;
     AdviceOptions options;
-    options.network = loadNetworkOf(readModel(disk, path, keys, ModelKind::kCapacity),
-                                    {path, predictorModulePaths(), nullptr, modelCage()});
+    if (modelPath != kLinearCapacityModel)
+        options.network = loadNetworkOf(readModel(disk, path, keys, ModelKind::kCapacity),
+                                        {path, predictorModulePaths(), nullptr, modelCage()});
     options.background = [&thread](std::function<void()> work) {
         auto lowered = [work = std::move(work)] {
             setpriority(PRIO_PROCESS, 0, kAdviceNice);

@@ -12,6 +12,9 @@
 
 namespace foreshard {
 
+// In place of a file name: forecast capacity without the network.
+inline constexpr const char* kLinearCapacityModel = "linear";
+
 struct PredictorPlace {
     Disk& disk;         // all of them outlive the model
     SideThread& asked;  // where it answers

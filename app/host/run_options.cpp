@@ -1,6 +1,7 @@
 #include "app/host/run_options.h"
 
 #include "app/host/clock_option.h"
+#include "app/host/daily_peak.h"
 #include "app/host/model_keys.h"
 #include "app/host/program_paths.h"
 #include "engine/broker/broker_source.h"
@@ -308,6 +309,7 @@ Status useScenario(RunWords& words)
 {
     if (words.scenario.empty()) return {};
     FS_TRY(const Scenario scenario, scenarioNamed(words.scenario));
+    if (scenario.name == kDailyPeakScenario) useDailyPeak(scenario, words);
     if (words.source.empty()) words.source = "synth:shop?rate=50000";
     FS_TRY(const SourceUri uri, parseSourceUri(words.source));
     const bool shop = uri.kind == SourceKind::kSynth && uri.name == "shop";

@@ -1,5 +1,6 @@
 #include "app/host/scenario_player.h"
 
+#include "app/host/daily_peak.h"
 #include "engine/base/overloaded.h"
 #include "engine/format/source_uri.h"
 
@@ -12,6 +13,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kLookEvery = 50ms;
+constexpr Nanos kMeasureCostFor = 2s;
 constexpr const char* kActor = "scenario";
 
 SynthOptions optionsOf(const std::string& source)
@@ -32,6 +34,7 @@ void ScenarioPlayer::look()
 {
     const Instant now = strand_.now();
     if (!script_) begin(now);
+    if (seedAt_ && now >= *seedAt_) seedHistory(now);
     if (script_) {
         const std::vector<ShopScript::Cue> due = script_->due(std::max(now - zero_, Nanos{0}));
         // Nothing happens any more in a shop whose stream has ended.
@@ -51,6 +54,16 @@ void ScenarioPlayer::begin(Instant now)
     zero_ = now - streamTime;
     script_.emplace(stream_.scenario, static_cast<std::uint32_t>(snapshot.nodes.size()),
                     streamTime);
+    if (stream_.scenario.name == kDailyPeakScenario) seedAt_ = now + kMeasureCostFor;
+}
+
+void ScenarioPlayer::seedHistory(Instant now)
+{
+    const ClusterSnapshot status = engine_.snapshot();
+    if (status.capacity.historyMinutes >= kMinutesPerDay) return seedAt_.reset();
+    seedAt_ = now + kMeasureCostFor;
+    if (Result<LoadSeries> series = earlierShopLoad(stream_, now - zero_, status); series.ok())
+        engine_.command({.actor = kActor, .body = SeedLoadCommand{*std::move(series)}});
 }
 
 void ScenarioPlayer::play(const ShopScript::Cue& cue)

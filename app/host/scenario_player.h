@@ -24,12 +24,14 @@ private:
     void look();
     // When the stream's time is known, which goes on where an earlier run has stopped.
     void begin(Instant now);
+    void seedHistory(Instant now);
     void play(const ShopScript::Cue& cue);
 
     EngineHost& engine_;
     SynthOptions stream_;
     Instant zero_;  // when the stream's time was 0
     std::optional<ShopScript> script_;
+    std::optional<Instant> seedAt_;
     StrandThread strand_{"fs-scenario"};
 };
 

@@ -43,9 +43,13 @@ void AdviceClient::onReply(const CapacityReply& reply)
     if (reply.advice.gate != CapacityGate::kNoPredictor) advice_ = reply.advice;
 }
 
-CapacityAdvice AdviceClient::advice(Minute now) const
+CapacityAdvice AdviceClient::advice(Minute now, double clockSpeed) const
 {
-    const bool isRecent = advice_.at >= now - kAdviceValidMinutes && advice_.at <= now + 1;
+    // Refitting a model takes real seconds, however fast the capacity clock runs.
+    constexpr double kRefitSeconds = 6;
+    const Minute valid =
+        std::max(kAdviceValidMinutes, static_cast<Minute>(kRefitSeconds * clockSpeed / 60));
+    const bool isRecent = advice_.at >= now - valid && advice_.at <= now + 1;
     return isRecent ? advice_ : CapacityAdvice{};
 }
 

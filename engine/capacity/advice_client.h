@@ -18,7 +18,7 @@ public:
                                            std::uint64_t revision, const CapacityTerms& terms);
     void onReply(const CapacityReply& reply);
     // Empty, with the gate kNoPredictor, if there is no recent advice.
-    CapacityAdvice advice(Minute now) const;
+    CapacityAdvice advice(Minute now, double clockSpeed = 1) const;
 
 private:
     std::uint64_t historyId_;

@@ -45,6 +45,11 @@ void addAct(const Act& act, std::uint64_t day, std::uint32_t nodes, std::vector<
         case ActKind::kDeadNode:
             cues.emplace_back(act.at, DrillCommand{DrillKind::kKillNode, node(1), {}});
             return;
+        case ActKind::kDailyPeak:
+            cues.emplace_back(3s, "the shop has a peak every evening");
+            cues.emplace_back(act.at, "the daily peak begins: demand triples");
+            cues.emplace_back(end, "the daily peak is over");
+            return;
     }
 }
 
@@ -53,8 +58,13 @@ void addAct(const Act& act, std::uint64_t day, std::uint32_t nodes, std::vector<
 const std::vector<Scenario>& scenarios()
 {
     static const std::vector<Scenario> kAll{
+        {kDailyPeakScenario,
+         "nodes start before a forecast peak, and one fails during it",
+         {{ActKind::kDailyPeak, 24s, 20s}, {ActKind::kDeadNode, 34s, 0s}},
+         144s,
+         14},
         {"shop",
-         "every other scenario, in order",
+         "the four scenarios below, one after another",
          {{ActKind::kDeadNode, 4s, 0s},
           {ActKind::kFlashSale, 6s, 12s},
           {ActKind::kHotKey, 24s, 14s},
@@ -118,9 +128,10 @@ std::vector<ShopScript::Cue> ShopScript::due(Nanos now)
 {
     FS_CHECK(now >= done_);
     const Nanos from = std::max(done_, now - kMissed);
+    const Nanos length = scenario_.day;
     std::vector<Cue> due;
-    for (std::int64_t day = from / kShopDay; day <= now / kShopDay; ++day)
-        addDay(static_cast<std::uint64_t>(day), from - day * kShopDay, now - day * kShopDay, due);
+    for (std::int64_t day = from / length; day <= now / length; ++day)
+        addDay(static_cast<std::uint64_t>(day), from - day * length, now - day * length, due);
     done_ = now;
     return due;
 }

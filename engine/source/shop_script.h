@@ -1,6 +1,6 @@
 #pragma once
 // What happens in the made-up shop of demos, and to the cluster that serves it. A scenario is a
-// list of acts at fixed times of the shop's day, which lasts a minute, every day again. Its stream
+// list of acts at fixed times of the shop's day, usually a minute long, every day again. Its stream
 // (shop_stream.h) plays the customers' acts; ShopScript gives those of the cluster, and the words
 // for all of them, to whoever runs the engine. Pure: time is handed in, as the stream's virtual
 // time.
@@ -22,7 +22,8 @@ enum class ActKind : std::uint8_t {
     kFlashSale,  // the articles of one group are asked for five times as much
     kHotKey,     // one customer asks for one article again and again: half of all records
     kSlowNode,   // a node does nothing for two seconds, again and again
-    kDeadNode    // a node is killed
+    kDeadNode,   // a node is killed
+    kDailyPeak   // demand for all articles triples
 };
 struct Act {
     ActKind kind = ActKind::kFlashSale;
@@ -33,9 +34,12 @@ struct Scenario {
     std::string name;
     std::string what;       // for people, behind the name
     std::vector<Act> acts;  // by time
+    Nanos day = kShopDay;
+    std::int64_t firstHour = 8;  // on the shop's clock, when `day` begins
 };
+inline constexpr const char* kDailyPeakScenario = "daily-peak";
 
-// The first one has the acts of all others, one after another.
+// The first one is the default demo.
 const std::vector<Scenario>& scenarios();
 // kInvalid: there is none of this name; says which there are.
 Result<Scenario> scenarioNamed(const std::string& name);

@@ -11,10 +11,9 @@ namespace {
 
 constexpr std::int64_t kOpensMs = 1'700'035'200'000;  // 2023-11-15T08:00:00Z
 constexpr std::int64_t kShopHours = 24;
-constexpr std::int64_t kFaster = 24h / kShopDay;  // than ours the shop's time passes
+constexpr std::int64_t kOpensHour = 8;
 constexpr Nanos kStep = 250ms;
 constexpr std::uint64_t kStepNanos = kStep.count();
-constexpr std::uint64_t kStepsADay = kShopDay / kStep;
 constexpr std::uint32_t kSaleTimes = 5;
 constexpr std::uint32_t kHotOneIn = 2;
 constexpr std::uint32_t kHotCustomer = 41;
@@ -116,10 +115,29 @@ char* putNote(char* to, BytesView type, std::uint64_t i, SplitMix64& random)
     return putNumber(putText(to, "order "), static_cast<std::int64_t>(i % 100'000'000), 8);
 }
 
+// Demand in thousandths of the daily peak; 1000 throughout for a scenario without one.
+std::uint64_t shareOfPeak(const Scenario& scenario, Nanos at)
+{
+    constexpr Nanos kRamp = 3s;
+    constexpr std::int64_t kOffPeak = 333;
+    const auto peak = std::ranges::find(scenario.acts, ActKind::kDailyPeak, &Act::kind);
+    if (peak == scenario.acts.end()) return 1000;
+    const Nanos inside = std::min(at - peak->at, peak->at + peak->lasts - at);
+    return static_cast<std::uint64_t>(
+        kOffPeak + (1000 - kOffPeak) * std::clamp(inside, Nanos{0}, kRamp) / kRamp);
+}
+
 }  // namespace
 
+std::int64_t shopStartMs(const Scenario& scenario)
+{
+    return kOpensMs + (scenario.firstHour - kOpensHour) * (1h / 1ms);
+}
+
 ShopStream::ShopStream(Options options)
-    : options_(std::move(options)), base_(SplitMix64(options_.seed).next())
+    : options_(std::move(options)),
+      base_(SplitMix64(options_.seed).next()),
+      stepsADay_(static_cast<std::uint64_t>(options_.scenario.day / kStep))
 {
     FS_CHECK(options_.rate > 0 && options_.rate <= 100'000'000);
     for (std::uint32_t rank = 0; rank < kArticles; ++rank)
@@ -130,14 +148,14 @@ ShopStream::ShopStream(Options options)
     for (std::uint64_t day = 0; day < kOtherDays; ++day) {
         for (std::uint32_t rank = saleGroupOn(day); rank < kArticles; rank += kGroups)
             sales_[day].add(weightAt(rank));
-        for (std::uint64_t i = 0; i < kStepsADay; ++i)
+        for (std::uint64_t i = 0; i < stepsADay_; ++i)
             weights.push_back(addStep(day, i));
     }
     steps_.emplace_back();
     const std::uint64_t all = std::accumulate(weights.begin(), weights.end(), std::uint64_t{0});
-    // At most 2.4e10 records and a sum of weights below 2e8: the product fits.
+    // At most 5.8e10 records and a sum of weights below 2e8: the product fits.
     const std::uint64_t records =
-        options_.rate * kOtherDays * static_cast<std::uint64_t>(kShopDay / 1s);
+        options_.rate * kOtherDays * static_cast<std::uint64_t>(options_.scenario.day / 1s);
     std::uint64_t before = 0;
     for (std::size_t i = 0; i < weights.size(); ++i) {
         before += weights[i];
@@ -157,7 +175,9 @@ std::uint64_t ShopStream::addStep(std::uint64_t day, std::uint64_t number)
             more = (kSaleTimes - 1) * 1000 * sales_[day].total() / articles_.total();
     }
     step.sale = static_cast<std::uint32_t>(1000 * more / (1000 + more));
-    return kHours[number * kShopHours / kStepsADay] * (1000 + more);
+    const auto first = static_cast<std::uint64_t>(options_.scenario.firstHour - kOpensHour);
+    return kHours[(first + number * kShopHours / stepsADay_) % kShopHours] * (1000 + more)
+           * shareOfPeak(options_.scenario, at) / 1000;
 }
 
 ShopStream::Place ShopStream::placeOf(std::uint64_t i) const
@@ -173,13 +193,20 @@ ShopStream::Place ShopStream::placeOf(std::uint64_t i) const
 Nanos ShopStream::timeAt(const Place& place) const
 {
     const std::uint64_t count = steps_[place.step + 1].before - steps_[place.step].before;
-    const std::uint64_t step = place.round * kOtherDays * kStepsADay + place.step;
+    const std::uint64_t step = place.round * kOtherDays * stepsADay_ + place.step;
     return Nanos{static_cast<std::int64_t>(step * kStepNanos + place.number * kStepNanos / count)};
+}
+
+double ShopStream::rateAt(Nanos time) const
+{
+    const Nanos round = options_.scenario.day * static_cast<std::int64_t>(kOtherDays);
+    const auto step = static_cast<std::size_t>((time % round + round) % round / kStep);
+    return static_cast<double>(steps_[step + 1].before - steps_[step].before) / toSeconds(kStep);
 }
 
 Article ShopStream::articleOf(const Place& place, bool hot, SplitMix64& random) const
 {
-    const std::uint64_t day = place.step / kStepsADay;
+    const std::uint64_t day = place.step / stepsADay_;
     const bool onSale = random.below(1000) < steps_[place.step].sale;
     const std::uint64_t draw = random.next();
     if (hot) return hotArticleOn(day);
@@ -201,7 +228,8 @@ RecordView ShopStream::record(std::uint64_t i, ByteArena& arena) const
     const Deal deal = drawDeal(type, article, random);
 
     RecordView record;
-    record.eventTimeMs = kOpensMs + timeAt(place) / 1us * kFaster / 1000;
+    record.eventTimeMs =
+        shopStartMs(options_.scenario) + timeAt(place) / 1us * shopSpeed(options_.scenario) / 1000;
     record.value = static_cast<double>(deal.quarters) / 4;
     Line line;
     line.to = putText(line.to, type);

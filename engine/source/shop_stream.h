@@ -1,6 +1,6 @@
 #pragma once
 // ShopStream is the stream of a made-up online shop, for demos: page views, cart changes, orders,
-// payments and stock updates. Its rate follows the hours of the shop's day, which lasts a minute;
+// payments and stock updates. Its rate follows the hours of the shop's day (Scenario::day);
 // the time in the records is the shop's own. Its scenario's customers play their part in it: see
 // shop_script.h.
 //
@@ -19,6 +19,10 @@
 
 namespace foreshard {
 
+// The shop's clock at the first record, and how much faster than real time that clock runs.
+std::int64_t shopStartMs(const Scenario& scenario);
+inline std::int64_t shopSpeed(const Scenario& scenario) { return 24h / scenario.day; }
+
 class ShopStream final : public MadeStream {
 public:
     static constexpr std::array<BytesView, 7> kColumns{"type",     "time",   "customer", "article",
@@ -35,6 +39,8 @@ public:
     Nanos timeOf(std::uint64_t i) const override { return timeAt(placeOf(i)); }
     RecordView record(std::uint64_t i, ByteArena& arena) const override;
     std::span<const BytesView> columns() const override { return kColumns; }
+    // Records a second. A negative time is on a day before the stream's start.
+    double rateAt(Nanos time) const;
 
 private:
     struct Step {                  // of the days that differ, a quarter of a second each
@@ -56,6 +62,7 @@ private:
 
     Options options_;
     std::uint64_t base_;
+    std::uint64_t stepsADay_;
     Popularity articles_;
     std::array<Popularity, kOtherDays> sales_;  // within the group of each day's flash sale
     Popularity customers_;

@@ -90,7 +90,8 @@ void Autoscaler::tick(Instant now, bool ending, Effects& effects)
     }
     if (std::exchange(ending_, ending) && ending) return;
 
-    core_.tick(inputs(now), memory.series(), client_.advice(memory.minute()), effects);
+    core_.tick(inputs(now), memory.series(), client_.advice(memory.minute(), memory.speed()),
+               effects);
     const CapacityState& state = core_.state();
     const bool totalsDue = state.settings.mode != AutoscaleMode::kOff
                            && (ending || now - storedAt_ >= kStoreTotalsEvery);

@@ -56,6 +56,7 @@ private Q_SLOTS:
 
         exchange.history.minutes.insert(exchange.history.minutes.end(), 26, {10 * kOneNode});
         QCOMPARE(exchange.client.advice(exchange.history.end()).gate, CapacityGate::kNoPredictor);
+        QCOMPARE(exchange.client.advice(exchange.history.end(), 600).gate, CapacityGate::kOpen);
         QVERIFY(exchange.settle().capacity > 25 * kOneNode);
     }
 

@@ -70,7 +70,8 @@ private Q_SLOTS:
     void virtualTime_neverFalls_andHoldsTheMeanRate();
     void flashSale_asksFiveTimesForItsGroup();
     void hotKey_hasHalfOfAllRecords();
-    void everyScenario_hasAnActWithinTenSeconds_andAgainWithinAMinute();
+    void dailyPeak_triplesTheRate_alsoOnEarlierDays();
+    void everyScenario_hasAnActWithinTenSeconds_andAgainTheNextDay();
     void shop_playsAllActs_oneAfterAnother();
     void cuesMissedForLong_areLeftOut();
     void wrongNames_areRefusedWithTheList();
@@ -151,14 +152,25 @@ void ShopTest::hotKey_hasHalfOfAllRecords()
     QVERIFY(counts[nameOf(hotArticleOn(0))] < counts["all"] / 20);
 }
 
-void ShopTest::everyScenario_hasAnActWithinTenSeconds_andAgainWithinAMinute()
+void ShopTest::dailyPeak_triplesTheRate_alsoOnEarlierDays()
+{
+    const Day day("daily-peak");
+    const int peak = day.counted(30s, 32s, true)["all"];
+    QVERIFY(peak > 3 * day.counted(20s, 22s, true)["all"]);
+    QVERIFY(std::abs(2 * day.stream.rateAt(31s - 5 * 144s) - peak) < 10);
+    QVERIFY(played("daily-peak", 30s, 40s)
+            == (std::vector<std::pair<int, std::string>>{{34, "kill-node 1"}}));
+}
+
+void ShopTest::everyScenario_hasAnActWithinTenSeconds_andAgainTheNextDay()
 {
     for (const Scenario& scenario : scenarios()) {
-        const auto cues = played(scenario.name, 0s, 120s);
+        const auto cues = played(scenario.name, 0s, 2 * scenario.day);
         QVERIFY(!cues.empty());
         QVERIFY(cues.front().first < 10);
-        const auto again = std::count_if(cues.begin(), cues.end(),
-                                         [](const auto& cue) { return cue.first >= 60; });
+        const auto again = std::count_if(cues.begin(), cues.end(), [&](const auto& cue) {
+            return cue.first >= toSeconds(scenario.day);
+        });
         QVERIFY(again > 0);
     }
 }

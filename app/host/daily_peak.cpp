@@ -1,0 +1,50 @@
+#include "app/host/daily_peak.h"
+
+#include "app/host/load_transfer.h"
+#include "app/host/predictor_model.h"
+#include "engine/control/memory/capacity_clock.h"
+#include "engine/source/shop_stream.h"
+
+namespace foreshard {
+
+void useDailyPeak(const Scenario& scenario, RunWords& words)
+{
+    const RunWords defaults;
+    const auto fill = [](std::string& word, const std::string& value) {
+        if (word.empty()) word = value;
+    };
+    // Nodes wait instead of computing, so that a laptop can run all of them.
+    fill(words.source, "synth:shop?rate=5000");
+    if (words.operators.empty()) words.operators = {"work?scale=11"};
+    if (words.members == 0) words.members = 3;
+    if (words.nodes == 0) words.nodes = 2;
+    fill(words.autoscale.nodes, "2..6");
+    fill(words.autoscale.maxWait, "10m");
+    fill(words.provisionDelay, "5s");
+    // Training the network would take hours of the shop's time.
+    fill(words.capacityModel, kLinearCapacityModel);
+    if (words.capacityClock == defaults.capacityClock)
+        words.capacityClock =
+            std::to_string(shopSpeed(scenario)) + "x@" + isoMoment(shopStartMs(scenario));
+}
+
+Result<LoadSeries> earlierShopLoad(const SynthOptions& stream, Nanos streamTime,
+                                   const ClusterSnapshot& status)
+{
+    constexpr Minute kMinutes = 6 * kMinutesPerDay;
+    // Measured load varies by about this much, and the models must have seen such variation.
+    constexpr double kNoise = 0.06;
+    FS_TRY(const double loadPerRecord, loadOfOneRecord(status));
+    const ShopStream shop({stream.seed, stream.rate, stream.scenario});
+    const auto minute = std::chrono::duration_cast<Nanos>(Nanos{1min} / status.capacity.clockSpeed);
+    SplitMix64 random(stream.seed);
+    LoadSeries series{minuteOfTime(status.capacity.nowMs) - kMinutes, {}};
+    for (Minute age = kMinutes; age > 0; --age) {
+        const double records = shop.rateAt(streamTime - age * minute) * toSeconds(minute);
+        const double variation = 1 + kNoise * (2 * random.unit() - 1);
+        series.minutes.push_back({clampPpm(records * variation * loadPerRecord * kOneNode)});
+    }
+    return series;
+}
+
+}  // namespace foreshard
