@@ -9,6 +9,7 @@ endif()
 
 fs_compile_quickly()
 add_subdirectory(host)
+add_subdirectory(settings)
 add_subdirectory(report)
 add_subdirectory(bench)
 add_subdirectory(bench/capacity)

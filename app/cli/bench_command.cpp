@@ -1,8 +1,8 @@
 // `foreshard bench NAME`: figures beside the limits they were measured against in the same run.
 #include "app/bench/bench.h"
 #include "app/bench/capacity/capacity_bench.h"
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
+#include "app/settings/add_option.h"
 
 #include <memory>
 

@@ -1,11 +1,11 @@
 // `foreshard cluster`: who belongs to a cluster.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/cluster_client.h"
 #include "app/machine/machine_host.h"
 #include "app/report/machine_report.h"
 #include "app/report/report_json.h"
+#include "app/settings/add_option.h"
 #include "engine/base/hex.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/directory/sink_binding.h"

@@ -1,5 +1,4 @@
 // `foreshard ctl`: asks and tells a running engine.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
 #include "app/cli/reply_output.h"
@@ -8,6 +7,7 @@
 #include "app/host/run_options.h"
 #include "app/report/plan_report.h"
 #include "app/report/report_json.h"
+#include "app/settings/add_option.h"
 #include "engine/model/event_time.h"
 #include "engine/model/policy_text.h"
 

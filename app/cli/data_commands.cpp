@@ -1,8 +1,8 @@
 // The commands that read a data directory: results, rebuild, locate, verify.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/reply_output.h"
 #include "app/report/operator_report.h"
+#include "app/settings/add_option.h"
 #include "engine/archive/archive.h"
 #include "engine/archive/locate.h"
 #include "engine/archive/proof.h"

@@ -1,6 +1,6 @@
 // `foreshard deadletter`: the records that were given up because the operator failed on them.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
+#include "app/settings/add_option.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/env/real/posix_disk.h"
 

@@ -1,8 +1,8 @@
 // `foreshard history`: what happened on a data directory.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/moment.h"
 #include "app/report/report_json.h"
+#include "app/settings/add_option.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/format/nearest_name.h"
 #include "engine/history/history_reader.h"

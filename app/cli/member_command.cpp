@@ -1,8 +1,8 @@
 // `foreshard member`: a member of the control log as a process of its own. It keeps a copy of the
 // log and votes. Control itself is beside the engine's edge and nodes: a lead that falls to this
 // member is handed on to the one there as soon as it has the whole log.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
+#include "app/settings/add_option.h"
 #include "engine/consensus/member_door.h"
 #include "engine/consensus/role_text.h"
 #include "engine/control/log/control_member.h"

@@ -1,8 +1,8 @@
 // `foreshard produce`: pushes the lines of a file into an engine that runs with --source
 // zmq:ENDPOINT.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/host/producer.h"
+#include "app/settings/add_option.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/format/decompressor.h"
 #include "engine/format/source_uri.h"

@@ -1,8 +1,8 @@
 // `foreshard rejects` and `foreshard retry`: rows that could not be read.
 #include "app/cli/commands.h"
 #include "app/cli/retry.h"
-#include "app/cli/row_options.h"
 #include "app/report/reject_keys.h"
+#include "app/settings/row_options.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/rejects.h"
 #include "engine/format/readable.h"

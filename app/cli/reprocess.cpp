@@ -21,6 +21,7 @@
 #include "engine/source/file_set_source.h"
 
 #include <filesystem>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -172,9 +173,14 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
         return openReplay(replay);
     };
     FS_TRY(const auto host, EngineHost::start(std::move(options)));
-    while (!host->waitUntilOver(std::chrono::milliseconds(20)))
+    const Offset total = replay.archive.end() - replay.archive.begin();
+    std::optional<Offset> noted;
+    while (!host->waitUntilOver(std::chrono::milliseconds(20))) {
+        const Offset percent = std::min<Offset>(100, 100 * progress.records / total);
+        if (std::exchange(noted, percent) != percent) noteBuildProgress(replay.data, percent);
         if (progress.complete && host->snapshot().source.nextOffset == progress.records)
             host->stop();
+    }
     FS_TRY_STATUS(host->outcome());
     const SourceSnapshot source = host->snapshot().source;
     if (!progress.complete || source.nextOffset != progress.records)

@@ -11,6 +11,7 @@ namespace foreshard {
 struct ReprocessWords {
     bool reprocess = false;
     bool dryRun = false;
+    bool prepare = false;
     bool acceptPartial = false;  // although retention has deleted records
 };
 

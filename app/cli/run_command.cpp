@@ -1,7 +1,5 @@
 // `foreshard run`: an engine in this process, until the source ends or somebody stops it.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
-#include "app/cli/config_file.h"
 #include "app/cli/error_lines.h"
 #include "app/cli/predictor_watch.h"
 #include "app/cli/reprocess.h"
@@ -13,6 +11,8 @@
 #include "app/monitor/engine_monitor.h"
 #include "app/report/operator_report.h"
 #include "app/report/report_json.h"
+#include "app/settings/add_option.h"
+#include "app/settings/config_file.h"
 #include "engine/directory/format_detection.h"
 #include "engine/directory/source_guard.h"
 #include "engine/directory/unused_directory.h"
@@ -368,6 +368,7 @@ int run(RunFlags& flags)
     if (flags.change.dryRun) return printJobChange(*options, flags.change.reprocess);
     const Status changed = applyJobChange(flags.words, *options, flags.change, flags.rejectLimit);
     if (!changed.ok()) return reportError(changed.error());
+    if (flags.change.prepare) return 0;
     blockSignals();  // not before: a script may hang when it is tried
     // A service has no end, and other lines say more.
     const bool seen = flags.words.untilEnd && !flags.summary && !flags.verbose;
@@ -432,6 +433,9 @@ void addChangeOptions(CLI::App& command, ReprocessWords& words)
                      "a change of key, filter, aggregates or operator");
     command.add_flag("--accept-partial", words.acceptPartial,
                      "reprocess although retention has deleted the oldest rows");
+    command.add_flag("--prepare", words.prepare,
+                     "exit after reprocessing and after adding or detaching sinks, without "
+                     "reading the source");
     command.add_flag("--dry-run", words.dryRun,
                      "only print whether the job is new, resumes, has a change that applies at "
                      "once, or needs --reprocess");

@@ -1,25 +1,15 @@
 #pragma once
 // The settings of a cluster's engine are the section [run] of a --config file: the same that one
 // process is run with.
-#include "app/host/run_options.h"
+#include "app/settings/engine_flags.h"
 
 #include <string>
 #include <vector>
-
-namespace CLI {
-class App;
-}
 
 namespace foreshard {
 
 // Ends the settings of a cluster whose job has the current rules, so that all its edges agree.
 inline constexpr char kCurrentRulesLine[] = "#rules=2";
-
-// The flags of `run` that say what the engine does; `words` outlives `command`.
-void addEngineOptions(CLI::App& command, RunWords& words);
-void addWaitTargetOptions(CLI::App& command, AutoscaleWords& words);
-// After the parse, all sources are in `moreSources`.
-void takeFirstSource(RunWords& words);
 
 // `unused` gets the keys that mean nothing in a cluster; may be null. kInvalid names line and key.
 Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unused = nullptr);

@@ -1,9 +1,9 @@
 // `foreshard serve`: one machine of a cluster, until somebody stops it.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/run_settings.h"
 #include "app/machine/elastic_machine.h"
 #include "app/machine/machine_host.h"
+#include "app/settings/add_option.h"
 #include "engine/env/real/helper_thread.h"
 
 #include <filesystem>

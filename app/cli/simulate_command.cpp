@@ -1,8 +1,8 @@
 // `foreshard simulate --seed A..B`: the whole cluster on a virtual clock, with seeded faults.
 #include "engine/simulation/simulate_command.h"
 
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
+#include "app/settings/add_option.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/simulation/scale_run.h"
 

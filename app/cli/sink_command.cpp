@@ -1,8 +1,8 @@
 // `foreshard sink`: the end of `run --sink zmq:ENDPOINT`, in a process of its own.
 // `foreshard resink`: a sink written anew.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/host/engine_sink_door.h"
+#include "app/settings/add_option.h"
 #include "engine/directory/resink.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"

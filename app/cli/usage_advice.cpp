@@ -1,7 +1,6 @@
 #include "app/cli/usage_advice.h"
 
 #include "engine/format/nearest_name.h"
-#include "engine/model/byte_size.h"
 #include "engine/model/password_text.h"
 
 #include <CLI/CLI.hpp>
@@ -113,33 +112,7 @@ Found unknownWord(const CLI::App& app, const std::vector<std::string>& words)
     return found;
 }
 
-// "64MB" and "64MiB" are 64000000 and 67108864; anything else stays as it is.
-std::string plainBytes(std::string text)
-{
-    const std::optional<std::uint64_t> bytes = parseByteSize(text);
-    return bytes ? std::to_string(*bytes) : std::move(text);
-}
-
 }  // namespace
-
-void takePlainNumbersOnly(CLI::App& app)
-{
-    const auto plain = [](const std::string& text) {
-        const char* const last = text.data() + text.size();
-        std::uint64_t number = 0;
-        const auto [end, error] = std::from_chars(text.data(), last, number);
-        const bool sound =
-            error == std::errc{} && end == last && (text.size() == 1 || text.front() != '0');
-        return sound ? std::string() : "'" + text + "' is not a whole number such as 0 or 4096";
-    };
-    for (CLI::Option* option : app.get_options()) {
-        if (!option->get_type_name().starts_with("UINT")) continue;
-        option->check(plain, "");
-        if (option->get_option_text().starts_with("BYTES")) option->transform(plainBytes);
-    }
-    for (CLI::App* command : app.get_subcommands([](CLI::App*) { return true; }))
-        takePlainNumbersOnly(*command);
-}
 
 std::string usageAdvice(const CLI::App& app, const std::vector<std::string>& words,
                         const std::string& what)

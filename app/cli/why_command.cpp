@@ -1,9 +1,9 @@
 // `foreshard why`: how a shard was at a moment, and from what that had followed.
-#include "app/cli/add_option.h"
 #include "app/cli/commands.h"
 #include "app/cli/past_moment.h"
 #include "app/report/capacity_report.h"
 #include "app/report/shard_moment.h"
+#include "app/settings/add_option.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/control/scaling/autoscaler.h"
 #include "engine/env/real/posix_disk.h"

@@ -7,12 +7,14 @@
 #include "engine/migration/migration.h"
 
 #include <filesystem>
+#include <fstream>
 #include <vector>
 
 namespace foreshard {
 namespace {
 
 constexpr char kCommittedFolder[] = "reprocess.committed";
+constexpr char kProgressFile[] = "progress";
 constexpr char kInstallingFolder[] = "reprocess.installing";
 
 bool isPresent(const std::string& path)
@@ -62,6 +64,20 @@ Status installBuiltJob(Disk& disk, const DataDirectory& data)
 }  // namespace
 
 DataDirectory buildFolderOf(const DataDirectory& data) { return data.at("reprocess.building"); }
+
+void noteBuildProgress(const DataDirectory& data, std::uint64_t percent)
+{
+    std::ofstream(buildFolderOf(data).at(kProgressFile), std::ios::app) << percent << '\n';
+}
+
+std::optional<int> buildProgressOf(const DataDirectory& data)
+{
+    std::ifstream file(buildFolderOf(data).at(kProgressFile));
+    std::optional<int> last;
+    for (int percent = 0; file >> percent;)
+        last = percent;
+    return last;
+}
 
 Status switchToBuiltJob(Disk& disk, const DataDirectory& data)
 {

@@ -9,6 +9,10 @@ namespace foreshard {
 // The data directory of the new job while it is being built.
 DataDirectory buildFolderOf(const DataDirectory& data);
 
+// The percentage of the stored records that the build has read, for observers. Not durable.
+void noteBuildProgress(const DataDirectory& data, std::uint64_t percent);
+std::optional<int> buildProgressOf(const DataDirectory& data);
+
 // REQUIRES: the lock of `data` is held, and the build folder is complete and durable.
 Status switchToBuiltJob(Disk& disk, const DataDirectory& data);
 

@@ -1,6 +1,7 @@
 #include "engine/directory/source_binding.h"
 
 #include "engine/archive/archive.h"
+#include "engine/broker/broker_address.h"
 #include "engine/directory/job_meaning.h"
 #include "engine/directory/stream_words.h"
 #include "engine/directory/unused_directory.h"
@@ -72,6 +73,17 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
 }
 
 }  // namespace
+
+StreamSchema withLastPlaces(Disk& disk, const std::string& data, StreamSchema stored)
+{
+    const Result<Bytes> noted = disk.readWhole(DataDirectory(data).at(kSourcePlaces));
+    if (!noted.ok() || noted->size() < 2) return stored;
+    const BytesView all = BytesView(*noted).substr(0, noted->size() - 1);
+    const auto places = splitAt(splitAt(all, '\0').back(), '\n');
+    for (std::size_t i = 0; i < places.size() && i <= stored.sources.size(); ++i)
+        if (!places[i].empty()) (i == 0 ? stored.source : stored.sources[i - 1].uri) = places[i];
+    return stored;
+}
 
 Result<StreamSchema> bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted,
                                 bool adopt)

@@ -11,6 +11,9 @@ namespace foreshard {
 Result<StreamSchema> bindSource(Disk& disk, const std::string& data, const StreamSchema& wanted,
                                 bool adopt);
 
+// `stored` with the absolute paths at which its files were last found.
+StreamSchema withLastPlaces(Disk& disk, const std::string& data, StreamSchema stored);
+
 // Stores a changed lateness or keep, if nothing else differs. The new values apply after the stream
 // time that the buffer boxes have reached. REQUIRES: the directory is locked and not sealed.
 Status bindTimeLimits(Disk& disk, const std::string& data, const StreamSchema& wanted, bool adopt);

@@ -151,6 +151,7 @@ const FolderTable& allowedProgramFolders()
 {
     static const FolderTable kTable = {
         {"host", {}},
+        {"settings", {"host"}},
         {"manual", {}},
         {"report", {}},
         {"bench", {"host", "report"}},
@@ -159,8 +160,10 @@ const FolderTable& allowedProgramFolders()
         {"monitor", {"host", "report"}},
         {"provision", {}},
         {"machine", {"provision", "host", "report", "monitor"}},
-        {"cli", {"host", "manual", "report", "bench", "bench/capacity", "monitor", "machine"}},
-        {"console", {"host", "manual", "report", "links"}},
+        {"cli",
+         {"host", "settings", "manual", "report", "bench", "bench/capacity", "monitor", "machine"}},
+        {"console/jobs", {"host", "settings", "links"}},
+        {"console", {"host", "console/jobs", "manual", "report", "links"}},
     };
     return kTable;
 }

@@ -14,7 +14,8 @@ enum class ClusterKind : std::uint8_t {
     kDemo = 0,
     kConnect = 1,  // an engine at an endpoint
     kOpen = 2,     // a data directory, read only
-    kStream = 3    // a file that an engine in this program reads as a stream
+    kStream = 3,   // a file that an earlier console read; opening it creates a job
+    kJob = 4       // a job file
 };
 enum class ClusterMode : std::uint8_t {
     kFree = 0,     // a dropped card moves at once
@@ -30,7 +31,7 @@ enum class ClusterColour : std::uint8_t {
 
 struct SavedCluster {
     ClusterKind kind = ClusterKind::kDemo;
-    QString where = {};  // endpoint, directory, or textOf() a stream
+    QString where = {};  // endpoint, directory, job file, or textOf() a stream
     QString name = {};   // empty: `where` says it
     ClusterMode mode = ClusterMode::kFree;
     ClusterColour colour = ClusterColour::kNone;

@@ -53,6 +53,8 @@ struct StreamTrial {
     std::string absentField;      // asked for, and in none of these rows
     std::int64_t disorderMs = 0;  // the most that a record lay behind one before it
     ResultRows results;
+    // Rows after the tried ones are further out of order than the lateness; see `disorderMs`.
+    bool laterDisorder = false;
 };
 
 // How a file is written.

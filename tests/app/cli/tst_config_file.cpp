@@ -1,4 +1,4 @@
-#include "app/cli/config_file.h"
+#include "app/settings/config_file.h"
 
 #include <QtTest>
 

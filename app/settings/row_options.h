@@ -1,6 +1,6 @@
 #pragma once
 // The options that say how rows are written, for every command that reads some.
-#include "app/cli/add_option.h"
+#include "app/settings/add_option.h"
 #include "engine/format/dialect.h"
 
 namespace foreshard {

@@ -4,6 +4,8 @@
 // line. What is not understood in it is refused with line and key, never skipped; what is, is said
 // on standard error, because a changed byte may be another sound value. A flag on the command line
 // counts more.
+#include "app/settings/config_line.h"
+
 #include <CLI/CLI.hpp>
 #include <istream>
 #include <map>
@@ -32,17 +34,7 @@ public:
     std::string placeOf(const std::string& message) const;
 
 private:
-    struct Value {
-        enum class Kind {
-            kString,
-            kNumber,
-            kBool,
-            kList
-        };
-        Kind kind = Kind::kString;
-        std::vector<std::string> texts;
-    };
-    Value parseValue(const std::string& text, const std::string& place) const;
+    using Value = ConfigValue;
     void check(const std::string& section, const std::string& key, const Value& value,
                const std::string& place) const;
 

@@ -1,0 +1,122 @@
+#include "app/settings/config_file.h"
+
+#include "engine/model/plain_text.h"
+
+#include <algorithm>
+#include <cstdio>
+
+namespace foreshard {
+namespace {
+
+[[noreturn]] void refuse(const std::string& place, const std::string& why)
+{
+    throw CLI::ConfigError(place + why, CLI::ExitCodes::ConfigError);
+}
+
+// Null when there is none of this name.
+const CLI::App* commandOf(const CLI::App& app, const std::string& name)
+{
+    const auto found =
+        app.get_subcommands([&name](const CLI::App* one) { return one->get_name() == name; });
+    return found.empty() ? nullptr : found.front();
+}
+
+// NAME.FLAG
+bool isOfSource(const std::string& key, const CLI::App& run)
+{
+    const std::size_t point = key.find('.');
+    return point != std::string::npos && point > 0
+           && run.get_option_no_throw("--" + key.substr(point + 1)) != nullptr;
+}
+
+}  // namespace
+
+void ConfigFile::check(const std::string& section, const std::string& key, const Value& value,
+                       const std::string& place) const
+{
+    const CLI::App* command = &app_;
+    if (!section.empty()) command = commandOf(app_, section);
+    if (command == nullptr) refuse(place, "there is no command [" + section + "]");
+    const CLI::Option* option = command->get_option_no_throw("--" + key);
+    const bool usable = option != nullptr && option->get_configurable() && key != "config";
+    if (!usable) {
+        refuse(place, section.empty() ? "the setting is outside any [section]: add [run] above it"
+                                      : "`foreshard " + section + "` has no flag --" + key);
+    }
+    const bool flag = option->get_items_expected_max() == 0;
+    const bool text = option->get_type_name().starts_with("TEXT");  // its check may follow
+    const bool many = option->get_expected_max() > 1;
+    const bool fits =
+        flag                               ? value.kind == Value::Kind::kBool
+        : value.kind == Value::Kind::kList ? many
+        : value.kind == Value::Kind::kString
+            ? text
+            : value.kind == Value::Kind::kNumber
+                  && (!text || key == "rate" || key == "max-rejects" || key == "time-year");
+    if (fits) return;
+    refuse(place, std::string("the value has the wrong type: expected ")
+                      + (flag   ? "true or false"
+                         : many ? "a list of strings"
+                         : text ? "a \"string\""
+                                : "a whole number"));
+}
+
+std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
+{
+    std::vector<CLI::ConfigItem> entries;
+    std::string section;
+    std::string said;
+    std::string raw;
+    CLI::ConfigItem ofSources{{"run"}, "set", {}};  // NAME.key = "customer"
+    for (int number = 1; std::getline(input, raw); ++number) {
+        const Result<ConfigLine> line = parseConfigLine(raw, number);
+        if (!line.ok()) refuse({}, line.error().message);
+        const std::string where = "line " + std::to_string(number);
+        if (!line->section.empty()) {
+            section = line->section;
+            if (commandOf(app_, section) == nullptr)
+                refuse(where + ": ", "there is no command [" + section + "]");
+        }
+        const std::string& key = line->key;
+        if (key.empty()) continue;
+        const bool ofSource = section == "run" && isOfSource(key, *commandOf(app_, section));
+        const std::string place = where + ", key '" + key + "': ";
+        const Value& value = line->value;
+        if (ofSource || (section == "run" && key == "set")) {
+            for (const std::string& text : value.texts)
+                said += " " + ofSources.inputs.emplace_back(ofSource ? key + '=' + text : text);
+            continue;
+        }
+        check(section, key, value, place);
+        CLI::ConfigItem item;
+        if (!section.empty()) item.parents = {section};
+        item.name = key;
+        item.inputs = value.texts;
+        const bool twice = std::any_of(entries.begin(), entries.end(), [&](const auto& other) {
+            return other.name == item.name && other.parents == item.parents;
+        });
+        if (twice) refuse(place, "the setting appears twice");
+        places_[key] = place;
+        said += " " + key + "=";
+        for (const std::string& text : value.texts)
+            said += (said.back() == '=' ? "" : ",") + text;
+        entries.push_back(std::move(item));
+    }
+    if (!ofSources.inputs.empty()) entries.push_back(ofSources);
+    if (manner_ == Manner::kSays)
+        std::fprintf(stderr, "foreshard: configured:%s\n", printable(said).c_str());
+    return entries;
+}
+
+std::string ConfigFile::placeOf(const std::string& message) const
+{
+    for (const auto& [key, place] : places_) {
+        const std::size_t at = message.find("--" + key);
+        if (at == std::string::npos) continue;
+        const std::size_t end = at + 2 + key.size();
+        if (end == message.size() || message[end] == ':' || message[end] == ' ') return place;
+    }
+    return {};
+}
+
+}  // namespace foreshard

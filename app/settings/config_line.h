@@ -1,0 +1,35 @@
+#pragma once
+// The syntax of one line of a configuration file. Knows no option names. Pure.
+#include "engine/base/result.h"
+
+#include <string>
+#include <vector>
+
+namespace foreshard {
+
+struct ConfigValue {
+    enum class Kind : std::uint8_t {
+        kString,
+        kNumber,
+        kBool,
+        kList
+    };
+    Kind kind = Kind::kString;
+    std::vector<std::string> texts;
+};
+
+// A section heading, a setting, or a comment.
+struct ConfigLine {
+    std::string section = {};
+    std::string key = {};
+    ConfigValue value = {};
+    std::string comment = {};  // of a line that has nothing else, without the #
+};
+
+// `number` counts from 1. kInvalid names the line and the key.
+Result<ConfigLine> parseConfigLine(const std::string& raw, int number);
+
+// Without a line feed. REQUIRES: the value has a text.
+std::string formatConfigLine(const std::string& key, const ConfigValue& value);
+
+}  // namespace foreshard
