@@ -1,0 +1,272 @@
+#include "ui/bridge/future_picture.h"
+
+#include "ui/bridge/capacity_time.h"
+
+#include <functional>
+#include <map>
+#include <set>
+
+namespace foreshard::ui {
+namespace {
+
+using ShardFilter = std::function<bool(const ShardSnapshot&)>;
+
+FuturePoint scaledPoint(const FuturePoint& point, double share)
+{
+    return {point.wallMs, clampPpm(point.p10 * share), clampPpm(point.p50 * share),
+            clampPpm(point.p90 * share)};
+}
+
+FutureCurve secondsCurve(const ShardSnapshot& shard, WallMillis now)
+{
+    FutureCurve curve{{now, shard.actual, shard.actual, shard.actual}};
+    for (const LoadForecast& one : shard.ahead) {
+        if (one.horizon < kHorizonMs.size() && now + kHorizonMs[one.horizon] > curve.back().wallMs)
+            curve.push_back({now + kHorizonMs[one.horizon], one.p10, one.p50, one.p90});
+    }
+    if (curve.size() == 1) {
+        curve.push_back({now + kHorizonMs[kOneSecond], shard.predictedP10, shard.predicted,
+                         shard.predictedP90});
+    }
+    return curve;
+}
+
+// Adding quantiles assumes that the shards rise together, which gives the widest band.
+FutureCurve summedSeconds(const ClusterSnapshot& now, const ShardFilter& includes)
+{
+    FutureCurve sum{{now.wallMs}};
+    for (const std::int32_t aheadMs : kHorizonMs)
+        sum.push_back({now.wallMs + aheadMs});
+    for (const ShardSnapshot& shard : now.shards) {
+        if (!includes(shard)) continue;
+        const FutureCurve curve = secondsCurve(shard, now.wallMs);
+        for (FuturePoint& point : sum) {
+            const FuturePoint part = futureAt(curve, point.wallMs);
+            for (const auto quantile : {&FuturePoint::p10, &FuturePoint::p50, &FuturePoint::p90})
+                point.*quantile = clampPpm(static_cast<double>(point.*quantile) + part.*quantile);
+        }
+    }
+    return sum;
+}
+
+FutureCurve withDeclaredLoad(const ClusterSnapshot& now, const FutureCurve& forecast)
+{
+    const CapacityTime time(now);
+    const WallMillis end = forecastEnd(now);
+    std::set<WallMillis> moments{end};
+    for (const FuturePoint& point : forecast)
+        moments.insert(point.wallMs);
+    for (const LoadExpectation& event : now.capacity.expectations) {
+        for (const WallMillis edge : {time.toWall(event.fromMs), time.toWall(event.untilMs)})
+            if (edge > now.wallMs && edge <= end) moments.insert({edge - 1, edge});
+    }
+    FutureCurve curve;
+    for (const WallMillis at : moments) {
+        FuturePoint& point = curve.emplace_back(futureAt(forecast, at));
+        for (const LoadExpectation& event : now.capacity.expectations) {
+            const Ppm load = clampPpm(event.factor * event.baseLoad);
+            const bool during = at >= time.toWall(event.fromMs) && at < time.toWall(event.untilMs);
+            if (during && load > point.p50) point = {at, load, load, std::max(load, point.p90)};
+        }
+    }
+    return curve;
+}
+
+FutureCurve longCurve(const ClusterSnapshot& now)
+{
+    const CapacityTime time(now);
+    const CapacitySnapshot& capacity = now.capacity;
+    Ppm load = capacity.offeredLoad;
+    // Without a forecast, the load returns to its base after a declared period.
+    for (const LoadExpectation& event : capacity.expectations)
+        if (capacity.advice.curve.empty() && event.fromMs <= capacity.nowMs) load = event.baseLoad;
+    FutureCurve curve{{now.wallMs, load, load, load}};
+    for (const auto& point : capacity.advice.curve) {
+        const WallMillis at = time.toWall(point.minute * CapacityTime::kMsPerMinute);
+        if (at > curve.back().wallMs) curve.push_back({at, point.p10, point.p50, point.p90});
+    }
+    return withDeclaredLoad(now, curve);
+}
+
+// In the order of `now.shards`; they add up to 1.
+std::vector<double> shardSharesAt(const ClusterSnapshot& now, WallMillis at)
+{
+    const Minute minute = CapacityTime(now).toClock(at) / CapacityTime::kMsPerMinute;
+    Minute distance = std::abs(minute - now.capacity.nowMs / CapacityTime::kMsPerMinute);
+    const ShardShares* nearest = nullptr;
+    for (const ShardShares& one : now.capacity.shares) {
+        if (std::abs(minute - one.minute) >= distance) continue;
+        distance = std::abs(minute - one.minute);
+        nearest = &one;
+    }
+    const bool usual = nearest != nullptr && nearest->millionths.size() == now.shards.size();
+    std::vector<double> shares(now.shards.size());
+    double sum = 0;
+    for (std::size_t i = 0; i < shares.size(); ++i) {
+        constexpr double kIdleWeight = 1e-3;  // an idle job's load is spread evenly
+        shares[i] = usual ? nearest->millionths[i] + kIdleWeight
+                          : std::max(now.shards[i].actual, 0) + kIdleWeight;
+        sum += shares[i];
+    }
+    for (double& share : shares)
+        share /= sum;
+    return shares;
+}
+
+FutureCurve futureOfShards(const ClusterSnapshot& now, ForecastReach reach,
+                           const ShardFilter& includes)
+{
+    if (forecastEnd(now) == now.wallMs) return {};
+    if (reach == ForecastReach::kSeconds || !hasLongForecast(now))
+        return summedSeconds(now, includes);
+    FutureCurve curve = longCurve(now);
+    std::vector<std::size_t> included;
+    for (std::size_t i = 0; i < now.shards.size(); ++i)
+        if (includes(now.shards[i])) included.push_back(i);
+    if (included.size() == now.shards.size()) return curve;
+    for (FuturePoint& point : curve) {
+        const std::vector<double> shares = shardSharesAt(now, point.wallMs);
+        double share = 0;
+        for (const std::size_t i : included)
+            share += shares[i];
+        point = scaledPoint(point, share);
+    }
+    return curve;
+}
+
+// The engine's thresholds on the fair share of a node, without its hysteresis.
+LoadClass forecastClass(Ppm load, const ClusterSnapshot& now)
+{
+    const double fair = kOneNode
+                        * std::min(1.0, static_cast<double>(now.nodes.size())
+                                            / static_cast<double>(now.shards.size()));
+    if (load >= 0.7 * fair) return LoadClass::kHigh;
+    return load >= 0.35 * fair ? LoadClass::kMedium : LoadClass::kLow;
+}
+
+void applyForecast(const FuturePoint& point, ShardSnapshot& shard)
+{
+    const double growth = shard.actual > 0 ? static_cast<double>(point.p50) / shard.actual : 1;
+    shard.recordsPerSecond *= growth;
+    shard.bytesPerSecond *= growth;
+    shard.actual = shard.predicted = point.p50;
+    shard.predictedP10 = point.p10;
+    shard.predictedP90 = point.p90;
+    shard.waiting = shard.closing = 0;
+    shard.ahead.clear();
+}
+
+}  // namespace
+
+bool hasLongForecast(const ClusterSnapshot& now)
+{
+    const CapacitySnapshot& capacity = now.capacity;
+    const auto withinADay = [&](const LoadExpectation& event) {
+        return event.fromMs < capacity.nowMs + kMinutesPerDay * CapacityTime::kMsPerMinute;
+    };
+    return now.state == EngineState::kRunning
+           && (!capacity.advice.curve.empty()
+               || std::ranges::any_of(capacity.expectations, withinADay));
+}
+
+WallMillis forecastEnd(const ClusterSnapshot& now)
+{
+    if (now.state != EngineState::kRunning || now.shards.empty()) return now.wallMs;
+    const WallMillis soon = now.wallMs + kHorizonMs.back();
+    if (!hasLongForecast(now)) return soon;
+    const auto& curve = now.capacity.advice.curve;
+    const Minute last = curve.empty()
+                            ? now.capacity.nowMs / CapacityTime::kMsPerMinute + kMinutesPerDay
+                            : curve.back().minute;
+    return std::max(soon, CapacityTime(now).toWall(last * CapacityTime::kMsPerMinute));
+}
+
+FutureCurve clusterFuture(const ClusterSnapshot& now, ForecastReach reach)
+{
+    return futureOfShards(now, reach, [](const ShardSnapshot&) { return true; });
+}
+
+FutureCurve nodeFuture(const ClusterSnapshot& now, NodeId node, ForecastReach reach)
+{
+    return futureOfShards(now, reach,
+                          [node](const ShardSnapshot& one) { return one.node == node; });
+}
+
+FutureCurve shardFuture(const ClusterSnapshot& now, ShardId shard, ForecastReach reach)
+{
+    return futureOfShards(now, reach,
+                          [shard](const ShardSnapshot& one) { return one.id == shard; });
+}
+
+FuturePoint futureAt(const FutureCurve& curve, WallMillis at)
+{
+    if (curve.empty()) return {at};
+    const auto next = std::ranges::lower_bound(curve, at, {}, &FuturePoint::wallMs);
+    const FuturePoint& after = next == curve.end() ? curve.back() : *next;
+    const FuturePoint& before = next == curve.begin() ? after : *std::prev(next);
+    if (before.wallMs == after.wallMs) return {at, after.p10, after.p50, after.p90};
+    const double part =
+        static_cast<double>(at - before.wallMs) / static_cast<double>(after.wallMs - before.wallMs);
+    const auto between = [part](double from, double to) {
+        return clampPpm(std::lerp(from, to, part));
+    };
+    return {at, between(before.p10, after.p10), between(before.p50, after.p50),
+            between(before.p90, after.p90)};
+}
+
+std::vector<FutureAction> plannedActions(const ClusterSnapshot& now)
+{
+    std::vector<FutureAction> actions;
+    if (now.state != EngineState::kRunning) return actions;
+    for (const PlannedAction& action : now.capacity.planned) {
+        if (action.atMs > now.capacity.nowMs)
+            actions.push_back({CapacityTime(now).toWall(action.atMs), plannedText(action), action});
+    }
+    return actions;
+}
+
+std::uint32_t plannedNodesAt(const ClusterSnapshot& now, WallMillis at)
+{
+    std::uint32_t nodes = now.capacity.live;
+    if (nodes == 0)
+        nodes = static_cast<std::uint32_t>(
+            std::ranges::count(now.nodes, NodeState::kUp, &NodeSnapshot::state));
+    const CapacityTime time(now);
+    for (const PlannedAction& action : now.capacity.planned) {
+        if (action.kind != CapacityActionKind::kPrepareShard && time.toWall(action.readyMs) <= at)
+            nodes = action.toNodes;
+    }
+    return nodes;
+}
+
+ClusterSnapshot futurePicture(const ClusterSnapshot& now, WallMillis at)
+{
+    ClusterSnapshot then = now;
+    then.wallMs = std::clamp(at, now.wallMs, forecastEnd(now));
+    if (then.wallMs == now.wallMs) return then;
+    const bool distant =
+        hasLongForecast(now)
+        && (then.wallMs - now.wallMs) * CapacityTime(now).speed() > kHorizonMs.back();
+    const FuturePoint total = futureAt(clusterFuture(now), then.wallMs);
+    const std::vector<double> shares = shardSharesAt(now, then.wallMs);
+    std::map<NodeId, double> loads;
+    then.recordsPerSecond = then.bytesPerSecond = 0;
+    for (std::size_t i = 0; i < then.shards.size(); ++i) {
+        ShardSnapshot& shard = then.shards[i];
+        applyForecast(distant ? scaledPoint(total, shares[i])
+                              : futureAt(secondsCurve(shard, now.wallMs), then.wallMs),
+                      shard);
+        if (distant) shard.loadClass = forecastClass(shard.predicted, now);
+        loads[shard.node] += shard.predicted;
+        then.recordsPerSecond += shard.recordsPerSecond;
+        then.bytesPerSecond += shard.bytesPerSecond;
+    }
+    for (NodeSnapshot& node : then.nodes) {
+        node.load = node.predicted = clampPpm(loads[node.id]);
+        node.cpu = std::min(node.load, kOneNode);
+    }
+    then.capacity.offeredLoad = total.p50;
+    return then;
+}
+
+}  // namespace foreshard::ui
