@@ -133,6 +133,8 @@ struct LocateCommand {
     Offset offset = 0;
     std::string key;
 };
+// Asks for the newest input records and output rows; the answer is CommandReply::tail.
+struct TailCommand {};
 // Snapshots to this peer from now on; ends when the peer is silent for 5 s.
 struct SubscribeCommand {};
 // The same, but after a whole one only what has changed since: see SnapshotChange. To be repeated
@@ -151,14 +153,13 @@ struct BalanceCommand {
 };
 struct StopCommand {};  // checkpoint, close
 
-using CommandBody =
-    std::variant<StatusCommand, MoveCommand, IntervalCommand, CheckpointCommand, PolicyCommand,
-                 DrillCommand, LocateCommand, SubscribeCommand, StopCommand, RestoreCommand,
-                 SplitCommand, MergeCommand, IsolateCommand, DrainCommand, UndoCommand,
-                 CordonCommand, RebalanceCommand, RescaleCommand, CancelCommand, MemberCommand,
-                 PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
-                 AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
-                 HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand>;
+using CommandBody = std::variant<
+    StatusCommand, MoveCommand, IntervalCommand, CheckpointCommand, PolicyCommand, DrillCommand,
+    LocateCommand, SubscribeCommand, StopCommand, RestoreCommand, SplitCommand, MergeCommand,
+    IsolateCommand, DrainCommand, UndoCommand, CordonCommand, RebalanceCommand, RescaleCommand,
+    CancelCommand, MemberCommand, PlanCommand, FollowCommand, BalanceCommand, DecideCommand,
+    StandbyCommand, AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
+    HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand, TailCommand>;
 
 struct Command {
     std::uint64_t id = 0;  // of the sender; answers carry it back
@@ -185,6 +186,25 @@ struct LocateHit {
     static constexpr std::size_t kLineBytes = 400;
 };
 
+// An input record or an output row.
+struct TailRow {
+    static constexpr std::size_t kBytesMax = 400;  // of the key, and of the text
+
+    Offset offset = 0;  // for an output row, of the record that produced it
+    ShardId shard;
+    Bytes key;
+    Bytes text;  // the record as it was read, or the row's cells as "name=value"
+    bool rejected = false;
+    friend bool operator==(const TailRow&, const TailRow&) = default;
+};
+// Both lists are in offset order, newest last.
+struct Tail {
+    static constexpr std::size_t kRowsMax = 20;
+
+    std::vector<TailRow> input;
+    std::vector<TailRow> output;
+};
+
 struct CommandReply {
     std::uint64_t id = 0;
     bool ok = true;
@@ -199,6 +219,7 @@ struct CommandReply {
     LoadSeries series = {};            // for LoadHistoryCommand
     Bytes history = {};                // for HistoryCommand; see engine/history/FORMAT.md
     std::string joinToken = {};        // a secret: never log or record it
+    Tail tail = {};
 };
 
 }  // namespace foreshard

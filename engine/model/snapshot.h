@@ -210,6 +210,18 @@ struct SinkSnapshot {
     ProblemCode problemCode = ProblemCode::kUnknown;
 };
 
+// How records flow from the source to the sink. Rates and shares cover the last few seconds.
+struct FlowSnapshot {
+    bool measured = false;  // false: the engine neither measures this nor answers TailCommand
+    double readPerSecond = 0;
+    double writtenPerSecond = 0;         // rows that the sink has made durable
+    std::int64_t lagMs = 0;              // how long the oldest unprocessed record has waited
+    std::uint64_t unreadRecords = 0;     // an estimate of what waits at the source
+    std::uint64_t unappliedRecords = 0;  // in the buffer boxes
+    Ppm sourceBlocked = 0;               // share of the time in which reading waited for the nodes
+    std::uint32_t shardsBlocked = 0;     // waiting for the sink
+};
+
 struct ClusterSnapshot {
     std::uint64_t seq = 0;
     WallMillis wallMs = 0;
@@ -257,6 +269,7 @@ struct ClusterSnapshot {
     std::uint32_t protocol = kProtocol;
     CapacitySnapshot capacity;
     bool servesHistory = false;  // the engine answers HistoryCommand
+    FlowSnapshot flow;
 };
 
 }  // namespace foreshard

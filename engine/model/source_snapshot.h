@@ -77,6 +77,7 @@ struct SourceSnapshot {
     std::vector<ReplicaNews> replicaNews;  // the newest few
     std::string instructionSet;            // of the vector scan: "AVX2"
     std::uint64_t slowRows = 0;            // parsed one at a time, outside the vector path
+    std::int64_t blockedNanos = 0;         // for which backpressure has paused reading
 };
 
 }  // namespace foreshard

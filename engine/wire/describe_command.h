@@ -101,6 +101,8 @@ FS_DESCRIBE(StatusCommand) {}
 
 FS_DESCRIBE(SubscribeCommand) {}
 
+FS_DESCRIBE(TailCommand) {}
+
 FS_DESCRIBE(StopCommand) {}
 
 FS_DESCRIBE(InviteMachineCommand) {}
@@ -144,6 +146,7 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(TransferLeaderCommand, TransferLeader, one.member);
     FS_CHOICE(InviteMachineCommand, InviteMachine, one);
     FS_CHOICE(RemoveMachineCommand, RemoveMachine, one);
+    FS_CHOICE(TailCommand, Tail, one);
 }
 
 FS_MESSAGE(Command)
@@ -171,6 +174,21 @@ FS_DESCRIBE(LocateHit)
     FS_DETAIL(line, Line);
 }
 
+FS_DESCRIBE(TailRow)
+{
+    FS_DETAIL(offset, Offset);
+    FS_DETAIL(shard, Shard);
+    FS_DETAIL(key, Key);
+    FS_DETAIL(text, Text);
+    FS_DETAIL(rejected, Rejected);
+}
+
+FS_DESCRIBE(Tail)
+{
+    FS_DETAIL(input, Input);
+    FS_DETAIL(output, Output);
+}
+
 FS_MESSAGE(CommandReply)
 {
     FS_FIELD(id, Id);
@@ -186,6 +204,7 @@ FS_MESSAGE(CommandReply)
     FS_DETAIL(series, Series);
     FS_DETAIL(history, History);
     FS_DETAIL(joinToken, JoinToken);
+    FS_DETAIL(tail, Tail);
 }
 
 FS_MESSAGE(LocateRequest)

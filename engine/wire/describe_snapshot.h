@@ -285,6 +285,7 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(protocol, Protocol);
     FS_DETAIL(capacity, Capacity);
     FS_DETAIL(servesHistory, ServesHistory);
+    FS_DETAIL(flow, Flow);
 }
 
 FS_DESCRIBE(ListChange)

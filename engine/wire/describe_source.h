@@ -1,7 +1,7 @@
 #pragma once
 // What the edge says of its source, described: describe.h.
 #include "engine/model/scaling/offered_load.h"
-#include "engine/model/source_snapshot.h"
+#include "engine/model/snapshot.h"
 #include "engine/wire/describe.h"
 #include "engine/wire/describe_assignment.h"
 
@@ -70,6 +70,19 @@ FS_DESCRIBE(SourceSnapshot)
     FS_DETAIL(instructionSet, InstructionSet);
     FS_DETAIL(slowRows, SlowRows);
     FS_DETAIL(problemCode, ProblemCode);
+    FS_DETAIL(blockedNanos, BlockedNanos);
+}
+
+FS_DESCRIBE(FlowSnapshot)
+{
+    FS_DETAIL(measured, Measured);
+    FS_DETAIL(readPerSecond, ReadPerSecond);
+    FS_DETAIL(writtenPerSecond, WrittenPerSecond);
+    FS_DETAIL(lagMs, LagMs);
+    FS_DETAIL(unreadRecords, UnreadRecords);
+    FS_DETAIL(unappliedRecords, UnappliedRecords);
+    FS_DETAIL(sourceBlocked, SourceBlocked);
+    FS_DETAIL(shardsBlocked, ShardsBlocked);
 }
 
 FS_DESCRIBE(BusyRange)

@@ -214,6 +214,19 @@ struct DecideCommand {
   accept @1 :Bool;
 }
 
+struct TailRow {
+  offset @0 :UInt64;
+  shard @1 :UInt32;
+  key @2 :Data;
+  text @3 :Data;
+  rejected @4 :Bool;
+}
+
+struct Tail {
+  input @0 :List(TailRow);
+  output @1 :List(TailRow);
+}
+
 struct LocateHit {
   verified @0 :Bool;
   shard @1 :UInt32;
@@ -242,6 +255,7 @@ struct CommandReply {
   series @10 :LoadSeries;
   history @11 :Data;
   joinToken @12 :Text;
+  tail @13 :Tail;
 }
 
 struct NodeForecast {
@@ -300,6 +314,7 @@ struct Command {
     transferLeader @35 :UInt32;
     inviteMachine @36 :Void;
     removeMachine @37 :RemoveMachineCommand;
+    tail @38 :Void;
   }
   protocol @29 :UInt32 = 1;
 }
@@ -955,6 +970,7 @@ struct SourceSnapshot {
   instructionSet @25 :Text;
   slowRows @26 :UInt64;
   problemCode @27 :Text;
+  blockedNanos @28 :Int64;
 }
 
 struct SinkSnapshot {
@@ -1258,6 +1274,17 @@ struct CapacityState {
   incidents @9 :List(CapacityIncident);
 }
 
+struct FlowSnapshot {
+  measured @0 :Bool;
+  readPerSecond @1 :Float64;
+  writtenPerSecond @2 :Float64;
+  lagMs @3 :Int64;
+  unreadRecords @4 :UInt64;
+  unappliedRecords @5 :UInt64;
+  sourceBlocked @6 :Int32;
+  shardsBlocked @7 :UInt32;
+}
+
 struct ClusterSnapshot {
   seq @0 :UInt64;
   wallMs @1 :Int64;
@@ -1304,6 +1331,7 @@ struct ClusterSnapshot {
   protocol @42 :UInt32;
   capacity @43 :CapacitySnapshot;
   servesHistory @44 :Bool;
+  flow @45 :FlowSnapshot;
 }
 
 # model/snapshot_change.h

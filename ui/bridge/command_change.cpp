@@ -14,6 +14,7 @@ std::optional<Change> describeChange(const CommandBody& body, const ClusterSnaps
     return std::visit(Overloaded{
                           [](const StatusCommand&) { return Described(); },
                           [](const LocateCommand&) { return Described(); },
+                          [](const TailCommand&) { return Described(); },
                           [](const SubscribeCommand&) { return Described(); },
                           [](const FollowCommand&) { return Described(); },
                           [](const LoadHistoryCommand&) { return Described(); },

@@ -16,6 +16,7 @@ inline bool onlyAsks(const Command& command)
            || std::holds_alternative<HistoryCommand>(command.body)
            || std::holds_alternative<FollowCommand>(command.body)
            || std::holds_alternative<LoadHistoryCommand>(command.body)
+           || std::holds_alternative<TailCommand>(command.body)
            || std::holds_alternative<LocateCommand>(command.body);
 }
 
