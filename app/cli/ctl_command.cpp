@@ -16,6 +16,7 @@
 #include <cstdio>
 #include <memory>
 #include <optional>
+#include <set>
 #include <thread>
 #include <vector>
 
@@ -79,6 +80,8 @@ int tell(const CtlFlags& flags, CommandBody body)
     int printed = 0;
     if (flags.json) {
         printed = printOut(replyJson(*reply));
+    } else if (!reply->joinToken.empty()) {
+        printed = printOut(shown(reply->joinToken) + "\n");
     } else if (reply->ok) {
         printed = printOut(shown(reply->message) + "\n" + hitLines(*reply)
                            + forecastLines(reply->forecast));
@@ -143,10 +146,10 @@ int expectLoad(const CtlFlags& flags)
     return command.ok() ? tell(flags, *command) : reportError(command.error());
 }
 
-// Whose drills an engine lists, and the newest of them.
+// Whose drills an engine lists, and their ids, which are not ordered across leaders.
 struct DrillsBefore {
     std::string data;
-    std::uint64_t newest = 0;
+    std::set<std::uint64_t> ids;
 };
 
 std::optional<ClusterSnapshot> askStatus(const CtlFlags& flags)
@@ -174,8 +177,8 @@ std::optional<DrillSnapshot> followDrill(const CtlFlags& flags, const DrillComma
         }
         if (now->dataDirectory != before.data) break;  // another engine
         for (const DrillSnapshot& one : now->drills) {
-            const bool its =
-                one.id > before.newest && one.kind == drill.kind && one.target == drill.node.value;
+            const bool its = !before.ids.contains(one.id) && one.kind == drill.kind
+                             && one.target == drill.node.value;
             if (its && one.over) return one;
         }
         std::this_thread::sleep_for(kAgain);
@@ -188,7 +191,8 @@ int runDrill(const CtlFlags& flags, const DrillCommand& drill)
     DrillsBefore before;
     if (const auto now = askStatus(flags)) {
         before.data = now->dataDirectory;
-        if (!now->drills.empty()) before.newest = now->drills.back().id;
+        for (const DrillSnapshot& one : now->drills)
+            before.ids.insert(one.id);
     }
     const Result<Message> answer = ask(flags, drill);
     if (!answer.ok()) return reportError(answer.error());
@@ -307,6 +311,20 @@ void addPlans(CLI::App& ctl, const Flags& flags, int& exitCode)
     command->callback([flags, &exitCode] {
         exitCode = tell(*flags, MemberCommand{*named<MemberChange>(flags->word), flags->count});
     });
+}
+
+void addMachines(CLI::App& ctl, const Flags& flags, int& exitCode)
+{
+    CLI::App* command = ctl.add_subcommand("transfer-leader", "make another member the leader");
+    command->add_option("member", flags->count, "member number from `raft`")->required();
+    command->callback(
+        [flags, &exitCode] { exitCode = tell(*flags, TransferLeaderCommand{flags->count}); });
+    ctl.add_subcommand("join-token", "print a token with which machines can join as nodes")
+        ->callback([flags, &exitCode] { exitCode = tell(*flags, InviteMachineCommand{}); });
+    command = ctl.add_subcommand("remove-machine", "drain a machine and remove it permanently");
+    addOption(*command, "name NAME", flags->word, "name of the machine")->required();
+    command->callback(
+        [flags, &exitCode] { exitCode = tell(*flags, RemoveMachineCommand{flags->word}); });
 }
 
 void addLoadHistory(CLI::App& ctl, const Flags& flags, int& exitCode)
@@ -500,6 +518,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
     addAutoscaling(*ctl, flags, exitCode);
+    addMachines(*ctl, flags, exitCode);
     addLoadHistory(*ctl, flags, exitCode);
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");
     CLI::Option* offset =

@@ -20,6 +20,7 @@ std::string replyJson(const CommandReply& reply, const DrillSnapshot* drill)
     json["segments_maybe"] = reply.segmentsMaybe;
     json["forecast"] = forecastJson(reply.forecast);
     if (drill != nullptr) json["drill"] = drillJson(*drill);
+    if (!reply.joinToken.empty()) json["join_token"] = reply.joinToken;
     json["hits"] = Json::array();
     for (const LocateHit& hit : reply.hits) {
         json["hits"].push_back({{"verified", hit.verified},

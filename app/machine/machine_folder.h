@@ -23,6 +23,7 @@ struct MachineFolder {
     // There since its copy of the control log was begun: a copy that is lost must not vote again.
     std::string memberMark() const { return path + "/member.begun"; }
     std::string leftMark() const { return path + "/LEFT"; }
+    std::string drillMark() const { return path + "/DRILL"; }
     std::string localEndpoint() const { return "ipc://" + path + "/ctl.sock"; }
 
     // Makes the folder and a key, or takes that of a join that has failed; gives the public one.

@@ -172,6 +172,7 @@ Status MachineHost::open()
     disk_->keepPrivate(folder.path);
     FS_TRY(lock_, disk_->lock(data.lock()).during("use data directory " + folder.path));
     FS_TRY_STATUS(stampDataFormat(*disk_, data));
+    LeaderAdmin::stayDownAfterDrill(folder);
     disk_->startThreads();
     CrashHandler::install({});
     wires_ = std::make_shared<ZmqNetwork>(WireSecurity{
@@ -474,6 +475,8 @@ Status MachineHost::startEngine(Term term)
                                      *edge_->seats};
     edge_->pool = std::make_unique<MachinePool>(leader, provisioner, options.control);
     options.control.provider = edge_->pool.get();
+    edge_->admin = std::make_unique<LeaderAdmin>(options_.folder, now_.self, *member_->keeper);
+    options.control.machineAdmin = edge_->admin.get();
     options.edge.mayWriteColumns = [this] { return edge_->writesColumns.load(); };
     options.control.log = options_.log;
     options.control.member = member_->log;

@@ -6,6 +6,7 @@
 //
 // Called on one thread, which may wait.
 #include "app/machine/cluster_options.h"
+#include "app/machine/leader_admin.h"
 #include "app/machine/machine_folder.h"
 #include "app/machine/machine_node.h"
 #include "app/machine/machine_pool.h"
@@ -78,6 +79,7 @@ private:
         Roster roster;                   // of that moment
         std::unique_ptr<NodeSeats> seats;
         std::unique_ptr<MachinePool> pool;
+        std::unique_ptr<LeaderAdmin> admin;
         std::atomic<EngineHost*> engine{nullptr};
         std::unique_ptr<EngineMonitor> monitor;
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};

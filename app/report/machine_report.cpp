@@ -42,6 +42,8 @@ Json machinesJson(const ClusterSnapshot& snapshot)
                             {"protocol", machine.protocol},
                             {"data_format", machine.dataFormat},
                             {"last_heard_ms", machine.lastHeardMs},
+                            {"member", machine.member},
+                            {"leaving", machine.leaving},
                             {"leads", machine.leads}});
     }
     return machines;

@@ -173,8 +173,16 @@ Json raftJson(const RaftSnapshot& raft)
                           {"wall_ms", entry.wallMs},
                           {"shards", shards}});
     }
+    Json terms = Json::array();
+    for (const LeaderTerm& one : raft.terms) {
+        terms.push_back({{"term", one.term},
+                         {"leader", one.leader},
+                         {"from_ms", one.fromMs},
+                         {"until_ms", one.untilMs}});
+    }
     return {{"term", raft.term},       {"leader", raft.leader}, {"commit", raft.commit},
-            {"applied", raft.applied}, {"members", members},    {"recent", recent}};
+            {"applied", raft.applied}, {"members", members},    {"recent", recent},
+            {"terms", terms}};
 }
 
 Json eventsJson(const ClusterSnapshot& snapshot)

@@ -1,6 +1,7 @@
 #include "engine/archive/directory_picture.h"
 
 #include "engine/archive/archive.h"
+#include "engine/control/log/leader_history.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/wire/codec.h"
@@ -184,6 +185,7 @@ Result<DirectoryPicture> readPicture(Disk& disk, const DataDirectory& dataDirect
     snapshot.raft.term = entries.empty() ? 0 : entries.back().term;
     snapshot.raft.commit = snapshot.raft.applied = assignment.version;
     snapshot.raft.members = {{0, roleOfMember(sight), assignment.version, 0}};
+    snapshot.raft.terms = leaderHistoryOf(known).terms;
     snapshot.raft.recent = {entries.begin(), entries.end()};
     snapshot.checkpoints = manifest.all();
     snapshot.checkpointCount = static_cast<std::uint64_t>(std::count_if(

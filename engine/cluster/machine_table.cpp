@@ -88,6 +88,8 @@ std::vector<MachineSnapshot> MachineTable::snapshot(const std::string& leaderKey
         one.roles = rolesText(machine.roles);
         if (const std::size_t node = one.roles.find("node"); node != std::string::npos)
             one.roles.replace(node, std::string_view("node").size(), nameOf(machine.node));
+        if (machine.is(MachineRole::kControl)) one.member = machine.member.value;
+        if (machine.is(MachineRole::kNode)) one.node = machine.node.value;
         one.leads = machine.key == leaderKey;
         const auto peer = peers_.find(machine.key);
         if (peer == peers_.end()) continue;

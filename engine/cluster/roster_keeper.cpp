@@ -15,6 +15,7 @@ namespace {
 constexpr Nanos kTick = 100ms;
 constexpr Nanos kAskedAgain = 2s;  // by then, or whoever asked has given up
 constexpr std::int64_t kHeardMs = 500;
+constexpr char kOwnRequest[] = "keeper";  // in place of a sender
 
 bool isHeard(const MachineSnapshot& seen)
 {
@@ -73,6 +74,45 @@ void RosterKeeper::tick()
     if (!isReady()) return;
     settleMembers();
     upgradeFormat();
+    repeatRequests();
+}
+
+void RosterKeeper::request(RosterWish wish, Nanos timeout, std::function<void(const Status&)> done)
+{
+    if (requests_.size() >= kMachinesMax)
+        return done(Error{Errc::kBusy, "too many membership changes are waiting: try again later"});
+    requests_[++lastRequest_] = {std::move(wish), strand_.now() + timeout, std::move(done)};
+}
+
+void RosterKeeper::repeatRequests()
+{
+    const Error late{Errc::kTimeout,
+                     "the change did not finish in time: check the nodes, then try again"};
+    const auto waiting = requests_;  // an answer removes its request
+    for (const auto& [id, request] : waiting) {
+        if (strand_.now() < request.until)
+            ask(kOwnRequest, options_.self.key, {id, request.wish});
+        else
+            answer(kOwnRequest, {id, late, {}});
+    }
+}
+
+void RosterKeeper::answer(const std::string& to, const RosterAnswered& answered)
+{
+    if (to != kOwnRequest) return options_.answer(to, answered);
+    if (const auto request = requests_.extract(answered.id))
+        request.mapped().done(answered.failure ? Status(*answered.failure) : Status());
+}
+
+void RosterKeeper::saw(std::vector<MachineSnapshot> machines)
+{
+    machines_ = std::move(machines);
+    for (const auto& [id, request] : requests_) {
+        const auto* leaves = std::get_if<LeaveAsked>(&request.wish);
+        if (leaves == nullptr) continue;
+        const auto machine = std::ranges::find(machines_, leaves->name, &MachineSnapshot::name);
+        if (machine != machines_.end()) machine->leaving = true;
+    }
 }
 
 void RosterKeeper::upgradeFormat()
@@ -117,26 +157,26 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
     if (!next.ok()) {
         if (next.error().code == Errc::kReadOnly)
             options_.refused(who + " may not change the cluster: " + next.error().message);
-        return options_.answer(from, {asked.id, next.error(), {}});
+        return answer(from, {asked.id, next.error(), {}});
     }
     const auto* joins = std::get_if<JoinAsked>(&asked.wish);
     if (joins != nullptr) {
         const Status reads = checkReadsFormat(*logged_, joins->machine.name, asked.dataFormat);
-        if (!reads.ok()) return options_.answer(from, {asked.id, reads.error(), {}});
+        if (!reads.ok()) return answer(from, {asked.id, reads.error(), {}});
     }
     const Machine* reader = machineWithKey(*next, joins != nullptr ? joins->machine.key : key);
     const RosterAnswered answered{asked.id, {}, seenBy(*next, reader)};
-    if (next->version == logged_->version) return options_.answer(from, answered);
+    if (next->version == logged_->version) return answer(from, answered);
     const auto* leaves = std::get_if<LeaveAsked>(&asked.wish);
     if (leaves != nullptr) {
         const Machine& machine = *machineNamed(*logged_, leaves->name);
         if (const Status safe = checkMajority(machine); !safe.ok())
-            return options_.answer(from, {asked.id, safe.error(), {}});
+            return answer(from, {asked.id, safe.error(), {}});
         if (!letGo(machine)) return;
     }
     propose(*next, [this, from, answered, text = wordsOf(asked.wish) + ", requested by " + who] {
         options_.audit(text);
-        options_.answer(from, answered);
+        answer(from, answered);
     });
 }
 

@@ -10,6 +10,7 @@
 #include "engine/model/cluster.h"
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -47,17 +48,28 @@ public:
     // Of the log. REQUIRES: isReady() has been true.
     const Roster& roster() const { return *logged_; }
     void ask(const std::string& from, const std::string& key, const RosterAsked& asked);
-    void saw(std::vector<MachineSnapshot> machines) { machines_ = std::move(machines); }
+    // Asks on behalf of this machine, repeatedly until there is an answer or `timeout` is over.
+    void request(RosterWish wish, Nanos timeout, std::function<void(const Status&)> done);
+    // Whether the other voters that are reachable would be a majority after this machine has left.
+    Status checkMajority(const Machine& without) const;
+    void saw(std::vector<MachineSnapshot> machines);
     const std::vector<MachineSnapshot>& machines() const { return machines_; }
     // Asks another edge to lead. False: none is there.
     bool handOver();
 
 private:
+    struct Request {
+        RosterWish wish;
+        Instant until;
+        std::function<void(const Status&)> done;
+    };
+
     void tick();
+    void repeatRequests();
+    void answer(const std::string& to, const RosterAnswered& answered);
     void readLog();
     void propose(const Roster& roster, std::function<void()> done);
     Roster withoutPredecessor(const RosterWish& wish) const;
-    Status checkMajority(const Machine& without) const;
     // True once the machine is no member of the Raft log, for good.
     bool letGo(const Machine& machine);
     void settleMembers();
@@ -70,6 +82,8 @@ private:
     Bytes sealed_;  // of logged_
     std::optional<Roster> logged_;
     std::vector<MachineSnapshot> machines_;
+    std::map<std::uint64_t, Request> requests_;
+    std::uint64_t lastRequest_ = 0;
     bool leads_ = false;
     bool proposing_ = false;
     Instant lettingGoUntil_;  // nobody is made a member meanwhile

@@ -51,6 +51,8 @@ void RaftMember::take(const std::string& from, BytesView bytes)
     if (!message.ok() || from != nameOf(message->from)) return;
     RaftEffects effects;
     core_->receive(env_.strand.now(), *message, effects);
+    if (core_->leader() == message->from && core_->term() == message->term)
+        terms_.heard(message->term, message->from, env_.strand.wallNow());
     perform(std::move(effects));
 }
 
@@ -173,6 +175,7 @@ void RaftMember::applied(LogIndex index, const Status& status)
 void RaftMember::sayWhoLeads()
 {
     const RaftLeader* const leading = core_->leading();
+    if (leading != nullptr) terms_.heard(core_->term(), options_.core.id, env_.strand.wallNow());
     const bool leads = leading != nullptr && core_->applied() >= leading->begin();
     if (leads == leads_) return;
     leads_ = leads;

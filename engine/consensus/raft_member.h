@@ -2,6 +2,7 @@
 // RaftMember is one member of a replicated log as it meets the world: it gives a RaftCore its
 // clock, its journal and its network, and the committed commands to a state machine. Members talk
 // over the network like strangers, at "raft/<id>". Lives on the strand of its Env.
+#include "engine/consensus/observed_terms.h"
 #include "engine/consensus/raft_core.h"
 #include "engine/consensus/raft_journal.h"
 #include "engine/env/env.h"
@@ -63,6 +64,7 @@ public:
     void slowDisk(Nanos span) { slowUntil_ = env_.strand.now() + span; }
     // REQUIRES: start() has succeeded.
     const RaftCore& core() const { return *core_; }
+    const ObservedTerms& terms() const { return terms_; }
 
 private:
     using Write = std::variant<KeepVote, KeepEntries, KeepSnapshotPart>;
@@ -92,6 +94,7 @@ private:
     Options options_;
     std::unique_ptr<RaftJournal> journal_;
     std::optional<RaftCore> core_;
+    ObservedTerms terms_;
     std::deque<Write> writes_;
     bool writing_ = false;
     std::uint64_t written_ = 0;

@@ -60,5 +60,6 @@ fs_add_module(engine_control_core
     DEPENDS fs_engine_capacity fs_engine_control_log fs_engine_predict)
 # How it meets the world.
 fs_add_module(engine_control
-    SOURCES control_driver.cpp history_watch.cpp log_writer.cpp repository_keeper.cpp space_reserve.cpp
+    SOURCES cluster_driver.cpp
+        control_driver.cpp history_watch.cpp log_writer.cpp repository_keeper.cpp space_reserve.cpp
     DEPENDS fs_engine_control_core)

@@ -20,6 +20,14 @@ std::string dryRun(const Command& command, const std::string& text)
 
 Error stoppingError() { return {Errc::kBusy, "the engine is stopping: restart it first"}; }
 
+// For the commands that ClusterDriver takes where they are possible.
+Error needsRunning(const EngineLife& life, const std::string& what, const std::string& setup)
+{
+    if (life.stopping || life.over) return stoppingError();
+    return {Errc::kInvalid,
+            what + ": this needs a running " + setup + ": see the deployment guide"};
+}
+
 }  // namespace
 
 void CommandCore::take(Instant now, const std::string& from, const Command& command,
@@ -30,32 +38,41 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
     const auto answered = [&](const Result<std::string>& outcome) {
         answer(from, command, outcome, effects);
     };
-    std::visit(Overloaded{
-                   [&](const StatusCommand&) { effects.add(SendSnapshot{from}); },
-                   [&](const SubscribeCommand&) { subscribe(now, from, command, effects); },
-                   [&](const FollowCommand& m) { follow(now, from, command, m, effects); },
-                   [&](const HistoryCommand&) { readHistory(now, from, command, effects); },
-                   [&](const IntervalCommand& m) { interval(from, command, m, effects); },
-                   [&](const CheckpointCommand& m) { answered(checkpoint(command, m, effects)); },
-                   [&](const PolicyCommand& m) { policy(from, command, m, effects); },
-                   [&](const DrillCommand& m) {
-                       const Result<std::string> text =
-                           parts_.drills.take(now, command, m, effects);
-                       answered(text.ok() ? dryRun(command, *text) : text);
-                   },
-                   [&](const DecideCommand& m) { decide(now, from, command, m, effects); },
-                   [&](const LocateCommand& m) { locate(now, from, command, m, effects); },
-                   [&](const RestoreCommand& m) {
-                       if (life_.stopping && view_.owner(m.shard) != nullptr)
-                           return answered(stoppingError());
-                       parts_.restores.begin(now, from, command, m, effects);
-                   },
-                   [&](const StopCommand&) { answered(stop(command, effects)); },
-                   [&](const MemberCommand& m) { answered(member(command, m, effects)); },
-                   [&](const BalanceCommand& m) { balance(from, command, m.mode, effects); },
-                   [&](const auto&) { plan(now, from, command, effects); },
-               },
-               command.body);
+    std::visit(
+        Overloaded{
+            [&](const StatusCommand&) { effects.add(SendSnapshot{from}); },
+            [&](const SubscribeCommand&) { subscribe(now, from, command, effects); },
+            [&](const FollowCommand& m) { follow(now, from, command, m, effects); },
+            [&](const HistoryCommand&) { readHistory(now, from, command, effects); },
+            [&](const IntervalCommand& m) { interval(from, command, m, effects); },
+            [&](const CheckpointCommand& m) { answered(checkpoint(command, m, effects)); },
+            [&](const PolicyCommand& m) { policy(from, command, m, effects); },
+            [&](const DrillCommand& m) {
+                const Result<std::string> text = parts_.drills.take(now, command, m, effects);
+                answered(text.ok() ? dryRun(command, *text) : text);
+            },
+            [&](const DecideCommand& m) { decide(now, from, command, m, effects); },
+            [&](const LocateCommand& m) { locate(now, from, command, m, effects); },
+            [&](const RestoreCommand& m) {
+                if (life_.stopping && view_.owner(m.shard) != nullptr)
+                    return answered(stoppingError());
+                parts_.restores.begin(now, from, command, m, effects);
+            },
+            [&](const StopCommand&) { answered(stop(command, effects)); },
+            [&](const MemberCommand& m) { answered(member(command, m, effects)); },
+            [&](const TransferLeaderCommand&) {
+                answered(needsRunning(life_, "transfer leadership", "replicated control log"));
+            },
+            [&](const InviteMachineCommand&) {
+                answered(needsRunning(life_, "add a machine", "cluster"));
+            },
+            [&](const RemoveMachineCommand&) {
+                answered(needsRunning(life_, "remove a machine", "cluster"));
+            },
+            [&](const BalanceCommand& m) { balance(from, command, m.mode, effects); },
+            [&](const auto&) { plan(now, from, command, effects); },
+        },
+        command.body);
 }
 
 Status CommandCore::admissible(const Command& command) const

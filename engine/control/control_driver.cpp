@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/base/slow_pace.h"
 #include "engine/checkpoint/checkpoint_store.h"
+#include "engine/control/cluster_driver.h"
 #include "engine/control/pool/node_provider.h"
 #include "engine/control/repository_keeper.h"
 #include "engine/model/data_directory.h"
@@ -112,6 +113,11 @@ Status ControlDriver::start()
     Effects effects;
     core_->begin(began_, effects);
     perform(std::move(effects));
+    if (options_.member != nullptr) {
+        cluster_ = std::make_unique<ClusterDriver>(
+            env_.strand, options_, [this](Effects more) { perform(std::move(more)); });
+        cluster_->start();
+    }
     FS_TRY_STATUS(reinstateRepaired());
     tick();
     return {};
@@ -233,8 +239,11 @@ void ControlDriver::take(const std::string& from, const std::string& to, const B
     const bool wasDone = inputDone();
     Effects effects;
     if (const auto message = gate_->admit(now, from, to, bytes, effects)) {
-        if (const auto* command = std::get_if<Command>(&*message))
+        if (const auto* command = std::get_if<Command>(&*message)) {
             history_.command(*command, env_.strand.wallNow());
+            if (cluster_ && state_ == EngineState::kRunning && cluster_->take(from, *command))
+                return;
+        }
         core_->message(now, from, *message, effects);
         // Even before the first shard map is committed: that append may wait for the space.
         if (const auto* report = std::get_if<EdgeReport>(&*message)) updateReserve(*report);
@@ -424,6 +433,8 @@ ClusterSnapshot ControlDriver::snapshot()
     ClusterSnapshot built =
         core_->snapshots().build(now, env_.strand.wallNow(), engine, log_->log().view());
     built.capacity = core_->autoscaler().snapshot();
+    if (cluster_) built.raft.terms = cluster_->terms();
+    built.raft.externalMembers = options_.membersElsewhere;
     if (!options_.machines) return built;
     built.machines = options_.machines();
     // By it a client knows the engine again, whichever machine leads.

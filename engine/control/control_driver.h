@@ -78,7 +78,7 @@ private:
     std::unique_ptr<LogWriter> log_;
     std::unique_ptr<ControlCore> core_;
     std::unique_ptr<MessageGate> gate_;
-    std::shared_ptr<ClusterDriver> cluster_;
+    std::unique_ptr<ClusterDriver> cluster_;  // null: the log is not replicated
     SpaceReserve reserve_;
     HistoryWatch history_;
     std::deque<Effect> effects_;  // to be performed

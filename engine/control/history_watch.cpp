@@ -31,6 +31,19 @@ std::string expectText(const ExpectCommand& command)
     return "expect " + plainDecimal(command.factor) + " times the load";
 }
 
+// Empty for every other command.
+std::string membershipText(const CommandBody& body)
+{
+    constexpr std::size_t kNameBytesKept = 64;
+    if (const auto* m = std::get_if<MemberCommand>(&body))
+        return std::string(nameOf(m->change)) + " member " + std::to_string(m->member);
+    if (const auto* m = std::get_if<TransferLeaderCommand>(&body))
+        return "transfer leadership to member " + std::to_string(m->member);
+    if (const auto* m = std::get_if<RemoveMachineCommand>(&body))
+        return "remove machine " + printable(m->name.substr(0, kNameBytesKept));
+    return std::holds_alternative<InviteMachineCommand>(body) ? "create a join token" : "";
+}
+
 constexpr std::size_t kMovesMax = 8192;  // more than can be under way: one per shard
 
 std::string textOf(const CommandBody& body)
@@ -94,10 +107,7 @@ std::string textOf(const CommandBody& body)
                    },
                    [](const CancelCommand& m) { return "cancel " + planOf(m.plan); },
                    [](const UndoCommand& m) { return "undo " + planOf(m.plan); },
-                   [](const MemberCommand& m) {
-                       return std::string(nameOf(m.change)) + " member " + std::to_string(m.member);
-                   },
-                   [](const auto&) { return std::string(); }},  // it only asks
+                   [&body](const auto&) { return membershipText(body); }},
         body);
 }
 

@@ -200,6 +200,7 @@ RaftSnapshot EtcdMember::view() const
     };
     RaftSnapshot view = journal_->view();
     view.term = term();
+    view.etcd = true;
     view.leader = led ? static_cast<std::uint32_t>(leader) : 0;
     const bool seeks = !led && options_.stands;
     view.members = {

@@ -72,6 +72,10 @@ public:
 
     SingleControlLog& journal() override { return *journal_; }
     std::uint64_t term() const override;
+    Status transferLeadership(std::uint32_t) override
+    {
+        return Error{Errc::kUnsupported, "etcd elects the leader"};
+    }
 
 private:
     EtcdMember(Env& env, Options options);

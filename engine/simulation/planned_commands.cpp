@@ -117,6 +117,8 @@ std::vector<PlannedCommand> drawElections(std::uint64_t seed, Nanos span, const 
                                                       : DrillKind::kSlowDisk,
                                           member}});
     }
+    for (std::uint32_t left = draw.below(3); left > 0; --left)
+        drawn.push_back({draw.moment(), TransferLeaderCommand{draw.below(shape.members)}});
     return drawn;
 }
 

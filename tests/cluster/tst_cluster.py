@@ -77,6 +77,35 @@ class Cluster(ClusterTest):
         self.assert_exact(feed)
 
     @unittest.skipUnless(shutil.which("etcd"), "etcd is not installed")
+    def test_an_operator_transfers_leadership_drills_a_failover_and_changes_machines(self):
+        hosts = self.hosts(3)
+        self.found(hosts, (ALL, ALL, "control"), "--replica", self.jetstream(hosts[:1]))
+        feed, voter = Feed(self, 200), self.machines[2]
+
+        def ask(*command):
+            """An overloaded host may have elections of its own, which drop a command."""
+            return voter.ctl(*command, check=False)
+
+        def repeat(command, condition):
+            return self.until(lambda status: condition(status) or not ask(*command))
+
+        self.wait_for(lambda: "role edge" in ask("transfer-leader", 2).stderr)
+        target = 1 - self.goes_on()["raft"]["leader"]
+        repeat(("transfer-leader", target), lambda status: status["raft"]["leader"] == target)
+        self.whole()
+        self.wait_for(lambda: "control resumed after" in ask("drill", "kill-leader").stdout, 200)
+        self.assertLessEqual({0, 1}, {term["leader"] for term in self.whole()["raft"]["terms"]})
+        self.token = self.wait_for(lambda: ask("join-token").stdout)
+        extra = Machine(self.hosts(1)[0], "extra", "control")
+        refused = extra.call("cluster", "join", "--token", "-", *extra.identity(),
+                             input=self.token, check=False)
+        self.assertIn("the token is for the roles node", refused.stderr)
+        added = self.add(extra.host, "node")
+        added.start()
+        self.whole()
+        repeat(("remove-machine", added.name), lambda status: len(status["machines"]) == 3)
+        self.assert_exact(feed)
+
     def test_the_control_log_may_be_in_etcd(self):
         hosts = self.hosts(2)
         url, peers = (f"http://{hosts[0].at(purpose)}" for purpose in ("etcd", "etcd-peers"))

@@ -15,19 +15,32 @@ Result<std::unique_ptr<ControlMember>> ControlMember::open(Env& env, Options opt
     RaftMachine& machine = *made;
     made->raft_ = std::make_unique<RaftMember>(env, machine, std::move(options.raft));
     made->journal_->replicateBy(
-        [member = made.get()](const SharedBytes& entries) -> Status {
-            // It may lead without what was committed before; a proposal then has no place yet.
-            if (!member->leads_) return Error{Errc::kBusy, "this member is not the leader"};
-            return member->raft_->propose(entries);
-        },
+        [member = made.get()](const SharedBytes& entries) { return member->replicate(entries); },
         [raft = made->raft_.get()] { return raft->core().term(); });
     FS_TRY_STATUS(made->raft_->start());
     return made;
 }
 
+Status ControlMember::replicate(const SharedBytes& entries)
+{
+    // It may lead without what was committed before; a proposal then has no place yet.
+    if (!leads_) return Error{Errc::kBusy, "this member is not the leader"};
+    const RaftLeader* const leader = raft_->core().leading();
+    if (leader == nullptr || !leader->handover()) return raft_->propose(entries);
+    // If the transfer is abandoned, control continues here and still waits for these entries.
+    constexpr Nanos kRetryAfter = 10ms;
+    held_ = entries;
+    env_.strand.postAfter(kRetryAfter, lifetime_.guard([this] {
+        if (!held_.empty() && !replicate(std::exchange(held_, {})).ok())
+            journal_->giveUpProposals();
+    }));
+    return {};
+}
+
 void ControlMember::lead(bool leads)
 {
     leads_ = leads;
+    held_ = SharedBytes();
     if (!leads) journal_->giveUpProposals();
     if (onLead_) onLead_(leads);
 }
@@ -38,6 +51,7 @@ RaftSnapshot ControlMember::view() const
     const RaftCore& core = raft_->core();
     const RaftSelf& self = core.self();
     view.term = self.term;
+    view.terms = raft_->terms().all();
     view.leader = core.leader().value_or(MemberId{}).value;
     // The view counts changes of the shard map, the replication its own entries: a member is as far
     // behind the one as it is behind the other.

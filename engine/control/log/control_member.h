@@ -39,6 +39,10 @@ public:
 
     SingleControlLog& journal() override { return *journal_; }
     std::uint64_t term() const override { return raft_->core().term(); }
+    Status transferLeadership(std::uint32_t member) override
+    {
+        return raft_->handOver(MemberId{member});
+    }
     RaftMember& raft() { return *raft_; }
 
 private:
@@ -56,12 +60,15 @@ private:
         journal_->install(snapshot, std::move(done));
     }
     void lead(bool leads) override;
+    Status replicate(const SharedBytes& entries);
 
     Env& env_;
     std::function<void(bool)> onLead_;
     bool leads_ = false;
     std::unique_ptr<SingleControlLog> journal_;
     std::unique_ptr<RaftMember> raft_;
+    SharedBytes held_;  // entries that wait for the outcome of a leadership transfer
+    Lifetime lifetime_;
 };
 
 }  // namespace foreshard

@@ -14,6 +14,8 @@ public:
     virtual SingleControlLog& journal() = 0;
     // While it leads: a number above that of every leader before it.
     virtual std::uint64_t term() const = 0;
+    // Starts a leadership transfer, which is abandoned if `member` does not take over in time.
+    virtual Status transferLeadership(std::uint32_t member) = 0;
 };
 
 }  // namespace foreshard
