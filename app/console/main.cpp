@@ -468,7 +468,7 @@ int main(int argc, char** argv)
     options.startView = parser.value(QStringLiteral("view"));
     options.persist = !parser.isSet(QStringLiteral("screenshot"));
     const bool namesView = parser.isSet(QStringLiteral("view"));
-    if (namesView && !ui::MainWindow::viewNames().contains(options.startView)) {
+    if (namesView && !ui::pageAndViewNames().contains(options.startView)) {
         return usage(QStringLiteral("unknown view '%1'").arg(options.startView));
     }
     const auto kind = parser.isSet(QStringLiteral("theme"))

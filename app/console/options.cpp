@@ -40,7 +40,7 @@ QString scenarioNames()
 // What stands for a value is written as valueForms() reads it.
 QList<QCommandLineOption> consoleOptions()
 {
-    const QString views = ui::MainWindow::viewNames().join(QLatin1Char('|'));
+    const QString views = ui::pageAndViewNames().join(QLatin1Char('|'));
     QCommandLineOption manual(QStringLiteral("manual"), QStringLiteral("Print the manual page."));
     manual.setFlags(QCommandLineOption::HiddenFromHelp);
     return {

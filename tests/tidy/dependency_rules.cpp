@@ -136,12 +136,14 @@ const FolderTable& allowedConsoleFolders()
         {"bridge", {"theme"}},
         {"models", {"theme", "bridge"}},
         {"widgets", {"theme", "bridge"}},
+        {"inspector", {"theme", "bridge", "widgets"}},
         {"board", {"theme", "bridge", "models", "widgets"}},
         {"timeline", {"theme", "bridge", "models", "widgets"}},
         {"heatmap", {"theme", "bridge", "models", "widgets"}},
         {"views", {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap"}},
         {"start", {"theme", "bridge", "models", "widgets", "views"}},
-        {"window", {"theme", "bridge", "models", "widgets", "board", "timeline", "views"}},
+        {"window",
+         {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "views"}},
     };
     return kTable;
 }

@@ -77,11 +77,6 @@ const std::vector<Exception> kExceptions = {
      "2026-11-29",
      {{"methods", 34}}},
     {"class sizes",
-     "MainWindow",
-     "it still names each of its pages; a list of pages is to do it",
-     "2026-11-29",
-     {{"methods", 52}, {"members", 36}, {"lines", 812}}},
-    {"class sizes",
      "ShardBoard",
      "twelve of its methods are Qt's events; layout and animation want "
      "a class of their own",

@@ -82,6 +82,7 @@ QTabBar::tab { background: transparent; color: @textSoft; padding: 6px 12px;
     border: 0; border-bottom: 2px solid transparent; }
 QTabBar::tab:hover { color: @text; }
 QTabBar::tab:selected { color: @text; border-bottom: 2px solid @accent; }
+QTabBar[role="page"]::tab { padding: 3px 4px; margin-left: 16px; }
 QTabBar[role="closed"]::tab:selected { color: @textSoft; border-bottom-color: transparent; }
 QTabBar[role="clusters"]::tab { padding: 3px 8px; margin-left: 8px; }
 QTabBar[role="clusters"] QToolButton { padding: 0; }

@@ -26,24 +26,63 @@ QWidget* make(EngineBridge& bridge, const Theme& theme, QWidget* parent)
 std::vector<Page> pages()
 {
     return {
-        {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>},
-        {QStringLiteral("timeline"), QObject::tr("Timeline"), make<TimelineView>},
-        {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>},
-        {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>},
-        {QStringLiteral("forecast"), QObject::tr("Forecast"), make<ForecastView>},
-        {QStringLiteral("raft"), QObject::tr("Raft"), make<RaftView>},
-        {QStringLiteral("correlation"), QObject::tr("Correlation"), make<CorrelationView>},
-        {QStringLiteral("streams"), QObject::tr("Streams"), make<StreamsView>},
-        {QStringLiteral("results"), QObject::tr("Results"), make<ResultsView>},
-        {QStringLiteral("events"), QObject::tr("Events"), make<EventsView>},
-        {QStringLiteral("operators"), QObject::tr("Operators"), make<OperatorsView>},
+        {QStringLiteral("overview"),
+         QObject::tr("Overview"),
+         {
+             {QStringLiteral("operators"), QObject::tr("Operators"), make<OperatorsView>},
+             {QStringLiteral("streams"), QObject::tr("Streams"), make<StreamsView>},
+             {QStringLiteral("events"), QObject::tr("Events"), make<EventsView>},
+         }},
+        {QStringLiteral("shards"),
+         QObject::tr("Shards"),
+         {
+             {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>},
+             {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>},
+             {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>},
+         }},
+        {QStringLiteral("forecast"),
+         QObject::tr("Forecast"),
+         {
+             {QStringLiteral("forecast"), QObject::tr("Forecast"), make<ForecastView>},
+         }},
+        {QStringLiteral("checkpoints"),
+         QObject::tr("Checkpoints"),
+         {
+             {QStringLiteral("timeline"), QObject::tr("Timeline"), make<TimelineView>},
+         }},
+        {QStringLiteral("correlation"),
+         QObject::tr("Correlation"),
+         {
+             {QStringLiteral("correlation"), QObject::tr("Correlation"), make<CorrelationView>},
+         }},
+        {QStringLiteral("results"),
+         QObject::tr("Results"),
+         {
+             {QStringLiteral("results"), QObject::tr("Results"), make<ResultsView>},
+         }},
+        {QStringLiteral("cluster"),
+         QObject::tr("Cluster"),
+         {
+             {QStringLiteral("raft"), QObject::tr("Raft"), make<RaftView>},
+         }},
     };
+}
+
+QStringList pageAndViewNames()
+{
+    QStringList names;
+    for (const Page& page : pages()) {
+        names.append(page.name);
+        for (const PageView& view : page.views)
+            names.append(view.name);
+    }
+    names.removeDuplicates();
+    return names;
 }
 
 QKeySequence keyOfPage(std::size_t place)
 {
-    return QKeySequence(
-        (place < 10 ? QStringLiteral("Ctrl+%1") : QStringLiteral("Alt+%1")).arg((place + 1) % 10));
+    return QKeySequence(QStringLiteral("Ctrl+%1").arg(place + 1));
 }
 
 }  // namespace foreshard::ui

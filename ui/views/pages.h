@@ -1,11 +1,10 @@
 #pragma once
-// The pages of the window, in the order of the navigation and of Ctrl+1 to Ctrl+0, then Alt+1: a
-// row here is all that a new page needs beside its widget and its icon.
+// The pages of the window and their tabs, in navigation order.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
 #include <QKeySequence>
-#include <QString>
+#include <QStringList>
 
 #include <cstddef>
 #include <vector>
@@ -14,12 +13,23 @@ class QWidget;
 
 namespace foreshard::ui {
 
+struct PageView {
+    QString name;  // for --view
+    QString title;
+    QWidget* (*make)(EngineBridge& bridge, const Theme& theme, QWidget* parent) = nullptr;
+};
+
 struct Page {
-    QString name;   // how --view calls it, and what its icon's file is called
-    QString title;  // for people
-    QWidget* (*make)(EngineBridge& bridge, const Theme& theme, QWidget* parent);
+    QString name;  // for --view, which then opens the first tab
+    QString title;
+    std::vector<PageView> views;  // shown as tabs if there are several
+
+    const QString& iconName() const { return views.front().name; }
 };
 std::vector<Page> pages();
+
+// The names of all pages and views, without duplicates.
+QStringList pageAndViewNames();
 
 // The shortcut of a page by its place.
 QKeySequence keyOfPage(std::size_t place);

@@ -171,10 +171,11 @@ void Handbook::follow(const QUrl& link)
         if (!file.isEmpty() && chapters_[i].file == file) list_->setCurrentRow(static_cast<int>(i));
 }
 
-void Handbook::openChapter(const QString& title)
+bool Handbook::openChapter(const QString& title)
 {
     const auto found = list_->findItems(title, Qt::MatchExactly);
     list_->setCurrentItem(found.isEmpty() ? list_->item(0) : found.front());
+    return !found.isEmpty();
 }
 
 }  // namespace foreshard::ui

@@ -28,7 +28,7 @@ public:
     explicit Handbook(const Theme& theme, QWidget* parent = nullptr);
 
     // The chapter of a page by its title; the first one when there is none.
-    void openChapter(const QString& title);
+    bool openChapter(const QString& title);
     const std::vector<Chapter>& chapters() const { return chapters_; }
 
 private:

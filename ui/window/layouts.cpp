@@ -1,9 +1,9 @@
 #include "ui/window/layouts.h"
 
 #include "ui/bridge/console_settings.h"
+#include "ui/inspector/inspector_dock.h"
 #include "ui/window/drawer.h"
 
-#include <QDockWidget>
 #include <QInputDialog>
 #include <QMainWindow>
 #include <QMenu>
@@ -78,7 +78,7 @@ void Layouts::fill(QMenu& menu)
 void Layouts::arrange(const Layout& layout)
 {
     if (!layout.panels.isEmpty()) parts_.window.restoreState(layout.panels, kVersion);
-    parts_.inspector.setVisible(layout.inspector);
+    parts_.inspector.setAllowed(layout.inspector);
     if (layout.drawer)
         parts_.drawer.open(Drawer::kAlerts);
     else
@@ -98,8 +98,8 @@ void Layouts::save(const QString& name)
     saved_.erase(std::remove_if(saved_.begin(), saved_.end(),
                                 [&name](const Layout& one) { return one.name == name; }),
                  saved_.end());
-    saved_.append({name, parts_.page(), parts_.inspector.isVisible(), parts_.drawer.isOpen(),
-                   parts_.window.saveState(kVersion)});
+    saved_.append({name, parts_.page(), parts_.inspector.allowAction()->isChecked(),
+                   parts_.drawer.isOpen(), parts_.window.saveState(kVersion)});
     if (persist_) keep(saved_);
 }
 

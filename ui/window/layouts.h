@@ -8,13 +8,13 @@
 
 #include <functional>
 
-class QDockWidget;
 class QMainWindow;
 class QMenu;
 
 namespace foreshard::ui {
 
 class Drawer;
+class InspectorDock;
 
 struct Layout {
     QString name;
@@ -30,7 +30,7 @@ class Layouts final : public QObject {
 public:
     struct Parts {
         QMainWindow& window;
-        QDockWidget& inspector;
+        InspectorDock& inspector;
         Drawer& drawer;
         std::function<QString()> page;
         std::function<void(const QString& page)> show;

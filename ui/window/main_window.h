@@ -8,34 +8,25 @@
 #include "ui/bridge/saved_clusters.h"
 #include "ui/theme/theme.h"
 #include "ui/views/pages.h"
+#include "ui/window/window_parts.h"
 
 #include <QMainWindow>
 #include <QTimer>
 
 #include <functional>
 
-class QActionGroup;
-class QButtonGroup;
-class QDockWidget;
 class QMenu;
 class QStackedWidget;
-class QToolButton;
 
 namespace foreshard::ui {
 
-class BoardView;
 class CommandPalette;
-class Drawer;
 class HealthHeader;
-class InspectorPanel;
-class KeepingActs;
 struct Place;
-class StatusEmptyPage;
-class StatusMessageBar;
 class StatusStrip;
-class TimeStrip;
-class Tour;
 class WhySheet;
+class WindowMenus;
+class WindowNews;
 
 class MainWindow final : public QMainWindow {
     Q_OBJECT
@@ -54,18 +45,20 @@ public:
 
     // Of pages(), in their order.
     static QStringList viewNames();
-    // False for an unknown name.
+    // Also accepts the name of a page. False for an unknown name.
     bool showView(const QString& name);
     QString currentView() const;
     // Asks first, then `act` is done; false: there is nothing to ask.
     bool endsSomebodysStream(const QString& verb, std::function<void()> act);
 
-    BoardView& boardView() { return *board_; }
-    StatusMessageBar& messages() { return *messages_; }
-    KeepingActs& keeping() { return *keeping_; }
-    AlertWatch& alerts() { return *alerts_; }
-    Tour& tour() { return *tour_; }
-    QList<QAction*> allActions() const { return actions_; }
+    BoardView& boardView() { return *parts_.board; }
+    StatusMessageBar& messages() { return *parts_.messages; }
+    KeepingActs& keeping() { return *parts_.keeping; }
+    AlertWatch& alerts() { return *parts_.alerts; }
+    Tour& tour() { return *parts_.tour; }
+    QList<QAction*> allActions() const;
+    // Inserts `menu` after File, and lists its actions in the palette.
+    void insertMenu(QMenu* menu);
 
 public Q_SLOTS:
     void openPalette();
@@ -94,70 +87,21 @@ protected:
 
 private:
     void buildCentre();
-    QWidget* buildNavigation(QWidget* parent);
-    void buildToolBar();
-    QWidget* buildMark(QWidget* parent);  // the cluster's name on its colour
-    void buildInspector();
-    void buildMenus();
-    void buildViewMenu();
-    void buildFileMenu();
-    void buildLanguageMenu(QMenu* menu);
-    void buildEngineMenu();
-    void buildShardMenus();
-    void buildHelpMenu();
-    void connectPages();
-    void connectBridge();
-
-    QAction* addTo(QMenu* menu, const QString& text, const QKeySequence& key = {});
-    void addIcons();
-    void chooseTheme(ThemeKind kind);
-    void markTheme();
-    void handleReply(const CommandReply& reply);
-    void handleLink();
+    void connectParts();
     void refresh();
-    void refreshPauseAction();
-    void showPage(std::size_t page);  // its place in pages_
-    void refreshStanding();
-    void checkStored();
-    void allowCommands();
-    void loadLayout();
-    void saveLayout() const;
 
     EngineBridge& bridge_;
     Theme& theme_;
     Options options_;
     QTimer timer_;
-    AlertWatch* alerts_ = nullptr;
-    KeepingActs* keeping_ = nullptr;
-    const std::vector<Page> pages_ = pages();
+    WindowParts parts_;
     QStackedWidget* centre_ = nullptr;  // the page without an engine, or the views
-    QStackedWidget* views_ = nullptr;   // as pages_
-    QButtonGroup* navigation_ = nullptr;
-    QWidget* dim_ = nullptr;
-    BoardView* board_ = nullptr;
-    StatusEmptyPage* empty_ = nullptr;
-    StatusMessageBar* messages_ = nullptr;
     HealthHeader* header_ = nullptr;
-    TimeStrip* time_ = nullptr;
-    Drawer* drawer_ = nullptr;
-    Tour* tour_ = nullptr;
     StatusStrip* strip_ = nullptr;
-    InspectorPanel* inspector_ = nullptr;
-    QDockWidget* inspectorDock_ = nullptr;
-    QToolButton* pauseButton_ = nullptr;
-    QToolButton* paletteButton_ = nullptr;
     CommandPalette* palette_ = nullptr;
     WhySheet* why_ = nullptr;
-    QAction* pauseAction_ = nullptr;
-    QAction* killAction_ = nullptr;
-    QList<QAction*> nodeActions_;  // for the selected node
-    QMenu* policies_ = nullptr;
-    QAction* paletteAction_ = nullptr;
-    QActionGroup* themeActions_ = nullptr;
-    QList<QAction*> viewActions_;  // as pages_
-    QList<QAction*> actions_;
-    QByteArray defaultState_;
-    bool checked_ = false;  // what is stored
+    WindowMenus* menus_ = nullptr;
+    WindowNews* news_ = nullptr;
     bool mayClose_ = false;
 };
 

@@ -1,6 +1,6 @@
 #include "ui/window/tour.h"
 
-#include "ui/window/why_sheet.h"
+#include "ui/inspector/why_sheet.h"
 
 #include <QBoxLayout>
 #include <QLabel>

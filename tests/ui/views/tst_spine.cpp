@@ -3,6 +3,9 @@
 #include "tests/support/shown_words.h"
 #include "tests/support/still_link.h"
 #include "ui/board/board_view.h"
+#include "ui/inspector/inspector_panel.h"
+#include "ui/inspector/shard_answer.h"
+#include "ui/inspector/why_sheet.h"
 #include "ui/models/raft_log_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/correlation_start.h"
@@ -14,14 +17,11 @@
 #include "ui/window/command_palette.h"
 #include "ui/window/drawer.h"
 #include "ui/window/health_header.h"
-#include "ui/window/inspector_panel.h"
 #include "ui/window/main_window.h"
-#include "ui/window/shard_answer.h"
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
 #include "ui/window/time_strip.h"
 #include "ui/window/tour.h"
-#include "ui/window/why_sheet.h"
 
 #include <QAction>
 #include <QChartView>

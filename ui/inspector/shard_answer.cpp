@@ -1,4 +1,4 @@
-#include "ui/window/shard_answer.h"
+#include "ui/inspector/shard_answer.h"
 
 #include "ui/theme/formatting.h"
 

@@ -1,4 +1,5 @@
-// The window's menus, shortcuts and icons.
+#include "ui/window/window_menus.h"
+
 #include "ui/board/board_view.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/shard_commands.h"
@@ -6,15 +7,14 @@
 #include "ui/theme/icons.h"
 #include "ui/theme/translation.h"
 #include "ui/views/forecast_view.h"
-#include "ui/window/command_palette.h"
 #include "ui/window/drawer.h"
 #include "ui/window/handbook.h"
-#include "ui/window/inspector_panel.h"
+#include "ui/inspector/inspector_dock.h"
+#include "ui/inspector/inspector_panel.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/layouts.h"
 #include "ui/window/main_window.h"
-#include "ui/window/places.h"
-#include "ui/window/shortcut_sheet.h"
+#include "ui/window/page_stack.h"
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
 #include "ui/window/time_strip.h"
@@ -23,17 +23,13 @@
 #include <QAction>
 #include <QActionGroup>
 #include <QApplication>
-#include <QButtonGroup>
-#include <QDockWidget>
 #include <QMenu>
 #include <QMenuBar>
-#include <QStackedWidget>
-#include <QToolButton>
 
 namespace foreshard::ui {
 namespace {
 
-// Whatever travels, a card or a panel, asks its style how long that may take.
+// Cards and panels take the duration of their animations from the style.
 void letReduceMotion(QAction& action, QWidget& window, bool persist)
 {
     const QString key = QStringLiteral("window/reduce_motion");
@@ -48,7 +44,7 @@ void letReduceMotion(QAction& action, QWidget& window, bool persist)
 
 }  // namespace
 
-QAction* MainWindow::addTo(QMenu* menu, const QString& text, const QKeySequence& key)
+QAction* WindowMenus::addTo(QMenu* menu, const QString& text, const QKeySequence& key)
 {
     auto* action = new QAction(text, this);
     action->setShortcut(key);
@@ -57,10 +53,10 @@ QAction* MainWindow::addTo(QMenu* menu, const QString& text, const QKeySequence&
     return action;
 }
 
-void MainWindow::buildMenus()
+WindowMenus::WindowMenus(const WindowParts& parts, bool persist) : QObject(&parts.window), parts_(parts), window_(parts.window), bridge_(parts.bridge), theme_(parts.theme), persist_(persist)
 {
     // A desktop's own bar has room for one of a window's clusters only.
-    if (!isWindow()) menuBar()->setNativeMenuBar(false);
+    if (!window_.isWindow()) window_.menuBar()->setNativeMenuBar(false);
     buildFileMenu();
     buildViewMenu();
     buildEngineMenu();
@@ -70,23 +66,23 @@ void MainWindow::buildMenus()
     actions_.move(0, actions_.size() - 1);
 }
 
-void MainWindow::buildFileMenu()
+void WindowMenus::buildFileMenu()
 {
-    auto* file = menuBar()->addMenu(tr("&File"));
+    auto* file = window_.menuBar()->addMenu(tr("&File"));
     auto* quit = addTo(file, tr("&Quit"), QKeySequence(QStringLiteral("Ctrl+Q")));
     quit->setMenuRole(QAction::QuitRole);
-    connect(quit, &QAction::triggered, window(), &QWidget::close);
+    connect(quit, &QAction::triggered, window_.window(), &QWidget::close);
     file->insertSeparator(quit);
     const auto add = [this, file, quit](const QString& text, const QKeySequence& key, auto act) {
         auto* action = new QAction(text, this);
         action->setShortcut(key);
         file->insertAction(quit, action);
         actions_.append(action);
-        connect(action, &QAction::triggered, keeping_, act);
+        connect(action, &QAction::triggered, parts_.keeping, act);
     };
-    auto* other = addTo(file, tr("Open a cluster or file\u2026"), QKeySequence::Open);
-    connect(other, &QAction::triggered, this, &MainWindow::startRequested);
-    connect(empty_, &StatusEmptyPage::startRequested, other, &QAction::trigger);
+    auto* other = addTo(file, tr("Jobs and clusters\u2026"), QKeySequence::Open);
+    connect(other, &QAction::triggered, &window_, &MainWindow::startRequested);
+    connect(parts_.empty, &StatusEmptyPage::startRequested, other, &QAction::trigger);
     file->insertAction(quit, other);
     file->insertSeparator(quit);
     add(tr("Save this page\u2026"), QKeySequence::Save, &KeepingActs::askWhereToSave);
@@ -98,33 +94,72 @@ void MainWindow::buildFileMenu()
     file->insertSeparator(quit);
 }
 
-void MainWindow::buildViewMenu()
+void WindowMenus::buildViewMenu()
 {
-    auto* menu = menuBar()->addMenu(tr("&View"));
-    for (std::size_t i = 0; i < pages_.size(); ++i) {
-        auto* action = addTo(menu, pages_[i].title, keyOfPage(i));
-        viewActions_.append(action);
-        connect(action, &QAction::triggered, this, [this, i] { showPage(i); });
-    }
+    auto* menu = window_.menuBar()->addMenu(tr("&View"));
+    addPageActions(menu);
     menu->addSeparator();
-    for (QAction* action : {board_->tableAction(), board_->filterAction()}) {
+    for (QAction* action : {parts_.board->tableAction(), parts_.board->filterAction(), parts_.inspector->allowAction()}) {
         menu->addAction(action);
         actions_.append(action);
     }
-    QAction* inspector = inspectorDock_->toggleViewAction();
-    inspector->setShortcut(QKeySequence(QStringLiteral("Ctrl+I")));
-    menu->addAction(inspector);
-    actions_.append(inspector);
+    setThemedIcon(parts_.board->tableAction(), QStringLiteral("table"), theme_);
     auto* drawer =
         addTo(menu, tr("Alerts, tasks, audit, events"), QKeySequence(QStringLiteral("Ctrl+J")));
     connect(drawer, &QAction::triggered, this,
-            [this] { drawer_->isOpen() ? drawer_->close() : drawer_->open(Drawer::kAlerts); });
+            [this] { parts_.drawer->isOpen() ? parts_.drawer->close() : parts_.drawer->open(Drawer::kAlerts); });
+    addFreezeAction(menu);
     auto* time = addTo(menu, tr("Rewind"), QKeySequence(QStringLiteral("Ctrl+T")));
     time->setToolTip(tr("Arrow keys, comma and period move in time; End returns to live"));
-    connect(time, &QAction::triggered, time_, [this] { time_->setFocus(); });
+    connect(time, &QAction::triggered, parts_.time, [this] { parts_.time->setFocus(); });
     menu->addSeparator();
+    buildThemeMenu(menu);
+    letReduceMotion(*addTo(menu, tr("Reduce motion")), window_, persist_);
+    auto* layouts = menu->addMenu(tr("Layout"));
+    new Layouts({window_, *parts_.inspector, *parts_.drawer, [this] { return window_.currentView(); },
+                 [this](const QString& page) { window_.showView(page); }},
+                persist_, *layouts);
+    buildLanguageMenu(menu);
+    auto* restore = addTo(menu, tr("Restore default layout"));
+    connect(restore, &QAction::triggered, &window_, &MainWindow::restoreDefaultLayout);
+}
+
+void WindowMenus::addPageActions(QMenu* menu)
+{
+    std::size_t place = 0;
+    for (const Page& page : pages()) {
+        QAction* action = addTo(menu, page.title, keyOfPage(place));
+        setThemedIcon(action, page.iconName(), theme_);
+        connect(action, &QAction::triggered, this, [this, place] { parts_.pages->showPage(static_cast<int>(place)); });
+        ++place;
+    }
+    QMenu* tabs = menu->addMenu(tr("Go to tab"));
+    for (const Page& page : pages()) {
+        for (const PageView& view : page.views) {
+            if (view.title == page.title) continue;
+            connect(addTo(tabs, view.title), &QAction::triggered, this, [this, name = view.name] { window_.showView(name); });
+        }
+    }
+}
+
+void WindowMenus::addFreezeAction(QMenu* menu)
+{
+    freezeAction_ = addTo(menu, {}, QKeySequence(QStringLiteral("Ctrl+Space")));
+    connect(freezeAction_, &QAction::triggered, this, [this] { bridge_.setPaused(!bridge_.paused()); });
+    const auto relabel = [this] {
+        const bool frozen = bridge_.paused();
+        freezeAction_->setText(frozen ? tr("Go live") : tr("Freeze view"));
+        freezeAction_->setIcon(icon(frozen ? QStringLiteral("play") : QStringLiteral("pause"), theme_));
+    };
+    connect(&bridge_, &EngineBridge::pausedChanged, this, relabel);
+    connect(&theme_, &Theme::changed, this, relabel);
+    relabel();
+}
+
+void WindowMenus::buildThemeMenu(QMenu* menu)
+{
     QMenu* themes = menu->addMenu(tr("Theme"));
-    themeActions_ = new QActionGroup(this);
+    auto* group = new QActionGroup(this);
     const std::pair<ThemeKind, QString> kinds[] = {
         {ThemeKind::kSystem, tr("System theme")},
         {ThemeKind::kDark, tr("Dark theme")},
@@ -135,33 +170,26 @@ void MainWindow::buildViewMenu()
         auto* action = addTo(themes, title);
         action->setCheckable(true);
         action->setChecked(theme_.kind() == kind);
-        action->setData(static_cast<int>(kind));
-        themeActions_->addAction(action);
-        connect(action, &QAction::triggered, this, [this, kind = kind] { chooseTheme(kind); });
+        setThemedIcon(action, QStringLiteral("theme"), theme_);
+        group->addAction(action);
+        connect(action, &QAction::triggered, this, [this, kind = kind] { theme_.apply(*qApp, kind); });
+        connect(&theme_, &Theme::changed, action, [this, action, kind = kind] { action->setChecked(theme_.kind() == kind); });
     }
-    letReduceMotion(*addTo(menu, tr("Reduce motion")), *this, options_.persist);
-    auto* layouts = menu->addMenu(tr("Layout"));
-    new Layouts({*this, *inspectorDock_, *drawer_, [this] { return currentView(); },
-                 [this](const QString& page) { showView(page); }},
-                options_.persist, *layouts);
-    buildLanguageMenu(menu);
-    auto* restore = addTo(menu, tr("Restore default layout"));
-    connect(restore, &QAction::triggered, this, &MainWindow::restoreDefaultLayout);
 }
 
-void MainWindow::buildLanguageMenu(QMenu* menu)
+void WindowMenus::buildLanguageMenu(QMenu* menu)
 {
     QMenu* languages = menu->addMenu(tr("Language"));
     auto* group = new QActionGroup(this);
-    const QString kept = options_.persist ? savedLanguage() : QString();
+    const QString kept = persist_ ? savedLanguage() : QString();
     const auto add = [&](const QString& code, const QString& title) {
         auto* action = addTo(languages, title);
         action->setCheckable(true);
         action->setChecked(kept == code);
         group->addAction(action);
         connect(action, &QAction::triggered, this, [this, code] {
-            if (options_.persist) saveLanguage(code);
-            messages_->showNews(tr("The language changes at the next start."));
+            if (persist_) saveLanguage(code);
+            parts_.messages->showNews(tr("The language changes at the next start."));
         });
     };
     add({}, tr("System language"));
@@ -169,28 +197,23 @@ void MainWindow::buildLanguageMenu(QMenu* menu)
         add(QLatin1String(language.code), QString::fromUtf8(language.name));
 }
 
-void MainWindow::buildEngineMenu()
+void WindowMenus::buildEngineMenu()
 {
-    auto* menu = menuBar()->addMenu(tr("&Engine"));
-    pauseAction_ = addTo(menu, tr("Pause"), QKeySequence(QStringLiteral("Ctrl+Space")));
-    connect(pauseAction_, &QAction::triggered, this,
-            [this] { bridge_.setPaused(!bridge_.paused()); });
-    pauseButton_->setDefaultAction(pauseAction_);
-    refreshPauseAction();
+    auto* menu = window_.menuBar()->addMenu(tr("&Engine"));
     auto* why = addTo(menu, tr("Explain the selected shard"), QKeySequence(Qt::Key_Y));
     connect(why, &QAction::triggered, this, [this] {
-        if (const auto shard = bridge_.selectedShard()) return askWhy(*shard);
-        messages_->showNews(tr("Select a shard first: click its card, or use the arrow keys."));
+        if (const auto shard = bridge_.selectedShard()) return window_.askWhy(*shard);
+        parts_.messages->showNews(tr("Select a shard first: click its card, or use the arrow keys."));
     });
-    connect(inspector_, &InspectorPanel::whyRequested, why, &QAction::trigger);
+    connect(parts_.inspector->panel(), &InspectorPanel::whyRequested, why, &QAction::trigger);
     // Their own page has the keys.
-    const auto* forecast = views_->findChild<ForecastView*>();
+    const auto* forecast = parts_.pages->view<ForecastView>();
     for (QAction* action : forecast->actions()) {
         menu->addAction(action);
         actions_.append(action);
     }
     connect(forecast->rehearseAction(), &QAction::triggered, this,
-            [this] { showView(QStringLiteral("forecast")); });
+            [this] { window_.showView(QStringLiteral("forecast")); });
     if (bridge_.readOnly()) return;
     policies_ = menu->addMenu(tr("Interval policy"));
     const IntervalPolicySetting settings[] = {
@@ -205,27 +228,20 @@ void MainWindow::buildEngineMenu()
         });
         connect(action, &QAction::triggered, this, [this, setting] {
             if (!bridge_.takesCommands() || !bridge_.snapshot()) return;
-            const auto question = [this, setting] {
-                return tr("Change the interval policy of all %1 shards to %2? The current policy "
-                          "is %3.")
-                    .arg(bridge_.snapshot()->shards.size())
-                    .arg(policyText(setting), policyText(bridge_.snapshot()->policy));
-            };
-            messages_->ask(question, tr("Set for all shards"),
-                           [this, setting] { setPolicy(bridge_, setting); });
+            setPolicy(bridge_, setting);
         });
     }
 }
 
-void MainWindow::buildShardMenus()
+void WindowMenus::buildShardMenus()
 {
     if (bridge_.readOnly()) return;
-    auto* shard = menuBar()->addMenu(tr("&Shard"));
-    for (QAction* action : board_->shardActions()) {
+    auto* shard = window_.menuBar()->addMenu(tr("&Shard"));
+    for (QAction* action : parts_.board->shardActions()) {
         shard->addAction(action);
         actions_.append(action);
     }
-    auto* node = menuBar()->addMenu(tr("&Node"));
+    auto* node = window_.menuBar()->addMenu(tr("&Node"));
     const auto add = [this, node](const QString& text, auto act) {
         auto* action = addTo(node, text);
         nodeActions_.append(action);
@@ -234,85 +250,55 @@ void MainWindow::buildShardMenus()
         });
         return action;
     };
-    add(tr("Drain the selected node\u2026"), [this](NodeId one) { drainNode(one); });
+    add(tr("Drain the selected node\u2026"), [this](NodeId one) { window_.drainNode(one); });
     add(tr("Cordon or uncordon the selected node"),
         [this](NodeId one) { toggleCordon(bridge_, one); });
-    killAction_ =
-        add(tr("Kill the selected node (drill)\u2026"), [this](NodeId one) { killNode(one); });
-    connect(&bridge_, &EngineBridge::selectionChanged, this, &MainWindow::allowCommands);
+    QAction* kill =
+        add(tr("Kill the selected node (drill)\u2026"), [this](NodeId one) { window_.killNode(one); });
+    setThemedIcon(kill, QStringLiteral("kill"), theme_);
+    connect(&bridge_, &EngineBridge::selectionChanged, this, &WindowMenus::allowCommands);
     allowCommands();
 }
 
-void MainWindow::buildHelpMenu()
+void WindowMenus::buildHelpMenu()
 {
-    auto* menu = menuBar()->addMenu(tr("&Help"));
+    auto* menu = window_.menuBar()->addMenu(tr("&Help"));
     paletteAction_ = addTo(menu, tr("Find a command"), QKeySequence(QStringLiteral("Ctrl+K")));
-    connect(paletteAction_, &QAction::triggered, this, &MainWindow::openPalette);
-    paletteButton_->setDefaultAction(paletteAction_);
+    connect(paletteAction_, &QAction::triggered, &window_, &MainWindow::openPalette);
+    setThemedIcon(paletteAction_, QStringLiteral("search"), theme_);
     auto* book = addTo(menu, tr("Handbook"), QKeySequence::HelpContents);
     connect(book, &QAction::triggered, this, [this] {
-        auto* handbook = new Handbook(theme_, this);
-        handbook->openChapter(pages_[static_cast<std::size_t>(views_->currentIndex())].title);
+        auto* handbook = new Handbook(theme_, &window_);
+        if (!handbook->openChapter(parts_.pages->currentView().title)) handbook->openChapter(parts_.pages->currentPage().title);
         handbook->show();
     });
     auto* tour = addTo(menu, tr("Tour in five steps"));
-    connect(tour, &QAction::triggered, tour_, &Tour::begin);
+    connect(tour, &QAction::triggered, parts_.tour, &Tour::begin);
     auto* keys = addTo(menu, tr("Shortcuts"), QKeySequence(QStringLiteral("?")));
-    connect(keys, &QAction::triggered, this, &MainWindow::showShortcuts);
+    connect(keys, &QAction::triggered, &window_, &MainWindow::showShortcuts);
     auto* about = addTo(menu, tr("About Foreshard"));
     about->setMenuRole(QAction::AboutRole);
     connect(about, &QAction::triggered, this, [this] {
-        messages_->showNews(tr("Foreshard %1: dynamic data sharding with predictive "
+        parts_.messages->showNews(tr("Foreshard %1: dynamic data sharding with predictive "
                                "checkpointing. GPL-3.0-or-later.")
                                 .arg(QApplication::applicationVersion()));
     });
 }
 
-void MainWindow::addIcons()
+void WindowMenus::insertMenu(QMenu* menu)
 {
-    int index = 0;
-    for (const Page& page : pages_) {
-        navigation_->button(index)->setIcon(icon(page.name, theme_));
-        viewActions_[index++]->setIcon(icon(page.name, theme_));
+    window_.menuBar()->insertMenu(window_.menuBar()->actions().at(1), menu);
+    for (QAction* action : menu->actions()) {
+        if (!action->isSeparator()) actions_.insert(actions_.size() - 1, action);
     }
-    board_->tableAction()->setIcon(icon(QStringLiteral("table"), theme_));
-    inspectorDock_->toggleViewAction()->setIcon(icon(QStringLiteral("inspector"), theme_));
-    for (QAction* action : themeActions_->actions())
-        action->setIcon(icon(QStringLiteral("theme"), theme_));
-    paletteAction_->setIcon(icon(QStringLiteral("search"), theme_));
-    if (killAction_ != nullptr) killAction_->setIcon(icon(QStringLiteral("kill"), theme_));
-    refreshPauseAction();
 }
 
-void MainWindow::refreshPauseAction()
+void WindowMenus::allowCommands()
 {
-    const bool paused = bridge_.paused();
-    pauseAction_->setText(paused ? tr("Go live") : tr("Pause"));
-    pauseAction_->setIcon(icon(paused ? QStringLiteral("play") : QStringLiteral("pause"), theme_));
-}
-
-void MainWindow::chooseTheme(ThemeKind kind)
-{
-    if (auto* application = qobject_cast<QApplication*>(QCoreApplication::instance()))
-        theme_.apply(*application, kind);
-}
-
-void MainWindow::markTheme()
-{
-    for (QAction* action : themeActions_->actions())
-        action->setChecked(action->data().toInt() == static_cast<int>(theme_.kind()));
-}
-
-void MainWindow::openPalette()
-{
-    palette_->open(actions_, [this](const QString& words) {
-        return bridge_.snapshot() ? placesFor(*bridge_.snapshot(), words) : std::vector<Place>{};
-    });
-}
-
-void MainWindow::showShortcuts()
-{
-    (new ShortcutSheet(shortcutGroups(actions_), theme_.title(), this))->show();
+    if (policies_ == nullptr) return;
+    for (QAction* action : nodeActions_)
+        action->setEnabled(bridge_.selectedNode().has_value() && bridge_.takesCommands());
+    policies_->setEnabled(bridge_.takesCommands());
 }
 
 }  // namespace foreshard::ui

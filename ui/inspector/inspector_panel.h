@@ -29,8 +29,10 @@ public:
     // `shown`. Takes ownership.
     void lend(QWidget* page);
     void showLent(bool shown);
+    bool hasContent() const;
 
 Q_SIGNALS:
+    void contentChanged();
     void moveRequested();
     void intervalRequested(QPoint global);
     void checkpointRequested();
@@ -53,7 +55,6 @@ private:
     };
 
     Page makePage(const QStringList& names);
-    void buildEmpty();
     void buildShardPage();
     void buildSeveralPage();
     void buildNodePage();
@@ -68,7 +69,7 @@ private:
     EngineBridge& bridge_;
     const Theme& theme_;
     QStackedWidget* pages_ = nullptr;
-    QLabel* empty_ = nullptr;
+    QWidget* empty_ = nullptr;
     QWidget* lent_ = nullptr;
     bool showsLent_ = false;
     Page shardPage_;

@@ -1,9 +1,9 @@
-#include "ui/window/inspector_panel.h"
+#include "ui/inspector/inspector_panel.h"
 
 #include "ui/theme/formatting.h"
 #include "ui/widgets/figure_label.h"
 #include "ui/widgets/forecast_band.h"
-#include "ui/window/shard_answer.h"
+#include "ui/inspector/shard_answer.h"
 
 #include <QFormLayout>
 #include <QGraphicsOpacityEffect>
@@ -86,11 +86,13 @@ InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget
     column->setContentsMargins(0, 0, 0, 0);
     pages_ = new QStackedWidget(this);
     column->addWidget(pages_);
-    buildEmpty();
+    empty_ = new QWidget(pages_);
+    pages_->addWidget(empty_);
     buildShardPage();
     buildSeveralPage();
     buildNodePage();
     applyTheme();
+    connect(pages_, &QStackedWidget::currentChanged, this, &InspectorPanel::contentChanged);
     fadeWhileLost(*this, bridge_);
     connect(&bridge_, &EngineBridge::figuresChanged, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::linkChanged, this, [this] { refresh(); });
@@ -98,17 +100,7 @@ InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget
     refresh();
 }
 
-void InspectorPanel::buildEmpty()
-{
-    empty_ = new QLabel(tr("Nothing selected.\n\nClick a card or a node header on the board to see "
-                           "its load, interval and recovery time."),
-                        pages_);
-    empty_->setWordWrap(true);
-    empty_->setAlignment(Qt::AlignTop | Qt::AlignLeft);
-    empty_->setContentsMargins(space::kAroundPanel, space::kAroundPanel, space::kAroundPanel, 0);
-    empty_->setProperty("role", QStringLiteral("soft"));
-    pages_->addWidget(empty_);
-}
+bool InspectorPanel::hasContent() const { return pages_->currentWidget() != empty_; }
 
 void InspectorPanel::lend(QWidget* page)
 {

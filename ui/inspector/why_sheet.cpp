@@ -1,4 +1,4 @@
-#include "ui/window/why_sheet.h"
+#include "ui/inspector/why_sheet.h"
 
 #include "ui/bridge/work_aside.h"
 #include "ui/theme/formatting.h"

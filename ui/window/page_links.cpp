@@ -1,0 +1,112 @@
+#include "ui/window/page_links.h"
+
+#include "ui/board/board_view.h"
+#include "ui/bridge/shard_commands.h"
+#include "ui/inspector/inspector_dock.h"
+#include "ui/inspector/inspector_panel.h"
+#include "ui/timeline/timeline_view.h"
+#include "ui/views/correlation_view.h"
+#include "ui/views/events_view.h"
+#include "ui/views/forecast_view.h"
+#include "ui/views/load_charts.h"
+#include "ui/views/operators_view.h"
+#include "ui/views/results_view.h"
+#include "ui/window/main_window.h"
+#include "ui/window/page_stack.h"
+#include "ui/window/places.h"
+
+namespace foreshard::ui {
+namespace {
+
+void linkInspector(const WindowParts& parts)
+{
+    MainWindow* window = &parts.window;
+    const InspectorPanel* inspector = parts.inspector->panel();
+    QObject::connect(inspector, &InspectorPanel::moveRequested, window, [&parts] {
+        parts.pages->showView(QStringLiteral("board"));
+        parts.board->setTable(false);
+        parts.board->board().beginMove();
+    });
+    QObject::connect(inspector, &InspectorPanel::intervalRequested, parts.board,
+                     &BoardView::showIntervalMenu);
+    QObject::connect(inspector, &InspectorPanel::checkpointRequested, window, [&parts] {
+        for (const ShardId shard : parts.bridge.selectedShards())
+            checkpointNow(parts.bridge, shard);
+    });
+    QObject::connect(inspector, &InspectorPanel::killRequested, window, &MainWindow::killNode);
+    QObject::connect(inspector, &InspectorPanel::drainRequested, window, &MainWindow::drainNode);
+    QObject::connect(inspector, &InspectorPanel::cordonRequested, window,
+                     [&parts](NodeId node) { toggleCordon(parts.bridge, node); });
+}
+
+void linkOverview(const WindowParts& parts)
+{
+    MainWindow* window = &parts.window;
+    QObject::connect(parts.pages->view<EventsView>(), &EventsView::whyRequested, window,
+                     &MainWindow::askWhy);
+    QObject::connect(parts.pages->view<OperatorsView>(), &OperatorsView::resultsWanted, window,
+                     [&parts](const std::string& name) {
+                         parts.pages->view<ResultsView>()->showOperator(name);
+                         parts.pages->showView(QStringLiteral("results"));
+                     });
+}
+
+void linkShards(const WindowParts& parts)
+{
+    MainWindow* window = &parts.window;
+    QObject::connect(parts.board, &BoardView::killRequested, window, &MainWindow::killNode);
+    QObject::connect(parts.board, &BoardView::seenWanted, window,
+                     [window] { window->showView(QStringLiteral("board")); });
+    QObject::connect(parts.board, &BoardView::whyRequested, window,
+                     [window](ShardId shard) { window->askWhy(shard); });
+    auto* charts = parts.pages->view<LoadChartsView>();
+    charts->setLimits(parts.alerts->limits());
+    QObject::connect(parts.alerts, &AlertWatch::limitsChanged, charts, &LoadChartsView::setLimits);
+}
+
+void linkForecast(const WindowParts& parts)
+{
+    const auto* forecast = parts.pages->view<ForecastView>();
+    QObject::connect(forecast, &ForecastView::killRequested, &parts.window, &MainWindow::killNode);
+    QObject::connect(forecast, &ForecastView::editRequested, &parts.window,
+                     [&parts](const ProposalSnapshot& open) {
+                         parts.pages->showView(QStringLiteral("board"));
+                         parts.board->draft().edit(open);
+                     });
+}
+
+void linkCheckpoints(const WindowParts& parts)
+{
+    const auto* timeline = parts.pages->view<TimelineView>();
+    InspectorPanel* inspector = parts.inspector->panel();
+    inspector->lend(timeline->details());
+    QObject::connect(timeline, &TimelineView::detailsShown, inspector, &InspectorPanel::showLent);
+    QObject::connect(timeline, &TimelineView::recordWanted, &parts.window, [&parts](Offset offset) {
+        parts.pages->showView(QStringLiteral("correlation"));
+        parts.pages->view<CorrelationView>()->searchOffset(offset);
+    });
+    QObject::connect(timeline, &TimelineView::restoreWanted, &parts.window,
+                     [&parts](ShardId shard, CheckpointId checkpoint) {
+                         restoreShard(parts.bridge, shard, checkpoint);
+                     });
+}
+
+void linkResults(const WindowParts& parts)
+{
+    QObject::connect(parts.pages->view<ResultsView>(), &ResultsView::keyWanted, &parts.window,
+                     [&parts](const Bytes& key) { parts.window.goTo({.title = {}, .key = key}); });
+}
+
+}  // namespace
+
+void linkPages(const WindowParts& parts)
+{
+    linkInspector(parts);
+    linkOverview(parts);
+    linkShards(parts);
+    linkForecast(parts);
+    linkCheckpoints(parts);
+    linkResults(parts);
+}
+
+}  // namespace foreshard::ui

@@ -1,0 +1,89 @@
+#include "ui/window/page_stack.h"
+
+#include "ui/widgets/dim_layer.h"
+
+#include <QGridLayout>
+#include <QStackedWidget>
+#include <QTabBar>
+#include <QVBoxLayout>
+
+namespace foreshard::ui {
+
+PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
+    : QWidget(parent), stack_(new QStackedWidget(this))
+{
+    for (const Page& page : pages_)
+        addPage(page, bridge, theme);
+    auto* dim = new DimLayer(theme, this);
+    auto* layers = new QGridLayout(this);
+    layers->setContentsMargins(0, 0, 0, 0);
+    layers->addWidget(stack_, 0, 0);
+    layers->addWidget(dim, 0, 0);
+    const auto dimWhileLost = [dim, &bridge] {
+        dim->setVisible(bridge.linkState() == LinkState::kLost);
+        dim->raise();
+    };
+    connect(&bridge, &EngineBridge::linkChanged, dim, dimWhileLost);
+    dimWhileLost();
+}
+
+void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& theme)
+{
+    auto* frame = new QWidget(stack_);
+    const Tabs tabs{new QTabBar(frame), new QStackedWidget(frame)};
+    tabs.bar->setObjectName(page.name + QStringLiteral("Tabs"));
+    tabs.bar->setAccessibleName(page.title);
+    tabs.bar->setProperty("role", QStringLiteral("page"));
+    tabs.bar->setExpanding(false);
+    tabs.bar->setDrawBase(false);
+    for (const PageView& one : page.views) {
+        tabs.bar->addTab(one.title);
+        tabs.views->addWidget(one.make(bridge, theme, tabs.views));
+    }
+    tabs.bar->setVisible(page.views.size() > 1);
+    connect(tabs.bar, &QTabBar::currentChanged, tabs.views, [tabs](int tab) {
+        tabs.views->setCurrentIndex(tab);
+        if (!tabs.bar->hasFocus()) tabs.views->currentWidget()->setFocus();
+    });
+    auto* column = new QVBoxLayout(frame);
+    column->setContentsMargins(0, 0, 0, 0);
+    column->setSpacing(0);
+    column->addWidget(tabs.bar);
+    column->addWidget(tabs.views, 1);
+    stack_->addWidget(frame);
+    tabs_.push_back(tabs);
+}
+
+bool PageStack::showView(const QString& name)
+{
+    for (std::size_t page = 0; page < pages_.size(); ++page) {
+        const std::vector<PageView>& views = pages_[page].views;
+        for (std::size_t tab = 0; tab < views.size(); ++tab) {
+            if (pages_[page].name != name && views[tab].name != name) continue;
+            tabs_[page].bar->setCurrentIndex(static_cast<int>(tab));
+            showPage(static_cast<int>(page));
+            return true;
+        }
+    }
+    return false;
+}
+
+void PageStack::showPage(int page)
+{
+    stack_->setCurrentIndex(page);
+    currentWidget()->setFocus();
+    Q_EMIT pageChanged(page);
+}
+
+std::size_t PageStack::place() const { return static_cast<std::size_t>(stack_->currentIndex()); }
+
+const Page& PageStack::currentPage() const { return pages_[place()]; }
+
+const PageView& PageStack::currentView() const
+{
+    return currentPage().views[static_cast<std::size_t>(tabs_[place()].views->currentIndex())];
+}
+
+QWidget* PageStack::currentWidget() const { return tabs_[place()].views->currentWidget(); }
+
+}  // namespace foreshard::ui

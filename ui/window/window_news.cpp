@@ -1,0 +1,86 @@
+#include "ui/window/window_news.h"
+
+#include "ui/bridge/work_aside.h"
+#include "ui/theme/formatting.h"
+#include "ui/window/main_window.h"
+#include "ui/window/standing.h"
+#include "ui/window/status_message_bar.h"
+#include "ui/window/time_strip.h"
+
+#include <utility>
+
+namespace foreshard::ui {
+
+WindowNews::WindowNews(const WindowParts& parts)
+    : QObject(&parts.window), parts_(parts), bridge_(parts.bridge)
+{
+    connect(&bridge_, &EngineBridge::replyArrived, this, &WindowNews::handleReply);
+    connect(&bridge_, &EngineBridge::figuresChanged, this, &WindowNews::refreshStanding);
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
+        const QString text = tr("Another cluster is now at this address: its data directory is %1.")
+                                 .arg(plainText(bridge_.newest()->dataDirectory));
+        parts_.messages->forget();
+        parts_.messages->showError(text, text);
+    });
+}
+
+void WindowNews::refresh()
+{
+    const bool lost = bridge_.linkState() == LinkState::kLost;
+    // Messages about one state of the link do not apply to the next.
+    if (std::exchange(lost_, lost) != lost) parts_.messages->forget();
+    refreshStanding();
+    parts_.messages->refresh();
+    checkStored();
+}
+
+void WindowNews::refreshStanding()
+{
+    StatusMessageBar::Standing standing = standingOf(bridge_, parts_.time->marks());
+    standing.act = [this] {
+        if (bridge_.paused()) return bridge_.setPaused(false);
+        if (bridge_.sight() == EngineSight::kLive)
+            return parts_.window.jump({.page = QStringLiteral("forecast")});
+        Q_EMIT parts_.window.connectRequested(bridge_.liveEndpoint());
+    };
+    parts_.messages->setStanding(std::move(standing));
+    parts_.messages->setQuiet(quietTextOf(bridge_.history()));
+}
+
+// No engine checks the files of a stopped job, so damage would otherwise surface much later.
+void WindowNews::checkStored()
+{
+    // Larger directories are verified on request, on the Correlation page.
+    constexpr std::uint64_t kCheckedBytesMax = 4ULL << 30U;
+    const EngineSight sight = bridge_.newestSight();
+    const bool still = sight == EngineSight::kEnded || sight == EngineSight::kKilled;
+    if (checked_ || !still || !bridge_.newest() || !bridge_.insight().verify) return;
+    checked_ = true;
+    if (bridge_.newest()->boxBytes > kCheckedBytesMax) return;
+    workAside(this, bridge_.insight().verify(), [this](const Result<std::string>& answer) {
+        if (answer.ok()) return;
+        const QString why = engineText(answer.error().message);
+        parts_.messages->showError(tr("The stored data is damaged: %1").arg(why), why);
+    });
+}
+
+void WindowNews::handleReply(const CommandReply& reply)
+{
+    const QString asked = bridge_.commands().text(reply.id);
+    if (bridge_.commands().isPreview(reply.id)) return;  // for whoever asked
+    const SentCommand* command = bridge_.commands().find(reply.id);
+    const QString outcome = command == nullptr ? QString() : outcomeText(*command);
+    if (!reply.ok) {
+        const QString details = QStringLiteral("%1\n%2\ncode: %3\ncommand: %4\ntime: %5\n")
+                                    .arg(asked, outcome, QLatin1String(errcName(reply.code)))
+                                    .arg(reply.id)
+                                    .arg(formatDateTime(command == nullptr ? 0 : command->wallMs));
+        parts_.messages->showError(tr("%1: %2").arg(asked, outcome), details);
+        return;
+    }
+    // The answers of a search belong to the correlation view.
+    if (reply.segmentsAsked > 0 || asked.isEmpty()) return;
+    parts_.messages->showNews(tr("%1: %2").arg(asked, outcome));
+}
+
+}  // namespace foreshard::ui
