@@ -95,6 +95,35 @@ std::string capacityForecastLine(const CapacitySnapshot& capacity)
                   capacityTimeText(peak->minute * 60'000).c_str());
 }
 
+ordered_json incidentOutcomeJson(const IncidentOutcome& outcome)
+{
+    return {{"late_share", outcome.work > 0 ? outcome.lateWork / outcome.work : 0},
+            {"longest_wait_ms", outcome.longestWaitMs},
+            {"node_hours", outcome.nodeHours}};
+}
+
+ordered_json capacityIncidentJson(const CapacityIncident& one)
+{
+    return {{"id", one.id},
+            {"cause", nameOf(one.cause)},
+            {"forecast_ms", timeOrNull(one.forecastMs)},
+            {"taken_ms", one.actedMs},
+            {"ready_ms", timeOrNull(one.readyMs)},
+            {"load_came_ms", timeOrNull(one.loadCameMs)},
+            {"reactive_ms", timeOrNull(one.reactiveMs)},
+            {"ended_ms", timeOrNull(one.endedMs)},
+            {"from_nodes", one.fromNodes},
+            {"to_nodes", one.toNodes},
+            {"peak_load", inNodes(one.peakLoad)},
+            {"records", one.records},
+            {"late_records", one.lateRecords},
+            {"with_prediction", incidentOutcomeJson(one.chosen)},
+            {"without_prediction", incidentOutcomeJson(one.reactive)},
+            {"recovered_shards", one.recoveredShards},
+            {"recovery_ms", one.recoveryMs},
+            {"recovery_target_ms", one.recoveryTargetMs}};
+}
+
 bool isCapacityEvent(EventCode code)
 {
     return (code >= EventCode::kAutoscaleChanged && code <= EventCode::kShardPrepared)
@@ -137,6 +166,17 @@ ordered_json capacityJson(const CapacitySnapshot& capacity)
                                         {"due", one.baseFixed}});
     }
     json["actions"] = capacityActionsJson(capacity.actions);
+    json["planned"] = ordered_json::array();
+    for (const PlannedAction& one : capacity.planned) {
+        json["planned"].push_back({{"kind", nameOf(one.kind)},
+                                   {"at_ms", one.atMs},
+                                   {"ready_ms", one.readyMs},
+                                   {"from_nodes", one.fromNodes},
+                                   {"to_nodes", one.toNodes}});
+    }
+    json["incidents"] = ordered_json::array();
+    for (const CapacityIncident& one : capacity.incidents)
+        json["incidents"].push_back(capacityIncidentJson(one));
     return json;
 }
 

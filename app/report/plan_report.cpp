@@ -102,6 +102,7 @@ Json proposalsJson(const ClusterSnapshot& s)
         proposals.push_back({{"id", one.id},
                              {"wall_ms", one.wallMs},
                              {"state", nameOf(one.state)},
+                             {"withdrawn", one.withdrawn},
                              {"need", one.need},
                              {"command", one.command},
                              {"busiest_if_nothing", shareOf(one.idle)},

@@ -70,6 +70,18 @@ public:
         paid_ += change;
     }
 
+    // Keeps the nodes and the queue. Open orders arrive within the new lead.
+    void retune(int leadSteps, double patienceSteps)
+    {
+        std::vector<int> arrivals(static_cast<std::size_t>(std::max(leadSteps, 1)));
+        for (std::size_t ahead = 1; ahead <= arrivals_.size(); ++ahead)
+            arrivals[ahead < arrivals.size() ? ahead : 0] +=
+                arrivals_[(slot_ + ahead) % arrivals_.size()];
+        arrivals_.swap(arrivals);
+        slot_ = 0;
+        patience_ = patienceSteps;
+    }
+
     double queue() const { return queue_; }    // in node-steps
     double served() const { return served_; }  // in the last step
     int nodes() const { return paid_; }        // live or ordered

@@ -35,8 +35,11 @@ fs_add_module(engine_control_core
         scaling/action_log.cpp
         scaling/autoscaler.cpp
         scaling/capacity_core.cpp
+        scaling/capacity_plan.cpp
+        scaling/capacity_trail.cpp
         scaling/demand_window.cpp
         scaling/expectations.cpp
+        scaling/incident_log.cpp
         scaling/late_counter.cpp
         scaling/savings_estimate.cpp
         shards/assign_message.cpp

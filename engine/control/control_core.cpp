@@ -252,6 +252,7 @@ void ControlCore::recovered(Instant now, const Recovered& recovered, Effects& ef
     std::optional<RecoverySnapshot> recovery = ownership_.recovered(now, recovered);
     if (!recovery) return;
     loads_.tracker().noteRestore(std::chrono::milliseconds(recovery->totalMs - recovery->replayMs));
+    scaling_.autoscaler.heard(*recovery);
     effects.add(NoteRecovery{*std::move(recovery)});
 }
 

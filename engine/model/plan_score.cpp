@@ -4,14 +4,27 @@
 
 namespace foreshard {
 
+PlanEffect effectOf(const ProposalSnapshot& proposal)
+{
+    constexpr double kLeastGain = 50'000;
+    constexpr Ppm kBusyNode = 800'000;
+    if (proposal.awayMs > 0 || proposal.prepares) return PlanEffect::kUnmeasured;
+    if (proposal.state == ProposalState::kVain) return PlanEffect::kNone;
+    if (proposal.state != ProposalState::kGood) return PlanEffect::kUnmeasured;
+    if (proposal.has + kLeastGain <= proposal.without)
+        return proposal.has < kOneNode ? PlanEffect::kHelped : PlanEffect::kStillOverloaded;
+    if (proposal.has >= kBusyNode) return PlanEffect::kNone;
+    return proposal.idle < kBusyNode ? PlanEffect::kUnmeasured : PlanEffect::kNotNeeded;
+}
+
 PlanScore scoreOf(const std::vector<ProposalSnapshot>& proposals)
 {
     PlanScore score;
     double sum = 0;
     for (const ProposalSnapshot& one : proposals) {
-        const bool good = one.state == ProposalState::kGood;
-        if (!good && one.state != ProposalState::kVain) continue;
-        if (one.awayMs > 0) continue;  // a standby is not for less load
+        const PlanEffect effect = effectOf(one);
+        if (effect == PlanEffect::kUnmeasured) continue;
+        const bool good = effect == PlanEffect::kHelped || effect == PlanEffect::kStillOverloaded;
         ++score.plans;
         score.helped += good ? 1U : 0U;
         sum += static_cast<double>(one.without) - static_cast<double>(one.has);

@@ -19,6 +19,20 @@ bool isSimilarLead(std::size_t one, std::size_t other)
     return std::max(one, other) <= std::min(one, other) * 5 / 4 + 1;
 }
 
+// The rule's signal is an upper quantile of the peak within the lead. Later minutes are assumed to
+// keep the current distance between that quantile and the median.
+void projectCapacity(RuleSetting rule, Minute lead, CapacityAdvice& advice)
+{
+    Ppm median = 0;
+    for (const ForecastPoint& point : advice.curve)
+        if (point.minute <= advice.at + lead) median = std::max(median, point.p50);
+    rule.shape.capped = false;
+    for (ForecastPoint& point : advice.curve) {
+        const double signal = demandOf({point.p50 + std::max(advice.peak - median, 0)});
+        point.capacity = clampPpm(kOneNode * latestCapacity({&signal, 1}, 1, rule));
+    }
+}
+
 }  // namespace
 
 LeadForecaster& CapacityAdvisor::update(std::uint64_t historyId, const LoadSeries& history,
@@ -65,6 +79,7 @@ CapacityAdvice CapacityAdvisor::advise(std::uint64_t historyId, const LoadSeries
     advice.peak = clampPpm(kPpmPerDemand * peaks.back());
     advice.capacity = clampPpm(kOneNode * latestCapacity(peaks, 1, verdict_.forecast));
     advice.curve = forecaster.curve(verdict_.model, end_, kPpmPerDemand);
+    projectCapacity(verdict_.forecast, static_cast<Minute>(forecaster.leadSteps()), advice);
     advice.problem = forecaster.networkProblem();
     return advice;
 }

@@ -22,6 +22,7 @@ public:
                   BlobStore& blobs);
 
     std::int64_t at(WallMillis wall) const { return anchorMs_ + (wall - anchorWall_) * speed_; }
+    WallMillis wallAt(std::int64_t ms) const { return anchorWall_ + (ms - anchorMs_) / speed_; }
 
 private:
     std::int64_t speed_;

@@ -41,6 +41,7 @@ public:
     // The capacity clock at the last tick or report. It jumps when the wall clock does.
     std::int64_t nowMs() const { return nowMs_; }
     Minute minute() const { return minuteOfTime(nowMs_); }
+    const CapacityClock& clock() const { return clock_; }
     double speed() const { return options_.clock.speed; }
 
     // Ends at minute(), or slightly earlier while an edge report is outstanding.

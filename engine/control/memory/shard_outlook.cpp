@@ -46,6 +46,24 @@ std::optional<ShardPeak> ShardOutlook::peak(Minute first, Minute end,
     return peak;
 }
 
+std::vector<ShardShares> ShardOutlook::usualShares(Minute now) const
+{
+    constexpr std::array<Minute, 16> kAhead{10,  20,  30,  40,  50,  60,  120,  180,
+                                            240, 360, 480, 600, 720, 960, 1200, 1430};
+    constexpr std::size_t kValuesMax = 4096;  // every snapshot carries them
+    const std::size_t stride = kAhead.size() * view_.assignment.shards.size() / kValuesMax + 1;
+    std::vector<ShardShares> all;
+    for (std::size_t i = stride / 2; i < kAhead.size(); i += stride) {
+        ShardPeak usual{now + kAhead[i], kOneNode};
+        distribute(usual);
+        ShardShares& shares = all.emplace_back(ShardShares{usual.minute});
+        if (usual.profile.empty()) continue;
+        for (const auto& [id, share] : usual.shards)
+            shares.millionths.push_back(static_cast<std::uint32_t>(clampPpm(share)));
+    }
+    return all;
+}
+
 void ShardOutlook::distribute(ShardPeak& peak) const
 {
     if (view_.assignment.routing == RoutingMode::kKeyed)

@@ -34,6 +34,8 @@ public:
     bool empty() const { return curve_.empty() && expectations_.empty(); }
     // The first minute with the highest total in [first, end). Nothing if no load is forecast.
     std::optional<ShardPeak> peak(Minute first, Minute end, Ppm ForecastPoint::*quantile) const;
+    // For times within the next day; for fewer times if there are many shards.
+    std::vector<ShardShares> usualShares(Minute now) const;
 
 private:
     double forecastAt(Minute minute, Ppm ForecastPoint::*quantile) const;

@@ -104,6 +104,26 @@ std::string needOf(std::pair<NodeId, std::size_t> has, const ControlView& view,
            + percent(busiest(nodes)->second) + " load";
 }
 
+// The planner counts a node's backlog as load, which can make its figure far higher than the
+// node's measured one.
+std::string overloadOf(std::pair<NodeId, double> node, const ControlView& view,
+                       const LoadTracker& loads)
+{
+    double arriving = 0;
+    for (const auto& [id, shard] : view.assignment.shards)
+        if (shard.node == node.first) arriving += loads.of(id).ahead[kThreeSeconds].p50;
+    const std::string text =
+        nameOf(node.first) + " is forecast to reach " + percent(node.second) + " of capacity";
+    const double backlog = node.second - arriving;
+    return text
+           + (backlog < Balancer::kWorth ? "" : ", of which " + percent(backlog) + " is backlog");
+}
+
+bool isNear(double load, Ppm stated)
+{
+    return std::abs(load - stated) <= std::max(1.5 * Balancer::kWorth, 0.2 * stated);
+}
+
 // What the best node for a standby of the shard would have with it.
 double leastWith(const ShardAssignment& owner, const LoadTracker& loads, const Placement& placement,
                  const std::map<NodeId, double>& nodes)
@@ -149,14 +169,22 @@ std::optional<Balancer::Draft> relief(const ControlView& view, const LoadTracker
     const auto over = std::clamp(static_cast<std::uint32_t>(std::ceil(ofKey / kPartOfKey)), 2U,
                                  std::max(2U, view.assignment.nodes));
     const double left = busiest(nodes)->second - ofKey * (over - 1) / over;
-    return Balancer::Draft{IsolateCommand{key, kAnyNode, over}, clampPpm(left),
-                           "isolate '" + printable(key) + "' --over " + std::to_string(over)};
+    return Balancer::Draft{IsolateCommand{key, kAnyNode, over},
+                           clampPpm(left),
+                           "isolate '" + printable(key) + "' --over " + std::to_string(over),
+                           {},
+                           {},
+                           {},
+                           {},
+                           shard};
 }
 
 }  // namespace
 
 std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effects)
 {
+    if (open_ && open_->version != view_.assignment.version)
+        withdraw("the shard map has changed", effects);
     if (planRuns) {
         quiet_ = now;
         since_.reset();
@@ -168,6 +196,7 @@ std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effec
     // The same report again says nothing of now.
     if (std::exchange(tick_, view_.edge.report().tick) == view_.edge.report().tick)
         return std::nullopt;
+    if (open_) watchOpen(now, loadsWith({}), effects);
     if (!isCalm(now)) {
         since_.reset();
         return std::nullopt;
@@ -179,7 +208,6 @@ std::optional<Command> Balancer::step(Instant now, bool planRuns, Effects& effec
     }
     const std::map<NodeId, double> nodes = loadsWith({});
     const bool need = nodes.size() > 1 && busiest(nodes)->second >= kFull;
-    watchOpen(now, nodes, effects);
     if (!need) since_.reset();
     if (mode_ == BalanceMode::kOff) return std::nullopt;
     if (need && !since_) since_ = now;
@@ -280,55 +308,49 @@ std::optional<Balancer::Draft> Balancer::guard(Instant now, const std::map<NodeI
     return draft;
 }
 
-bool Balancer::fits(const std::map<NodeId, double>& nodes) const
+std::string Balancer::objection(Instant now, const std::map<NodeId, double>& nodes)
 {
-    // The plan was drawn up for other loads, or for shards that have moved since.
-    const bool grown = busiest(nodes)->second > open_->shown.idle + kWorth && !open_->preparation;
-    return open_->version == view_.assignment.version && !grown;
-}
-
-bool Balancer::renew(const std::map<NodeId, double>& nodes, Effects& effects)
-{
-    // Whoever accepts it gets the steps that were read.
-    const auto* plan = std::get_if<PlanCommand>(&open_->body);
-    std::optional<Draft> now;
-    if (plan != nullptr && open_->version == view_.assignment.version) {
-        const Ppm after = busiestBehind(planner_, plan->steps, nodes);
-        if (after + kWorth / 2 <= busiest(nodes)->second)
-            now = Draft{open_->body, after, open_->shown.command};
-    } else if (plan == nullptr) {
-        now = draft(nodes);
-        if (now && now->help != open_->shown.command) now.reset();
+    const ProposalSnapshot& shown = open_->shown;
+    if (nodes.empty() || !isCalm(now)) return "a node or shard is not reporting";
+    if (open_->preparation) {
+        const std::optional<Preparation> due = ahead_->draft(now);
+        return due && isNear(due->without, shown.idle) ? "" : "the expected load has changed";
     }
-    if (!now) return false;
-    show(nodes, std::move(*now), *open_);
-    effects.add(NoteProposal{open_->shown});
-    return true;
+    if (const auto* standby = std::get_if<StandbyCommand>(&open_->body)) {
+        const bool holds = standbys_.holds(now, *standby, std::chrono::milliseconds(shown.awayMs));
+        return holds ? "" : "the recovery estimate has changed";
+    }
+    for (const auto node : {open_->node ? nodes.find(*open_->node) : nodes.end(), busiest(nodes)}) {
+        if (node != nodes.end() && !isNear(node->second, shown.idle))
+            return "the forecast for " + nameOf(node->first) + " changed to "
+                   + percent(node->second);
+    }
+    const auto* plan = std::get_if<PlanCommand>(&open_->body);
+    const Ppm after = plan == nullptr ? shown.after : busiestBehind(planner_, plan->steps, nodes);
+    return isNear(after, shown.after) ? "" : "the plan's result changed to " + percent(after);
 }
 
 void Balancer::watchOpen(Instant now, const std::map<NodeId, double>& nodes, Effects& effects)
 {
-    if (!open_ || nodes.size() < 2) return;
-    // Somebody may still think about it while the need comes and goes.
-    const bool near = open_->shown.awayMs > 0 || busiest(nodes)->second >= kFull - kWorth;
-    const Nanos age = now - open_->at;
-    if (age >= (near ? kProposedAgain : kThoughtOver)) {
-        passOver(nodes, "no decision was made", effects);
-    } else if (age >= kLasts && !fits(nodes) && !renew(nodes, effects)) {
-        passOver(nodes, "it no longer applies", effects);
-        proposed_.reset();  // another one may come at once
-    } else {
-        return;
-    }
+    const std::string why = objection(now, nodes);
+    if (why.empty()) open_->heldAt = now;
+    open_->shown.has = nodes.empty() ? 0 : clampPpm(busiest(nodes)->second);
+    if (now - open_->heldAt >= kWithdrawnAfter) return withdraw(why, effects);
+    const bool near = open_->shown.awayMs > 0 || open_->shown.has >= kFull - kWorth;
+    if (now - open_->at < (near ? kProposedAgain : kThoughtOver)) return;
+    ProposalSnapshot shown = std::exchange(open_, std::nullopt)->shown;
+    shown.state = ProposalState::kPassed;
+    shown.verdict = "no decision was made";
+    effects.add(NoteProposal{std::move(shown)});
     if (!near) said_.clear();  // the next need is another one
 }
 
 void Balancer::show(const std::map<NodeId, double>& nodes, Draft draft, Proposal& made) const
 {
     ProposalSnapshot& shown = made.shown;
-    shown.need = !draft.need.empty() ? draft.need
-                                     : nameOf(busiest(nodes)->first) + " is forecast to reach "
-                                           + percent(busiest(nodes)->second) + " of capacity";
+    if (draft.need.empty()) made.node = busiest(nodes)->first;
+    shown.need = made.node ? overloadOf(*busiest(nodes), view_, loads_) : draft.need;
+    shown.prepares = draft.preparation.has_value();
     shown.command = draft.help;
     shown.idle = draft.preparation ? draft.preparation->without : clampPpm(busiest(nodes)->second);
     shown.after = draft.after;
@@ -337,6 +359,13 @@ void Balancer::show(const std::map<NodeId, double>& nodes, Draft draft, Proposal
     if (const auto* plan = std::get_if<PlanCommand>(&draft.body)) {
         shown.forecast = planner_.forecast(plan->steps, {});
         shown.steps = plan->steps;
+    }
+    if (const auto* standby = std::get_if<StandbyCommand>(&draft.body))
+        shown.shard = standby->shard;
+    if (const auto* isolate = std::get_if<IsolateCommand>(&draft.body)) {
+        shown.shard = draft.shard;
+        shown.key = isolate->key;
+        shown.over = isolate->over;
     }
     made.body = std::move(draft.body);
     made.preparation = std::move(draft.preparation);
@@ -350,7 +379,7 @@ void Balancer::propose(Instant now, const std::map<NodeId, double>& nodes, Draft
     ProposalSnapshot& shown = made.shown;
     shown.id = ++lastId_;
     show(nodes, std::move(draft), made);
-    made.at = now;
+    made.at = made.heldAt = now;
     said_ = nameOf(busiest(nodes)->first) + shown.command;
     effects.add(NoteProposal{shown});
     if (mode_ != BalanceMode::kPropose) return;
@@ -407,15 +436,14 @@ void Balancer::make(Instant now, const std::string& actor, Effects& effects)
                     + made.shown.command + "`, which reduces it to " + outcomeOf(made.shown));
 }
 
-void Balancer::passOver(const std::map<NodeId, double>& nodes, const std::string& why,
-                        Effects& effects)
+void Balancer::withdraw(const std::string& why, Effects& effects)
 {
     ProposalSnapshot shown = std::exchange(open_, std::nullopt)->shown;
     shown.state = ProposalState::kPassed;
-    shown.has = clampPpm(busiest(nodes)->second);
-    shown.verdict = why + ": the busiest node is forecast at " + percent(shown.has)
-                    + "; the forecast without the plan was " + percent(shown.idle);
+    shown.withdrawn = true;
+    shown.verdict = "withdrawn because " + why;
     effects.add(NoteProposal{std::move(shown)});
+    proposed_.reset();  // a proposal with current figures may follow immediately
 }
 
 bool Balancer::isCalm(Instant now) const

@@ -38,6 +38,7 @@ public:
     static constexpr Ppm kWorth = 100'000;  // that a plan must take off the busiest node
     static constexpr Nanos kLasts = 1s;     // the need, before anything is done
     static constexpr Nanos kStays = 15s;    // a shard that was moved
+    static constexpr Nanos kWithdrawnAfter = 2s;  // of figures that do not hold
     static constexpr Nanos kJudgedAfter = 5s;
     static constexpr Ppm kIdle = 300'000;    // no node has so much to do
     static constexpr Nanos kIdleFor = 5min;  // before a shard is given up, and between two
@@ -55,6 +56,7 @@ public:
         Nanos away{0};          // of a standby: see ProposalSnapshot
         Nanos awayAfter{0};
         std::optional<Preparation> preparation = {};
+        ShardId shard = kNoShard;  // that has the hot key
     };
 
     Balancer(const ControlView& view, const LoadTracker& loads, const Planner& planner,
@@ -94,6 +96,8 @@ private:
         CommandBody body;
         Instant at;
         std::optional<Preparation> preparation;
+        std::optional<NodeId> node;  // the overloaded one
+        Instant heldAt;              // when the figures were last confirmed
         // Of one that is carried out:
         Owners before;  // the plan, of the shards that it names; of all if it names none
         LogIndex version = 0;
@@ -122,12 +126,9 @@ private:
     void watchOpen(Instant now, const std::map<NodeId, double>& nodes, Effects& effects);
     // Writes down what the draft would do for these loads.
     void show(const std::map<NodeId, double>& nodes, Draft draft, Proposal& made) const;
-    // The open proposal goes on with the figures of now, if its plan would still help.
-    bool renew(const std::map<NodeId, double>& nodes, Effects& effects);
-    // Does the open proposal still fit, with the loads and the shard map of now?
-    bool fits(const std::map<NodeId, double>& nodes) const;
-    // The need is over or another one, or nobody has answered for long.
-    void passOver(const std::map<NodeId, double>& nodes, const std::string& why, Effects& effects);
+    // Why the open proposal's figures do not hold; empty if they do.
+    std::string objection(Instant now, const std::map<NodeId, double>& nodes);
+    void withdraw(const std::string& why, Effects& effects);
 
     const ControlView& view_;
     const LoadTracker& loads_;

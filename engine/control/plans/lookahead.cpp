@@ -34,6 +34,12 @@ void Lookahead::update(const CapacityAdvice& advice,
 {
     outlook_.update(advice, expectations);
     wantedNodes_ = wantedNodes;
+    if (advice.curve.empty() && expectations.empty()) return;
+    // Reading the profiles decodes many hours of history.
+    const Minute period = std::max<Minute>(5, std::llround(memory_.speed() / 12));
+    const std::pair current{memory_.minute() / period, parts_.view.assignment.shards.size()};
+    if (std::exchange(sharesFor_, current) != current)
+        shares_ = outlook_.usualShares(memory_.minute());
 }
 
 void Lookahead::tick(Instant now)
@@ -65,6 +71,7 @@ std::optional<Preparation> Lookahead::draft(Instant now)
 {
     if (std::optional<Preparation> splits = splitForNodes()) return splits;
     const auto foreseen = std::exchange(foreseenMs_, {});
+    planned_.clear();
     if (outlook_.empty()) return std::nullopt;
     Nanos slowest{0};
     for (const auto& [id, shard] : parts_.view.assignment.shards)
@@ -78,8 +85,15 @@ std::optional<Preparation> Lookahead::draft(Instant now)
         if (!found) continue;
         const auto known = foreseen.find(found->shard);
         const std::int64_t sinceMs = known == foreseen.end() ? memory_.nowMs() : known->second;
-        foreseenMs_[found->shard] = sinceMs;
-        if (peak->minute - minute > leadOf(found->duration)) continue;
+        const bool isNew = foreseenMs_.emplace(found->shard, sinceMs).second;
+        if (const Minute start = peak->minute - leadOf(found->duration); start > minute) {
+            if (isNew) {
+                planned_.push_back({CapacityActionKind::kPrepareShard, peak->cause,
+                                    startOfMinute(start), startOfMinute(peak->minute), 0, 0,
+                                    found->shard, found->need});
+            }
+            continue;
+        }
         found->due = peak->minute;
         found->action.cause = peak->cause;
         found->action.expectedLoad = clampPpm(peak->shards.at(found->shard));

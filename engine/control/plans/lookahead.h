@@ -23,6 +23,9 @@ public:
     void tick(Instant now);
     // The last 16, newest last, numbered from 1.
     const std::vector<CapacityAction>& actions() const { return log_.actions(); }
+    // The preparations that the last draft() found not yet due.
+    const std::vector<PlannedAction>& planned() const { return planned_; }
+    const std::vector<ShardShares>& shares() const { return shares_; }
 
     // The preparation that is due. REQUIRES: every shard is live, and no plan is in progress.
     std::optional<Preparation> draft(Instant now);
@@ -46,6 +49,9 @@ private:
     Instant tickedAt_;
     bool outlookSet_ = false;
     std::map<ShardId, std::int64_t> foreseenMs_;  // when a shard's need first appeared
+    std::vector<PlannedAction> planned_;
+    std::vector<ShardShares> shares_;
+    std::pair<Minute, std::size_t> sharesFor_;  // the period and the number of shards
 };
 
 }  // namespace foreshard

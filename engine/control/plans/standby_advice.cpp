@@ -100,6 +100,16 @@ bool StandbyAdvice::isDone(const StandbyCommand& command) const
     return command.standby != StandbyWish::kOn || ownership_.standbys().isReady(command.shard);
 }
 
+bool StandbyAdvice::holds(Instant now, const StandbyCommand& command, Nanos away) const
+{
+    const IntervalPolicySetting& policy = view_.assignment.policy;
+    const Nanos target = std::chrono::milliseconds(policy.backWithinMs);
+    const Away is = forecast_.all(now).at(command.shard);
+    if (command.standby != StandbyWish::kOn)
+        return policy.kind != PolicyKind::kPromise || is.restored < target;
+    return is.time > std::max(target, away / 2) && is.time < 2 * away;
+}
+
 void StandbyAdvice::judge(Instant now, const StandbyCommand& command, ProposalSnapshot& shown) const
 {
     const bool done = isDone(command);

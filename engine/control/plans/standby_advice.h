@@ -39,6 +39,8 @@ public:
     void taken(const StandbyCommand& command);
     // Has the shard what it is to have? A standby that still catches up is none.
     bool isDone(const StandbyCommand& command) const;
+    // Whether the shard's recovery time is still about `away`, and still calls for the command.
+    bool holds(Instant now, const StandbyCommand& command, Nanos away) const;
     // Adds the verdict, and whether it is a good one.
     void judge(Instant now, const StandbyCommand& command, ProposalSnapshot& shown) const;
 

@@ -55,6 +55,15 @@ void Autoscaler::heard(const NodeReport& report)
     late_.heard(report, 1000 * limitMs / parts_.memory.speed());
 }
 
+void Autoscaler::heard(const RecoverySnapshot& recovery)
+{
+    if (recovery.cause != RestoreCause::kNodeKilled && recovery.cause != RestoreCause::kNodeSilent)
+        return;
+    const IntervalPolicySetting& policy = view_.assignment.policy;
+    core_.recovered(recovery.totalMs,
+                    policy.kind == PolicyKind::kPromise ? policy.backWithinMs : 0);
+}
+
 CapacityInputs Autoscaler::inputs(Instant now)
 {
     const LoadMemory& memory = parts_.memory;
@@ -92,6 +101,7 @@ void Autoscaler::tick(Instant now, bool ending, Effects& effects)
 
     core_.tick(inputs(now), memory.series(), client_.advice(memory.minute(), memory.speed()),
                effects);
+    if (!core_.advice().curve.empty()) lastForecast_ = core_.advice();
     const CapacityState& state = core_.state();
     const bool totalsDue = state.settings.mode != AutoscaleMode::kOff
                            && (ending || now - storedAt_ >= kStoreTotalsEvery);
@@ -148,6 +158,16 @@ CapacitySnapshot Autoscaler::snapshot() const
     shown.provisioner = options_.provisioner;
     shown.problem = parts_.pool.status().problem;
     shown.historyMinutes = static_cast<Minute>(parts_.memory.series().minutes.size());
+    if (shown.nowMs != 0) shown.wallMs = parts_.memory.clock().wallAt(shown.nowMs);
+    // On a compressed clock, advice expires during every refit of the model.
+    const std::int64_t shownForMs = onCapacityClock(15s, shown.clockSpeed);
+    if (shown.advice.curve.empty() && shown.nowMs < startOfMinute(lastForecast_.at) + shownForMs)
+        shown.advice.curve = lastForecast_.curve;
+    shown.past = core_.trail().lastDay(parts_.memory.series(), shown.actions);
+    shown.shares = parts_.ahead.shares();
+    for (const PlannedAction& action : parts_.ahead.planned())
+        if (action.atMs > shown.nowMs) shown.planned.push_back(action);
+    std::ranges::stable_sort(shown.planned, {}, &PlannedAction::atMs);
     const std::vector<CapacityAction>& prepared = parts_.ahead.actions();
     shown.actions.insert(shown.actions.end(), prepared.begin(), prepared.end());
     std::ranges::stable_sort(shown.actions, {}, &CapacityAction::takenMs);

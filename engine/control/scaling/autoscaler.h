@@ -33,6 +33,7 @@ public:
 
     void heard(const NodeReport& report);
     void heard(const CapacityReply& reply) { client_.onReply(reply); }
+    void heard(const RecoverySnapshot& recovery);
     // `ending`: the engine is stopping, so the state is stored and nothing more is decided.
     void tick(Instant now, bool ending, Effects& effects);
     static bool handles(const Command& command);
@@ -53,6 +54,7 @@ private:
     LateCounter late_;
     std::optional<Instant> began_;
     Instant storedAt_;
+    CapacityAdvice lastForecast_;
     bool ending_ = false;
     std::vector<std::pair<std::string, CommandReply>> replies_;
 };

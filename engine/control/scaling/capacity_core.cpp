@@ -1,6 +1,7 @@
 #include "engine/control/scaling/capacity_core.h"
 
 #include "engine/capacity/capacity_rule.h"
+#include "engine/control/scaling/capacity_plan.h"
 #include "engine/control/scaling/expectations.h"
 #include "engine/model/event_time.h"
 #include "engine/model/scaling/autoscale_text.h"
@@ -39,6 +40,9 @@ void CapacityCore::tick(const CapacityInputs& inputs, const LoadSeries& series,
                     "capacity forecast: " + describe(advice));
     }
     advice_ = std::move(advice);
+    trail_.noteNodes(inputs.nowMs / kCapacityMinuteMs, inputs.live);
+    trail_.noteForecast(advice_, terms().leadMs);
+    if (state_.settings.mode != AutoscaleMode::kAuto) incidents_.close(inputs.nowMs);
     if (!window_.isFull()) return;
 
     const std::int64_t leadMs = terms().leadMs;
@@ -68,6 +72,13 @@ void CapacityCore::tick(const CapacityInputs& inputs, const LoadSeries& series,
         propose(effects);
     }
     if (actions_.observe(inputs_, reactiveTarget_.nodes(), leadMs, effects)) changed_ = true;
+    incidents_.observe(inputs_, reactiveTarget_.nodes());
+}
+
+void CapacityCore::recovered(std::int64_t recoveryMs, std::int64_t targetMs)
+{
+    const auto agoMs = static_cast<std::int64_t>(static_cast<double>(recoveryMs) * inputs_.speed);
+    if (incidents_.recovered(inputs_.nowMs - agoMs, recoveryMs, targetMs)) changed_ = true;
 }
 
 void CapacityCore::measure(const CapacityInputs& inputs)
@@ -98,16 +109,20 @@ void CapacityCore::closeMinutes(const LoadSeries& series)
     closedUntil_ = series.end();
     reactiveCapacity_ = policy_.capacity(series, terms());
     if (state_.settings.mode != AutoscaleMode::kAuto) return;
-    if (!savings_ || savings_->terms() != terms())
-        savings_.emplace(terms(), target_.nodes(), inputs_.speed);
+    if (!savings_) savings_.emplace(terms(), target_.nodes(), inputs_.speed);
+    if (savings_->terms() != terms()) savings_->setTerms(terms());
     // A longer stretch was seeded or skipped by the clock, not served.
     constexpr Minute kServedAtOnceMax = 60;
     if (series.end() - from > kServedAtOnceMax) return;
     for (Minute minute = from; minute < series.end(); ++minute) {
-        savings_->step(
-            series.minutes[static_cast<std::size_t>(minute - series.first)],
+        const MinuteLoad& served = series.minutes[static_cast<std::size_t>(minute - series.first)];
+        const SavingsEstimate::Step step = savings_->step(
+            served,
             {static_cast<double>(target_.nodes()), static_cast<double>(reactiveTarget_.nodes())},
             state_.totals);
+        trail_.noteReactiveNodes(minute, step.reactiveNodes);
+        const CapacitySample sample{minute, served.load, 0, inputs_.live, step.reactiveNodes};
+        if (incidents_.served(sample, step, target_.nodes())) changed_ = true;
     }
 }
 
@@ -191,7 +206,9 @@ void CapacityCore::request(Effects& effects)
     CapacityAction action = proposal();
     state_.requested = action.toNodes;
     changed_ = true;
-    if (action.fromNodes != action.toNodes) actions_.add(std::move(action), effects);
+    if (action.fromNodes == action.toNodes) return;
+    if (state_.settings.mode == AutoscaleMode::kAuto) incidents_.ordered(action);
+    actions_.add(std::move(action), effects);
 }
 
 Result<AutoscaleSettings> CapacityCore::changedSettings(const AutoscaleCommand& command) const
@@ -287,6 +304,8 @@ CapacitySnapshot CapacityCore::snapshot() const
     shown.expectations = state_.expectations;
     shown.actions = state_.actions;
     shown.totals = state_.totals;
+    shown.incidents = incidents_.shown();
+    shown.planned = planCapacity(shown);
     return shown;
 }
 

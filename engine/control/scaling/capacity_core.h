@@ -4,7 +4,9 @@
 // raise the count. Pure; Autoscaler connects it to the other parts of control.
 #include "engine/capacity/reactive_policy.h"
 #include "engine/control/scaling/action_log.h"
+#include "engine/control/scaling/capacity_trail.h"
 #include "engine/control/scaling/demand_window.h"
+#include "engine/control/scaling/incident_log.h"
 #include "engine/control/scaling/node_target.h"
 #include "engine/control/scaling/savings_estimate.h"
 
@@ -32,8 +34,11 @@ public:
     // Both return the reply's text. REQUIRES: tick() has been called.
     Result<std::string> take(const AutoscaleCommand& command, bool dryRun, Effects& effects);
     Result<std::string> take(const ExpectCommand& command, bool dryRun, Effects& effects);
+    // A shard has recovered from a node failure. The durations are real time.
+    void recovered(std::int64_t recoveryMs, std::int64_t targetMs);
 
     CapacityTerms terms() const;
+    const CapacityTrail& trail() const { return trail_; }
     const CapacityAdvice& advice() const { return advice_; }
     // `requested` is the count for the node pool.
     const CapacityState& state() const { return state_; }
@@ -61,6 +66,8 @@ private:
     Options options_;
     CapacityState state_;
     ActionLog actions_{state_.actions};
+    IncidentLog incidents_{state_.incidents};
+    CapacityTrail trail_;
     bool changed_ = false;
     bool started_ = false;
     CapacityInputs inputs_;  // with the smoothed load and known work

@@ -52,12 +52,10 @@ void advanceExpectations(std::vector<LoadExpectation>& expectations, std::int64_
         if (one.baseFixed && one.fromMs <= nowMs) base = std::min(base, one.baseLoad);
     std::erase_if(expectations, [nowMs](const auto& one) { return one.untilMs <= nowMs; });
 
-    // The lead is a median, and a new node needs time to receive all its shards.
-    const std::int64_t marginMs = std::max<std::int64_t>(leadMs / 4, 5000);
     for (LoadExpectation& one : expectations) {
         if (one.baseFixed) continue;
         one.baseLoad = base;
-        one.baseFixed = nowMs >= one.fromMs - leadMs - marginMs;
+        one.baseFixed = nowMs >= orderTimeOf(one, leadMs);
     }
 }
 

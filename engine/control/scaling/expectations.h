@@ -19,6 +19,12 @@ void advanceExpectations(std::vector<LoadExpectation>& expectations, std::int64_
 // Of the expectations whose nodes are due, the one with the highest load; null if there is none.
 const LoadExpectation* dueExpectation(const std::vector<LoadExpectation>& expectations);
 
+inline std::int64_t orderTimeOf(const LoadExpectation& expectation, std::int64_t leadMs)
+{
+    // The lead is a median, and a new node needs time to receive all its shards.
+    return expectation.fromMs - leadMs - std::max<std::int64_t>(leadMs / 4, 5000);
+}
+
 inline double declaredLoad(const LoadExpectation& expectation)
 {
     return expectation.factor * nodesOfLoad(expectation.baseLoad);

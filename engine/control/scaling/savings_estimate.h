@@ -14,11 +14,19 @@ public:
         double reactive = 0;
     };
 
+    struct Step {
+        IncidentOutcome chosen;
+        IncidentOutcome reactive;
+        std::uint32_t reactiveNodes = 0;  // live
+    };
+
     SavingsEstimate(const CapacityTerms& terms, std::uint32_t nodes, double clockSpeed);
 
     const CapacityTerms& terms() const { return terms_; }
+    // Keeps both clusters, because the lead is often first measured during a peak.
+    void setTerms(const CapacityTerms& terms);
     // Serves one minute, adds its savings to `totals`, then resizes both clusters.
-    void step(const MinuteLoad& minute, Capacities capacities, CapacityTotals& totals);
+    Step step(const MinuteLoad& minute, Capacities capacities, CapacityTotals& totals);
 
 private:
     CapacityTerms terms_;

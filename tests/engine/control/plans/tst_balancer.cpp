@@ -44,6 +44,7 @@ struct Rig : ControlStage {
             entry.tick.shard = id;
             entry.tick.records = 100;
             entry.tick.actual = load[id];
+            entry.tick.backlog = backlog[id];
             entry.lastN = 3;
             entry.hottestSlotPpm = hottest;
             entry.hottestKey = key;
@@ -100,6 +101,7 @@ struct Rig : ControlStage {
     Effects effects;
     Instant now = kNow;
     std::map<ShardId, Ppm> load;
+    std::map<ShardId, Ppm> backlog;
     std::set<ShardId> followed;
     std::uint32_t hottest = 0;
     Bytes key;
@@ -192,6 +194,9 @@ private Q_SLOTS:
         const auto& isolate = std::get<IsolateCommand>(asked->body);
         QCOMPARE(isolate.key, std::string("C-1017"));
         QCOMPARE(isolate.over, 2U);
+        QCOMPARE(rig.last().key, isolate.key);
+        QCOMPARE(rig.last().over, 2U);
+        QCOMPARE(rig.last().shard, ShardId{0});
     }
 
     void propose_saysItOnce_andAsksForNothing()
@@ -207,18 +212,61 @@ private Q_SLOTS:
         QVERIFY(rig.last().forecast.steps > 0);
     }
 
-    void proposalForGrowingLoads_keepsItsNumber()
+    void proposal_forGrowingLoads_keepsItsFiguresAndIsReplaced()
     {
         Rig rig(BalanceMode::kPropose);
         rig.load = {{ShardId{0}, 450'000}, {ShardId{2}, 450'000}};
         QVERIFY(!rig.run(5s));
-        const Ppm before = rig.last().idle;
+        const ProposalSnapshot first = rig.last();
         rig.load = {{ShardId{0}, 700'000}, {ShardId{2}, 700'000}};
         QVERIFY(!rig.run(10s));
-        QCOMPARE(rig.last().id, std::uint64_t{1});
+        const ProposalSnapshot closed = all<NoteProposal>(rig.effects).at(1).proposal;
+        QCOMPARE(closed.id, first.id);
+        QVERIFY(closed.withdrawn);
+        QCOMPARE(closed.need, first.need);
+        QCOMPARE(closed.idle, first.idle);
+        QCOMPARE(closed.after, first.after);
+        QVERIFY(!rig.balancer.open(first.id).ok());
         QCOMPARE(rig.last().state, ProposalState::kOpen);
-        QVERIFY(rig.last().idle > before + 200'000);
-        QVERIFY(rig.balancer.open(1).ok());
+        QVERIFY(rig.last().idle > first.idle + 200'000);
+    }
+
+    void proposal_withSlightlyDifferentLoads_staysOpenUntilItExpires()
+    {
+        Rig rig(BalanceMode::kPropose);
+        rig.load = {{ShardId{0}, 450'000}, {ShardId{2}, 450'000}};
+        QVERIFY(!rig.run(5s));
+        rig.load = {{ShardId{0}, 500'000}, {ShardId{2}, 480'000}};
+        QVERIFY(!rig.run(50s));
+        QCOMPARE(all<NoteProposal>(rig.effects).size(), std::size_t{1});
+        QVERIFY(!rig.run(15s));
+        const ProposalSnapshot closed = all<NoteProposal>(rig.effects).at(1).proposal;
+        QCOMPARE(closed.state, ProposalState::kPassed);
+        QVERIFY(!closed.withdrawn);
+    }
+
+    void proposal_duringAnotherPlanOrAFailure_isWithdrawn()
+    {
+        Rig rig(BalanceMode::kPropose);
+        rig.load = {{ShardId{0}, 450'000}, {ShardId{2}, 450'000}};
+        QVERIFY(!rig.run(5s));
+        rig.noteMade({});
+        QVERIFY(!rig.balancer.step(rig.now, true, rig.effects));
+        QVERIFY(rig.last().withdrawn);
+        QVERIFY(!rig.run(5s));
+        QCOMPARE(rig.last().state, ProposalState::kOpen);
+        rig.silent = kOther;
+        QVERIFY(!rig.run(5s));
+        QVERIFY(rig.last().withdrawn);
+    }
+
+    void proposal_thatCountsBacklog_saysSo()
+    {
+        Rig rig(BalanceMode::kPropose);
+        rig.load = {{ShardId{0}, 250'000}, {ShardId{2}, 250'000}};
+        rig.backlog = {{ShardId{0}, 5 * kOneNode}, {ShardId{2}, 5 * kOneNode}};
+        QVERIFY(!rig.run(5s));
+        QVERIFY(says(rig.effects, "is backlog"));
     }
 
     void acceptedProposal_isJudged()
@@ -261,11 +309,14 @@ private Q_SLOTS:
         rig.load = {{ShardId{0}, 450'000}, {ShardId{2}, 450'000}};
         QVERIFY(!rig.run(5s));
         rig.load = {{ShardId{0}, 100'000}, {ShardId{2}, 100'000}};
-        QVERIFY(!rig.run(15s));
-        QCOMPARE(rig.last().state, ProposalState::kOpen);  // somebody may think about it
-        QVERIFY(!rig.run(15s));
+        QVERIFY(!rig.run(1s));
+        QCOMPARE(rig.last().state, ProposalState::kOpen);  // a short dip is tolerated
+        QVERIFY(!rig.run(4s));
+        QVERIFY(rig.last().withdrawn);
         QCOMPARE(rig.last().state, ProposalState::kPassed);
-        QVERIFY(rig.last().verdict.find("20 %") != std::string::npos);
+        QVERIFY(rig.last().has < 400'000);
+        QVERIFY(
+            rig.last().verdict.ends_with(std::to_string((rig.last().has + 5000) / 10'000) + " %"));
     }
 
     void whatItHasSplit_isMerged_whenNothingWasBusyForLong()

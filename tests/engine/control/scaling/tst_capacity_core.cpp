@@ -50,6 +50,19 @@ struct ScalingRig {
         advice.gate = gate;
         advice.peak = advice.capacity = loadOfNodes(capacity);
     }
+    // The forecast orders eight nodes seven minutes before the load.
+    void preparePeak()
+    {
+        forecast(2);
+        run(1800, 1.5);
+        forecast(8);
+        run(420, 1.5);
+    }
+    void endPeak()
+    {
+        forecast(2);
+        run(1800, 1.5);
+    }
     bool take(const auto& command) { return core.take(command, false, effects).ok(); }
     std::uint32_t wanted() const { return core.snapshot().wanted; }
     int count(EventCode code) const
@@ -90,6 +103,116 @@ private Q_SLOTS:
         QCOMPARE(rig.wanted(), 40U);
         rig.run(4 * 3600, 0.1);
         QCOMPARE(rig.inputs.live, 1U);
+    }
+
+    void incident_forecastPeak_isComparedBothWaysWhileItLasts()
+    {
+        ScalingRig rig;
+        rig.preparePeak();
+        rig.inputs.leadMs = 290'000;  // measuring the lead must not reset the comparison
+        rig.inputs.records = 10;
+        rig.run(600, 6);
+        rig.forecast(10);
+        rig.run(5400, 6.5);
+        rig.core.recovered(400, 1000);
+        rig.core.recovered(300, 1000);
+        QCOMPARE(rig.core.snapshot().incidents.size(), std::size_t{1});
+        const CapacityIncident peak = rig.core.snapshot().incidents.back();
+        QCOMPARE(peak.endedMs, 0);
+        QCOMPARE(peak.fromNodes, 2U);
+        QCOMPARE(peak.toNodes, 10U);
+        QVERIFY(peak.forecastMs > 0 && peak.forecastMs <= peak.actedMs);
+        QVERIFY(peak.actedMs < peak.readyMs && peak.readyMs < peak.loadCameMs);
+        QCOMPARE(peak.records, 60'000U);
+        QCOMPARE(peak.chosen.lateWork, 0.0);
+        QVERIFY(peak.reactive.lateWork > 30 && peak.reactive.longestWaitMs > 60'000);
+        QCOMPARE(peak.recoveredShards, 2U);
+        QCOMPARE(peak.recoveryMs, 400);
+        QVERIFY(peak.samples.size() <= IncidentLog::kSamplesMax);
+        QCOMPARE(std::ranges::max(peak.samples, {}, &CapacitySample::load).load, peak.peakLoad);
+        rig.endPeak();
+        QVERIFY(rig.core.snapshot().incidents.back().endedMs > peak.peakMs);
+    }
+
+    void incident_falseAlarm_showsItsCost()
+    {
+        ScalingRig rig;
+        rig.preparePeak();
+        rig.endPeak();
+        const CapacityIncident alarm = rig.core.snapshot().incidents.at(0);
+        QVERIFY(alarm.endedMs != 0);
+        QCOMPARE(alarm.loadCameMs, 0);
+        QVERIFY(alarm.chosen.nodeHours > alarm.reactive.nodeHours);
+    }
+
+    void incident_withoutAForecast_isEqualBothWays()
+    {
+        ScalingRig rig;
+        rig.run(900, 1.5);
+        QVERIFY(rig.core.snapshot().incidents.empty());
+        rig.run(900, 7);
+        const CapacityIncident peak = rig.core.snapshot().incidents.at(0);
+        QCOMPARE(peak.forecastMs, 0);
+        QVERIFY(peak.chosen.lateWork > 0 && peak.chosen == peak.reactive);
+    }
+
+    void incidents_areBoundedAndEndWithALongStop()
+    {
+        ScalingRig rig;
+        for (std::size_t i = 0; i < IncidentLog::kIncidentsKept + 2; ++i)
+            rig.preparePeak();
+        ScalingRig next(kAutoSettings, *decodeCapacityState(encodeCapacityState(rig.core.state())));
+        QVERIFY(next.core.snapshot().incidents == rig.core.snapshot().incidents);
+        next.inputs.nowMs = rig.inputs.nowMs + 600 * kCapacityMinuteMs;
+        next.run(10, 1);
+        QCOMPARE(next.core.state().incidents.size(), IncidentLog::kIncidentsKept);
+        const std::int64_t endedMs = next.core.state().incidents.back().endedMs;
+        QVERIFY(endedMs != 0 && endedMs <= rig.inputs.nowMs);
+    }
+
+    void plan_forecastPeak_ordersOneLeadEarlier()
+    {
+        ScalingRig rig;
+        rig.forecast(2);
+        for (const auto& [minute, nodes] : {std::pair{0, 2}, {29, 2}, {30, 6}, {60, 6}, {61, 2}})
+            rig.advice.curve.push_back(
+                {.minute = kStartMinute + minute, .capacity = nodes * kOneNode});
+        rig.run(600, 1.5);
+        const std::vector<PlannedAction> plan = rig.core.snapshot().planned;
+        QCOMPARE(plan.size(), std::size_t{2});
+        QCOMPARE(plan[0].atMs, (kStartMinute + 25) * kCapacityMinuteMs);
+        QCOMPARE(plan[0].readyMs, (kStartMinute + 30) * kCapacityMinuteMs);
+        QCOMPARE(plan[0].toNodes, 6U);
+        QCOMPARE(plan[1].toNodes, 2U);
+        rig.forecast(2, CapacityGate::kNoSaving);
+        rig.run(600, 1.5);
+        QVERIFY(rig.core.snapshot().planned.empty());
+    }
+
+    void plan_declaredLoad_matchesTheLaterOrder()
+    {
+        ScalingRig rig;
+        rig.run(600, 1.5);
+        QVERIFY(rig.take(ExpectCommand{.factor = 4, .inMs = 1'200'000, .forMs = 600'000}));
+        rig.run(5, 1.5);
+        const PlannedAction planned = rig.core.snapshot().planned.at(0);
+        rig.run(1000, 1.5);
+        const CapacityAction taken = rig.order(CapacityCause::kExpectation);
+        QCOMPARE(planned.toNodes, taken.toNodes);
+        QVERIFY(std::abs(planned.atMs - taken.takenMs) <= kCapacityMinuteMs);
+    }
+
+    void trail_afterARestart_takesNodeCountsFromTheActions()
+    {
+        ScalingRig rig;
+        rig.preparePeak();
+        for (const CapacityTrail& trail : {rig.core.trail(), CapacityTrail{}}) {
+            const auto past = trail.lastDay(rig.series, rig.core.state().actions);
+            QCOMPARE(past.at(20).nodes, 2U);
+            QCOMPARE(past.back().nodes, 8U);
+        }
+        rig.series.minutes.resize(3 * kMinutesPerDay);
+        QCOMPARE(rig.core.trail().lastDay(rig.series, {}).size(), std::size_t{288});
     }
 
     void tick_noNodeAtAll_ordersTheMinimum()
