@@ -4,17 +4,17 @@
 
 namespace foreshard {
 
-PlanEffect effectOf(const ProposalSnapshot& proposal)
+ProposalEffect proposalEffect(const ProposalSnapshot& proposal)
 {
     constexpr double kLeastGain = 50'000;
     constexpr Ppm kBusyNode = 800'000;
-    if (proposal.awayMs > 0 || proposal.prepares) return PlanEffect::kUnmeasured;
-    if (proposal.state == ProposalState::kVain) return PlanEffect::kNone;
-    if (proposal.state != ProposalState::kGood) return PlanEffect::kUnmeasured;
+    if (proposal.awayMs > 0 || proposal.prepares) return ProposalEffect::kUnmeasured;
+    if (proposal.state == ProposalState::kVain) return ProposalEffect::kNone;
+    if (proposal.state != ProposalState::kGood) return ProposalEffect::kUnmeasured;
     if (proposal.has + kLeastGain <= proposal.without)
-        return proposal.has < kOneNode ? PlanEffect::kHelped : PlanEffect::kStillOverloaded;
-    if (proposal.has >= kBusyNode) return PlanEffect::kNone;
-    return proposal.idle < kBusyNode ? PlanEffect::kUnmeasured : PlanEffect::kNotNeeded;
+        return proposal.has < kOneNode ? ProposalEffect::kHelped : ProposalEffect::kStillOverloaded;
+    if (proposal.has >= kBusyNode) return ProposalEffect::kNone;
+    return proposal.idle < kBusyNode ? ProposalEffect::kUnmeasured : ProposalEffect::kNotNeeded;
 }
 
 PlanScore scoreOf(const std::vector<ProposalSnapshot>& proposals)
@@ -22,9 +22,10 @@ PlanScore scoreOf(const std::vector<ProposalSnapshot>& proposals)
     PlanScore score;
     double sum = 0;
     for (const ProposalSnapshot& one : proposals) {
-        const PlanEffect effect = effectOf(one);
-        if (effect == PlanEffect::kUnmeasured) continue;
-        const bool good = effect == PlanEffect::kHelped || effect == PlanEffect::kStillOverloaded;
+        const ProposalEffect effect = proposalEffect(one);
+        if (effect == ProposalEffect::kUnmeasured) continue;
+        const bool good =
+            effect == ProposalEffect::kHelped || effect == ProposalEffect::kStillOverloaded;
         ++score.plans;
         score.helped += good ? 1U : 0U;
         sum += static_cast<double>(one.without) - static_cast<double>(one.has);

@@ -10,14 +10,14 @@
 namespace foreshard {
 
 // What a proposal's state and measured figures say together.
-enum class PlanEffect : std::uint8_t {
+enum class ProposalEffect : std::uint8_t {
     kUnmeasured,  // not applied or judged yet, or not meant to reduce the current load
     kHelped,
     kStillOverloaded,  // helped, but not enough
     kNotNeeded,        // the load passed by itself
     kNone
 };
-PlanEffect effectOf(const ProposalSnapshot& proposal);
+ProposalEffect proposalEffect(const ProposalSnapshot& proposal);
 
 struct PlanScore {
     std::size_t plans = 0;   // that have their verdict
