@@ -112,6 +112,16 @@ bool ManifestCore::restore(const std::vector<CheckpointInfo>& listed, Checkpoint
     return true;
 }
 
+void ManifestCore::relist(const std::vector<CheckpointInfo>& chain)
+{
+    std::vector<CheckpointInfo>& list = shards_[chain.back().shard];
+    std::erase_if(list, [&](const CheckpointInfo& info) {
+        return forgets_ || findIn(chain, info.id) != nullptr;
+    });
+    list.insert(list.end(), chain.begin(), chain.end());
+    std::ranges::sort(list, {}, &CheckpointInfo::id);
+}
+
 std::vector<CheckpointInfo> ManifestCore::judge(ShardId shard, CheckpointId id,
                                                 CheckpointState state)
 {

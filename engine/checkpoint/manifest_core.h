@@ -34,6 +34,8 @@ public:
     // Takes over, as it is, what another core listed: its all() and lastId(). False (and nothing
     // changed) when no core can list that. REQUIRES: nothing is listed here.
     bool restore(const std::vector<CheckpointInfo>& listed, CheckpointId lastId);
+    // Lists the chain of a savepoint again, in place of the shard's other checkpoints.
+    void relist(const std::vector<CheckpointInfo>& chain);
     // Says what a listed checkpoint has turned out to be. An invalidation spreads to everything
     // built on it; nothing takes an invalidation back. Returns what has changed, as it is now.
     std::vector<CheckpointInfo> judge(ShardId shard, CheckpointId id, CheckpointState state);

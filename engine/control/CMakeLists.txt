@@ -51,6 +51,8 @@ fs_add_module(engine_control_core
         shards/recovery_forecast.cpp
         shards/reshard_core.cpp
         shards/restore_core.cpp
+        shards/restore_points.cpp
+        shards/savepoint_core.cpp
         shards/standby_core.cpp
         view/closing_forecast.cpp
         view/edge_table.cpp

@@ -83,7 +83,8 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
           {view_, ownership_, reshards_, plans_.budget},
           {view_, loads_.tracker(), plans_.planner, ownership_, options.balance, &scaling_.ahead},
           {view_, loads_.tracker(), ownership_}},
-      asked_{{view_, life_, {ownership_, checkpoints_, loads_.tracker(), nodes_}},
+      asked_{{view_, restores_, options.machines != nullptr},
+             {view_, life_, {ownership_, checkpoints_, loads_.tracker(), nodes_}},
              {view_,
               life_,
               {ownership_, restores_, plans_.commands, plans_.balancer, asked_.drills},
@@ -183,6 +184,9 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
                        if (scaling_.memory.take(life_, from, m, effects)) return;
                        if (Autoscaler::handles(m) && asked_.commands.admissible(m).ok())
                            return scaling_.autoscaler.take(from, m, effects);
+                       if (std::holds_alternative<SavepointCommand>(m.body)
+                           && asked_.commands.admissible(m).ok())
+                           return asked_.savepoints.take(now, from, m, life_.stopping, effects);
                        life_.leaving = supervisor_.membersLeaving();
                        asked_.commands.take(now, from, m, effects);
                    },
@@ -237,6 +241,7 @@ void ControlCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effe
     if (!life_.ready) return;
     loads_.edgeHeard(now, report, effects);
     scaling_.memory.edgeHeard(now, report);
+    asked_.savepoints.edgeHeard(effects);
     if (report.routeVersion < view_.assignment.version) ownership_.routes().send(now, effects);
     // The nodes have applied everything, although their reports do not show it yet.
     const bool ends = life_.stopping || (options_.untilEnd && report.source.end);
@@ -369,6 +374,8 @@ void ControlCore::appended(Instant now, const Ticket& ticket, const Outcome& out
             return restores_.committed(now, ticket.number, index, effects);
         case ControlPart::kRestoreListing:
             return restores_.listed(now, ticket.number, listed, effects);
+        case ControlPart::kSavepoints:
+            return asked_.savepoints.committed(ticket.number, outcome.status, effects);
         case ControlPart::kCommands:
             return asked_.commands.committed(now, ticket.number, index, effects);
         case ControlPart::kReshard:

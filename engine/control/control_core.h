@@ -5,6 +5,7 @@
 //   OwnershipCore   who owns each shard, take-over and moves
 //   CheckpointCore  which checkpoints are listed, read back, invalidated; truncation
 //   RestoreCore     going back to an older checkpoint
+//   SavepointCore   named checkpoints that are kept until released
 //   ReshardCore     splits and merges of shards
 //   Planner, PlanCommands, PlanCore   plans: drawn up, asked for, carried out
 //   Balancer        asks for plans before a node has too much to do
@@ -37,6 +38,7 @@
 #include "engine/control/shards/quarantine_core.h"
 #include "engine/control/shards/reshard_core.h"
 #include "engine/control/shards/restore_core.h"
+#include "engine/control/shards/savepoint_core.h"
 #include "engine/control/snapshot_builder.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
@@ -144,6 +146,7 @@ private:
     ReshardCore reshards_;
     Plans plans_;
     struct Asked {  // by people
+        SavepointCore savepoints;
         DrillCore drills;
         CommandCore commands;
     } asked_;

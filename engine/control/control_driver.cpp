@@ -325,6 +325,7 @@ void ControlDriver::performOne(Effect effect)
             [&](RaiseFence& e) { append(e); },
             [&](WriteLetter& e) { append(e); },
             [&](WriteBlob& e) { append(e); },
+            [&](ChangeSavepoint& e) { append(e); },
             [&](AcquitSuspect& e) { warn(log_->suspects().acquit(e.offset)); },
             // Not vital: the next start sees from the listed checkpoints that they are applied.
             [&](ClearSuspects& e) { warn(log_->suspects().saved(e.shard, e.n)); },

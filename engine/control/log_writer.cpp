@@ -70,6 +70,11 @@ void LogWriter::append(WriteBlob change)
     propose({}, BlobWritten{std::move(change.key), std::move(change.value)}, 0, change.ticket);
 }
 
+void LogWriter::append(const ChangeSavepoint& savepoint)
+{
+    propose({savepoint.change.shard}, savepoint.change, 0, savepoint.ticket);
+}
+
 void LogWriter::append(WriteLetter change)
 {
     const Offset offset = change.letter.place.offset;

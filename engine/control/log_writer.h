@@ -35,6 +35,7 @@ public:
     void append(const RaiseFence& change);
     void append(WriteLetter change);
     void append(WriteBlob change);
+    void append(const ChangeSavepoint& savepoint);
 
     // The list of suspects: no part of the log, replaced whole; durable when it returns.
     SuspectStore& suspects() { return *suspects_; }

@@ -1,6 +1,7 @@
 #include "engine/control/snapshot_builder.h"
 
 #include "engine/control/plans/undo.h"
+#include "engine/control/shards/restore_points.h"
 
 #include <algorithm>
 
@@ -129,6 +130,7 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
     if (const NodeShardReport* entry = view_.reported(owner.shard)) {
         shard.state = entry->state;
         shard.applied = entry->applied;
+        shard.delivered = entry->outputsPending == 0 ? entry->applied : entry->outputFloor;
         shard.appliedOffset = entry->appliedOffset;
         shard.recordsApplied = entry->recordsApplied;
     }
@@ -142,6 +144,7 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
         shard.hasCheckpoint = true;
         shard.lastCheckpoint = *newest;
     }
+    shard.restorable = restorableCheckpoints(view_, owner);
     shard.ahead.assign(load.ahead.begin(), load.ahead.end());
     shard.closing = load.closing;
     shard.waiting = load.tick.backlog;
@@ -393,6 +396,8 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     addNodes(snapshot, now);
     addTotals(snapshot, engine.firstLife);
     snapshot.checkpoints = rings_.checkpoints.copy();
+    snapshot.savepoints = savepointSnapshots(view_);
+    snapshot.listsRestorable = true;
     snapshot.events = rings_.events.copy();
     snapshot.recoveries = rings_.recoveries.copy();
     snapshot.moves = rings_.moves.copy();

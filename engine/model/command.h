@@ -9,6 +9,7 @@
 #include "engine/model/drill.h"
 #include "engine/model/plan_forecast.h"
 #include "engine/model/protocol.h"
+#include "engine/model/savepoint.h"
 #include "engine/model/scaling/autoscale.h"
 
 #include <cstdint>
@@ -153,13 +154,15 @@ struct BalanceCommand {
 };
 struct StopCommand {};  // checkpoint, close
 
-using CommandBody = std::variant<
-    StatusCommand, MoveCommand, IntervalCommand, CheckpointCommand, PolicyCommand, DrillCommand,
-    LocateCommand, SubscribeCommand, StopCommand, RestoreCommand, SplitCommand, MergeCommand,
-    IsolateCommand, DrainCommand, UndoCommand, CordonCommand, RebalanceCommand, RescaleCommand,
-    CancelCommand, MemberCommand, PlanCommand, FollowCommand, BalanceCommand, DecideCommand,
-    StandbyCommand, AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
-    HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand, TailCommand>;
+using CommandBody =
+    std::variant<StatusCommand, MoveCommand, IntervalCommand, CheckpointCommand, PolicyCommand,
+                 DrillCommand, LocateCommand, SubscribeCommand, StopCommand, RestoreCommand,
+                 SplitCommand, MergeCommand, IsolateCommand, DrainCommand, UndoCommand,
+                 CordonCommand, RebalanceCommand, RescaleCommand, CancelCommand, MemberCommand,
+                 PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
+                 AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
+                 HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand,
+                 TailCommand, SavepointCommand>;
 
 struct Command {
     std::uint64_t id = 0;  // of the sender; answers carry it back

@@ -7,6 +7,7 @@
 #include "engine/model/assignment.h"
 #include "engine/model/checkpoint.h"
 #include "engine/model/dead_letter.h"
+#include "engine/model/savepoint.h"
 
 #include <cstdint>
 #include <string>
@@ -51,7 +52,7 @@ struct BlobWritten {
 
 using ControlChange =
     std::variant<AssignmentEntry, CheckpointListed, CheckpointsJudged, CheckpointsReinstated,
-                 DeadLetter, FenceRaised, RosterChanged, BlobWritten>;
+                 DeadLetter, FenceRaised, RosterChanged, BlobWritten, SavepointChanged>;
 
 struct ControlEntry {
     LogIndex index = 0;  // of the control log: 1, 2, 3... over all kinds of changes
@@ -90,6 +91,7 @@ struct ControlSnapshot {
     bool replaces = false;
     Bytes roster;
     std::vector<BlobWritten> blobs;
+    std::vector<Savepoint> savepoints = {};
 };
 
 }  // namespace foreshard

@@ -86,6 +86,7 @@ struct EdgeShardReport {
     std::uint32_t middleSlot = 0;
     std::uint32_t hottestSlotPpm = 0;  // of that, how much is in one slot alone
     Bytes hottestKey;  // of that slot, or its beginning; empty: unknown, or not worth a word
+    FrameNo deletedN = 0;  // the newest frame that retention has deleted
 };
 struct EdgeReport {
     LogIndex routeVersion = 0;
@@ -98,6 +99,8 @@ struct EdgeReport {
     std::optional<Error> failure;  // why the edge had to stop
     std::vector<EdgeShardReport> shards;
     SourceOffer offer = {};
+    LogIndex holdsVersion = 0;
+    std::vector<HeldFrames> held = {};
 };
 // Where a shard's slots change: between its last frame of an epoch before `since` and the first
 // behind that. A state from in front of it is worked on there, whoever replays the frames.
@@ -277,6 +280,7 @@ using Message =
                  NodeReport, PredictRequest, PredictReply, LocateRequest, LocateReply, Command,
                  CommandReply, ClusterSnapshot, Stop, OutputBatch, OutputTaken, SinkAsk, SinkStatus,
                  Poisoned, Quarantined, Retain, Retained, RestoreFailed, ScrubRequest, ScrubReply,
-                 RecordCosts, Produce, Produced, SnapshotChange, CapacityRequest, CapacityReply>;
+                 RecordCosts, Produce, Produced, SnapshotChange, CapacityRequest, CapacityReply,
+                 HoldFrames>;
 
 }  // namespace foreshard

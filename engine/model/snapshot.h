@@ -17,6 +17,7 @@
 #include "engine/model/protocol.h"
 #include "engine/model/raft_role.h"
 #include "engine/model/record.h"
+#include "engine/model/savepoint.h"
 #include "engine/model/scaling/autoscale.h"
 #include "engine/model/source_snapshot.h"
 
@@ -102,6 +103,9 @@ struct ShardSnapshot {
     Ppm waiting = 0;  // work that lies in the buffer box undone; kOneNode: a second of one node
     bool promiseKept = true;  // false: the policy is `promise`, and it would be away for longer
     Ppm closing = 0;          // the part of `predicted` that is the closing of windows
+    // The retained checkpoints whose later records are retained too, ascending.
+    std::vector<CheckpointId> restorable = {};
+    FrameNo delivered = 0;  // the sink has confirmed the outputs of all frames up to this one
     friend bool operator==(const ShardSnapshot&, const ShardSnapshot&) = default;
 };
 
@@ -270,6 +274,8 @@ struct ClusterSnapshot {
     CapacitySnapshot capacity;
     bool servesHistory = false;  // the engine answers HistoryCommand
     FlowSnapshot flow;
+    std::vector<SavepointSnapshot> savepoints = {};  // oldest first
+    bool listsRestorable = false;  // false: an older engine, which has no savepoints either
 };
 
 }  // namespace foreshard

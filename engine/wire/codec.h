@@ -49,6 +49,7 @@ enum class WireType : std::uint16_t {
     kQuarantined = 41,
     kRetain = 50,
     kRetained = 51,
+    kHoldFrames = 52,
     kRestoreFailed = 60,
     kScrubRequest = 61,
     kScrubReply = 62,

@@ -147,6 +147,7 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(InviteMachineCommand, InviteMachine, one);
     FS_CHOICE(RemoveMachineCommand, RemoveMachine, one);
     FS_CHOICE(TailCommand, Tail, one);
+    FS_CHOICE(SavepointCommand, Savepoint, one);
 }
 
 FS_MESSAGE(Command)

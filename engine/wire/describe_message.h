@@ -80,6 +80,7 @@ FS_DESCRIBE(EdgeShardReport)
     FS_DETAIL(middleSlot, MiddleSlot);
     FS_DETAIL(hottestSlotPpm, HottestSlotPpm);
     FS_DETAIL(hottestKey, HottestKey);
+    FS_DETAIL(deletedN, DeletedN);
 }
 
 FS_MESSAGE(EdgeReport)
@@ -93,6 +94,8 @@ FS_MESSAGE(EdgeReport)
     FS_FAILURE(failure, Failure);
     FS_DETAIL(shards, Shards);
     FS_DETAIL(offer, Offer);
+    FS_DETAIL(holdsVersion, HoldsVersion);
+    FS_DETAIL(held, Held);
 }
 
 FS_DESCRIBE(Seam)

@@ -9,38 +9,12 @@
 #include "engine/model/plan_forecast.h"
 #include "engine/model/record.h"
 #include "engine/wire/describe_assignment.h"
+#include "engine/wire/describe_checkpoint.h"
 
 namespace foreshard {
 
 // Of StreamSchema; a directory with a newer one is refused.
 inline constexpr std::uint32_t kSchemaVersion = 3;
-
-FS_MESSAGE(CheckpointInfo)
-{
-    FS_FIELD(id, Id);
-    FS_FIELD(shard, Shard);
-    FS_FIELD(epoch, Epoch);
-    FS_FIELD(n, N);
-    FS_DETAIL(offset, Offset);
-    FS_FIELD(kind, Kind);
-    FS_FIELD(base, Base);
-    FS_DETAIL(node, Node);
-    FS_FIELD(file, File);
-    FS_FIELD(position, Position);
-    FS_DETAIL(bytes, Bytes);
-    FS_DETAIL(crc, Crc);
-    FS_DETAIL(keys, Keys);
-    FS_DETAIL(recordsApplied, RecordsApplied);
-    FS_DETAIL(wallMs, WallMs);
-    FS_DETAIL(snapshotMicros, SnapshotMicros);
-    FS_DETAIL(storeMicros, StoreMicros);
-    FS_DETAIL(intervalMs, IntervalMs);
-    FS_DETAIL(reason, Reason);
-    FS_DETAIL(setsBack, SetsBack);
-    FS_FIELD(state, State);
-    FS_DETAIL(keepMin, KeepMin);
-    FS_DETAIL(slotsSince, SlotsSince);
-}
 
 FS_DESCRIBE(LoadForecast)
 {
@@ -156,6 +130,7 @@ FS_DESCRIBE(ControlChange)
     FS_CHOICE(FenceRaised, FenceRaised, one.shard);
     FS_CHOICE(RosterChanged, Roster, one.roster);
     FS_CHOICE(BlobWritten, Blob, one);
+    FS_CHOICE(SavepointChanged, Savepoint, one);
 }
 
 FS_MESSAGE(ControlEntry)
@@ -195,6 +170,7 @@ FS_MESSAGE(ControlSnapshot)
     FS_DETAIL(balance, Balance);
     FS_DETAIL(roster, Roster);
     FS_DETAIL(blobs, Blobs);
+    FS_DETAIL(savepoints, Savepoints);
 }
 
 FS_DESCRIBE(Suspect)

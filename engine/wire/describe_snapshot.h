@@ -44,6 +44,8 @@ FS_DESCRIBE(ShardSnapshot)
     FS_DETAIL(promiseKept, PromiseKept);
     FS_DETAIL(closing, Closing);
     FS_DETAIL(intervalCode, IntervalCode);
+    FS_DETAIL(restorable, Restorable);
+    FS_DETAIL(delivered, Delivered);
 }
 
 FS_DESCRIBE(NodePlace)
@@ -286,6 +288,8 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(capacity, Capacity);
     FS_DETAIL(servesHistory, ServesHistory);
     FS_DETAIL(flow, Flow);
+    FS_DETAIL(savepoints, Savepoints);
+    FS_DETAIL(listsRestorable, ListsRestorable);
 }
 
 FS_DESCRIBE(ListChange)

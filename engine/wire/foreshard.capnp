@@ -315,6 +315,7 @@ struct Command {
     inviteMachine @36 :Void;
     removeMachine @37 :RemoveMachineCommand;
     tail @38 :Void;
+    savepoint @39 :SavepointCommand;
   }
   protocol @29 :UInt32 = 1;
 }
@@ -409,6 +410,7 @@ struct EdgeShardReport {
   middleSlot @6 :UInt32;
   hottestSlotPpm @7 :UInt32;
   hottestKey @8 :Data;
+  deletedN @9 :UInt64;
 }
 
 struct EdgeReport {
@@ -422,6 +424,8 @@ struct EdgeReport {
   failureCode @7 :UInt8;
   shards @8 :List(EdgeShardReport);
   offer @9 :SourceOffer;
+  holdsVersion @10 :UInt64;
+  held @11 :List(HeldFrames);
 }
 
 struct BusyRange {
@@ -726,6 +730,52 @@ struct SuspectList {
   suspects @0 :List(Suspect);
 }
 
+# model/savepoint.h
+
+struct Savepoint {
+  name @0 :Text;
+  createdMs @1 :Int64;
+  checkpoint @2 :CheckpointInfo;
+  bases @3 :List(CheckpointInfo);
+}
+
+struct SavepointChanged {
+  name @0 :Text;
+  shard @1 :UInt32;
+  checkpoint @2 :UInt64;
+}
+
+struct SavepointCommand {
+  action @0 :UInt8;
+  name @1 :Text;
+  shard @2 :UInt32;
+  checkpoint @3 :UInt64;
+}
+
+struct SavepointSnapshot {
+  name @0 :Text;
+  createdMs @1 :Int64;
+  checkpoint @2 :CheckpointInfo;
+  state @3 :UInt8;
+  stateBytes @4 :UInt64;
+  boxBytes @5 :UInt64;
+}
+
+struct FrameHold {
+  shard @0 :UInt32;
+  n @1 :UInt64;
+}
+
+struct HoldFrames {
+  version @0 :UInt64;
+  holds @1 :List(FrameHold);
+}
+
+struct HeldFrames {
+  hold @0 :FrameHold;
+  bytes @1 :UInt64;
+}
+
 # model/control_entry.h
 
 struct CheckpointsJudged {
@@ -757,6 +807,7 @@ struct ControlEntry {
     fenceRaised @8 :UInt32;
     roster @9 :Data;
     blob @10 :BlobWritten;
+    savepoint @11 :SavepointChanged;
   }
 }
 
@@ -787,6 +838,7 @@ struct ControlSnapshot {
   balance @18 :UInt8 = 1;
   roster @19 :Data;
   blobs @20 :List(BlobWritten);
+  savepoints @21 :List(Savepoint);
 }
 
 # model/snapshot.h
@@ -828,6 +880,8 @@ struct ShardSnapshot {
   promiseKept @33 :Bool = true;
   closing @34 :Int32;
   intervalCode @35 :UInt8;
+  restorable @36 :List(UInt64);
+  delivered @37 :UInt64;
 }
 
 struct NodeSnapshot {
@@ -1332,6 +1386,8 @@ struct ClusterSnapshot {
   capacity @43 :CapacitySnapshot;
   servesHistory @44 :Bool;
   flow @45 :FlowSnapshot;
+  savepoints @46 :List(SavepointSnapshot);
+  listsRestorable @47 :Bool;
 }
 
 # model/snapshot_change.h

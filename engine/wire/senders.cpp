@@ -50,6 +50,7 @@ bool maySayToEdge(std::string_view from, WireType type)
         case WireType::kRouteTable:
         case WireType::kTruncate:
         case WireType::kRetain:
+        case WireType::kHoldFrames:
         case WireType::kRecordCosts:
         case WireType::kStop:
             return from == "control";

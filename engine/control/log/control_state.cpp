@@ -3,6 +3,7 @@
 #include "engine/base/mutant.h"
 #include "engine/base/overloaded.h"
 #include "engine/control/log/assignment_core.h"
+#include "engine/control/log/savepoints.h"
 
 #include <algorithm>
 #include <string>
@@ -38,6 +39,8 @@ Status checkListed(const ControlState& state, const CheckpointInfo& info)
                                        + ", which no longer owns the shard"};
     }
     if (state.checkpoints.follows(info)) return {};
+    if (info.id > state.checkpoints.lastId() && savepointRestoredBy(state, info) != nullptr)
+        return {};
     return Error{Errc::kStale,
                  nameOf(info) + " does not follow the committed checkpoints: a newer one "
                                 "exists, or its base is invalid"};
@@ -93,6 +96,9 @@ void applyBlob(ControlState& state, const BlobWritten& blob)
 bool judgesNothing(const ControlState& state, const CheckpointsJudged& change)
 {
     return std::all_of(change.ids.begin(), change.ids.end(), [&](CheckpointId id) {
+        if (change.state == CheckpointState::kInvalidated
+            && supportsSavepoint(state, change.shard, id))
+            return false;
         const CheckpointInfo* info = state.checkpoints.find(change.shard, id);
         return info == nullptr || info->state == change.state
                || info->state == CheckpointState::kInvalidated;
@@ -135,14 +141,33 @@ void judge(ControlState& state, const CheckpointsJudged& change)
     for (const CheckpointId id : change.ids) {
         const bool changed = !state.checkpoints.judge(change.shard, id, change.state).empty();
         invalidates = invalidates || (changed && change.state == CheckpointState::kInvalidated);
+        if (change.state == CheckpointState::kInvalidated)
+            invalidateSavepoints(state, change.shard, id);
     }
     // A Truncate from before could free frames that the checkpoint before it needs.
     if (invalidates) ++state.fences[change.shard];
     state.checkpoints.prune(change.shard);
 }
 
-void list(ManifestCore& checkpoints, const CheckpointInfo& info)
+void reinstate(ControlState& state, const CheckpointsReinstated& change)
 {
+    for (const CheckpointId id : change.chain) {
+        state.checkpoints.restate(change.shard, id, CheckpointState::kVerified);
+        reinstateSavepoint(state, id);
+    }
+    state.checkpoints.prune(change.shard);
+}
+
+void list(ControlState& state, const CheckpointInfo& info)
+{
+    ManifestCore& checkpoints = state.checkpoints;
+    if (const Savepoint* restored = savepointRestoredBy(state, info)) {
+        reinstateSavepoint(state, restored->checkpoint.id);
+        const CheckpointInfo* listed = checkpoints.find(info.shard, restored->checkpoint.id);
+        if (listed == nullptr || listed->state == CheckpointState::kInvalidated
+            || !checkpoints.follows(info))
+            checkpoints.relist(restored->chain());
+    }
     FS_CHECK(checkpoints.add(info));
     const bool keepsOther = checkpoints.keepMin() != info.keepMin;
     checkpoints.setKeepMin(info.keepMin);
@@ -219,6 +244,7 @@ Status check(const ControlState& state, const ControlChange& change)
                           [&](const FenceRaised& c) { return checkShard(state, c.shard); },
                           [](const RosterChanged&) { return Status{}; },
                           [&](const BlobWritten& c) { return checkBlob(state, c); },
+                          [&](const SavepointChanged& c) { return checkSavepoint(state, c); },
                       },
                       change);
 }
@@ -251,17 +277,14 @@ void apply(ControlState& state, const ControlEntry& entry)
     state.index = entry.index;
     std::visit(Overloaded{
                    [&](const AssignmentEntry& c) { applyAssignment(state, c); },
-                   [&](const CheckpointListed& c) { list(state.checkpoints, c.info); },
+                   [&](const CheckpointListed& c) { list(state, c.info); },
                    [&](const CheckpointsJudged& c) { judge(state, c); },
-                   [&](const CheckpointsReinstated& c) {
-                       for (const CheckpointId id : c.chain)
-                           state.checkpoints.restate(c.shard, id, CheckpointState::kVerified);
-                       state.checkpoints.prune(c.shard);
-                   },
+                   [&](const CheckpointsReinstated& c) { reinstate(state, c); },
                    [&](const DeadLetter& c) { state.letters.add(c); },
                    [&](const FenceRaised& c) { ++state.fences[c.shard]; },
                    [&](const RosterChanged& c) { state.roster = c.roster; },
                    [&](const BlobWritten& c) { applyBlob(state, c); },
+                   [&](const SavepointChanged& c) { applySavepoint(state, c, entry.wallMs); },
                },
                entry.change);
 }
@@ -291,6 +314,7 @@ ControlSnapshot headOf(const ControlState& state)
     head.roster = state.roster;
     for (const auto& [key, value] : state.blobs)
         head.blobs.push_back({key, value});
+    head.savepoints = state.savepoints;
     return head;
 }
 
@@ -315,6 +339,7 @@ void takeHead(ControlState& state, const ControlSnapshot& head)
         state.fences[one.shard] = one.fence;
     state.checkpoints.setKeepMin(head.keepMin);
     state.roster = head.roster;
+    state.savepoints = head.savepoints;
     for (const BlobWritten& blob : head.blobs)
         applyBlob(state, blob);
 }

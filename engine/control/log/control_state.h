@@ -23,6 +23,7 @@ struct ControlState {
     std::map<ShardId, std::uint64_t> fences;
     Bytes roster;  // see RosterChanged; empty: the engine is one process
     std::map<std::string, Bytes> blobs;
+    std::vector<Savepoint> savepoints = {};  // oldest first; see savepoints.h
 
     std::uint64_t fence(ShardId shard) const
     {

@@ -1,5 +1,7 @@
 #include "engine/control/shards/restore_core.h"
 
+#include "engine/control/log/savepoints.h"
+#include "engine/control/shards/restore_points.h"
 #include "engine/control/view/command_reply.h"
 
 #include <algorithm>
@@ -15,16 +17,10 @@ constexpr Nanos kReadAgain = 2s;
 constexpr std::uint64_t kReadBytesPerSecond = 4U << 20U;
 constexpr int kReads = 5;
 
-std::string placeOf(const CheckpointInfo& info)
-{
-    return "checkpoint " + std::to_string(info.id.value) + " (frame " + std::to_string(info.n)
-           + ", offset " + std::to_string(info.offset) + ")";
-}
-
 Error hasLeftTheList(const CheckpointInfo& info)
 {
-    return {Errc::kNotFound,
-            placeOf(info) + " of " + nameOf(info.shard) + " has just expired: use a later one"};
+    return {Errc::kNotFound, describeCheckpoint(info) + " of " + nameOf(info.shard)
+                                 + " has just expired: use a later one"};
 }
 
 Nanos readAgainAfter(const std::vector<CheckpointInfo>& chain)
@@ -43,48 +39,27 @@ RestoreCore::RestoreCore(const ControlView& view, OwnershipCore& ownership,
 {
 }
 
-Result<CheckpointInfo> RestoreCore::restorable(const RestoreCommand& restore) const
+Result<std::vector<CheckpointInfo>> RestoreCore::restorable(const RestoreCommand& restore) const
 {
     const ShardId shard = restore.shard;
-    if (view_.owner(shard) == nullptr)
-        return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
     if (ownership_.activeMove(shard) != nullptr || restores_.contains(shard)) {
         return Error{
             Errc::kBusy,
             nameOf(shard) + " is already being moved or restored: wait until that finishes"};
     }
-    if (!isSettled(view_.state, *view_.owner(shard))) {
-        return Error{Errc::kBusy,
-                     nameOf(shard) + " is being split or merged: wait until that finishes"};
-    }
-    const CheckpointInfo* info = view_.checkpoints.find(shard, restore.checkpoint);
-    if (info != nullptr && info->slotsSince != view_.owner(shard)->slotsSince) {
-        return Error{Errc::kInvalid, placeOf(*info) + " of " + nameOf(shard)
-                                         + " predates a split or merge: use a later one"};
-    }
-    if (info != nullptr && info->state != CheckpointState::kInvalidated) return *info;
-    std::string listed;
-    for (const CheckpointInfo& one : view_.checkpoints.of(shard)) {
-        if (one.state == CheckpointState::kInvalidated) continue;
-        listed += (listed.empty() ? "" : ", ") + std::to_string(one.id.value);
-    }
-    return Error{Errc::kNotFound, "checkpoint " + std::to_string(restore.checkpoint.value) + " of "
-                                      + nameOf(shard) + " is not retained: "
-                                      + (listed.empty() ? "the shard has no retained checkpoints"
-                                                        : "use one of " + listed)
-                                      + "; `run --keep-checkpoints N` retains more"};
+    return restorableChain(view_, shard, restore.checkpoint);
 }
 
 void RestoreCore::begin(Instant now, const std::string& from, const Command& command,
                         const RestoreCommand& restore, Effects& effects)
 {
-    const Result<CheckpointInfo> to = restorable(restore);
-    if (!to.ok()) return effects.send(from, refused(view_.assignment, command, to.error()));
+    const auto chain = restorable(restore);
+    if (!chain.ok()) return effects.send(from, refused(view_.assignment, command, chain.error()));
     Restore& begun = restores_[restore.shard];
     begun.from = from;
     begun.command = command;
-    begun.to = *to;
-    begun.chain = view_.checkpoints.chain(restore.shard, restore.checkpoint);
+    begun.to = chain->back();
+    begun.chain = *chain;
     begun.readId = nextRead_++;
     begun.began = now;
     settingBack_.insert(restore.shard);
@@ -163,6 +138,7 @@ void RestoreCore::fenceRaised(Instant now, std::uint64_t number, const Status& s
 // A listing under way may have made the log forget the checkpoint, or it was invalidated.
 bool RestoreCore::leftTheList(const CheckpointInfo& info) const
 {
+    if (findSavepoint(view_.state, info.shard, info.id) != nullptr) return false;
     const CheckpointInfo* listed = view_.checkpoints.find(info.shard, info.id);
     return listed == nullptr || listed->state == CheckpointState::kInvalidated;
 }
@@ -175,23 +151,17 @@ void RestoreCore::retained(const Retained& retained, Effects& effects)
     const Restore& restore = found->second;
     if (restore.phase != Phase::kRetaining || retained.fence != view_.fence(id)) return;
     if (retained.failure) return refuse(id, *retained.failure, effects);
-    if (retained.missingFirst != 0) {
-        return refuse(
-            id,
-            Error{Errc::kGap, "frames " + std::to_string(retained.missingFirst) + ".."
-                                  + std::to_string(retained.missingLast) + " of " + nameOf(id)
-                                  + " were deleted by retention: they cannot be replayed: use a "
-                                    "later checkpoint"},
-            effects);
-    }
+    if (retained.missingFirst != 0)
+        return refuse(id, framesDeleted(id, retained.missingFirst, retained.missingLast), effects);
     if (leftTheList(restore.to)) return refuse(id, hasLeftTheList(restore.to), effects);
     if (restore.command.dryRun) {
         const FrameNo frames = retained.lastN > restore.to.n ? retained.lastN - restore.to.n : 0;
-        return end(id,
-                   accepted(view_.assignment, restore.command,
-                            "dry run: " + nameOf(id) + ": restore to " + placeOf(restore.to)
-                                + ", replays " + std::to_string(frames) + " frames"),
-                   effects);
+        return end(
+            id,
+            accepted(view_.assignment, restore.command,
+                     "dry run: " + nameOf(id) + ": restore to " + describeCheckpoint(restore.to)
+                         + ", replays " + std::to_string(frames) + " frames"),
+            effects);
     }
     if (!view_.pending.any(id)) commit(id, effects);
 }
@@ -205,7 +175,7 @@ void RestoreCore::commit(ShardId id, Effects& effects)
     AssignmentEntry entry;
     entry.kind = AssignmentEntryKind::kAssign;
     entry.actor = restore.command.actor;
-    entry.reason = "restored to " + placeOf(restore.to);
+    entry.reason = "restored to " + describeCheckpoint(restore.to);
     entry.shards = {restore.owner};
     effects.add(ProposeAssignment{std::move(entry), restore.command.expectVersion,
                                   ticketFor(ControlPart::kRestoreOwner, id)});
@@ -243,8 +213,8 @@ void RestoreCore::listed(Instant now, std::uint64_t number, const Result<Checkpo
         return effects.fail(info.error().during("commit a restored checkpoint to the control log"));
     const Restore& restore = restores_.at(id);
     effects.add(NoteCheckpoint{*info});
-    const std::string text = nameOf(id) + " is restored to " + placeOf(restore.to) + " at epoch "
-                             + std::to_string(info->epoch.value) + ", asked by "
+    const std::string text = nameOf(id) + " is restored to " + describeCheckpoint(restore.to)
+                             + " at epoch " + std::to_string(info->epoch.value) + ", asked by "
                              + restore.command.actor;
     effects.say(EventSeverity::kWarning, EventCode::kShardRestored, text);
     ownership_.routes().send(now, effects);

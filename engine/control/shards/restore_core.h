@@ -63,7 +63,7 @@ private:
         Instant lastAsked;
     };
 
-    Result<CheckpointInfo> restorable(const RestoreCommand& restore) const;
+    Result<std::vector<CheckpointInfo>> restorable(const RestoreCommand& restore) const;
     bool leftTheList(const CheckpointInfo& info) const;
     void commit(ShardId shard, Effects& effects);
     void refuse(ShardId shard, const Error& error, Effects& effects);

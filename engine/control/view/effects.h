@@ -30,6 +30,7 @@ enum class ControlPart : std::uint8_t {
     kRestoreFence,  // RestoreCore
     kRestoreOwner,
     kRestoreListing,
+    kSavepoints,
     kCommands,
     kLetters,
     kBlobs,
@@ -81,6 +82,10 @@ struct WriteLetter {
 struct WriteBlob {
     std::string key;
     Bytes value;
+    Ticket ticket;
+};
+struct ChangeSavepoint {
+    SavepointChanged change;
     Ticket ticket;
 };
 struct AcquitSuspect {
@@ -152,7 +157,7 @@ using Effect = std::variant<Send, Say, ProposeAssignment, ListCheckpoint, JudgeC
                             ReinstateCheckpoints, RaiseFence, WriteLetter, WriteBlob, AcquitSuspect,
                             ClearSuspects, SendSnapshot, BeginStop, SetState, RestartNode,
                             CallProvider, CauseFault, ChangeMember, NoteLoads, NoteCheckpoint,
-                            NoteMove, NoteRecovery, NoteProposal, NoteDrill, Fail>;
+                            NoteMove, NoteRecovery, NoteProposal, NoteDrill, Fail, ChangeSavepoint>;
 
 // Nothing that moves or ends an Effect is inline: every part would compile all kinds of them.
 class Effects {
