@@ -234,15 +234,4 @@ Change changeFor(const CheckpointCommand& checkpoint, const ClusterSnapshot& /*s
             QObject::tr("Checkpoint now"), QObject::tr("One extra checkpoint is written.")};
 }
 
-Change changeFor(const RestoreCommand& restore, const ClusterSnapshot& /*snapshot*/)
-{
-    return {.title = QObject::tr("Restore %1 to checkpoint %2")
-                         .arg(shardName(restore.shard), QString::number(restore.checkpoint.value)),
-            .verb = QObject::tr("Restore"),
-            .cost = QObject::tr("The shard replays every record after that checkpoint; a long "
-                                "replay can pause reading for all shards. No records are lost; "
-                                "newer checkpoints are discarded."),
-            .disruptive = true};
-}
-
 }  // namespace foreshard::ui

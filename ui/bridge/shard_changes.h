@@ -26,6 +26,5 @@ Change changeFor(const DecideCommand& decide, const ClusterSnapshot& snapshot);
 Change changeFor(const IntervalCommand& interval, const ClusterSnapshot& snapshot);
 Change changeFor(const StandbyCommand& standby, const ClusterSnapshot& snapshot);
 Change changeFor(const CheckpointCommand& checkpoint, const ClusterSnapshot& snapshot);
-Change changeFor(const RestoreCommand& restore, const ClusterSnapshot& snapshot);
 
 }  // namespace foreshard::ui
