@@ -199,6 +199,7 @@ void EngineHost::stopStrands()
     }
     // The hang watch stops last: a node whose operator hangs does not stop by itself.
     if (watchStrand_) watchStrand_->stop();
+    if (history_.readStrand) history_.readStrand->stop();
     if (historyStrand_) historyStrand_->stop();
 }
 
@@ -214,7 +215,8 @@ bool EngineHost::close()
     const bool began = parts_ && parts_->began();
     parts_.reset();
     memberDoor_.reset();
-    history_.reset();
+    history_.writer.reset();
+    history_.reader.reset();
     sink_.reset();
     sinkDoor_.reset();
     network_.reset();
@@ -425,15 +427,26 @@ void EngineHost::prepareHistory(ControlOptions& control)
             driver.note(EventSeverity::kWarning, EventCode::kHistoryProblem, text);
         });
     };
-    history_ = std::make_unique<HistoryDriver>(*historyStrand_, std::move(history));
-    control.onHistory = [this](HistoryEntry entry) { history_->record(std::move(entry)); };
+    history.restarted = [this](const std::string& text) {
+        parts_->controlSeats()->post([text](ControlDriver& driver) {
+            driver.note(EventSeverity::kInfo, EventCode::kEngineRestarted, text);
+        });
+    };
+    history.inCluster = static_cast<bool>(options_.machine);
+    history_.readStrand = std::make_unique<StrandThread>("fs-history-read");
+    history_.reader = std::make_unique<HistoryService>(*network_, path);
+    if (const Status status = history_.reader->start(*history_.readStrand);
+        !status.ok() && control.log)
+        control.log(LogLevel::kError, "history: not served: " + status.error().message);
+    history_.writer = std::make_unique<HistoryDriver>(*historyStrand_, std::move(history));
+    control.onHistory = [this](HistoryEntry entry) { history_.writer->record(std::move(entry)); };
 }
 
 // Runs after control has started, which hears of trouble; earlier entries wait in the queue.
 void EngineHost::startHistory()
 {
-    if (!history_) return;
-    historyStrand_->post([this] { history_->start(); });
+    if (!history_.writer) return;
+    historyStrand_->post([this] { history_.writer->start(); });
     sampleSoon();
 }
 
@@ -441,7 +454,7 @@ void EngineHost::sampleSoon()
 {
     historyStrand_->postAfter(std::chrono::seconds(1), [this] {
         parts_->controlSeats()->post([this](ControlDriver& control) {
-            history_->sample(std::make_shared<const ClusterSnapshot>(control.snapshot()));
+            history_.writer->sample(std::make_shared<const ClusterSnapshot>(control.snapshot()));
         });
         sampleSoon();
     });

@@ -13,6 +13,7 @@
 #include "engine/env/real/system_random.h"
 #include "engine/env/zmq/zmq_network.h"
 #include "engine/history/history_driver.h"
+#include "engine/history/history_service.h"
 #include "engine/model/cluster.h"
 #include "engine/predict/model_signature.h"
 #include "engine/sink/sink_uri.h"
@@ -161,7 +162,11 @@ private:
         historyStrand_;
     std::unique_ptr<StrandThread> watchStrand_, sinkStrand_;
     std::unique_ptr<Env> controlEnv_, edgeEnv_, queryEnv_, predictorEnv_, watchEnv_, sinkEnv_;
-    std::unique_ptr<HistoryDriver> history_;
+    struct {
+        std::unique_ptr<HistoryDriver> writer;
+        std::unique_ptr<StrandThread> readStrand;
+        std::unique_ptr<HistoryService> reader;
+    } history_;
     SideThread model_{"fs-model", "the model"};
     struct {
         SideThread learner{"fs-learner", "the online model"};

@@ -20,7 +20,6 @@ constexpr int kRestShare = 10;
 constexpr int kTries = 3;
 // An engine may remove a file that was just listed; after two failures in a row it is an error.
 constexpr int kFailuresMax = 2;
-constexpr std::size_t kPastMax = 1200;  // not yet taken
 
 }  // namespace
 
@@ -40,11 +39,9 @@ Status ArchiveLink::readAgain()
 {
     FS_TRY_STATUS(checkDataFormat(disk_, dataDirectory_));  // a newer engine may have started
     FS_TRY(const DirectorySight sight, look());
-    HistoryPicture told = readHistoryPicture(dataDirectory_.history(), samplesUntilMs_);
-    const WallMillis samplesUntilMs = told.samplesUntilMs;
+    HistoryPicture told = readHistoryPicture(dataDirectory_.history());
     FS_TRY(DirectoryPicture picture,
            readPicture(disk_, dataDirectory_, sight.sight, std::move(told)));
-    samplesUntilMs_ = samplesUntilMs;
     ClusterSnapshot& snapshot = picture.snapshot;
     // File times are the last resort: a copy has those of its making.
     if (snapshot.wallMs == 0) snapshot.wallMs = newestWriteMs(dataDirectory_.path());
@@ -57,9 +54,6 @@ Status ArchiveLink::readAgain()
     snapshot.seq = ++seq_;
     const std::lock_guard<std::mutex> lock(mutex_);
     snapshot_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
-    past_.insert(past_.end(), picture.past.begin(), picture.past.end());
-    if (past_.size() > kPastMax)
-        past_.erase(past_.begin(), past_.end() - static_cast<std::ptrdiff_t>(kPastMax));
     sight_ = sight;
     return {};
 }
@@ -132,10 +126,17 @@ std::string ArchiveLink::liveEndpoint() const
     return sight_.endpoint;
 }
 
-std::vector<std::shared_ptr<const ClusterSnapshot>> ArchiveLink::takePast()
+bool ArchiveLink::requestHistory(const HistoryCommand& request)
+{
+    history_.request(
+        [path = dataDirectory_.history(), request] { return readHistoryPeriod(path, request); });
+    return true;
+}
+
+void ArchiveLink::wake()
 {
     const std::lock_guard<std::mutex> lock(mutex_);
-    return std::exchange(past_, {});
+    if (wake_) wake_();
 }
 
 void ArchiveLink::setListener(std::function<void()> wake)

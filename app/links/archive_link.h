@@ -2,6 +2,7 @@
 // A data directory seen from outside: pictures of what its files hold, look-ups, nothing that
 // changes anything. For `foreshard-console --open DIR`, also beside a running engine: then, and
 // when an engine comes or goes, the files are read again every few seconds.
+#include "app/links/history_fetcher.h"
 #include "engine/archive/directory_picture.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"
@@ -32,24 +33,24 @@ public:
     bool readOnly() const override { return true; }
     EngineSight sight() const override;
     std::string liveEndpoint() const override;
-    std::vector<std::shared_ptr<const ClusterSnapshot>> takePast() override;
+    bool requestHistory(const HistoryCommand& request) override;
+    std::optional<Result<HistoryPeriod>> takeHistory() override { return history_.take(); }
 
 private:
     explicit ArchiveLink(DataDirectory dataDirectory) : dataDirectory_(std::move(dataDirectory)) {}
     Status readAgain();
     Result<DirectorySight> look();
     bool busy();  // does an engine run on it?
+    void wake();
     void watch();
     void answer(const Command& command);
     CommandReply refusal() const;
 
     DataDirectory dataDirectory_;
     PosixDisk disk_;
-    WallMillis samplesUntilMs_ = 0;  // of the strand, once it runs
     std::uint64_t seq_ = 0;
     mutable std::mutex mutex_;  // guards what is below
     std::shared_ptr<const ClusterSnapshot> snapshot_;
-    std::vector<std::shared_ptr<const ClusterSnapshot>> past_;
     DirectorySight sight_;
     std::string problem_;
     int failures_ = 0;  // in a row
@@ -57,6 +58,7 @@ private:
     std::vector<CommandReply> replies_;
     std::uint64_t nextId_ = 1;
     StrandThread strand_{"fs-archive"};
+    HistoryFetcher history_{[this] { wake(); }};
 };
 
 }  // namespace foreshard

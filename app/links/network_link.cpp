@@ -2,6 +2,7 @@
 
 #include "app/links/sound_times.h"
 #include "engine/env/real/lock_probe.h"
+#include "engine/history/period_codec.h"
 #include "engine/history/read_picture.h"
 #include "engine/model/data_directory.h"
 #include "engine/wire/codec.h"
@@ -18,6 +19,9 @@ constexpr Nanos kLostAfter = 2s;
 constexpr Nanos kAskAnewEvery = 300ms;
 constexpr std::size_t kRepliesMax = 1024;
 constexpr Nanos kRecent = 1s;
+constexpr Nanos kHistoryPatience = 10s;
+// Marks the ids of history requests, so that a late reply is not taken for a command's.
+constexpr std::uint64_t kHistoryIdBit = std::uint64_t{1} << 62U;
 
 // A member of a cluster that was held up passes on what others have passed on long before.
 bool isBehind(const ClusterSnapshot& snapshot, const ClusterSnapshot& latest)
@@ -61,9 +65,14 @@ Result<std::unique_ptr<NetworkLink>> NetworkLink::remote(const std::string& endp
 
 NetworkLink::~NetworkLink()
 {
+    {
+        const std::lock_guard<std::mutex> lock(mutex_);
+        fetch_.closing = true;
+    }
+    fetch_.changed.notify_all();
+    history_.stop();
     strand_->stop();
     network_->close(kName);
-    reader_.stop();
 }
 
 Status NetworkLink::open(ZmqNetwork& network)
@@ -102,17 +111,14 @@ bool NetworkLink::isRecent() const { return latest_ && strand_->now() - latestAt
 void NetworkLink::takeWhole(ClusterSnapshot snapshot)
 {
     if (!hasSoundTimes(snapshot) || (isRecent() && isBehind(snapshot, *latest_))) return;
-    // Started again: its files tell of the time before.
-    if (latest_
-        && (snapshot.seq < latest_->seq || snapshot.dataDirectory != latest_->dataDirectory)) {
-        askedPast_ = false;
-        directoryHere_.clear();
+    if (!latest_ || snapshot.seq < latest_->seq
+        || snapshot.dataDirectory != latest_->dataDirectory) {
+        // What a cluster calls its directory is no path.
+        const bool here = own_ && snapshot.machines.empty() && isHere(snapshot.dataDirectory);
+        directoryHere_ = here ? snapshot.dataDirectory : std::string();
     }
     latest_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
     latestAt_ = strand_->now();
-    // What a cluster calls its directory is no path.
-    if (own_ && latest_->machines.empty() && !std::exchange(askedPast_, true))
-        reader_.post([this, directory = latest_->dataDirectory] { readPast(directory); });
 }
 
 void NetworkLink::takeChange(SnapshotChange change)
@@ -146,7 +152,12 @@ void NetworkLink::onMessage(const Bytes& message)
         } else if (auto* change = std::get_if<SnapshotChange>(&*decoded)) {
             takeChange(std::move(*change));
         } else if (auto* reply = std::get_if<CommandReply>(&*decoded)) {
-            if (replies_.size() < kRepliesMax) replies_.push_back(std::move(*reply));
+            if ((reply->id & kHistoryIdBit) == 0) {
+                if (replies_.size() < kRepliesMax) replies_.push_back(std::move(*reply));
+            } else if (reply->id == fetch_.id) {
+                fetch_.reply = std::move(*reply);
+                fetch_.changed.notify_all();
+            }
         } else {
             return;
         }
@@ -154,25 +165,12 @@ void NetworkLink::onMessage(const Bytes& message)
     wake();
 }
 
-// Called on the reader's thread. Another directory of that name is told by its lock.
-void NetworkLink::readPast(const std::string& directory)
+// Another directory of that name is told by its lock.
+bool NetworkLink::isHere(const std::string& directory) const
 {
     const DataDirectory data(directory);
     const Result<std::optional<std::string>> holder = lockHolder(data.lock());
-    if (!holder.ok() || !*holder || lockNote(data.lock()) != description_) return;
-    std::vector<std::shared_ptr<const ClusterSnapshot>> past;
-    HistoryPicture told = readHistoryPicture(data.history(), 0);
-    if (!told.samples.empty()) {
-        ClusterSnapshot& oldest = told.samples.front();
-        oldest.events = std::move(told.events);
-        oldest.recoveries = std::move(told.recoveries);
-        oldest.checkpoints = std::move(told.checkpoints);
-    }
-    for (ClusterSnapshot& sample : told.samples)
-        past.push_back(std::make_shared<const ClusterSnapshot>(std::move(sample)));
-    const std::lock_guard<std::mutex> lock(mutex_);
-    past_ = std::move(past);
-    directoryHere_ = directory;
+    return holder.ok() && *holder && lockNote(data.lock()) == description_;
 }
 
 std::string NetworkLink::directoryHere() const
@@ -181,10 +179,38 @@ std::string NetworkLink::directoryHere() const
     return directoryHere_;
 }
 
-std::vector<std::shared_ptr<const ClusterSnapshot>> NetworkLink::takePast()
+bool NetworkLink::requestHistory(const HistoryCommand& request)
 {
-    const std::lock_guard<std::mutex> lock(mutex_);
-    return std::exchange(past_, {});
+    const auto newest = latest();
+    if (newest && newest->servesHistory && state() == ui::LinkState::kConnected) {
+        history_.request([this, request] { return fetchHistory(request); });
+        return true;
+    }
+    const std::string here = directoryHere();
+    if (here.empty()) return false;
+    history_.request([path = DataDirectory(here).history(), request] {
+        return readHistoryPeriod(path, request);
+    });
+    return true;
+}
+
+Result<HistoryPeriod> NetworkLink::fetchHistory(const HistoryCommand& request)
+{
+    std::unique_lock lock(mutex_);
+    Command command;
+    command.body = request;
+    command.id = fetch_.id = (fetch_.id + 1) | kHistoryIdBit;
+    fetch_.reply.reset();
+    network_->send(kName, to_, encode(command));
+    fetch_.changed.wait_for(lock, kHistoryPatience,
+                            [this] { return fetch_.reply || fetch_.closing; });
+    const std::optional<CommandReply> reply = std::exchange(fetch_.reply, std::nullopt);
+    lock.unlock();
+    if (!reply)
+        return Error{Errc::kTimeout,
+                     "read the history: the engine did not reply: the console keeps retrying"};
+    if (!reply->ok) return Error{reply->code, reply->message};
+    return decodePeriod(reply->history);
 }
 
 void NetworkLink::wake()

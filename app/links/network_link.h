@@ -1,11 +1,13 @@
 #pragma once
 // The console's link to an engine over the engine's own messages: the same code for the engine in
 // this process and for one at an endpoint, so a widget cannot tell them apart.
+#include "app/links/history_fetcher.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/zmq/zmq_network.h"
 #include "engine/model/message.h"
 #include "ui/bridge/engine_link.h"
 
+#include <condition_variable>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -32,9 +34,9 @@ public:
     ui::LinkState state() const override;
     std::string description() const override { return description_; }
     bool readOnly() const override { return readOnly_; }
-    // Once, and only when the engine's data directory is on this machine: what its history keeps
-    // of the minutes before.
-    std::vector<std::shared_ptr<const ClusterSnapshot>> takePast() override;
+    // The history of an engine of an earlier release is read from its directory, if that is here.
+    bool requestHistory(const HistoryCommand& request) override;
+    std::optional<Result<HistoryPeriod>> takeHistory() override { return history_.take(); }
     std::string directoryHere() const override;
 
 private:
@@ -48,7 +50,8 @@ private:
     void ask(std::uint64_t has);
     void keepAlive();
     void wake();
-    void readPast(const std::string& directory);
+    bool isHere(const std::string& directory) const;
+    Result<HistoryPeriod> fetchHistory(const HistoryCommand& request);
 
     std::string description_;
     std::string to_;  // where commands go
@@ -65,11 +68,15 @@ private:
     Instant lastHeard_;
     bool heard_ = false;
     ui::LinkState told_ = ui::LinkState::kConnecting;
-    std::vector<std::shared_ptr<const ClusterSnapshot>> past_;
+    struct {
+        std::uint64_t id = 0;
+        std::optional<CommandReply> reply;
+        bool closing = false;
+        std::condition_variable changed;
+    } fetch_;
     std::string directoryHere_;
-    bool askedPast_ = false;
     std::unique_ptr<StrandThread> strand_;
-    StrandThread reader_{"fs-console-past"};  // of the history, which may be large
+    HistoryFetcher history_{[this] { wake(); }};
 };
 
 }  // namespace foreshard

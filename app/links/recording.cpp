@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <fstream>
+#include <set>
 #include <utility>
 
 namespace foreshard {
@@ -24,19 +25,33 @@ bool isRecording(BytesView bytes)
     return first.ok() && first->type == static_cast<std::uint16_t>(WireType::kClusterSnapshot);
 }
 
+// At most one sample a second, and one moment within each outage.
+std::set<WallMillis> recordedMoments(const ui::SnapshotHistory& history,
+                                     const ClusterSnapshot& newest)
+{
+    std::vector<WallMillis> seconds;
+    for (const ClusterSample& sample : history.cluster()) {
+        const bool next = seconds.empty() || sample.wallMs / kStepMs != seconds.back() / kStepMs;
+        if (next && sample.wallMs < newest.wallMs) seconds.push_back(sample.wallMs);
+    }
+    std::set<WallMillis> moments;
+    const std::size_t apart = seconds.size() * newest.shards.size() / kShardPicturesMax + 1;
+    for (std::size_t i = 0; i < seconds.size(); i += apart)
+        moments.insert(seconds[i]);
+    for (const Outage& outage : history.outages())
+        if (outage.toMs < newest.wallMs)
+            moments.insert({outage.fromMs, outage.fromMs + 1, outage.toMs});
+    return moments;
+}
+
 }  // namespace
 
 std::vector<SnapshotPointer> picturesOf(const ui::SnapshotHistory& history,
                                         const ClusterSnapshot& newest)
 {
     std::vector<SnapshotPointer> pictures;
-    const auto& samples = history.cluster();
-    const WallMillis span = samples.empty() ? 0 : newest.wallMs - samples.front().wallMs;
-    const auto seconds = static_cast<std::size_t>(span / kStepMs + 1);
-    const std::size_t apart = seconds * newest.shards.size() / kShardPicturesMax + 1;
-    const WallMillis step = kStepMs * static_cast<WallMillis>(apart);
     std::uint64_t seq = 0;
-    for (WallMillis at = newest.wallMs - span; at < newest.wallMs; at += step) {
+    for (const WallMillis at : recordedMoments(history, newest)) {
         const SnapshotPointer then = ui::pictureAt(history, newest, at);
         if (!then) continue;
         ClusterSnapshot picture = *then;

@@ -74,22 +74,6 @@ WallMillis lastTrace(const ClusterSnapshot& snapshot, WallMillis samplesUntilMs)
     return last;
 }
 
-// Each sample gets the control log as it was at that time.
-void addPast(std::vector<ClusterSnapshot> samples, DirectoryPicture& out)
-{
-    const std::vector<AssignmentEntry>& entries = out.snapshot.raft.recent;
-    auto next = entries.begin();
-    RaftSnapshot then;
-    for (ClusterSnapshot& sample : samples) {
-        for (; next != entries.end() && next->wallMs <= sample.wallMs; ++next) {
-            then.term = next->term;
-            then.commit = then.applied = next->index;
-        }
-        sample.raft = then;
-        out.past.push_back(std::make_shared<const ClusterSnapshot>(std::move(sample)));
-    }
-}
-
 ShardSnapshot shardOf(const ShardId id, const ShardAssignment& owner, const CheckpointInfo* newest)
 {
     ShardSnapshot shard;
@@ -194,7 +178,6 @@ Result<DirectoryPicture> readPicture(Disk& disk, const DataDirectory& dataDirect
     addHistory(told, snapshot);
     snapshot.source.end = sight == EngineSight::kEnded && sourceEnded(snapshot.events);
     snapshot.wallMs = lastTrace(snapshot, told.samplesUntilMs);
-    addPast(std::move(told.samples), picture);
     FS_TRY_STATUS(addShards(archive, manifest, assignment, snapshot));
     return picture;
 }

@@ -30,8 +30,6 @@ DirectorySight sightOf(Disk& disk, const DataDirectory& dataDirectory,
 struct DirectoryPicture {
     // Its wallMs is the newest moment that left a trace; 0 when nothing in the files is dated.
     ClusterSnapshot snapshot;
-    // The samples of the history, each with the control log as it was then.
-    std::vector<std::shared_ptr<const ClusterSnapshot>> past;
 };
 // Errors as Archive::open().
 Result<DirectoryPicture> readPicture(Disk& disk, const DataDirectory& dataDirectory,

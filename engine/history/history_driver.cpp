@@ -11,6 +11,14 @@ constexpr Nanos kFlushEvery = 250ms;
 constexpr int kTicksUntilOpen = 40;
 constexpr int kTicksOfPause = 20;
 
+std::string downtimeText(WallMillis ms)
+{
+    const std::int64_t seconds = std::max<std::int64_t>(1, (ms + 500) / 1000);
+    if (seconds < 120) return std::to_string(seconds) + " s";
+    if (seconds < 7200) return std::to_string((seconds + 30) / 60) + " min";
+    return std::to_string((seconds + 1800) / 3600) + " h";
+}
+
 }  // namespace
 
 HistoryDriver::HistoryDriver(Strand& strand, Options options)
@@ -21,7 +29,29 @@ HistoryDriver::HistoryDriver(Strand& strand, Options options)
 void HistoryDriver::start()
 {
     open();
+    if (store_) noteDowntime();
     tick();
+}
+
+void HistoryDriver::noteDowntime()
+{
+    const Result<WallMillis> last = store_->lastWrittenMs();
+    if (!last.ok()) return say(last.error());
+    const Outage outage{*last, strand_.wallNow(),
+                        options_.inCluster ? OutageKind::kNotRecorded : OutageKind::kEngineDown};
+    if (outage.fromMs <= 0 || outage.fromMs >= outage.toMs) return;
+    if (const Status status = store_->addOutage(outage); !status.ok()) say(status.error());
+    if (options_.inCluster || !options_.restarted) return;
+    options_.restarted("the engine restarted after about "
+                       + downtimeText(outage.toMs - outage.fromMs) + " of downtime");
+}
+
+void HistoryDriver::noteSilence(WallMillis sampleMs)
+{
+    const WallMillis lastMs = std::exchange(lastSampleMs_, sampleMs);
+    if (lastMs == 0 || sampleMs - lastMs < Outage::kSilenceMs) return;
+    const Status status = store_->addOutage({lastMs, sampleMs, OutageKind::kNotRecorded});
+    if (!status.ok()) say(status.error());
 }
 
 HistoryDriver::~HistoryDriver()
@@ -108,6 +138,8 @@ void HistoryDriver::flush()
         return;
     }
     lastTrouble_.clear();
+    for (const ClusterSnapshot& sample : samples_)
+        noteSilence(sample.wallMs);
     toldEntries_ = entries;
     toldSamples_ = samples;
     waitingEntries_ -= entries_.size();

@@ -21,6 +21,9 @@ public:
         std::uint64_t bytesMax = 64U << 20U;
         // A sentence for the event list; called on the history strand.
         std::function<void(const std::string&)> trouble;
+        // Likewise, once: how long the engine was down before this start.
+        std::function<void(const std::string&)> restarted;
+        bool inCluster = false;  // another machine may have run the job in the meantime
     };
     static constexpr std::uint64_t kEntriesMax = 65'536;
     static constexpr std::uint64_t kSamplesMax = 32;
@@ -41,6 +44,8 @@ public:
 
 private:
     void open();
+    void noteDowntime();
+    void noteSilence(WallMillis sampleMs);
     void flush();
     void tick();
     void say(const Error& error);
@@ -56,6 +61,7 @@ private:
     std::uint64_t toldEntries_ = 0, toldSamples_ = 0;
     std::string lastTrouble_;
     int ticksUntilOpen_ = 0;
+    WallMillis lastSampleMs_ = 0;
     int pause_ = 0;
 };
 

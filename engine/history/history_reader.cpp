@@ -34,11 +34,13 @@ std::string ppmOf(const std::string& column)
     return "CAST(round(" + column + " * 1000) AS INTEGER)";
 }
 
-std::string rowsOf(const std::string& kind, bool hasCodes)
+std::string rowsOf(const HistoryQuery& query, bool hasCodes)
 {
+    const std::string& kind = query.kind;
     if (kind == "sample") return kSamples;
     if (kind == "checkpoint") return kCheckpoints;
     const std::string events = std::string(kEvents) + (hasCodes ? "code" : "NULL") + " FROM event";
+    if (query.notable) return events + " WHERE coalesce(detail, '') = ''";
     return kind.empty() ? events + " UNION ALL " + kCheckpoints : events + " WHERE kind = ?";
 }
 
@@ -100,9 +102,11 @@ Result<std::vector<HistoryRow>> HistoryReader::read(const HistoryQuery& query)
         !query.kind.empty() && query.kind != "sample" && query.kind != "checkpoint";
     FS_TRY(const bool hasCodes, database_->hasColumn("event", "code"));
     FS_TRY(SqliteStatement rows,
-           database_->prepare("SELECT * FROM (" + rowsOf(query.kind, hasCodes)
+           database_->prepare("SELECT * FROM (" + rowsOf(query, hasCodes)
                               + ") WHERE wall_ms >= ? AND wall_ms <= ? AND (? < 0 OR shard = ?) "
-                                "ORDER BY wall_ms DESC, id DESC LIMIT ?"));
+                                "ORDER BY "
+                              + (query.notable ? "severity > 0 DESC, " : "")
+                              + "wall_ms DESC, id DESC LIMIT ?"));
     if (oneKind) rows.bind(query.kind);
     const std::int64_t shard = query.shard ? std::int64_t{query.shard->value} : -1;
     rows.bind(query.since).bind(query.until).bind(shard).bind(shard);
@@ -114,6 +118,9 @@ Result<std::vector<HistoryRow>> HistoryReader::read(const HistoryQuery& query)
         found.push_back(rowOf(rows));
     }
     std::reverse(found.begin(), found.end());
+    if (query.notable)
+        std::ranges::sort(
+            found, {}, [](const HistoryRow& row) { return std::pair(row.event.wallMs, row.id); });
     return found;
 }
 

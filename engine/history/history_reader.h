@@ -19,6 +19,9 @@ struct HistoryQuery {
     std::size_t limit = 1000;  // the newest ones
     WallMillis until = std::numeric_limits<WallMillis>::max();
     std::optional<ShardId> shard = {};  // only what is about this one
+    // Only lines of the event log and commands, and warnings and errors before the others if
+    // `limit` is reached. REQUIRES: `kind` is empty.
+    bool notable = false;
 };
 
 class HistoryReader {
@@ -32,6 +35,7 @@ public:
     // of shards, nodes and totals what was kept, all else as in a new snapshot. A node's load is
     // the sum of its shards'. Of very many the newest ones.
     Result<std::vector<ClusterSnapshot>> samples(WallMillis after, std::int64_t spanMs);
+    Sqlite& database() { return *database_; }
 
 private:
     using Samples = std::map<WallMillis, ClusterSnapshot>;

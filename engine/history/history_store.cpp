@@ -1,5 +1,6 @@
 #include "engine/history/history_store.h"
 
+#include "engine/history/sample_rows.h"
 #include "engine/history/sample_thinning.h"
 
 #include <algorithm>
@@ -24,19 +25,25 @@ CREATE TABLE event(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, severi
     kind TEXT, shard INTEGER, node INTEGER, actor TEXT, text TEXT, detail TEXT, code TEXT);
 CREATE TABLE checkpoint(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, shard INTEGER,
     node INTEGER, text TEXT, detail TEXT);
-CREATE TABLE sample_shard(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, shard INTEGER,
-    node INTEGER, predicted REAL, actual REAL, interval_ms INTEGER, lag INTEGER,
-    buffered_bytes INTEGER, buffered_records INTEGER, hottest_key TEXT, hottest_share REAL);
-CREATE TABLE sample_node(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER, node INTEGER,
-    cpu REAL, rss_bytes INTEGER);
-CREATE TABLE sample_total(id INTEGER PRIMARY KEY AUTOINCREMENT, wall_ms INTEGER,
-    records_applied INTEGER, records_per_second REAL, bytes_per_second REAL, box_bytes INTEGER,
-    disk_free_bytes INTEGER, latency_p99_us INTEGER);
 )";
 
-constexpr Ppm kHotPpm = 100'000;  // a key of less is not worth its room
+constexpr std::int64_t kOutagesMax = 1000;
 
 std::int64_t asInt(std::uint64_t value) { return static_cast<std::int64_t>(value); }
+
+// Drops a tenth of the rows. Interval decisions are so frequent that they would displace all other
+// events within hours, so they go first while they fill more than half of their table.
+Status dropOldest(Sqlite& database, const std::string& table, std::int64_t rows)
+{
+    std::string from = " FROM " + table;
+    if (table == "event") {
+        const std::string decisions = from + " WHERE kind = 'decision'";
+        FS_TRY(const std::int64_t count, database.number("SELECT count(*)" + decisions));
+        if (2 * count > rows) from = decisions;
+    }
+    return database.execute("DELETE FROM " + table + " WHERE id IN (SELECT id" + from
+                            + " ORDER BY id LIMIT " + std::to_string(rows / 10 + 1) + ")");
+}
 
 }  // namespace
 
@@ -45,11 +52,10 @@ Status HistoryStore::addLateColumns(Sqlite& database)
 {
     FS_TRY(const bool coded, database.hasColumn("event", "code"));
     if (!coded) FS_TRY_STATUS(database.execute("ALTER TABLE event ADD COLUMN code TEXT"));
-    FS_TRY(const bool known, database.hasColumn("sample_shard", "hottest_key"));
-    if (known) return {};
-    return database.execute(
-        "ALTER TABLE sample_shard ADD COLUMN hottest_key TEXT; "
-        "ALTER TABLE sample_shard ADD COLUMN hottest_share REAL");
+    FS_TRY_STATUS(
+        database.execute("CREATE TABLE IF NOT EXISTS outage(id INTEGER PRIMARY KEY, "
+                         "from_ms INTEGER, to_ms INTEGER, kind TEXT)"));
+    return createSampleTables(database);
 }
 
 Status HistoryStore::check(Sqlite& database)
@@ -60,10 +66,12 @@ Status HistoryStore::check(Sqlite& database)
     FS_TRY(const std::int64_t version, database.number("PRAGMA user_version"));
     FS_TRY(const std::int64_t tables, database.number("SELECT count(*) FROM sqlite_master"));
     if (tables == 0 && application == 0) {
-        return database.execute("PRAGMA page_size=" + std::to_string(kPageBytes)
-                                + "; PRAGMA journal_mode=WAL; BEGIN;" + kSchema
-                                + "PRAGMA application_id=" + std::to_string(kApplicationId)
-                                + "; PRAGMA user_version=" + std::to_string(kVersion) + "; COMMIT");
+        FS_TRY_STATUS(database.execute("PRAGMA page_size=" + std::to_string(kPageBytes)
+                                       + "; PRAGMA journal_mode=WAL; BEGIN;" + kSchema
+                                       + "PRAGMA application_id=" + std::to_string(kApplicationId)
+                                       + "; PRAGMA user_version=" + std::to_string(kVersion)));
+        FS_TRY_STATUS(addLateColumns(database));
+        return database.execute("COMMIT");
     }
     if (application == kApplicationId && version == kVersion) return addLateColumns(database);
     return Error{Errc::kUnsupported, "the history file belongs to another program or version"};
@@ -97,15 +105,12 @@ Status HistoryStore::prepare()
     FS_TRY_STATUS(
         insert("event(wall_ms,severity,kind,shard,node,actor,code,text,detail)", 9, event_));
     FS_TRY_STATUS(insert("checkpoint(wall_ms,shard,node,text,detail)", 5, checkpoint_));
-    FS_TRY_STATUS(
-        insert("sample_shard(wall_ms,shard,node,predicted,actual,interval_ms,lag,"
-               "buffered_bytes,buffered_records,hottest_key,hottest_share)",
-               11, shard_));
-    FS_TRY_STATUS(insert("sample_node(wall_ms,node,cpu,rss_bytes)", 4, node_));
-    FS_TRY_STATUS(
-        insert("sample_total(wall_ms,records_applied,records_per_second,"
-               "bytes_per_second,box_bytes,disk_free_bytes,latency_p99_us)",
-               7, total_));
+    for (const auto& [table, statement] : {std::pair{SampleTable::kShard, &shard_},
+                                           {SampleTable::kNode, &node_},
+                                           {SampleTable::kTotal, &total_}}) {
+        FS_TRY(SqliteStatement made, prepareInsert(*database_, table));
+        statement->emplace(std::move(made));
+    }
     return database_->execute(
         "PRAGMA wal_autocheckpoint=" + std::to_string(bytesMax_ / 32 / kPageBytes)
         + "; PRAGMA journal_size_limit=" + std::to_string(bytesMax_ / 16)
@@ -146,39 +151,32 @@ Status HistoryStore::addEvent(const HistoryEvent& event)
 
 Status HistoryStore::addSample(const ClusterSnapshot& sample)
 {
-    for (const ShardSnapshot& shard : sample.shards) {
-        const std::uint64_t lag =
-            shard.recordsIn > shard.recordsApplied ? shard.recordsIn - shard.recordsApplied : 0;
-        shard_->bind(sample.wallMs)
-            .bind(std::int64_t{shard.id.value})
-            .bind(std::int64_t{shard.node.value})
-            .bind(shard.predicted / 1000.0)
-            .bind(shard.actual / 1000.0)
-            .bind(std::int64_t{shard.intervalMs})
-            .bind(asInt(lag))
-            .bind(asInt(shard.bufferedBytes))
-            .bind(asInt(shard.bufferedRecords));
-        if (shard.hottestShare >= kHotPpm)
-            shard_->bind(shard.hottestKey).bind(shard.hottestShare / 1000.0);
-        else
-            shard_->bindNull().bindNull();
-        FS_TRY_STATUS(shard_->run());
+    for (const ShardSnapshot& shard : sample.shards)
+        FS_TRY_STATUS(insertSample(*shard_, sample.wallMs, shard));
+    for (const NodeSnapshot& node : sample.nodes)
+        FS_TRY_STATUS(insertSample(*node_, sample.wallMs, node));
+    return insertSample(*total_, sample);
+}
+
+Result<WallMillis> HistoryStore::lastWrittenMs()
+{
+    WallMillis last = 0;
+    for (const char* table : {"event", "checkpoint", "sample_total"}) {
+        FS_TRY(const WallMillis at, database_->number(std::string("SELECT wall_ms FROM ") + table
+                                                      + " ORDER BY id DESC LIMIT 1"));
+        last = std::max(last, at);
     }
-    for (const NodeSnapshot& node : sample.nodes) {
-        node_->bind(sample.wallMs)
-            .bind(std::int64_t{node.id.value})
-            .bind(node.cpu / 1000.0)
-            .bind(asInt(node.rssBytes));
-        FS_TRY_STATUS(node_->run());
-    }
-    total_->bind(sample.wallMs)
-        .bind(asInt(sample.recordsApplied))
-        .bind(sample.recordsPerSecond)
-        .bind(sample.bytesPerSecond)
-        .bind(asInt(sample.boxBytes))
-        .bind(asInt(sample.diskFreeBytes))
-        .bind(sample.latency.p99);
-    return total_->run();
+    return last;
+}
+
+Status HistoryStore::addOutage(const Outage& outage)
+{
+    FS_TRY(SqliteStatement row,
+           database_->prepare("INSERT INTO outage(from_ms,to_ms,kind) VALUES(?,?,?)"));
+    row.bind(outage.fromMs).bind(outage.toMs).bind(std::string_view(nameOf(outage.kind)));
+    FS_TRY_STATUS(row.run());
+    return database_->execute("DELETE FROM outage WHERE id <= last_insert_rowid() - "
+                              + std::to_string(kOutagesMax));
 }
 
 Status HistoryStore::writeAll(const std::vector<HistoryEntry>& entries,
@@ -229,9 +227,7 @@ Status HistoryStore::makeRoom()
             FS_TRY_STATUS(thinSamples(*database_));
             continue;
         }
-        FS_TRY_STATUS(database_->execute("DELETE FROM " + largest + " WHERE id < (SELECT min(id) + "
-                                         + std::to_string(most / 10 + 1) + " FROM " + largest
-                                         + ")"));
+        FS_TRY_STATUS(dropOldest(*database_, largest, most));
         // Otherwise the removed rows stay in the -wal file beside the database.
         FS_TRY_STATUS(database_->execute("PRAGMA wal_checkpoint(TRUNCATE)"));
     }

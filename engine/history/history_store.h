@@ -3,7 +3,7 @@
 // samples, in one SQLite database of bounded size. For one strand.
 #include "engine/history/history_file.h"
 #include "engine/history/history_rows.h"
-#include "engine/model/snapshot.h"
+#include "engine/model/history_period.h"
 
 #include <cstdint>
 #include <memory>
@@ -27,6 +27,9 @@ public:
     // All in one transaction.
     Status write(const std::vector<HistoryEntry>& entries,
                  const std::vector<ClusterSnapshot>& samples);
+    Status addOutage(const Outage& outage);
+    // The time of the newest row; 0 in a new file.
+    Result<WallMillis> lastWrittenMs();
 
 private:
     HistoryStore(std::unique_ptr<Sqlite> database, std::uint64_t bytesMax)

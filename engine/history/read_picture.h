@@ -1,15 +1,24 @@
 #pragma once
-// Reads a history file as a whole for somebody who looks at its data directory, also beside an
-// engine that writes it.
+// Reads a history file for a console, also beside an engine that writes it.
+#include "engine/model/command.h"
+#include "engine/model/history_period.h"
 #include "engine/model/history_picture.h"
 
 #include <string>
 
 namespace foreshard {
 
-// The newest rows of each kind, and of the samples of the last ten minutes those after
-// `samplesAfter`, the last one read before. Empty where there is no history or it cannot be read:
-// no figure depends on it.
-HistoryPicture readHistoryPicture(const std::string& path, WallMillis samplesAfter);
+inline constexpr std::size_t kPeriodMomentsMax = 2000;
+inline constexpr std::size_t kPeriodSamplesMax = 180'000;  // of all shards, and of all nodes
+inline constexpr std::size_t kPeriodRowsMax = 2000;        // events, recoveries or moves
+inline constexpr std::size_t kPeriodCheckpointsMax = 10'000;
+
+// The newest rows of each kind. Empty where there is no history or it cannot be read: no figure
+// depends on it.
+HistoryPicture readHistoryPicture(const std::string& path);
+
+// The requested period within the limits above, plus the nearest sample on each side. Errors as
+// HistoryReader::open(), and kInvalid for a period that ends before it begins.
+Result<HistoryPeriod> readHistoryPeriod(const std::string& path, const HistoryCommand& request);
 
 }  // namespace foreshard

@@ -12,8 +12,7 @@ struct HistoryPicture {
     std::vector<RecoverySnapshot> recoveries;
     std::vector<MoveSnapshot> moves;  // each in its newest phase
     std::vector<EventSnapshot> events;
-    std::vector<ClusterSnapshot> samples;  // of shards, nodes and totals what was kept
-    WallMillis samplesUntilMs = 0;         // of the newest sample, also when it was read before
+    WallMillis samplesUntilMs = 0;  // of the newest sample
 };
 
 }  // namespace foreshard

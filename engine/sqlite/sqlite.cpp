@@ -102,6 +102,17 @@ Status SqliteStatement::run()
     }
 }
 
+Status SqliteStatement::eachRow(const std::function<void()>& take)
+{
+    while (true) {
+        FS_TRY(const bool another, step());
+        if (!another) return {};
+        take();
+    }
+}
+
+double SqliteStatement::real(int column) const { return sqlite3_column_double(statement_, column); }
+
 std::int64_t SqliteStatement::number(int column) const
 {
     return sqlite3_column_int64(statement_, column);

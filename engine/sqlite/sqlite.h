@@ -36,7 +36,10 @@ public:
     Status run();
     // True when a row is there to be read.
     Result<bool> step();
+    // Steps to the end, and calls `take` on each row.
+    Status eachRow(const std::function<void()>& take);
     void reset();
+    double real(int column) const;
     std::int64_t number(int column) const;
     std::string text(int column) const;
     bool isNull(int column) const;

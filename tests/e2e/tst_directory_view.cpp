@@ -114,12 +114,12 @@ void DirectoryViewTest::finished_isEnded_withItsSamplesAndItsLog()
              static_cast<std::uint64_t>(told[QStringLiteral("moves")].toInt()));
     QCOMPARE(snapshot->recoveriesDone,
              static_cast<std::uint64_t>(told[QStringLiteral("recovery_count")].toInt()));
-    const auto past = link->takePast();
-    QVERIFY(past.size() >= 2);
-    QCOMPARE(past.back()->shards.size(), snapshot->shards.size());
-    QVERIFY(past.back()->wallMs <= snapshot->wallMs);
-    QVERIFY(past.back()->raft.commit > 0);
-    QVERIFY(link->takePast().empty());
+    const HistoryPeriod past = historyOf(*link);
+    QVERIFY(past.cluster.size() >= 2);
+    QCOMPARE(past.shards.size(), snapshot->shards.size());
+    QVERIFY(past.cluster.back().wallMs <= snapshot->wallMs);
+    QVERIFY(past.cluster.back().commit > 0);
+    QVERIFY(!link->takeHistory());
     // Each shard has its owner, and two checkpoints of each are kept at least.
     for (const ShardSnapshot& shard : snapshot->shards)
         QVERIFY(shard.node.value < snapshot->nodes.size());
@@ -185,14 +185,12 @@ void DirectoryViewTest::engineThatListens_isFoundByItsDirectory_andTellsOfTheTim
     QTest::qWait(2000);
     auto link = NetworkLink::remote(files->liveEndpoint(), true);
     QVERIFY(link.ok());
-    std::vector<std::shared_ptr<const ClusterSnapshot>> past;
-    const auto told = [&] {
-        if (past.empty()) past = (*link)->takePast();  // it is told once
-        return !past.empty();
-    };
-    QVERIFY(QTest::qWaitFor(told, 10'000));
-    QVERIFY(past.front()->wallMs < (*link)->latest()->wallMs);
-    QCOMPARE(past.back()->shards.size(), (*link)->latest()->shards.size());
+    QTRY_VERIFY_WITH_TIMEOUT((*link)->latest() != nullptr, 30'000);
+    QCOMPARE((*link)->directoryHere(), (*link)->latest()->dataDirectory);
+    HistoryPeriod past;
+    QTRY_VERIFY_WITH_TIMEOUT(!(past = historyOf(**link)).cluster.empty(), 30'000);
+    QVERIFY(past.cluster.front().wallMs < (*link)->latest()->wallMs);
+    QCOMPARE(past.shards.size(), (*link)->latest()->shards.size());
 }
 
 void DirectoryViewTest::engineThatStarts_whileItIsLookedAt_isNotHindered()
@@ -218,7 +216,7 @@ void DirectoryViewTest::withoutAHistory_theAgeIsStillThatOfTheData()
     QVERIFY2(run.exitCode == 0, qPrintable(described(run)));
     const auto link = open();
     QVERIFY(link);
-    QVERIFY(link->takePast().empty());
+    QVERIFY(historyOf(*link).cluster.empty());
     const WallMillis shown = link->latest()->wallMs;
     QVERIFY(shown > 0);
     QVERIFY(ageMs(*link) < 30'000);

@@ -87,7 +87,7 @@ const FolderTable& allowedFolders()
             {"broker", {"base", "model", "env", "env/real", "wire", "source"}},
             {"repository", {"base", "model", "env", "env/real", "wire", "source", "broker"}},
             {"sqlite", {"base"}},
-            {"history", {"base", "model", "env", "sqlite"}},
+            {"history", {"base", "model", "env", "sqlite", "wire"}},
             {"correlation", {"base", "model", "wire"}},
             {"journal", {"base", "model", "env", "wire"}},
             {"predict", {"base", "model", "env", "wire"}},

@@ -1,6 +1,7 @@
 #include "ui/bridge/engine_bridge.h"
 
 #include "ui/bridge/command_change.h"
+#include "ui/bridge/future_picture.h"
 #include "ui/bridge/past_picture.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/theme/formatting.h"
@@ -40,6 +41,24 @@ EngineBridge::EngineBridge(EngineLink& link, QObject* parent)
             this, [this] { take(); }, Qt::QueuedConnection);
     });
     takeLink();
+    connect(&time_, &TimeRange::momentWanted, this, &EngineBridge::rewind);
+    connect(&time_, &TimeRange::changed, this, [this] {
+        if (!shown_) return;
+        const SnapshotPtr then = rewound_ ? pictureAt(history_, *newest_, shown_->wallMs) : nullptr;
+        moment_.figuresMs = 0;
+        showNow(then ? then : shown_);
+    });
+    connect(&time_, &TimeRange::futureWanted, this, [this](WallMillis at) {
+        constexpr WallMillis kLeadMs = 3000;
+        if (!newest_ || sight_ != EngineSight::kLive) return setPaused(false);
+        const WallMillis aheadMs = std::min(at, forecastEnd(*newest_)) - newest_->wallMs;
+        if (aheadMs <= 0) return setPaused(false);
+        time_.release();
+        rewound_ = false;
+        moment_ = {true, true, newest_->wallMs + aheadMs, std::min(aheadMs, kLeadMs)};
+        showNow(newest_);
+        Q_EMIT pausedChanged(true);
+    });
     connect(&patience_, &QTimer::timeout, this, &EngineBridge::take);
     // Wake-ups before the bridge listened are lost, so it looks once by itself.
     QMetaObject::invokeMethod(
@@ -53,6 +72,7 @@ void EngineBridge::take()
     waker_->pending = false;
     takeLink();
     takeSnapshot();
+    time_.takeHistory();
     for (const auto& reply : link_.takeReplies()) {
         commands_->answered(reply);
         Q_EMIT replyArrived(reply);
@@ -72,20 +92,14 @@ void EngineBridge::takeSnapshot()
     newest_ = std::move(latest);
     sinceNewest_.start();
     ++snapshotsSeen_;
-    // After the snapshot: a link makes both at once.
-    std::vector<SnapshotPtr> before;
-    const auto& known = history_.cluster();
-    // An engine that was started again counts anew: what was remembered comes from its files.
-    if (sight_ == EngineSight::kLive) history_.add(*newest_);
-    for (const SnapshotPtr& past : link_.takePast()) {
-        if (!known.empty() && past->wallMs < known.front().wallMs)
-            before.push_back(past);
-        else if (sight_ != EngineSight::kLive)
-            history_.addPast(*past);
-    }
-    history_.addBefore(before);
-    if (sight_ != EngineSight::kLive) history_.addWithoutSamples(*newest_);
-    if (!paused_) showNow(newest_);
+    if (const auto past = link_.takePast(); !past.empty()) history_.merge(periodOf(past));
+    if (sight_ == EngineSight::kLive)
+        history_.add(*newest_);
+    else
+        history_.addWithoutSamples(*newest_);
+    time_.advance(*newest_);
+    if (moment_.future && forecastEnd(*newest_) <= newest_->wallMs) setPaused(false);
+    if (!moment_.paused || moment_.future) showNow(newest_);
     if (isSkewed(newest_->protocol) != wasSkewed) Q_EMIT linkChanged();
     if (!replaced) return;
     clearSelection();
@@ -98,9 +112,14 @@ void EngineBridge::showNow(SnapshotPtr snapshot)
     constexpr WallMillis kReadableMs = 400;
     const bool news = !shown_ || shown_->state != snapshot->state;
     shown_ = std::move(snapshot);
+    if (moment_.future) {
+        const WallMillis at = std::max(moment_.futureMs, newest_->wallMs + moment_.leadMs);
+        shown_ = std::make_shared<const ClusterSnapshot>(
+            futurePicture(*newest_, std::min(at, forecastEnd(*newest_))));
+    }
     Q_EMIT snapshotChanged(shown_);
-    if (!news && std::abs(shown_->wallMs - figuresMs_) < kReadableMs) return;
-    figuresMs_ = shown_->wallMs;
+    if (!news && std::abs(newest_->wallMs - moment_.figuresMs) < kReadableMs) return;
+    moment_.figuresMs = newest_->wallMs;
     Q_EMIT figuresChanged();
 }
 
@@ -131,13 +150,15 @@ qint64 EngineBridge::dataAgeMs() const
 
 void EngineBridge::setPaused(bool paused)
 {
-    if (paused == paused_) return;
-    paused_ = paused;
-    rewound_ = false;
+    if (!paused) time_.release();
+    if (paused == moment_.paused) return;
+    if (paused && newest_) time_.hold(time_.chosen().toMs);
+    moment_.paused = paused;
+    rewound_ = moment_.future = false;
     shownSight_ = sight_;
-    Q_EMIT pausedChanged(paused_);
-    if (paused_ || shown_ == newest_) return;
-    figuresMs_ = 0;
+    Q_EMIT pausedChanged(moment_.paused);
+    if (moment_.paused || shown_ == newest_) return;
+    moment_.figuresMs = 0;
     showNow(newest_);
 }
 
@@ -146,12 +167,17 @@ void EngineBridge::rewind(WallMillis at)
     if (!newest_) return;
     if (at >= newest_->wallMs) return setPaused(false);
     SnapshotPtr then = pictureAt(history_, *newest_, at);
-    if (!then) return;
-    paused_ = rewound_ = true;
+    if (time_.hold(at)) return;
+    if (!then) {
+        if (!moment_.paused && !time_.isAbsolute()) time_.release();
+        return;
+    }
+    moment_.future = false;
+    moment_.paused = rewound_ = true;
     shownSight_ = EngineSight::kLive;
     shown_ = then;
     Q_EMIT pausedChanged(true);
-    figuresMs_ = 0;
+    moment_.figuresMs = 0;
     showNow(std::move(then));
 }
 

@@ -12,6 +12,7 @@
 #include "ui/bridge/engine_link.h"
 #include "ui/bridge/insight.h"
 #include "ui/bridge/snapshot_history.h"
+#include "ui/bridge/time_range.h"
 
 #include <QElapsedTimer>
 #include <QObject>
@@ -48,7 +49,10 @@ public:
     // the first.
     const SnapshotPtr& newest() const { return newest_; }
     EngineSight newestSight() const { return sight_; }
-    // Grows while paused too.
+    // The period that all pages show.
+    TimeRange& time() { return time_; }
+    const TimeRange& time() const { return time_; }
+    // Covers at least time().chosen(). Grows while paused too.
     const SnapshotHistory& history() const { return history_; }
 
     // What others work out for the widgets; filled in by whoever builds the bridge.
@@ -81,8 +85,10 @@ public:
     std::uint64_t snapshotsSeen() const { return snapshotsSeen_; }
 
     // One moment is shown by all views: the newest, one that somebody has held, or a past one.
-    bool paused() const { return paused_; }
+    bool paused() const { return moment_.paused; }
     bool rewound() const { return rewound_; }
+    // snapshot() is a forecast. The console then counts as paused, but not as rewound.
+    bool showsFuture() const { return moment_.future; }
 
     std::optional<ShardId> selectedShard() const { return selected_.shard; }
     std::optional<NodeId> selectedNode() const { return selected_.node; }
@@ -133,8 +139,8 @@ private:
     std::shared_ptr<Waker> waker_;
     SnapshotPtr newest_;
     SnapshotPtr shown_;
-    WallMillis figuresMs_ = 0;  // of the snapshot that figuresChanged() was about
     SnapshotHistory history_;
+    TimeRange time_{link_, history_};
     Insight insight_;
     LinkState linkState_ = LinkState::kConnecting;
     QString linkDescription_;
@@ -143,7 +149,13 @@ private:
     QString liveEndpoint_;
     QElapsedTimer sinceNewest_;
     std::uint64_t snapshotsSeen_ = 0;
-    bool paused_ = false;
+    struct {
+        bool paused = false;
+        bool future = false;
+        WallMillis futureMs = 0;
+        WallMillis leadMs = 0;     // the future moment stays at least this far ahead
+        WallMillis figuresMs = 0;  // of the newest snapshot at the last figuresChanged()
+    } moment_;
     bool rewound_ = false;
     Access access_;
     struct {

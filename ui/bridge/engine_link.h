@@ -3,6 +3,7 @@
 // A widget cannot tell which it is. Implemented in app/, faked in tests.
 #include "engine/model/command.h"
 #include "engine/model/engine_sight.h"
+#include "engine/model/history_period.h"
 #include "engine/model/snapshot.h"
 
 #include <cstdint>
@@ -41,9 +42,12 @@ public:
     virtual EngineSight sight() const { return EngineSight::kLive; }
     // Where the engine of a directory can be watched, when one runs on it and listens; else empty.
     virtual std::string liveEndpoint() const { return {}; }
-    // What was measured before latest() and since the last call, oldest first: pictures of past
-    // moments that hold samples, and what happened before the engine started. None from an engine
-    // whose files are elsewhere.
+    // Starts to read a period of the engine's history, and abandons the previous request. Returns
+    // false if the link has no stored history.
+    virtual bool requestHistory(const HistoryCommand& /*request*/) { return false; }
+    // The answer to the last request, once.
+    virtual std::optional<Result<HistoryPeriod>> takeHistory() { return std::nullopt; }
+    // The snapshots of a recording before latest(), oldest first, once.
     virtual std::vector<std::shared_ptr<const ClusterSnapshot>> takePast() { return {}; }
     // The data directory of an engine that speaks, if it is on this machine; empty: not, or not
     // known yet.

@@ -1,5 +1,6 @@
 #include "ui/bridge/happenings.h"
 
+#include "ui/bridge/outages.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -119,28 +120,10 @@ void addOutcome(const SnapshotHistory& history, const ClusterSnapshot& newest, H
     }
 }
 
-// A frozen engine, or a cut link; and the time between two engines.
-void addSilences(const SnapshotHistory& history, std::vector<Happening>& all)
+void addOutages(const SnapshotHistory& history, std::vector<Happening>& all)
 {
-    constexpr WallMillis kSilenceMs = 6000;
-    const ClusterSample* last = nullptr;  // of an engine that ran
-    bool none = false;
-    for (const ClusterSample& sample : history.cluster()) {
-        if (sample.state == EngineState::kDone) {
-            none = true;
-            continue;
-        }
-        if (last != nullptr && sample.wallMs - last->wallMs >= kSilenceMs) {
-            const QString text =
-                none ? tr("no engine ran for %1") : tr("no contact with the engine for %1");
-            all.push_back({last->wallMs,
-                           HappeningKind::kAlert,
-                           text.arg(formatAge(sample.wallMs - last->wallMs)),
-                           {}});
-        }
-        last = &sample;
-        none = false;
-    }
+    for (const Outage& outage : history.outages())
+        all.push_back({outage.fromMs, HappeningKind::kAlert, outageText(outage), {}});
 }
 
 void addElections(const SnapshotHistory& history, std::vector<Happening>& all)
@@ -171,7 +154,7 @@ std::vector<Happening> happeningsOf(const SnapshotHistory& history, const Cluste
     addRecoveries(history, all);
     for (Happening& one : all)
         if (one.kind == HappeningKind::kFailure) addOutcome(history, newest, one);
-    addSilences(history, all);
+    addOutages(history, all);
     addElections(history, all);
     std::stable_sort(all.begin(), all.end(),
                      [](const Happening& a, const Happening& b) { return a.wallMs < b.wallMs; });

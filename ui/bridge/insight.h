@@ -38,13 +38,6 @@ struct Rehearsal {
     RehearsedLoads plan;
 };
 
-// Both ends belong to it.
-struct WallRange {
-    WallMillis fromMs = 0;
-    WallMillis toMs = 0;
-    bool has(WallMillis at) const { return at >= fromMs && at <= toMs; }
-};
-
 // Of a time, from a data directory; oldest first.
 struct KeptHistory {
     std::vector<EventSnapshot> events;  // warnings and errors

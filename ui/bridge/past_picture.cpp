@@ -1,5 +1,7 @@
 #include "ui/bridge/past_picture.h"
 
+#include "ui/bridge/outages.h"
+
 #include <algorithm>
 #include <iterator>
 #include <set>
@@ -7,23 +9,19 @@
 namespace foreshard::ui {
 namespace {
 
-// A shard or node without a sample for so long was not there.
-constexpr WallMillis kGoneAfterMs = 2500;
 // As in a snapshot.
 constexpr std::size_t kEntriesMax = 64;
 constexpr std::size_t kHappenedMax = 256;
 constexpr std::size_t kCheckpointsMax = 512;
 
-// The newest not after `at`; null when there is none, or when it is too old to speak of that time.
+// The newest not after `at`; null when there is none.
 template <class Samples>
-const typename Samples::value_type* sampleOf(const Samples& samples, WallMillis at)
+const typename Samples::value_type* sampleBefore(const Samples& samples, WallMillis at)
 {
     const auto after =
         std::upper_bound(samples.begin(), samples.end(), at,
                          [](WallMillis time, const auto& one) { return time < one.wallMs; });
-    if (after == samples.begin()) return nullptr;
-    const auto& found = *std::prev(after);
-    return at - found.wallMs > kGoneAfterMs ? nullptr : &found;
+    return after == samples.begin() ? nullptr : &*std::prev(after);
 }
 
 // How many have happened since.
@@ -88,9 +86,14 @@ void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, Cl
             shard.epoch = one.epoch;
         }
     }
-    for (auto& [id, shard] : known) {
-        if (const LoadSample* sample = sampleOf(history.samples(id), then.wallMs))
-            then.shards.push_back(shardAt(std::move(shard), *sample));
+    // All shards are sampled together, so a shard without a sample at that time did not exist.
+    WallMillis sampledMs = 0;
+    for (const auto& [id, samples] : history.shardSamples()) {
+        const LoadSample* sample = sampleBefore(samples, then.wallMs);
+        if (sample == nullptr || sample->wallMs < sampledMs) continue;
+        if (std::exchange(sampledMs, sample->wallMs) < sample->wallMs) then.shards.clear();
+        known[id].id = id;
+        then.shards.push_back(shardAt(std::move(known[id]), *sample));
     }
     const auto byId = [](const ShardSnapshot& one, ShardId id) { return one.id < id; };
     for (const CheckpointInfo& info : then.checkpoints) {
@@ -110,12 +113,15 @@ void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, Cl
     }
 }
 
-void addNodes(const SnapshotHistory& history, ClusterSnapshot& then)
+void addNodes(const SnapshotHistory& history, WallMillis sampledMs, ClusterSnapshot& then)
 {
     std::vector<NodeSnapshot> nodes;
-    for (NodeSnapshot& node : then.nodes) {
-        const NodeSample* sample = sampleOf(history.samples(node.id), then.wallMs);
-        if (sample == nullptr) continue;
+    for (const auto& [id, samples] : history.nodeSamples()) {
+        const NodeSample* sample = sampleBefore(samples, then.wallMs);
+        if (sample == nullptr || sample->wallMs < sampledMs) continue;
+        const auto known = std::ranges::find(then.nodes, id, &NodeSnapshot::id);
+        NodeSnapshot node = known == then.nodes.end() ? NodeSnapshot{} : *known;
+        node.id = id;
         node.state = sample->state;
         node.load = sample->load;
         node.predicted = sample->predicted;
@@ -155,6 +161,10 @@ void addRaft(const ClusterSample& total, ClusterSnapshot& then)
     then.raft.term = total.term;
     then.raft.commit = then.raft.applied = total.commit;
     then.raft.leader = total.leader;
+    if (total.term == 0 && !then.raft.recent.empty()) {  // not stored by earlier releases
+        then.raft.term = then.raft.recent.back().term;
+        then.raft.commit = then.raft.applied = then.raft.recent.back().index;
+    }
     for (RaftMemberSnapshot& member : then.raft.members) {
         member.match = std::min(member.match, total.commit);
         if (member.role == RaftRole::kLeader) member.role = RaftRole::kFollower;
@@ -180,16 +190,24 @@ void addOperators(const ClusterSample& total, ClusterSnapshot& then)
 std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
                                                  const ClusterSnapshot& newest, WallMillis at)
 {
-    const ClusterSample* total = sampleOf(history.cluster(), at);
+    const ClusterSample* total = sampleBefore(history.cluster(), at);
     if (total == nullptr) return nullptr;
+    const Outage* outage = outageAt(history.outages(), at);
+    ClusterSample blank{.wallMs = at, .latency = {}};
+    if (outage != nullptr) {
+        if (outage->kind == OutageKind::kEngineDown) blank.state = EngineState::kDone;
+        total = &blank;
+    }
     auto then = std::make_shared<ClusterSnapshot>(newest);
-    then->uptimeSeconds -= static_cast<double>(newest.wallMs - at) / 1000;
+    then->uptimeSeconds =
+        std::max(0.0, newest.uptimeSeconds - static_cast<double>(newest.wallMs - at) / 1000);
     then->wallMs = at;
     then->state = total->state;
     then->source.end = newest.source.end && total->state != EngineState::kRunning;
     if (total->nextOffset > 0) then->source.nextOffset = total->nextOffset;
     then->recordsPerSecond = total->recordsPerSecond;
     then->bytesPerSecond = total->bytesPerSecond;
+    then->source.sight.lag = total->sourceLag;
     then->latency = total->latency;
     then->checkpoints = until(history.checkpoints(), at, kCheckpointsMax);
     then->checkpointCount -= std::min(
@@ -207,7 +225,8 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     addRaft(*total, *then);
     addOperators(*total, *then);
     addShards(history, newest, *then);
-    addNodes(history, *then);
+    if (outage != nullptr) then->shards.clear();
+    addNodes(history, total->wallMs, *then);
     return then;
 }
 

@@ -1,19 +1,20 @@
 #include "ui/bridge/snapshot_history.h"
 
-#include "engine/model/job.h"
+#include "ui/bridge/outages.h"
 
 #include <algorithm>
-#include <limits>
+#include <iterator>
+#include <set>
+#include <tuple>
 
 namespace foreshard::ui {
 namespace {
 
-// Many shards share about 100 MB; each keeps what its sparkline shows at least.
 std::size_t samplesPerShard(std::size_t shards)
 {
-    constexpr std::size_t kOfAll = 1'000'000;
-    constexpr std::size_t kLeast = 300;
-    return std::clamp(kOfAll / std::max<std::size_t>(shards, 1), kLeast, SnapshotHistory::kSamples);
+    constexpr std::size_t kLeast = 120;
+    return std::clamp(SnapshotHistory::kShardSamples / std::max<std::size_t>(shards, 1), kLeast,
+                      SnapshotHistory::kSamples / 2);
 }
 
 // Appends one and drops the oldest above `max`; returns how many were dropped.
@@ -42,66 +43,121 @@ std::uint64_t keepNewer(std::deque<T>& all, const Source& fresh, Key key, std::s
     return dropped;
 }
 
-// Puts those of `earlier` in front that are older than all that is known; returns how many.
+auto identityOf(const EventSnapshot& one) { return std::tuple(one.wallMs, one.text); }
+auto identityOf(const RecoverySnapshot& one) { return std::tuple(one.wallMs, one.shard); }
+auto identityOf(const CheckpointInfo& one) { return one.id; }
+auto identityOf(const MoveSnapshot& one) { return std::tuple(one.plan, one.shard); }
+
+// Appends the entries numbered after `lastSeq`, unless the stored history has supplied them.
 template <class T>
-std::size_t putBefore(std::deque<T>& all, const std::vector<T>& earlier, WallMillis watchedSince,
-                      std::size_t max)
+std::uint64_t keepNumbered(std::deque<T>& all, const std::vector<T>& fresh, std::uint64_t& lastSeq,
+                           std::size_t max)
 {
-    const WallMillis known = all.empty() ? watchedSince : all.front().wallMs;
-    const std::size_t had = all.size();
-    for (auto one = earlier.rbegin(); one != earlier.rend() && all.size() < max; ++one)
-        if (one->wallMs < known) all.push_front(*one);
-    return all.size() - had;
-}
-
-LoadSample sampleOf(WallMillis wallMs, const ShardSnapshot& shard, bool whole)
-{
-    LoadSample sample{wallMs,
-                      shard.predicted,
-                      shard.predictedP10,
-                      shard.predictedP90,
-                      shard.actual,
-                      shard.intervalMs,
-                      shard.bufferedBytes,
-                      shard.bufferedRecords,
-                      shard.recordsIn - std::min(shard.recordsIn, shard.recordsApplied),
-                      shard.node};
-    sample.closing = shard.closing;
-    if (!whole) return sample;
-    sample.loadClass = shard.loadClass;
-    sample.state = shard.state;
-    sample.recordsPerSecond = static_cast<float>(shard.recordsPerSecond);
-    sample.bytesPerSecond = static_cast<float>(shard.bytesPerSecond);
-    sample.recoveryEstimateMs = static_cast<std::int32_t>(
-        std::min<std::int64_t>(shard.recoveryEstimateMs, std::numeric_limits<std::int32_t>::max()));
-    return sample;
-}
-
-// A node that a file tells of was there.
-NodeSample sampleOf(WallMillis wallMs, const NodeSnapshot& node, bool whole)
-{
-    return {wallMs, node.load, node.predicted, node.cpu, whole ? node.state : NodeState::kUp};
-}
-
-ClusterSample totalOf(const ClusterSnapshot& snapshot)
-{
-    ClusterSample total{
-        snapshot.wallMs,  snapshot.recordsPerSecond, snapshot.bytesPerSecond, 0,
-        snapshot.latency, snapshot.raft.term,        snapshot.raft.commit,    snapshot.raft.leader};
-    // Of a moment in a file nobody tells the state: an engine ran.
-    if (snapshot.state != EngineState::kStarting) total.state = snapshot.state;
-    for (const auto& shard : snapshot.shards) {
-        total.bufferedBytes += shard.bufferedBytes;
-        total.awayMs = std::max(total.awayMs, shard.recoveryEstimateMs);
+    std::uint64_t dropped = 0;
+    for (const T& one : fresh) {
+        if (one.seq != 0 && one.seq <= lastSeq) continue;
+        lastSeq = std::max(lastSeq, one.seq);
+        bool known = false;
+        for (auto old = all.rbegin(); old != all.rend() && old->wallMs >= one.wallMs; ++old)
+            known = known || (old->seq == 0 && identityOf(*old) == identityOf(one));
+        if (!known) dropped += keep(all, one, max);
     }
-    total.checkpoints = snapshot.checkpointCount;
-    total.nextOffset = snapshot.source.nextOffset;
-    total.recordsFiltered = snapshot.source.recordsFiltered;
-    total.streamTimeMs = snapshot.source.streamTimeMs;
-    for (const OperatorSnapshot& one : snapshot.operators)
-        if (total.operators.size() < Job::kOperatorsMax)
-            total.operators.push_back({one.watermarkMs, one.lagMs, one.figures});
-    return total;
+    return dropped;
+}
+
+// Returns whether anything was added. To make room, the oldest entries that `stored` does not
+// contain are dropped.
+template <class T, class Order>
+bool mergeEntries(std::deque<T>& all, const std::vector<T>& stored, Order order, std::size_t max)
+{
+    std::set<decltype(identityOf(T{}))> wanted;
+    for (const T& one : stored)
+        if (wanted.size() < max) wanted.insert(identityOf(one));
+    auto missing = wanted;
+    for (const T& one : all)
+        missing.erase(identityOf(one));
+    if (missing.empty()) return false;
+    std::size_t size = all.size() + missing.size();
+    std::erase_if(all, [&](const T& one) {
+        const bool dropped = size > max && !wanted.contains(identityOf(one));
+        size -= dropped ? 1 : 0;
+        return dropped;
+    });
+    for (const T& one : stored) {
+        if (missing.erase(identityOf(one)) == 0) continue;
+        all.push_back(one);
+        if constexpr (requires { one.seq; }) all.back().seq = 0;
+    }
+    std::ranges::stable_sort(all, {}, order);
+    return true;
+}
+
+// Inserts the stored samples whose time is `wanted`. Returns whether one went before the end.
+template <class Samples, class Sample, class Wanted>
+bool insertSamples(Samples& all, const std::vector<Sample>& stored, const Wanted& wanted)
+{
+    const auto had = std::ssize(all);
+    std::ranges::copy_if(stored, std::back_inserter(all), wanted, &Sample::wallMs);
+    if (had == std::ssize(all)) return false;
+    const auto added = all.begin() + had;
+    if (had > 0 && std::prev(added)->wallMs < added->wallMs) return false;
+    std::ranges::inplace_merge(all, added, {}, &Sample::wallMs);
+    return had > 0;
+}
+
+SampleMoment momentOf(const ClusterSample& sample)
+{
+    return {sample.wallMs, sample.recordsPerSecond + static_cast<double>(sample.behind)};
+}
+
+// Stored samples are a second apart, so one this close to a known sample adds nothing.
+template <class Samples>
+bool hasSampleNear(const Samples& samples, WallMillis at)
+{
+    constexpr WallMillis kNearMs = 400;
+    const auto next =
+        std::ranges::lower_bound(samples, at - kNearMs, {}, &Samples::value_type::wallMs);
+    return next != samples.end() && next->wallMs <= at + kNearMs;
+}
+
+// At most five sixths of `max`, so that thinning is rare: the newest moments unthinned, the
+// retained range, and the last minutes.
+std::vector<WallMillis> momentsToKeep(const std::vector<SampleMoment>& all, WallRange retained,
+                                      std::size_t max)
+{
+    std::vector<WallMillis> kept;
+    const auto add = [&](WallRange range, std::size_t count) {
+        for (const SampleMoment& one : busiestMoments(all, range, count))
+            kept.push_back(one.wallMs);
+    };
+    const WallMillis newest = all.back().wallMs;
+    add({all[all.size() - max / 4].wallMs, newest}, max / 4);
+    add(retained, max * 5 / 12);
+    add({newest - SnapshotHistory::kRecentMs, newest}, max / 6);
+    // This sample is in effect at the start of the range.
+    const auto first = std::ranges::lower_bound(all, retained.fromMs, {}, &SampleMoment::wallMs);
+    if (first != all.begin()) kept.push_back(std::prev(first)->wallMs);
+    std::ranges::sort(kept);
+    return kept;
+}
+
+template <class Samples>
+void keepOnly(Samples& samples, const std::vector<WallMillis>& moments)
+{
+    auto next = moments.begin();
+    std::erase_if(samples, [&](const auto& one) {
+        while (next != moments.end() && *next < one.wallMs)
+            ++next;
+        return next == moments.end() || *next != one.wallMs;
+    });
+}
+
+template <class Series>
+void keepOnlyInEach(Series& series, const std::vector<WallMillis>& moments)
+{
+    for (auto& [id, samples] : series)
+        keepOnly(samples, moments);
+    std::erase_if(series, [](const auto& one) { return one.second.empty(); });
 }
 
 bool sameProposals(const std::vector<ProposalSnapshot>& a, const std::vector<ProposalSnapshot>& b)
@@ -122,19 +178,50 @@ void SnapshotHistory::clear()
 
 bool SnapshotHistory::isNew(const ClusterSnapshot& snapshot)
 {
-    if (snapshot.seq == lastSeq_) return false;
-    if (snapshot.seq < lastSeq_) clear();
-    lastSeq_ = snapshot.seq;
-    return true;
+    return std::exchange(lastSeq_.snapshot, snapshot.seq) != snapshot.seq;
+}
+
+// The directory may have been emptied, so ids may repeat. The engine's history restores the lists.
+void SnapshotHistory::restart()
+{
+    ++generation_;
+    lastSeq_ = {};
+    for (EventSnapshot& event : events_)
+        event.seq = 0;
+    for (RecoverySnapshot& recovery : recoveries_)
+        recovery.seq = 0;
+    checkpoints_.clear();
+    logEntries_.clear();
+    moves_.clear();
 }
 
 void SnapshotHistory::add(const ClusterSnapshot& snapshot)
 {
+    const WallMillis lastMs = cluster_.empty() ? snapshot.wallMs : cluster_.back().wallMs;
+    const WallMillis silentMs = snapshot.wallMs - lastMs;
+    const bool silent = silentMs >= Outage::kSilenceMs;
+    const bool younger =
+        snapshot.uptimeSeconds > 0 && snapshot.uptimeSeconds * 1000 < static_cast<double>(silentMs);
+    const bool restarted = snapshot.seq < lastSeq_.snapshot || (silent && younger);
+    if (restarted) restart();
     if (!isNew(snapshot)) return;
+    if (silent || (restarted && silentMs > 0)) {
+        if (outages_.size() >= kOutages) outages_.erase(outages_.begin());
+        const bool down = restarted && snapshot.machines.empty();
+        outages_.push_back(
+            {lastMs, snapshot.wallMs, down ? OutageKind::kEngineDown : OutageKind::kNoContact});
+    }
     addDecisions(snapshot);
-    addSamples(snapshot, true);
+    addSamples(snapshot);
     addHappened(snapshot);
     addPlans(snapshot);
+    const WallMillis neededMs = std::min(retained_.fromMs, snapshot.wallMs - kRecentMs);
+    // The newest checkpoints stay, or the next snapshot would add them again.
+    while (checkpoints_.size() > snapshot.checkpoints.size()
+           && checkpoints_.front().wallMs < neededMs) {
+        checkpoints_.pop_front();
+        ++checkpointsDropped_;
+    }
 }
 
 void SnapshotHistory::addWithoutSamples(const ClusterSnapshot& snapshot)
@@ -148,91 +235,100 @@ void SnapshotHistory::addHappened(const ClusterSnapshot& snapshot)
     checkpointsDropped_ += keepNewer(
         checkpoints_, snapshot.checkpoints, [](const CheckpointInfo& one) { return one.id; },
         kCheckpoints);
-    eventsDropped_ += keepNewer(
-        events_, snapshot.events, [](const EventSnapshot& one) { return one.seq; }, kEvents);
-    recoveriesDropped_ += keepNewer(
-        recoveries_, snapshot.recoveries, [](const RecoverySnapshot& one) { return one.seq; },
-        kRecoveries);
+    eventsDropped_ += keepNumbered(events_, snapshot.events, lastSeq_.event, kEvents);
+    recoveriesDropped_ +=
+        keepNumbered(recoveries_, snapshot.recoveries, lastSeq_.recovery, kRecoveries);
     logEntriesDropped_ += keepNewer(
         logEntries_, snapshot.raft.recent, [](const AssignmentEntry& one) { return one.index; },
         kLogEntries);
 }
 
-void SnapshotHistory::addSamples(const ClusterSnapshot& snapshot, bool whole)
+void SnapshotHistory::addSamples(const ClusterSnapshot& snapshot)
 {
-    const std::size_t most = samplesPerShard(snapshot.shards.size());
-    for (const auto& shard : snapshot.shards) {
-        auto& samples = shards_[shard.id];
-        samples.push_back(sampleOf(snapshot.wallMs, shard, whole));
-        while (samples.size() > most)
-            samples.pop_front();
-    }
+    if (!cluster_.empty() && snapshot.wallMs <= cluster_.back().wallMs)
+        dropSamplesFrom(snapshot.wallMs);
+    for (const auto& shard : snapshot.shards)
+        shards_[shard.id].push_back(sampleOf(snapshot.wallMs, shard));
     for (const auto& node : snapshot.nodes)
-        keep(nodes_[node.id], sampleOf(snapshot.wallMs, node, whole), kSamples);
-    if (!whole && !cluster_.empty())
-        for (const ClusterSample& still : outage(cluster_.back().wallMs, snapshot.wallMs))
-            keep(cluster_, still, kSamples);
-    keep(cluster_, totalOf(snapshot), kSamples);
-    if (whole) cluster_.back().policy = snapshot.policy;
+        nodes_[node.id].push_back(sampleOf(snapshot.wallMs, node));
+    cluster_.emplace_back(sampleOf(snapshot)).policy = snapshot.policy;
+    shardMoments_.push_back(momentOf(cluster_.back()));
+    thin();
 }
 
-// An engine keeps a sample of every second: where its files have none for long, none has run.
-std::vector<ClusterSample> SnapshotHistory::outage(WallMillis from, WallMillis to)
+// Keeps the samples ordered when the engine's clock is set back.
+void SnapshotHistory::dropSamplesFrom(WallMillis at)
 {
-    constexpr WallMillis kAtLeastMs = 6000;
-    constexpr WallMillis kEveryMs = 2000;
-    std::vector<ClusterSample> samples;
-    if (to - from < kAtLeastMs) return samples;
-    for (WallMillis at = from + kEveryMs / 2; at < to && samples.size() < kSamples / 4;
-         at += kEveryMs) {
-        samples.emplace_back().wallMs = at;
-        samples.back().state = EngineState::kDone;
-    }
-    samples.emplace_back(samples.back()).wallMs = to - 1;
-    return samples;
+    const auto drop = [at](auto& samples) {
+        while (!samples.empty() && samples.back().wallMs >= at)
+            samples.pop_back();
+    };
+    for (auto& [id, samples] : shards_)
+        drop(samples);
+    for (auto& [id, samples] : nodes_)
+        drop(samples);
+    drop(cluster_);
+    drop(shardMoments_);
+    std::erase_if(outages_, [at](const Outage& one) { return one.toMs > at; });
 }
 
-void SnapshotHistory::addBefore(const std::vector<std::shared_ptr<const ClusterSnapshot>>& past)
+void SnapshotHistory::thin()
 {
-    const WallMillis watchedSince =
-        cluster_.empty() ? std::numeric_limits<WallMillis>::max() : cluster_.front().wallMs;
-    for (auto one = past.rbegin(); one != past.rend() && cluster_.size() < kSamples; ++one) {
-        const ClusterSnapshot& then = **one;
-        addHappenedBefore(then, watchedSince);
-        if (!cluster_.empty() && then.wallMs >= cluster_.front().wallMs) continue;
-        for (const auto& shard : then.shards) {
-            auto& samples = shards_[shard.id];
-            if (samples.size() < samplesPerShard(then.shards.size()))
-                samples.push_front(sampleOf(then.wallMs, shard, false));
-        }
-        for (const auto& node : then.nodes)
-            nodes_[node.id].push_front(sampleOf(then.wallMs, node, false));
-        if (!cluster_.empty()) {
-            const auto still = outage(then.wallMs, cluster_.front().wallMs);
-            cluster_.insert(cluster_.begin(), still.begin(), still.end());
-        }
-        cluster_.push_front(totalOf(then));
+    if (const std::size_t max = samplesPerShard(shards_.size()); shardMoments_.size() > max) {
+        const std::vector<WallMillis> kept = momentsToKeep(shardMoments_, retained_, max);
+        keepOnly(shardMoments_, kept);
+        keepOnlyInEach(shards_, kept);
     }
+    if (cluster_.size() <= kSamples) return;
+    std::vector<SampleMoment> moments;
+    std::ranges::transform(cluster_, std::back_inserter(moments), momentOf);
+    const std::vector<WallMillis> kept = momentsToKeep(moments, retained_, kSamples);
+    keepOnly(cluster_, kept);
+    keepOnlyInEach(nodes_, kept);
 }
 
-// Another engine has counted them: here they come before all numbers.
-void SnapshotHistory::addHappenedBefore(const ClusterSnapshot& then, WallMillis watchedSince)
+void SnapshotHistory::merge(const HistoryPeriod& period)
 {
-    const std::size_t events = putBefore(events_, then.events, watchedSince, kEvents);
-    for (std::size_t i = 0; i < events; ++i)
-        events_[i].seq = 0;
-    const std::size_t recoveries =
-        putBefore(recoveries_, then.recoveries, watchedSince, kRecoveries);
-    for (std::size_t i = 0; i < recoveries; ++i)
-        recoveries_[i].seq = 0;
-    // Their ids go on from one engine to the next.
-    const std::size_t known = checkpoints_.size();
-    for (auto one = then.checkpoints.rbegin(); one != then.checkpoints.rend(); ++one) {
-        const bool older =
-            checkpoints_.empty() ? one->wallMs < watchedSince : one->id < checkpoints_.front().id;
-        if (older && checkpoints_.size() < kCheckpoints) checkpoints_.push_front(*one);
+    thin();
+    const bool samples = mergeSamples(period);
+    if (mergeHappened(period) || samples) ++generation_;
+    outages_ = mergedOutages(period.outages, outages_, cluster_);
+    if (outages_.size() > kOutages) outages_.erase(outages_.begin(), outages_.end() - kOutages);
+}
+
+bool SnapshotHistory::mergeSamples(const HistoryPeriod& period)
+{
+    std::set<WallMillis> fresh;
+    std::vector<SampleMoment> moments;
+    for (const ClusterSample& sample : period.cluster) {
+        moments.push_back(momentOf(sample));
+        if (!hasSampleNear(cluster_, sample.wallMs)) fresh.insert(sample.wallMs);
     }
-    if (events + recoveries > 0 || checkpoints_.size() > known) ++generation_;
+    const auto isFresh = [&fresh](WallMillis at) { return fresh.contains(at); };
+    // The pages of a stopped directory have been drawn before its first samples arrive.
+    const bool first = cluster_.empty() && lastSeq_.snapshot != 0;
+    const bool inserted = insertSamples(cluster_, period.cluster, isFresh);
+    for (const auto& [id, samples] : period.nodes)
+        insertSamples(nodes_[id], samples, isFresh);
+    fresh.clear();
+    for (const auto& [id, samples] : period.shards)
+        for (const LoadSample& sample : samples)
+            fresh.insert(sample.wallMs);
+    std::erase_if(fresh, [this](WallMillis at) { return hasSampleNear(shardMoments_, at); });
+    for (const auto& [id, samples] : period.shards)
+        insertSamples(shards_[id], samples, isFresh);
+    return insertSamples(shardMoments_, moments, isFresh) || inserted || first;
+}
+
+bool SnapshotHistory::mergeHappened(const HistoryPeriod& period)
+{
+    const bool events = mergeEntries(events_, period.events, &EventSnapshot::wallMs, kEvents);
+    const bool recoveries =
+        mergeEntries(recoveries_, period.recoveries, &RecoverySnapshot::wallMs, kRecoveries);
+    const bool checkpoints =
+        mergeEntries(checkpoints_, period.checkpoints, &CheckpointInfo::id, kCheckpoints);
+    const bool moves = mergeEntries(moves_, period.moves, &MoveSnapshot::startedWallMs, kMoves);
+    return events || recoveries || checkpoints || moves;
 }
 
 void SnapshotHistory::addDecisions(const ClusterSnapshot& snapshot)
@@ -299,6 +395,36 @@ const std::deque<NodeSample>& SnapshotHistory::samples(NodeId node) const
     static const std::deque<NodeSample> kNone;
     const auto found = nodes_.find(node);
     return found == nodes_.end() ? kNone : found->second;
+}
+
+HistoryPeriod periodOf(const std::vector<std::shared_ptr<const ClusterSnapshot>>& snapshots)
+{
+    HistoryPeriod period;
+    SnapshotHistory lists;
+    const ClusterSnapshot* blank = nullptr;
+    for (const auto& then : snapshots) {
+        if (!period.cluster.empty() && then->wallMs <= period.cluster.back().wallMs) continue;
+        // A recording marks an outage with snapshots that have no shards.
+        if (then->shards.empty() && !period.shards.empty()) {
+            blank = then.get();
+            continue;
+        }
+        if (const ClusterSnapshot* during = std::exchange(blank, nullptr)) {
+            const bool down = during->state == EngineState::kDone;
+            period.outages.push_back({period.cluster.back().wallMs, then->wallMs,
+                                      down ? OutageKind::kEngineDown : OutageKind::kNotRecorded});
+        }
+        period.cluster.push_back(sampleOf(*then));
+        for (const NodeSnapshot& node : then->nodes)
+            period.nodes[node.id].push_back(sampleOf(then->wallMs, node));
+        for (const ShardSnapshot& shard : then->shards)
+            period.shards[shard.id].push_back(sampleOf(then->wallMs, shard));
+        lists.addWithoutSamples(*then);
+    }
+    period.events.assign(lists.events().begin(), lists.events().end());
+    period.recoveries.assign(lists.recoveries().begin(), lists.recoveries().end());
+    period.checkpoints.assign(lists.checkpoints().begin(), lists.checkpoints().end());
+    return period;
 }
 
 }  // namespace foreshard::ui

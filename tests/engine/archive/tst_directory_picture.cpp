@@ -34,13 +34,6 @@ CheckpointInfo told(std::uint64_t id, WallMillis wallMs)
     return info;
 }
 
-ClusterSnapshot sampleAt(WallMillis wallMs)
-{
-    ClusterSnapshot sample;
-    sample.wallMs = wallMs;
-    return sample;
-}
-
 }  // namespace
 
 class DirectoryPictureTest : public QObject {
@@ -133,21 +126,6 @@ private Q_SLOTS:
         QCOMPARE(snapshot.moves.size(), std::size_t{2});
         QCOMPARE(snapshot.movesDone, std::uint64_t{1});
         QCOMPARE(snapshot.events.front().seq, std::uint64_t{7});
-    }
-
-    void sample_knowsTheLogAsItWasThen()
-    {
-        SimRig rig;
-        fillDirectory(rig);
-        const WallMillis written = read(rig).snapshot.raft.recent.front().wallMs;
-        HistoryPicture history;
-        history.samples = {sampleAt(written - 1), sampleAt(written), sampleAt(written + 5)};
-        const DirectoryPicture picture = read(rig, history);
-        QCOMPARE(picture.past.size(), std::size_t{3});
-        QCOMPARE(picture.past[0]->raft.commit, LogIndex{0});
-        QCOMPARE(picture.past[1]->raft.commit, LogIndex{1});
-        QCOMPARE(picture.past[2]->raft.term, picture.snapshot.raft.term);
-        QVERIFY(picture.past[2]->raft.recent.empty());
     }
 
     void moment_isThatOfTheNewestTrace_alsoOfOneReadBefore()

@@ -49,7 +49,7 @@ HistoryPicture readBack(const QTemporaryDir& folder, const std::vector<HistoryEn
         const auto store = HistoryStore::open(path, HistoryStore::kBytesMin);
         FS_CHECK(store.ok() && (*store)->write(entries, samples).ok());
     }
-    return readHistoryPicture(path, 0);
+    return readHistoryPicture(path);
 }
 
 }  // namespace
@@ -58,13 +58,13 @@ class ReadPictureTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
-    void withoutAHistory_isEmpty_andKeepsTheMoment()
+    void withoutAHistory_isEmpty()
     {
         const QTemporaryDir folder;
         const HistoryPicture picture =
-            readHistoryPicture(DataDirectory(folder.path().toStdString()).history(), 77);
-        QVERIFY(picture.events.empty() && picture.checkpoints.empty() && picture.samples.empty());
-        QCOMPARE(picture.samplesUntilMs, WallMillis{77});
+            readHistoryPicture(DataDirectory(folder.path().toStdString()).history());
+        QVERIFY(picture.events.empty() && picture.checkpoints.empty());
+        QCOMPARE(picture.samplesUntilMs, WallMillis{0});
         QVERIFY(QDir(folder.path()).isEmpty());
     }
 
@@ -99,18 +99,11 @@ private Q_SLOTS:
         QVERIFY(picture.events[0].seq < picture.events[1].seq);
     }
 
-    void samples_areThoseBehindTheLastOneRead()
+    void newestSample_datesThePicture()
     {
         const QTemporaryDir folder;
         const std::vector<ClusterSnapshot> all = {sample(1'000), sample(2'000), sample(3'000)};
-        QCOMPARE(readBack(folder, {}, all).samples.size(), std::size_t{3});
-        const std::string path = DataDirectory(folder.path().toStdString()).history();
-        const HistoryPicture newer = readHistoryPicture(path, 2'000);
-        QCOMPARE(newer.samples.size(), std::size_t{1});
-        QCOMPARE(newer.samplesUntilMs, WallMillis{3'000});
-        const HistoryPicture none = readHistoryPicture(path, 3'000);
-        QVERIFY(none.samples.empty());
-        QCOMPARE(none.samplesUntilMs, WallMillis{3'000});
+        QCOMPARE(readBack(folder, {}, all).samplesUntilMs, WallMillis{3'000});
     }
 };
 

@@ -315,38 +315,6 @@ private Q_SLOTS:
         QCOMPARE(condition(), Condition::kRunning);
     }
 
-    void history_isBoundedAndStartsAnewWithANewEngine()
-    {
-        SnapshotHistory history;
-        ClusterSnapshot snapshot;
-        snapshot.shards.resize(1);
-        for (std::uint64_t i = 1; i <= SnapshotHistory::kSamples + 10; ++i) {
-            snapshot.seq = i;
-            history.add(snapshot);
-            history.add(snapshot);  // the same again
-        }
-        QCOMPARE(history.samples(ShardId{0}).size(), SnapshotHistory::kSamples);
-        const auto generation = history.generation();
-        snapshot.seq = 1;
-        history.add(snapshot);
-        QCOMPARE(history.samples(ShardId{0}).size(), std::size_t{1});
-        QCOMPARE(history.generation(), generation + 1);
-    }
-
-    void historyOfManyShards_isBoundedInAll()
-    {
-        SnapshotHistory history;
-        ClusterSnapshot snapshot;
-        snapshot.shards.resize(2000);
-        for (std::uint32_t i = 0; i < snapshot.shards.size(); ++i)
-            snapshot.shards[i].id = ShardId{i};
-        for (snapshot.seq = 1; snapshot.seq <= 600; ++snapshot.seq, snapshot.wallMs += 100)
-            history.add(snapshot);
-        QCOMPARE(history.samples(ShardId{1999}).size(), std::size_t{500});
-        QCOMPARE(history.samples(ShardId{1999}).back().wallMs, history.cluster().back().wallMs);
-        QCOMPARE(history.cluster().size(), std::size_t{600});
-    }
-
     void nodeThatIsBackAtOnce_stillCountsAsAFailure_andOnce()
     {
         SnapshotHistory history;
@@ -380,7 +348,7 @@ private Q_SLOTS:
         first.events.push_back({.seq = 77, .wallMs = 2000, .text = "killed"});
         past.front() = std::make_shared<const ClusterSnapshot>(first);
         const auto generation = history.generation();
-        history.addBefore(past);
+        history.merge(periodOf(past));
         QCOMPARE(history.events().size(), std::size_t{1});
         QVERIFY(history.generation() > generation);  // so that the lists begin anew
         std::vector<WallMillis> times;
@@ -388,24 +356,6 @@ private Q_SLOTS:
             times.push_back(sample.wallMs);
         QCOMPARE(times, std::vector<WallMillis>({3000, 4000, 5000}));
         QCOMPARE(history.cluster().size(), std::size_t{3});
-    }
-
-    void timeWithoutSamplesInFiles_isOneWhenNobodyRan()
-    {
-        SnapshotHistory history;
-        ClusterSnapshot snapshot;
-        snapshot.recordsPerSecond = 800;
-        for (const WallMillis at : {10'000, 11'000, 31'000}) {
-            snapshot.wallMs = at;
-            history.addPast(snapshot);
-        }
-        const auto& samples = history.cluster();
-        QVERIFY(samples.size() > 3);
-        for (const ClusterSample& sample : samples) {
-            const bool between = sample.wallMs > 11'000 && sample.wallMs < 31'000;
-            QCOMPARE(sample.recordsPerSecond, between ? 0.0 : 800.0);
-        }
-        QCOMPARE(pictureAt(history, snapshot, 20'000)->state, EngineState::kDone);
     }
 
     void history_keepsEveryCheckpointOnce()

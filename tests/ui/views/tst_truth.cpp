@@ -82,9 +82,9 @@ ClusterSnapshot at(WallMillis wallMs, std::uint64_t term = 0)
     return snapshot;
 }
 
-std::vector<SnapshotPtr> past(ClusterSnapshot snapshot)
+HistoryPeriod past(ClusterSnapshot snapshot)
 {
-    return {std::make_shared<const ClusterSnapshot>(std::move(snapshot))};
+    return periodOf({std::make_shared<const ClusterSnapshot>(std::move(snapshot))});
 }
 
 }  // namespace
@@ -170,11 +170,13 @@ private Q_SLOTS:
         SnapshotHistory history;
         history.add(at(100'000));
         history.add(at(110'000));
-        history.addBefore(past(at(40'000)));
+        HistoryPeriod earlier = past(at(40'000));
+        earlier.outages = {{40'000, 100'000}};
+        history.merge(earlier);
         const std::vector<Happening> all = happeningsOf(history, at(110'000), {});
         QCOMPARE(all.size(), std::size_t{2});
-        QVERIFY(all[0].text.startsWith(u"no engine ran for 1 min"));
-        QVERIFY(all[1].text.startsWith(u"no contact with the engine for 10"));
+        QVERIFY(all[0].text.startsWith(u"Engine down for 1 min"));
+        QVERIFY(all[1].text.startsWith(u"No contact for 10"));
     }
 
     void failureUnderAnEarlierEngine_keepsItsMarkAndItsBars()
@@ -184,7 +186,7 @@ private Q_SLOTS:
         ClusterSnapshot before = at(99'000);
         before.recoveries = {{7, 99'000, ShardId{1}, RestoreCause::kNodeKilled}};
         before.checkpoints.emplace_back().id = CheckpointId{5};
-        history.addBefore(past(before));
+        history.merge(past(before));
         QCOMPARE(happeningsOf(history, at(100'000), {}).at(0).kind, HappeningKind::kFailure);
         TimelineScene scene;
         for (int i = 0; i < 2; ++i)
@@ -204,7 +206,7 @@ private Q_SLOTS:
         }
         SnapshotHistory history;
         history.add(now);
-        history.addBefore(past(at(96'500)));
+        history.merge(past(at(96'500)));
         const Theme theme;
         TermStrip strip{theme};
         strip.observe(history, now.raft, now.wallMs);
