@@ -74,7 +74,13 @@ SampleLayout layoutOf(SampleTable table)
                      {"next_offset"},
                      {"records_filtered"},
                      {"stream_time_ms"},
-                     {"operators", "TEXT"}}};
+                     {"operators", "TEXT"},
+                     {"read_per_second"},
+                     {"written_per_second"},
+                     {"lag_ms"},
+                     {"unread_records"},
+                     {"source_blocked_ppm"},
+                     {"shards_blocked"}}};
     }
     return {};
 }
@@ -176,6 +182,11 @@ void readTotal(HistoryPeriod& period, ColumnCursor row)
              one.awayMs, one.term, one.leader, one.commit, one.nextOffset, one.recordsFiltered,
              one.streamTimeMs, operators);
     one.operators = operatorsOfJson(operators);
+    FlowSnapshot& flow = one.flow;
+    row.read(flow.readPerSecond, flow.writtenPerSecond, flow.lagMs, flow.unreadRecords,
+             flow.sourceBlocked, flow.shardsBlocked);
+    flow.unappliedRecords = one.behind;
+    flow.measured = !operators.empty();  // both are missing in the rows of earlier releases
 }
 
 void readNode(HistoryPeriod& period, ColumnCursor row)
@@ -304,13 +315,17 @@ Status insertSample(SqliteStatement& insert, const ClusterSnapshot& snapshot)
                  one.term, one.leader, one.commit, one.nextOffset, one.recordsFiltered,
                  one.streamTimeMs);
     const std::string operators = operatorsJson(one.operators);
-    return insert.bind(operators).run();
+    insert.bind(operators);
+    const FlowSnapshot& flow = one.flow;
+    bindIntegers(insert, std::llround(flow.readPerSecond), std::llround(flow.writtenPerSecond),
+                 flow.lagMs, flow.unreadRecords, flow.sourceBlocked, flow.shardsBlocked);
+    return insert.run();
 }
 
 Result<std::vector<SampleMoment>> readMoments(Sqlite& database)
 {
-    FS_TRY(const bool hasLag, database.hasColumn("sample_total", "lag"));
-    const std::string lag = hasLag ? "lag" : "0";
+    FS_TRY(const bool hasLag, database.hasColumn("sample_total", "unread_records"));
+    const std::string lag = hasLag ? "lag + unread_records" : "0";
     FS_TRY(SqliteStatement rows,
            database.prepare("SELECT wall_ms, records_per_second, " + lag + " FROM sample_total"));
     std::vector<SampleMoment> moments;

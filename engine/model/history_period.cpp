@@ -57,6 +57,7 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
     total.nextOffset = snapshot.source.nextOffset;
     total.recordsFiltered = snapshot.source.recordsFiltered;
     total.streamTimeMs = snapshot.source.streamTimeMs;
+    total.flow = snapshot.flow;
     total.sourceLag = snapshot.source.sight.lag;
     for (const OperatorSnapshot& one : snapshot.operators)
         if (total.operators.size() < Job::kOperatorsMax)

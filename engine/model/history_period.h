@@ -71,6 +71,7 @@ struct ClusterSample {
     std::int64_t awayMs = 0;                           // worst-case recovery time
     std::uint64_t behind = 0;                          // of all shards
     std::uint64_t sourceLag = 0;                       // in the source's unit
+    FlowSnapshot flow = {};
 };
 
 enum class OutageKind : std::uint8_t {

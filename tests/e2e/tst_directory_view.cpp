@@ -17,6 +17,20 @@
 
 namespace foreshard::e2e {
 
+namespace {
+
+// Empty if the link has no history.
+HistoryPeriod historyOf(ui::EngineLink& link)
+{
+    std::optional<Result<HistoryPeriod>> answer;
+    const auto arrived = [&] { return answer || (answer = link.takeHistory()); };
+    if (!link.requestHistory({0, link.latest()->wallMs}) || !QTest::qWaitFor(arrived, 30'000))
+        return {};
+    return answer->ok() ? **answer : HistoryPeriod{};
+}
+
+}  // namespace
+
 class DirectoryViewTest final : public QObject {
     Q_OBJECT
 

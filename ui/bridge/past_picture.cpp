@@ -208,6 +208,7 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     then->recordsPerSecond = total->recordsPerSecond;
     then->bytesPerSecond = total->bytesPerSecond;
     then->source.sight.lag = total->sourceLag;
+    then->flow = total->flow;
     then->latency = total->latency;
     then->checkpoints = until(history.checkpoints(), at, kCheckpointsMax);
     then->checkpointCount -= std::min(

@@ -107,7 +107,8 @@ bool insertSamples(Samples& all, const std::vector<Sample>& stored, const Wanted
 
 SampleMoment momentOf(const ClusterSample& sample)
 {
-    return {sample.wallMs, sample.recordsPerSecond + static_cast<double>(sample.behind)};
+    return {sample.wallMs, sample.recordsPerSecond
+                               + static_cast<double>(sample.behind + sample.flow.unreadRecords)};
 }
 
 // Stored samples are a second apart, so one this close to a known sample adds nothing.
