@@ -33,7 +33,8 @@ void eachMember(Codec& codec, T& m)
     } else if constexpr (kIsA<T, ClusterSample>) {
         all(m.wallMs, m.recordsPerSecond, m.bytesPerSecond, m.bufferedBytes, m.latency.p50,
             m.latency.p99, m.term, m.commit, m.leader, m.nextOffset, m.recordsFiltered,
-            m.streamTimeMs, m.operators, m.awayMs, m.behind, m.sourceLag, m.flow);
+            m.streamTimeMs, m.operators, m.awayMs, m.behind, m.sourceLag, m.flow, m.load,
+            m.nodesUp);
     } else if constexpr (kIsA<T, FlowSnapshot>) {
         all(m.measured, m.readPerSecond, m.writtenPerSecond, m.lagMs, m.unreadRecords,
             m.unappliedRecords, m.sourceBlocked, m.shardsBlocked);

@@ -352,6 +352,14 @@ Result<HistoryPeriod> readSamples(Sqlite& database, const std::vector<SampleMome
         for (const LoadSample& sample : samples)
             addToSums(sample, period);
     }
+    for (const auto& [id, samples] : period.nodes) {
+        for (const NodeSample& node : samples) {
+            ClusterSample* total = sampleWithTime(period.cluster, node.wallMs);
+            if (total == nullptr) continue;
+            total->load = clampPpm(static_cast<double>(total->load) + node.load);
+            total->nodesUp += node.state == NodeState::kUp ? 1 : 0;
+        }
+    }
     return period;
 }
 

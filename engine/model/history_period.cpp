@@ -50,6 +50,7 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
     if (snapshot.state != EngineState::kStarting) total.state = snapshot.state;
     for (const ShardSnapshot& shard : snapshot.shards) {
         total.bufferedBytes += shard.bufferedBytes;
+        total.load = clampPpm(static_cast<double>(total.load) + shard.actual);
         total.behind += recordsBehind(shard);
         total.awayMs = std::max(total.awayMs, shard.recoveryEstimateMs);
     }
@@ -57,6 +58,8 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
     total.nextOffset = snapshot.source.nextOffset;
     total.recordsFiltered = snapshot.source.recordsFiltered;
     total.streamTimeMs = snapshot.source.streamTimeMs;
+    total.nodesUp = static_cast<std::uint32_t>(
+        std::ranges::count(snapshot.nodes, NodeState::kUp, &NodeSnapshot::state));
     total.flow = snapshot.flow;
     total.sourceLag = snapshot.source.sight.lag;
     for (const OperatorSnapshot& one : snapshot.operators)

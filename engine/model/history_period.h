@@ -72,6 +72,8 @@ struct ClusterSample {
     std::uint64_t behind = 0;                          // of all shards
     std::uint64_t sourceLag = 0;                       // in the source's unit
     FlowSnapshot flow = {};
+    Ppm load = 0;  // of all shards
+    std::uint32_t nodesUp = 0;
 };
 
 enum class OutageKind : std::uint8_t {
