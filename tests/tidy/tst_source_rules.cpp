@@ -77,12 +77,6 @@ const std::vector<Exception> kExceptions = {
      "2026-11-29",
      {{"methods", 34}}},
     {"class sizes",
-     "ShardBoard",
-     "twelve of its methods are Qt's events; layout and animation want "
-     "a class of their own",
-     "2026-11-29",
-     {{"methods", 53}, {"members", 21}, {"lines", 701}}},
-    {"class sizes",
      "TimelineWidget",
      "twelve of its methods are Qt's events",
      "2026-11-29",

@@ -32,7 +32,7 @@ BoardBar::BoardBar(const Theme& theme, QWidget* parent) : QWidget(parent)
         metrics.append(metricTitle(metric));
     metric_ = box(tr("Metric shown on the cards"), metrics);
     order_ = box(tr("Order of the shards"), {tr("By number"), tr("Highest first"), tr("By class")});
-    density_ = box(tr("Size of the cards"), {tr("Size: auto"), tr("Cards"), tr("Rows")});
+    density_ = box(tr("Size of the cards"), {tr("Density: auto"), tr("Cards"), tr("Rows")});
     filter_ = new QLineEdit(this);
     filter_->setPlaceholderText(tr("Filter (/)"));
     filter_->setAccessibleName(tr("Filter the shards"));
@@ -69,7 +69,7 @@ BoardChoice BoardBar::choice() const
 
 void BoardBar::setScale(const QString& scale)
 {
-    const QString text = tr("Scale 0\u2013%1").arg(scale);
+    const QString text = tr("Sparklines: last 20 s, 0\u2013%1").arg(scale);
     if (scale_->text() != text) scale_->setText(text);
 }
 

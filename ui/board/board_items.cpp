@@ -1,38 +1,18 @@
 #include "ui/board/board_items.h"
 
-#include "ui/board/board_choice.h"
 #include "ui/board/board_layout.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
 #include <QPainter>
-#include <QPixmapCache>
 
 #include <algorithm>
-#include <array>
+#include <cmath>
 
 namespace foreshard::ui {
 namespace {
 
 QString tr(const char* text) { return QCoreApplication::translate("board", text); }
-
-// A cosmetic pen: wide pens on long polylines are slow at a screen scale of 2.
-QPen hairline(const QColor& colour, Qt::PenStyle style = Qt::SolidLine)
-{
-    QPen pen(colour, 1, style);
-    pen.setCosmetic(true);
-    return pen;
-}
-
-QColor faded(QColor colour, float alpha)
-{
-    colour.setAlphaF(alpha);
-    return colour;
-}
-
-constexpr int kRing = 2;  // a focus ring reaches so far beyond the card
-
-QRectF inner(const QRectF& rect) { return rect.adjusted(0.5, 0.5, -0.5, -0.5); }
 
 }  // namespace
 
@@ -60,38 +40,53 @@ const LoadSample* BoardStyle::newestOf(ShardId shard) const
 
 void BoardStyle::fitScale(const ClusterSnapshot& snapshot)
 {
+    // Neighbouring samples overlap, as each is the mean of a second.
+    constexpr std::size_t kStride = 5;
     double most = 0;
     for (const auto& shard : snapshot.shards) {
         const auto& samples = history.samples(shard.id);
         const std::size_t end = countOf(samples);
-        for (std::size_t i = end - std::min(end, kSparklineSamples); i < end; ++i) {
+        for (std::size_t i = end - std::min(end, kSparklineSamples); i < end; i += kStride) {
             most = std::max(most, metricOf(metric, samples[i]));
             if (metric == ShardMetric::kLoad)
                 most = std::max(most, static_cast<double>(samples[i].predicted));
         }
     }
     scaleEnd = metricLeast(metric);
-    while (scaleEnd < most)
-        scaleEnd *= 2;
+    for (int step = 0; scaleEnd < most; ++step)
+        scaleEnd *= step % 3 == 1 ? 2.5 : 2;
 }
 
-double paintQuantity(QPainter& painter, const QRectF& rect, const QString& text, const QColor& ink,
-                     const QColor& unitInk, bool right)
+QRectF paintFigure(QPainter& painter, const QRectF& line, const BoardFigure& figure,
+                   const Tokens& tokens)
 {
-    const QFontMetricsF metrics(painter.font());
-    const qsizetype space = text.lastIndexOf(u' ');
-    const QString number = space < 0 ? text : text.left(space + 1);
-    const QString unit = space < 0 ? QString() : text.mid(space + 1);
-    const double numberWidth = metrics.horizontalAdvance(number);
-    const double width = numberWidth + metrics.horizontalAdvance(unit);
-    const double x = right ? rect.right() - width : rect.left();
-    painter.setPen(ink);
-    painter.drawText(QRectF(x, rect.top(), numberWidth + 1, rect.height()),
-                     Qt::AlignVCenter | Qt::AlignLeft, number);
-    painter.setPen(unitInk);
-    painter.drawText(QRectF(x + numberWidth, rect.top(), width - numberWidth + 1, rect.height()),
-                     Qt::AlignVCenter | Qt::AlignLeft, unit);
-    return width;
+    constexpr int kValueWidthMin = 44;  // so that the room rests while the value changes
+    const QFontMetrics metrics = painter.fontMetrics();
+    const int value = metrics.horizontalAdvance(figure.value) + space::kUnit;
+    const int label = metrics.horizontalAdvance(figure.label);
+    const int room = static_cast<int>(line.width()) - value;
+    const double base =
+        std::round(line.center().y() + (metrics.ascent() - metrics.descent()) / 2.0);
+    painter.setPen(tokens.textSoft);
+    painter.drawText(
+        QPointF(line.left(), base),
+        label <= room ? figure.label : metrics.elidedText(figure.label, Qt::ElideRight, room));
+    painter.setPen(tokens.text);
+    painter.drawText(QPointF(line.right() - value + space::kUnit, base), figure.value);
+    return line.adjusted(label + space::kInCard, 0, -std::max(value, kValueWidthMin) - space::kUnit,
+                         0);
+}
+
+QColor nodeLoadColour(const Tokens& tokens, Ppm load, const QColor& normal)
+{
+    if (load > kOneNode) return tokens.failed;
+    return load >= kTightLoad ? tokens.loadMedium : normal;
+}
+
+QColor withAlpha(QColor colour, float alpha)
+{
+    colour.setAlphaF(alpha);
+    return colour;
 }
 
 // ---------------------------------------------------------------------------------- column
@@ -131,12 +126,15 @@ void NodeColumnItem::setSelected(bool selected)
     update();
 }
 
-void NodeColumnItem::setPreview(std::optional<NodeChange> change, bool target, bool possible)
+void NodeColumnItem::setPreview(std::optional<NodeChange> change, Ppm scale, bool target,
+                                bool possible)
 {
+    const bool outline = target != target_ || possible != possible_;
+    scale_ = scale;
     change_ = change;
     target_ = target;
     possible_ = possible;
-    update();
+    outline ? update() : update(QRectF(0, 0, size_.width(), BoardLayout::kHeaderHeight - 8));
 }
 
 void NodeColumnItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QWidget*)
@@ -145,10 +143,11 @@ void NodeColumnItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, Q
     painter->setRenderHint(QPainter::Antialiasing);
     const bool dead = style_.live() && node_.state == NodeState::kDead;
     QColor border = dead ? t.failed : t.line;
+    if (style_.forecast) border = t.predicted;
     if (selected_) border = t.accent;
     if (target_) border = possible_ ? t.accent : t.failed;
     painter->setPen(QPen(border, target_ ? space::kFocusRing : 1,
-                         target_ && possible_ ? Qt::DashLine : Qt::SolidLine));
+                         (target_ && possible_) || style_.forecast ? Qt::DashLine : Qt::SolidLine));
     painter->setBrush(target_ && possible_ ? t.surface3 : t.surface1);
     const double inset = target_ ? 1 : 0.5;
     painter->drawRoundedRect(boundingRect().adjusted(inset, inset, -inset, -inset), space::kRadius,
@@ -176,6 +175,7 @@ void NodeColumnItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, Q
     painter->setPen(dead ? t.failed : t.textSoft);
     if (style_.live()) {
         painter->drawText(line, Qt::AlignRight | Qt::AlignVCenter, stateText());
+        if (change_) return paintChange(*painter, QRectF(pad, 32, line.width(), 16));
         paintBar(*painter, QRectF(pad, 34, line.width(), 6));
     } else {
         // Without a running engine there is no load to draw: the longer state text takes the bar's
@@ -207,6 +207,11 @@ QString NodeColumnItem::spokenText() const
     words.removeAll(QString());
     const QString head = words.join(QStringLiteral(", "));
     if (!style_.live()) return head;
+    if (change_)
+        return tr("%1, load %2 before the change, %3 after")
+            .arg(head, formatPercent(change_->before), formatPercent(change_->after));
+    if (style_.forecast)
+        return head + QStringLiteral(", ") + tr("forecast %1").arg(formatPercent(node_.predicted));
     return tr("%1, load %2, forecast %3, cpu %4")
         .arg(head, formatPercent(node_.load), formatPercent(node_.predicted),
              formatPercent(node_.cpu));
@@ -222,312 +227,92 @@ void NodeColumnItem::paintBar(QPainter& painter, const QRectF& rect) const
     painter.setBrush(t.surface3 == t.surface1 ? t.line : t.surface3);
     if (target_) painter.setBrush(t.surface0);
     painter.drawRoundedRect(rect, 3, 3);
-    const QColor fill = node_.load >= kOneNode / 10 * 9 ? t.loadHigh : t.textSoft;
-    painter.setBrush(fill);
-    painter.drawRoundedRect(QRectF(rect.topLeft(), QSizeF(upTo(node_.load), rect.height())), 3, 3);
+    const Ppm load = style_.forecast ? node_.predicted : node_.load;
+    painter.setBrush(nodeLoadColour(t, load, style_.forecast ? t.predicted : t.textSoft));
+    painter.drawRoundedRect(QRectF(rect.topLeft(), QSizeF(upTo(load), rect.height())), 3, 3);
+    if (style_.forecast) return;
     // Predicted as a tick, in its own colour everywhere.
     painter.setBrush(t.predicted);
-    const Ppm mark = change_ ? change_->after : node_.predicted;
-    painter.drawRect(QRectF(rect.left() + upTo(mark) - 1, rect.top() - 3, 2, rect.height() + 6));
-    if (!change_) return;
-    const double before = upTo(change_->before);
-    const double after = upTo(change_->after);
-    painter.setPen(hairline(t.accent, Qt::DashLine));
-    painter.setBrush(faded(t.accent, 0.25F));
-    painter.drawRect(inner(QRectF(rect.left() + std::min(before, after), rect.top() - 1,
-                                  std::max(2.0, std::abs(after - before)), rect.height() + 2)));
+    painter.drawRect(
+        QRectF(rect.left() + upTo(node_.predicted) - 1, rect.top() - 3, 2, rect.height() + 6));
+}
+
+void NodeColumnItem::paintChange(QPainter& painter, const QRectF& line) const
+{
+    const Tokens& t = style_.tokens();
+    const QRectF second = line.translated(0, line.height());
+    const QRectF before =
+        paintFigure(painter, line, {tr("Before"), formatPercent(change_->before)}, t);
+    const QRectF after =
+        paintFigure(painter, second, {tr("After"), formatPercent(change_->after)}, t);
+    const double left = std::max(before.left(), after.left());
+    const double width = std::min(before.right(), after.right()) - left;
+    const auto bar = [&](const QRectF& row, Ppm load, const QColor& colour) {
+        painter.fillRect(QRectF(left, row.center().y() - 4, width * kOneNode / scale_, 8),
+                         t.grid());
+        painter.fillRect(QRectF(left, row.center().y() - 4, width * load / scale_, 8), colour);
+    };
+    bar(before, change_->before, t.textFaint);
+    bar(after, change_->after, nodeLoadColour(t, change_->after, t.accent));
+    const double capacity = left + width * kOneNode / scale_;
+    painter.fillRect(QRectF(capacity, line.top() + 1, 1, 2 * line.height() - 2), t.text);
 }
 
 void NodeColumnItem::paintFigures(QPainter& painter, const QRectF& rect) const
 {
+    constexpr double kWidthWithCpu = 280;
     const Tokens& t = style_.tokens();
     painter.setFont(style_.label);
-    if (change_) {
-        painter.setPen(change_->after > kOneNode ? t.loadHigh : t.accent);
-        painter.drawText(rect, Qt::AlignLeft | Qt::AlignVCenter,
-                         tr("load %1 \u2192 %2")
-                             .arg(formatPercent(change_->before), formatPercent(change_->after)));
-        return;
-    }
-    const QFontMetricsF metrics(style_.label);
-    const double loadWidth = metrics.horizontalAdvance(tr("load")) + 4;
-    painter.setPen(t.textFaint);
-    painter.drawText(rect, Qt::AlignLeft | Qt::AlignVCenter, tr("load"));
-    const bool live = style_.live();
-    paintQuantity(painter, rect.adjusted(loadWidth, 0, 0, 0),
-                  live ? formatPercent(node_.load) : unknownText(), t.text, t.textSoft);
-    const double nameWidth = metrics.horizontalAdvance(tr("cpu")) + 4;
-    const double width = paintQuantity(
-        painter, rect, live ? formatPercent(node_.cpu) : unknownText(), t.text, t.textSoft, true);
-    painter.setPen(t.textFaint);
-    painter.drawText(QRectF(rect.right() - width - nameWidth, rect.top(), nameWidth, rect.height()),
-                     Qt::AlignLeft | Qt::AlignVCenter, tr("cpu"));
+    const auto figure = [&](const QString& label, Ppm value, Qt::Alignment side,
+                            const QColor& ink) {
+        painter.setPen(ink);
+        painter.drawText(rect, static_cast<int>(side | Qt::AlignVCenter),
+                         label + u' ' + (style_.live() ? formatPercent(value) : unknownText()));
+    };
+    figure(tr("Forecast"), node_.predicted, style_.forecast ? Qt::AlignLeft : Qt::AlignRight,
+           t.predicted);
+    if (style_.forecast) return;
+    figure(tr("Load"), node_.load, Qt::AlignLeft, t.text);
+    if (rect.width() >= kWidthWithCpu) figure(tr("CPU"), node_.cpu, Qt::AlignHCenter, t.textSoft);
 }
 
-// ---------------------------------------------------------------------------------- card
+// ---------------------------------------------------------------------------------- ghost
 
-void ShardCardItem::show(const ShardSnapshot& shard)
+void GhostCardItem::show(const LoadTransfer& transfer)
 {
-    constexpr std::uint32_t kEvery = 4;
-    const bool news = shard.state != shard_.state || shard.node != shard_.node
-                      || shard.loadClass != shard_.loadClass;
-    shard_ = shard;
-    // A tenth of a second is too short to read a number. All cards at once cost no more than some.
-    if (++shown_ % kEvery == 1 || news) update();
-}
-
-void ShardCardItem::setLook(const Look& look)
-{
-    if (look == look_) return;
-    look_ = look;
-    setOpacity(look.lifted ? 0.45 : 1.0);
+    transfer_ = transfer;
     update();
 }
 
-void ShardCardItem::setSize(QSizeF size)
+void GhostCardItem::setSize(QSizeF size)
 {
     if (size == size_) return;
     prepareGeometryChange();
     size_ = size;
 }
 
-QRectF ShardCardItem::boundingRect() const
+void GhostCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QWidget*)
 {
-    return QRectF(QPointF(0, 0), size_).adjusted(-kRing, -kRing, kRing, kRing);
-}
-
-void ShardCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QWidget*)
-{
-    painter->setRenderHint(QPainter::Antialiasing);
-    paintFrame(*painter);
-    const double left = space::kClassBar + space::kInCard;
-    const double width = size_.width() - left - space::kInCard;
-    const double height = size_.height();
-    if (height <= space::kRowHeight) return paintRow(*painter, QRectF(left, 0, width, height));
-    paintHead(*painter, QRectF(left, 6, width, 20));
     const Tokens& t = style_.tokens();
+    painter->setPen(QPen(t.accent, 1, Qt::DashLine));
+    painter->setBrush(withAlpha(t.accent, 0.12F));
+    painter->drawRoundedRect(boundingRect().adjusted(0.5, 0.5, -0.5, -0.5), space::kRadius,
+                             space::kRadius);
+    QString title = tr("Staged: %1");
+    if (transfer_.kind == PlanStepKind::kSplit) title = tr("Split of %1");
+    if (transfer_.kind == PlanStepKind::kMerge) title = tr("Merge of %1");
+    BoardFigure figure{title.arg(shardName(transfer_.shard)), formatPercent(transfer_.load)};
+    QRectF line =
+        boundingRect().adjusted(space::kBetweenCards, space::kUnit, -space::kInCard, -space::kUnit);
     painter->setFont(style_.label);
-    const QRectF line(left, 27, width, 15);
-    const double intervalWidth = paintQuantity(*painter, line, intervalText(), t.text, t.textSoft);
-    // A low card gives up its foot first, then its line.
-    if (height < line.bottom() + line.height()) {
-        paintQuantity(*painter, line, valueText(), t.text, t.textSoft, true);
-        return;
+    if (size_.height() > space::kRowHeight) {
+        line.setHeight(line.height() / 2);
+        painter->drawText(line, Qt::AlignLeft | Qt::AlignVCenter, figure.label);
+        line.translate(0, line.height());
+        figure.label = tr("Load from %1").arg(nodeName(transfer_.from));
     }
-    const bool foot = height >= space::kCardHeight;
-    const double valueWidth =
-        paintQuantity(*painter, line.translated(0, 15), valueText(), t.text, t.textSoft);
-    const double figures = std::max({60.0, intervalWidth + 8, valueWidth + 8});
-    paintSparkline(*painter,
-                   QRectF(left + figures, 30, width - figures, height - (foot ? 60 : 36)));
-    if (foot) paintFoot(*painter, QRectF(left, height - 24, width, 18));
+    paintFigure(*painter, line, figure, t);
 }
-
-QString ShardCardItem::valueText() const
-{
-    const LoadSample* newest = style_.newestOf(shard_.id);
-    if (!style_.live() || newest == nullptr) return unknownText();
-    return metricText(style_.metric, metricOf(style_.metric, *newest));
-}
-
-// With a pen where somebody has set it by hand.
-QString ShardCardItem::intervalText() const
-{
-    const QString interval = formatInterval(shard_.intervalMs);
-    return isPinned(shard_) ? QStringLiteral("\u270E ") + interval : interval;
-}
-
-void ShardCardItem::paintRow(QPainter& painter, const QRectF& line) const
-{
-    const Tokens& t = style_.tokens();
-    constexpr double kId = 38;
-    constexpr double kGlyph = 14;
-    constexpr double kValue = 62;
-    painter.setFont(style_.body);
-    painter.setPen(t.text);
-    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, QString::number(shard_.id.value));
-    painter.setFont(style_.label);
-    painter.setPen(style_.live() ? t.load(shard_.loadClass) : t.textFaint);
-    painter.drawText(line.adjusted(kId, 0, 0, 0), Qt::AlignLeft | Qt::AlignVCenter,
-                     loadClassGlyph(shard_.loadClass));
-    const QRectF rest = line.adjusted(kId + kGlyph, 0, 0, 0);
-    if (const QString state = stateText(); !state.isEmpty()) {
-        painter.setPen(t.accent);
-        painter.drawText(rest, Qt::AlignRight | Qt::AlignVCenter, state);
-        return;
-    }
-    paintQuantity(painter, QRectF(rest.left(), rest.top(), kValue, rest.height()), valueText(),
-                  t.text, t.textSoft, true);
-    paintSparkline(painter, rest.adjusted(kValue + 8, 4, 0, -4));
-}
-
-// Rounded and smooth shapes are dear, and most frames look alike: each look is drawn once.
-void ShardCardItem::paintFrame(QPainter& painter) const
-{
-    const Tokens& t = style_.tokens();
-    const double ratio = painter.device()->devicePixelRatioF();
-    const QString key =
-        QStringLiteral("card %1 %2 %3 %4 %5 %6 %7 %8")
-            .arg(QString::number(size_.width()), QString::number(size_.height()),
-                 QString::number(ratio), QString::number(t.surface2.rgba(), 16),
-                 QString::number(t.accent.rgba(), 16),
-                 QString::number(static_cast<int>(shard_.loadClass)),
-                 QString::number(style_.live() ? static_cast<int>(shard_.state) : -1),
-                 QString::number(look_.selected | look_.staged.has_value() << 1
-                                 | look_.moving.has_value() << 2 | look_.focused << 3));
-    QPixmap frame;
-    if (!QPixmapCache::find(key, &frame)) {
-        frame = QPixmap((size_ + QSizeF(2 * kRing, 2 * kRing)).toSize() * ratio);
-        frame.setDevicePixelRatio(ratio);
-        frame.fill(Qt::transparent);
-        QPainter once(&frame);
-        once.setRenderHint(QPainter::Antialiasing);
-        once.translate(kRing, kRing);
-        drawFrame(once);
-        QPixmapCache::insert(key, frame);
-    }
-    painter.drawPixmap(QPointF(-kRing, -kRing), frame);
-}
-
-void ShardCardItem::drawFrame(QPainter& painter) const
-{
-    const Tokens& t = style_.tokens();
-    const QRectF rect(QPointF(0, 0), size_);
-    const bool busy = style_.live() && shard_.state != ShardState::kLive;
-    QPen border(look_.selected ? t.accent : t.line, 1);
-    if (look_.staged) border = QPen(t.accent, 1, Qt::DashLine);
-    if (style_.live() && shard_.state == ShardState::kUnowned) border = QPen(t.failed, 1);
-    painter.setPen(border);
-    painter.setBrush(look_.selected ? t.surface3 : t.surface2);
-    painter.drawRoundedRect(inner(rect), space::kRadius, space::kRadius);
-    if (busy || look_.staged) {
-        painter.setPen(Qt::NoPen);
-        painter.setBrush(QBrush(faded(look_.staged || look_.moving ? t.accent : t.textFaint, 0.22F),
-                                Qt::BDiagPattern));
-        painter.drawRoundedRect(rect, space::kRadius, space::kRadius);
-    }
-    // The class bar follows the rounded edge.
-    painter.save();
-    painter.setClipRect(QRectF(0, 0, space::kClassBar, size_.height()));
-    painter.setPen(Qt::NoPen);
-    painter.setBrush(style_.live() ? t.load(shard_.loadClass) : t.lineStrong);
-    painter.drawRoundedRect(rect, space::kRadius, space::kRadius);
-    painter.restore();
-    if (look_.focused) {
-        painter.setPen(QPen(t.accent, space::kFocusRing));
-        painter.setBrush(Qt::NoBrush);
-        painter.drawRoundedRect(rect.adjusted(0, 0, 0, 0), space::kRadius, space::kRadius);
-    }
-}
-
-QString ShardCardItem::stateText() const
-{
-    if (look_.moving) return tr("moving \u2192 %1").arg(nodeName(*look_.moving));
-    if (look_.staged) return tr("requested \u2192 %1").arg(nodeName(*look_.staged));
-    if (!style_.live()) return sightShardText(style_.sight);
-    return shard_.state == ShardState::kLive ? QString() : shardStateText(shard_.state);
-}
-
-void ShardCardItem::paintHead(QPainter& painter, const QRectF& line) const
-{
-    const Tokens& t = style_.tokens();
-    painter.setFont(style_.title);
-    painter.setPen(t.text);
-    const QString id = QString::number(shard_.id.value);
-    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, id);
-    const double idWidth = QFontMetricsF(style_.title).horizontalAdvance(id) + 8;
-    painter.setFont(style_.label);
-    const QString state = stateText();
-    if (!state.isEmpty()) {
-        const QRectF rest = line.adjusted(idWidth, 0, 0, 0);
-        const bool underWay = look_.staged || look_.moving || style_.live();
-        const bool unowned = style_.live() && shard_.state == ShardState::kUnowned;
-        painter.setPen(unowned ? t.failed : underWay ? t.accent : t.textSoft);
-        painter.drawText(rest, Qt::AlignRight | Qt::AlignVCenter, state);
-        return;
-    }
-    if (shard_.hasStandby && style_.live()) {
-        painter.setPen(shard_.standbyReady ? t.textSoft : t.textFaint);
-        painter.drawText(line.adjusted(idWidth, 0, 0, 0), Qt::AlignLeft | Qt::AlignVCenter,
-                         tr("+ %1").arg(nodeName(shard_.standby)));
-    }
-    painter.setPen(t.load(shard_.loadClass));
-    painter.drawText(line, Qt::AlignRight | Qt::AlignVCenter, loadClassText(shard_.loadClass));
-}
-
-void ShardCardItem::paintSparkline(QPainter& painter, const QRectF& rect) const
-{
-    const Tokens& t = style_.tokens();
-    painter.setPen(hairline(t.grid()));
-    painter.drawLine(QLineF(rect.left(), rect.bottom() - 0.5, rect.right(), rect.bottom() - 0.5));
-    const auto& samples = style_.history.samples(shard_.id);
-    constexpr std::size_t kShown = BoardStyle::kSparklineSamples;
-    constexpr std::size_t kPoints = 100;
-    const std::size_t size = style_.countOf(samples);
-    if (size < 2) return;
-    const std::size_t first = size > kShown ? size - kShown : 0;
-    // Buckets are bound to sample numbers, not to the newest one: the line slides, never shimmers.
-    constexpr std::size_t kBucket = kShown / kPoints;
-    const double stepX = rect.width() / static_cast<double>(kPoints);
-    std::array<QLineF, kPoints + 2> actual;
-    std::array<QLineF, kPoints + 2> predicted;
-    int count = 0;
-    QPointF lastActual;
-    QPointF lastPredicted;
-    const auto at = [&](std::size_t fromEnd, double value) {
-        const double share = std::min(1.0, value / style_.scaleEnd);
-        return QPointF(
-            rect.right() - static_cast<double>(fromEnd) / static_cast<double>(kBucket) * stepX,
-            rect.bottom() - 1 - share * (rect.height() - 2));
-    };
-    for (std::size_t i = first; i < size; i += kBucket) {
-        const std::size_t end = std::min(i + kBucket, size);
-        double sum = 0;
-        double sumPredicted = 0;
-        for (std::size_t j = i; j < end; ++j) {
-            sum += metricOf(style_.metric, samples[j]);
-            sumPredicted += static_cast<double>(samples[j].predicted);
-        }
-        const auto members = static_cast<double>(end - i);
-        const std::size_t fromEnd = size - end;
-        const QPointF a = at(fromEnd, sum / members);
-        const QPointF p = at(fromEnd, sumPredicted / members);
-        if (i != first && count < static_cast<int>(actual.size())) {
-            actual[static_cast<std::size_t>(count)] = QLineF(lastActual, a);
-            predicted[static_cast<std::size_t>(count)] = QLineF(lastPredicted, p);
-            ++count;
-        }
-        lastActual = a;
-        lastPredicted = p;
-    }
-    painter.setPen(hairline(t.actual));
-    painter.drawLines(actual.data(), count);
-    if (style_.metric != ShardMetric::kLoad) return;  // nothing else is forecast
-    painter.setPen(hairline(t.predicted));
-    // Dashes by leaving out every fourth piece: a dashed pen would start anew on each one.
-    for (int i = 0; i < count; ++i) {
-        if ((i + static_cast<int>(first / kBucket)) % 5 < 3)
-            painter.drawLine(predicted[static_cast<std::size_t>(i)]);
-    }
-}
-
-void ShardCardItem::paintFoot(QPainter& painter, const QRectF& line) const
-{
-    const Tokens& t = style_.tokens();
-    painter.setFont(style_.label);
-    paintQuantity(painter, line, formatBytes(shard_.bufferedBytes), t.text, t.textSoft);
-    const double width =
-        paintQuantity(painter, line,
-                      style_.live() && shard_.recoveryEstimateMs > 0
-                          ? formatMillis(static_cast<double>(shard_.recoveryEstimateMs))
-                          : unknownText(),
-                      t.text, t.textSoft, true);
-    painter.setPen(t.textFaint);
-    painter.drawText(line.adjusted(0, 0, -width - 4, 0), Qt::AlignRight | Qt::AlignVCenter,
-                     tr("recovers in"));
-}
-
-// ---------------------------------------------------------------------------------- ghost
 
 GhostItem::GhostItem(const BoardStyle& style) : style_(style)
 {
@@ -555,7 +340,7 @@ void GhostItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QWidge
     const Tokens& t = style_.tokens();
     painter->setRenderHint(QPainter::Antialiasing);
     painter->setPen(QPen(possible_ ? t.accent : t.failed, 1.5, Qt::DashLine));
-    painter->setBrush(faded(t.surface3, 0.94F));
+    painter->setBrush(withAlpha(t.surface3, 0.94F));
     painter->drawRoundedRect(boundingRect().adjusted(1, 1, -1, -1), space::kRadius, space::kRadius);
     painter->setFont(style_.body);
     painter->setPen(possible_ ? t.text : t.failed);

@@ -1,5 +1,5 @@
 #pragma once
-// What the board paints: columns, cards and the ghost under the pointer. They hold values to show
+// What the board paints: columns, ghost cards and the label of a drag. They hold values to show
 // and decide nothing. All share one BoardStyle, owned by the board.
 #include "engine/model/engine_sight.h"
 #include "engine/model/snapshot.h"
@@ -29,6 +29,8 @@ struct BoardStyle {
     double scaleEnd = 1;                      // of the sparklines
     EngineSight sight = EngineSight::kLive;
     WallMillis until = 0;  // the moment that is shown
+    bool forecast = false;   // that moment is in the future
+    std::uint32_t tick = 0;  // counts the snapshots shown
 
     explicit BoardStyle(const Theme& shared, const SnapshotHistory& past)
         : theme(shared), history(past)
@@ -36,7 +38,7 @@ struct BoardStyle {
         refresh();
     }
     void refresh();
-    // Makes every sparkline's window fit; in steps that double, so that it rests.
+    // Makes every sparkline's window fit; in steps of 1, 2 and 5, so that it rests.
     void fitScale(const ClusterSnapshot& snapshot);
     // The newest up to the moment that is shown; null: none.
     const LoadSample* newestOf(ShardId shard) const;
@@ -48,13 +50,14 @@ struct BoardStyle {
 
 class NodeColumnItem final : public QGraphicsItem {
 public:
-    explicit NodeColumnItem(const BoardStyle& style) : style_(style) {}
+    explicit NodeColumnItem(const BoardStyle& style) : style_(style) { setZValue(-1); }
 
     void show(const NodeSnapshot& node);
     void setSize(QSizeF size);
     void setSelected(bool selected);
     // The plan under way, if it touches this node; `target`: the cards would land here.
-    void setPreview(std::optional<NodeChange> change, bool target, bool possible);
+    // `scale` is the load at the end of the before and after bars.
+    void setPreview(std::optional<NodeChange> change, Ppm scale, bool target, bool possible);
     QString spokenText() const;
 
     QRectF boundingRect() const override { return {QPointF(0, 0), size_}; }
@@ -63,6 +66,7 @@ public:
 private:
     QString stateText() const;
     void paintBar(QPainter& painter, const QRectF& rect) const;
+    void paintChange(QPainter& painter, const QRectF& line) const;
     void paintFigures(QPainter& painter, const QRectF& rect) const;
 
     const BoardStyle& style_;
@@ -70,45 +74,25 @@ private:
     QSizeF size_;
     bool selected_ = false;
     std::optional<NodeChange> change_;
+    Ppm scale_ = kOneNode;
     bool target_ = false;
     bool possible_ = true;
 };
 
-class ShardCardItem final : public QGraphicsItem {
+// What a step of the draft would bring to a node.
+class GhostCardItem final : public QGraphicsItem {
 public:
-    struct Look {
-        bool selected = false;
-        bool focused = false;
-        bool lifted = false;           // under way with the pointer
-        std::optional<NodeId> staged;  // asked for, not yet seen in a snapshot
-        std::optional<NodeId> moving;  // the engine is moving it there
-        friend bool operator==(const Look&, const Look&) = default;
-    };
+    explicit GhostCardItem(const BoardStyle& style) : style_(style) {}
 
-    explicit ShardCardItem(const BoardStyle& style) : style_(style) {}
-
-    void show(const ShardSnapshot& shard);
-    void setLook(const Look& look);
+    void show(const LoadTransfer& transfer);
     void setSize(QSizeF size);
 
-    QRectF boundingRect() const override;
+    QRectF boundingRect() const override { return {QPointF(0, 0), size_}; }
     void paint(QPainter* painter, const QStyleOptionGraphicsItem* option, QWidget* widget) override;
 
 private:
-    void paintFrame(QPainter& painter) const;
-    void drawFrame(QPainter& painter) const;
-    void paintHead(QPainter& painter, const QRectF& line) const;
-    void paintSparkline(QPainter& painter, const QRectF& rect) const;
-    void paintFoot(QPainter& painter, const QRectF& line) const;
-    void paintRow(QPainter& painter, const QRectF& line) const;
-    QString valueText() const;
-    QString intervalText() const;
-    QString stateText() const;
-
     const BoardStyle& style_;
-    ShardSnapshot shard_;
-    std::uint32_t shown_ = 0;  // times
-    Look look_;
+    LoadTransfer transfer_;
     QSizeF size_;
 };
 
@@ -127,8 +111,15 @@ private:
     bool possible_ = true;
 };
 
-// A number with its unit in a softer ink ("128 ms"), inside `rect`; returns the width used.
-double paintQuantity(QPainter& painter, const QRectF& rect, const QString& text, const QColor& ink,
-                     const QColor& unitInk, bool right = false);
+struct BoardFigure {
+    QString label;
+    QString value;  // with its unit
+};
+// The label on the left and the value on the right. Returns the room between them.
+QRectF paintFigure(QPainter& painter, const QRectF& line, const BoardFigure& figure,
+                   const Tokens& tokens);
+// Red above capacity, amber close to it, otherwise `normal`.
+QColor nodeLoadColour(const Tokens& tokens, Ppm load, const QColor& normal);
+QColor withAlpha(QColor colour, float alpha);
 
 }  // namespace foreshard::ui

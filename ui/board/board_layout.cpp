@@ -15,8 +15,10 @@ constexpr double kMargin = space::kAroundPanel;
 constexpr double kPad = space::kInCard;
 
 // Cards take what room there is, in steps: they are to rest while shards come and go.
-constexpr std::array kCardHeights = {168.0, 140.0, 112.0, static_cast<double>(space::kCardHeight),
-                                     64.0,  46.0};
+constexpr std::array kCardHeights = {168.0, 140.0, 112.0, static_cast<double>(space::kCardHeight)};
+constexpr double kGhostHeight = 44;
+// Up to so many cards below each other, the board scrolls instead of changing to rows.
+constexpr std::size_t kCardsDownMax = 10;
 
 struct Grid {
     int cardsAcross = 1;
@@ -58,7 +60,7 @@ Cards cardsOf(const ClusterSnapshot& snapshot, const BoardChoice& choice,
     return cards;
 }
 
-// The highest cards with which all have room; nothing: none are low enough.
+// The highest cards with which all have room; nothing: they are too many.
 std::optional<double> heightFor(const Cards& cards, const Grid& grid, double available)
 {
     std::size_t most = 1;
@@ -68,6 +70,7 @@ std::optional<double> heightFor(const Cards& cards, const Grid& grid, double ava
     const double room = available - 2 * kMargin - BoardLayout::kHeaderHeight;
     for (const double height : kCardHeights)
         if (static_cast<double>(most) * (height + kPad) <= room) return height;
+    if (most <= kCardsDownMax) return kCardHeights.back();
     return std::nullopt;
 }
 
@@ -87,21 +90,31 @@ Grid fittingGrid(const Cards& cards, std::size_t columns, QSizeF available, Boar
 }  // namespace
 
 BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
-                            const BoardChoice& choice, const std::map<ShardId, std::size_t>& ranks)
+                            const BoardChoice& choice, const std::map<ShardId, std::size_t>& ranks,
+                            const BoardExtras& extras)
 {
     BoardLayout layout;
     Cards cards = cardsOf(snapshot, choice, ranks);
-    const Grid grid = fittingGrid(cards, snapshot.nodes.size(), available, choice.density);
+    const QSizeF fit(available.width(),
+                     extras.fitHeight > 0 ? extras.fitHeight : available.height());
+    const Grid grid = fittingGrid(cards, snapshot.nodes.size(), fit, choice.density);
     layout.rows = grid.cardHeight <= space::kRowHeight;
     double x = kMargin;
     double bottom = 0;
     for (const NodeSnapshot& node : snapshot.nodes) {
         int index = 0;
-        double y = kMargin + kHeaderHeight;
+        double top = kMargin + kHeaderHeight;
+        for (std::size_t i = 0; i < extras.ghosts.size(); ++i) {
+            if (extras.ghosts[i] != node.id) continue;
+            layout.ghosts[i] = QRectF(x + kPad, top, grid.columnWidth - 2 * kPad,
+                                      layout.rows ? grid.cardHeight : kGhostHeight);
+            top = layout.ghosts[i].bottom() + grid.pad;
+        }
+        bottom = std::max(bottom, top);
+        double y = top;
         for (const ShardId id : cards[node.id]) {
             const int across = index % grid.cardsAcross;
-            y = kMargin + kHeaderHeight
-                + static_cast<double>(index / grid.cardsAcross) * (grid.cardHeight + grid.pad);
+            y = top + static_cast<double>(index / grid.cardsAcross) * (grid.cardHeight + grid.pad);
             layout.cards[id] =
                 QRectF(x + kPad + static_cast<double>(across) * (grid.cardWidth + kPad), y,
                        grid.cardWidth, grid.cardHeight);

@@ -10,16 +10,24 @@
 
 #include <map>
 #include <optional>
+#include <vector>
 
 namespace foreshard::ui {
+
+struct BoardExtras {
+    std::vector<NodeId> ghosts;  // the column of each ghost card
+    double fitHeight = 0;        // that cards are sized for; 0: the available height
+};
 
 struct BoardLayout {
     static constexpr double kHeaderHeight = 76;
 
     std::map<NodeId, QRectF> columns;
     std::map<ShardId, QRectF> cards;
+    std::map<std::size_t, QRectF> ghosts;  // by index in BoardExtras; above the cards
     QSizeF size;
     bool rows = false;  // cards are rows of one line
+    friend bool operator==(const BoardLayout&, const BoardLayout&) = default;
 
     std::optional<ShardId> cardAt(QPointF point) const;
     // By the column's x range alone, at any height.
@@ -31,7 +39,8 @@ struct BoardLayout {
     // What is left out by the choice has no card. `ranks`: see ranksOf(); empty: by id.
     static BoardLayout of(const ClusterSnapshot& snapshot, QSizeF available,
                           const BoardChoice& choice = {},
-                          const std::map<ShardId, std::size_t>& ranks = {});
+                          const std::map<ShardId, std::size_t>& ranks = {},
+                          const BoardExtras& extras = {});
 };
 
 }  // namespace foreshard::ui

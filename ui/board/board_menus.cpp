@@ -11,7 +11,18 @@
 
 namespace foreshard::ui {
 
-QMenu* makeMoveMenu(EngineBridge& bridge, const std::vector<ShardId>& shards, QWidget* parent)
+void popUpWithHeading(QMenu* menu, const QString& heading, QPoint global)
+{
+    auto* line = new QAction(heading, menu);
+    line->setEnabled(false);
+    menu->insertAction(menu->insertSeparator(menu->actions().value(0)), line);
+    menu->setAccessibleName(heading);
+    menu->setAttribute(Qt::WA_DeleteOnClose);
+    menu->popup(global);
+}
+
+QMenu* makeMoveMenu(EngineBridge& bridge, PlanDraft& draft, const std::vector<ShardId>& shards,
+                    QWidget* parent)
 {
     auto* menu = new QMenu(QObject::tr("Move to"), parent);
     const SnapshotPtr snapshot = bridge.snapshot();
@@ -26,10 +37,12 @@ QMenu* makeMoveMenu(EngineBridge& bridge, const std::vector<ShardId>& shards, QW
         } else {
             text += u'\t' + plan.obstacle;
         }
-        auto* action = menu->addAction(text, menu, [&bridge, shards, to = node.id] {
+        auto* action = menu->addAction(text, menu, [&bridge, &draft, shards, to = node.id] {
             const auto now = bridge.snapshot();
             const MovePlan fresh = planMove(*now, shards, to);
-            if (fresh.possible()) bridge.moveShards(fresh.shards, to);
+            if (!fresh.possible()) return;
+            if (bridge.showsFuture()) return draft.gather(moveSteps(fresh.shards, to));
+            bridge.moveShards(fresh.shards, to);
         });
         action->setEnabled(plan.possible());
     }
@@ -43,7 +56,9 @@ QMenu* makeSplitMenu(const EngineBridge& bridge, PlanDraft& draft,
     const SnapshotPtr snapshot = bridge.snapshot();
     if (!snapshot) return menu;
     for (const auto& node : snapshot->nodes) {
-        menu->addAction(nodeName(node.id), menu, [&draft, shards, to = node.id] {
+        if (node.state != NodeState::kUp) continue;
+        const QString load = QObject::tr("forecast %1").arg(formatPercent(node.predicted));
+        menu->addAction(nodeName(node.id) + u'\t' + load, menu, [&draft, shards, to = node.id] {
             std::vector<PlanStep> steps;
             for (const ShardId shard : shards)
                 steps.push_back({PlanStepKind::kSplit, shard, to});
@@ -63,8 +78,10 @@ QMenu* makeIntervalMenu(EngineBridge& bridge, const std::vector<ShardId>& shards
     auto* menu = new QMenu(QObject::tr("Interval"), parent);
     const auto add = [&bridge, &shards, menu](const QString& text, std::uint32_t intervalMs) {
         menu->addAction(text, menu, [&bridge, shards, intervalMs] {
+            std::vector<CommandBody> commands;
             for (const ShardId shard : shards)
-                setInterval(bridge, shard, intervalMs);
+                commands.emplace_back(IntervalCommand{shard, intervalMs});
+            sendTogether(bridge, commands);
         });
     };
     add(QObject::tr("Automatic (the policy decides)"), 0);
@@ -79,8 +96,10 @@ QMenu* makeStandbyMenu(EngineBridge& bridge, const std::vector<ShardId>& shards,
     auto* menu = new QMenu(QObject::tr("Standby"), parent);
     const auto add = [&bridge, &shards, menu](const QString& text, StandbyWish standby) {
         menu->addAction(text, menu, [&bridge, shards, standby] {
+            std::vector<CommandBody> commands;
             for (const ShardId shard : shards)
-                setStandby(bridge, shard, standby);
+                commands.emplace_back(StandbyCommand{shard, standby});
+            sendTogether(bridge, commands);
         });
     };
     add(QObject::tr("On: keep a live copy on another node"), StandbyWish::kOn);

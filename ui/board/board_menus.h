@@ -11,8 +11,12 @@ class QWidget;
 
 namespace foreshard::ui {
 
+// Opens `menu` on its own, below a line that says what it chooses, and deletes it when closed.
+void popUpWithHeading(QMenu* menu, const QString& heading, QPoint global);
+
 // The nodes that they may go to, with what that would do.
-QMenu* makeMoveMenu(EngineBridge& bridge, const std::vector<ShardId>& shards, QWidget* parent);
+QMenu* makeMoveMenu(EngineBridge& bridge, PlanDraft& draft, const std::vector<ShardId>& shards,
+                    QWidget* parent);
 // The nodes where the new half of each may live.
 QMenu* makeSplitMenu(const EngineBridge& bridge, PlanDraft& draft,
                      const std::vector<ShardId>& shards, QWidget* parent);

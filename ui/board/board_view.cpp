@@ -35,7 +35,6 @@ QMenu* makeDraftMenu(const ClusterSnapshot& snapshot, PlanDraft& draft,
                      const std::vector<ShardId>& shards, QWidget* parent)
 {
     auto* menu = new QMenu(parent);
-    menu->setAttribute(Qt::WA_DeleteOnClose);
     if (shards.empty()) {
         menu->addAction(
             QObject::tr("Select a shard first: click its card, or use the arrow keys."));
@@ -43,14 +42,53 @@ QMenu* makeDraftMenu(const ClusterSnapshot& snapshot, PlanDraft& draft,
     }
     for (const NodeSnapshot& node : snapshot.nodes) {
         const MovePlan plan = planMove(snapshot, shards, node.id);
-        std::vector<PlanStep> steps;
-        for (const ShardId shard : plan.shards)
-            steps.push_back({PlanStepKind::kMove, shard, node.id});
+        const std::vector<PlanStep> steps = moveSteps(plan.shards, node.id);
         QAction* action =
             menu->addAction(nodeName(node.id), &draft, [&draft, steps] { draft.gather(steps); });
         action->setEnabled(plan.possible());
     }
     return menu;
+}
+
+QLabel* makeHint(QWidget* parent)
+{
+    auto* hint = new QLabel(parent);
+    hint->setTextFormat(Qt::PlainText);
+    hint->setMinimumHeight(space::kRowHeight);
+    hint->setIndent(space::kAroundPanel);
+    hint->setAccessibleName(QObject::tr("Preview of the change"));
+    hint->setMinimumWidth(1);  // long forecasts are cut, never widen the window
+    return hint;
+}
+
+// Visible while the shown moment is in the future.
+QLabel* makeForecastBanner(EngineBridge& bridge, const Theme& theme, QWidget* parent)
+{
+    auto* banner = new QLabel(parent);
+    banner->setTextFormat(Qt::PlainText);
+    banner->setWordWrap(true);
+    const auto recolour = [banner, &theme] {
+        banner->setStyleSheet(QStringLiteral("background: %1; padding: %2px %3px; font-weight: 600")
+                                  .arg(theme.tokens().band.name(QColor::HexArgb))
+                                  .arg(space::kUnit)
+                                  .arg(space::kBetweenCards));
+    };
+    const auto refresh = [banner, &bridge] {
+        banner->setVisible(bridge.showsFuture());
+        if (!bridge.showsFuture()) return;
+        const QString time = formatTime(bridge.snapshot()->wallMs).left(8);
+        QString text = QObject::tr("Forecast for %1 UTC.").arg(time);
+        if (bridge.takesCommands())
+            text +=
+                u' '
+                + QObject::tr("Drag a card to stage a move; nothing changes until you apply it.");
+        banner->setText(text);
+    };
+    QObject::connect(&theme, &Theme::changed, banner, recolour);
+    QObject::connect(&bridge, &EngineBridge::snapshotChanged, banner, refresh);
+    recolour();
+    refresh();
+    return banner;
 }
 
 // Empty: the column's title is.
@@ -80,6 +118,7 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);
+    column->addWidget(makeForecastBanner(bridge_, theme_, this));
     bar_ = new BoardBar(theme_, this);
     column->addWidget(bar_);
     stack_ = new QStackedWidget(this);
@@ -87,12 +126,15 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     buildBoard();
     buildBar();
     buildTable();
-    buildHint();
+    hint_ = makeHint(this);
+    column->addWidget(hint_);
     draft_ = new PlanDraft(bridge_, this);
     column->addWidget(draft_);
     plans_ = new PlanTray(bridge_, this);
     column->addWidget(plans_);
     connect(board_, &ShardBoard::movesGathered, draft_, &PlanDraft::gather);
+    connect(draft_, &PlanDraft::changed, this,
+            [this] { board_->showDraft(draft_->steps(), draft_->effect()); });
     connect(draft_, &PlanDraft::closed, this, [this] { stack_->currentWidget()->setFocus(); });
     buildActions();
     showPreview({}, true);
@@ -116,10 +158,11 @@ void BoardView::buildBoard()
     board_ = new ShardBoard(bridge_, theme_, stack_);
     stack_->addWidget(board_);
     connect(board_, &ShardBoard::previewChanged, this, &BoardView::showPreview);
-    connect(board_, &ShardBoard::shardMenuRequested, this, &BoardView::showShardMenu);
-    connect(board_, &ShardBoard::nodeMenuRequested, this, &BoardView::showNodeMenu);
-    connect(board_, &ShardBoard::intervalMenuRequested, this, &BoardView::showIntervalMenu);
-    connect(board_, &ShardBoard::checkpointRequested, this, &BoardView::checkpointChosen);
+    connect(&board_->input(), &BoardInput::shardMenuRequested, this, &BoardView::showShardMenu);
+    connect(&board_->input(), &BoardInput::nodeMenuRequested, this, &BoardView::showNodeMenu);
+    connect(&board_->input(), &BoardInput::intervalMenuRequested, this,
+            &BoardView::showIntervalMenu);
+    connect(&board_->input(), &BoardInput::checkpointRequested, this, &BoardView::checkpointChosen);
 }
 
 void BoardView::buildBar()
@@ -138,6 +181,7 @@ void BoardView::buildBar()
 void BoardView::buildTable()
 {
     model_ = new ShardTableModel(bridge_, this);
+    model_->setFollowing(false);
     sorted_ = new QSortFilterProxyModel(this);
     sorted_->setSourceModel(model_);
     sorted_->setSortRole(Qt::UserRole);
@@ -176,15 +220,15 @@ void BoardView::buildTable()
             });
 }
 
-void BoardView::buildHint()
+bool BoardView::event(QEvent* event)
 {
-    hint_ = new QLabel(this);
-    hint_->setTextFormat(Qt::PlainText);
-    hint_->setMinimumHeight(space::kRowHeight);
-    hint_->setIndent(space::kAroundPanel);
-    hint_->setAccessibleName(tr("Preview of the change"));
-    hint_->setMinimumWidth(1);  // long forecasts are cut, never widen the window
-    layout()->addWidget(hint_);
+    const QEvent::Type type = event->type();
+    if (type == QEvent::Resize)
+        board_->setFitHeight(height() - bar_->sizeHint().height() - space::kRowHeight
+                             - PlanTray::kLineHeight);
+    if (type == QEvent::Show || type == QEvent::Hide)
+        model_->setFollowing(type == QEvent::Show && showsTable());
+    return QWidget::event(event);
 }
 
 void BoardView::buildActions()
@@ -219,7 +263,8 @@ void BoardView::buildActions()
         make(QStringLiteral("boardStage"), tr("Stage a move in a draft plan\u2026"), Qt::Key_D);
     connect(stage, &QAction::triggered, this, [this] {
         if (const SnapshotPtr now = bridge_.snapshot())
-            makeDraftMenu(*now, *draft_, chosen(), this)->popup(mapToGlobal(rect().center()));
+            popUpWithHeading(makeDraftMenu(*now, *draft_, chosen(), this), tr("Stage a move to"),
+                             mapToGlobal(rect().center()));
     });
     actions_.interval = make(QStringLiteral("boardInterval"), tr("Set interval\u2026"), Qt::Key_I);
     connect(actions_.interval, &QAction::triggered, this,
@@ -262,6 +307,7 @@ void BoardView::setTable(bool table)
         actions_.table->setChecked(table);  // toggled() calls this function again
         return;
     }
+    model_->setFollowing(table);
     // Select first: on getting the focus the table would select its first row.
     if (table) selectRowOfSelection();
     stack_->setCurrentWidget(table ? static_cast<QWidget*>(table_) : board_);
@@ -292,8 +338,10 @@ void BoardView::selectRowOfSelection()
 void BoardView::checkpointChosen()
 {
     if (!bridge_.takesCommands()) return;
+    std::vector<CommandBody> commands;
     for (const ShardId shard : chosen())
-        checkpointNow(bridge_, shard);
+        commands.emplace_back(CheckpointCommand{shard});
+    sendTogether(bridge_, commands);
 }
 
 void BoardView::mergeChosen()
@@ -314,17 +362,15 @@ void BoardView::mergeChosen()
 void BoardView::showSplitMenu(QPoint global)
 {
     if (!bridge_.takesCommands() || chosen().empty()) return;
-    QMenu* menu = makeSplitMenu(bridge_, *draft_, chosen(), this);
-    menu->setAttribute(Qt::WA_DeleteOnClose);
-    menu->popup(global);
+    popUpWithHeading(makeSplitMenu(bridge_, *draft_, chosen(), this),
+                     tr("Split %1: place the new shard on").arg(nameOfShards(chosen())), global);
 }
 
 void BoardView::showIntervalMenu(QPoint global)
 {
     if (!bridge_.takesCommands() || chosen().empty()) return;
-    QMenu* menu = makeIntervalMenu(bridge_, chosen(), this);
-    menu->setAttribute(Qt::WA_DeleteOnClose);
-    menu->popup(global);
+    popUpWithHeading(makeIntervalMenu(bridge_, chosen(), this),
+                     tr("Checkpoint interval of %1").arg(nameOfShards(chosen())), global);
 }
 
 void BoardView::showShardMenu(QPoint global)
@@ -334,7 +380,7 @@ void BoardView::showShardMenu(QPoint global)
     auto* menu = new QMenu(this);
     menu->setAttribute(Qt::WA_DeleteOnClose);
     if (bridge_.takesCommands()) {
-        QMenu* moveMenu = makeMoveMenu(bridge_, shards, menu);
+        QMenu* moveMenu = makeMoveMenu(bridge_, *draft_, shards, menu);
         moveMenu->setTitle(shards.size() == 1 ? tr("Move %1 to").arg(shardName(shards.front()))
                                               : tr("Move %1 shards to").arg(shards.size()));
         menu->addMenu(moveMenu);

@@ -27,9 +27,9 @@ class BoardView final : public QWidget {
 public:
     BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
 
-    ShardBoard& board() { return *board_; }
-    PlanDraft& draft() { return *draft_; }
-    BoardBar& bar() { return *bar_; }
+    ShardBoard& board() const { return *board_; }
+    PlanDraft& draft() const { return *draft_; }
+    BoardBar& bar() const { return *bar_; }
     bool showsTable() const;
     void setStale(bool stale);
 
@@ -53,11 +53,13 @@ Q_SIGNALS:
     // Something is about to be drafted or chosen on the board: nobody should do so unseen.
     void seenWanted();
 
+protected:
+    bool event(QEvent* event) override;
+
 private:
     void buildBar();
     void buildBoard();
     void buildTable();
-    void buildHint();
     void buildActions();
     void showShardMenu(QPoint global);
     void showNodeMenu(NodeId node, QPoint global);

@@ -2,6 +2,7 @@
 // What a move would do, from one snapshot: the forecast shown while a card hovers over a node.
 // Pure.
 #include "engine/model/snapshot.h"
+#include "ui/bridge/plan_effect.h"
 
 #include <QString>
 
@@ -10,16 +11,10 @@
 
 namespace foreshard::ui {
 
-struct NodeChange {
-    NodeId node;
-    Ppm before = 0;  // predicted load, as a share of one node
-    Ppm after = 0;
-};
-
 struct MovePlan {
     std::vector<ShardId> shards;  // those that would really move
     NodeId to;
-    std::vector<NodeChange> changes;  // sources by id, the target last
+    std::vector<NodeChange> changes;  // by node
     std::uint64_t replayRecords = 0;  // behind the newest checkpoints: what the target replays
     QString obstacle;                 // why it cannot be, in words; empty: it can
 
@@ -27,8 +22,12 @@ struct MovePlan {
     const NodeChange* changeOf(NodeId node) const;
 };
 
-// Shards already on `to` are left out; unknown ones too.
-MovePlan planMove(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards, NodeId to);
+// Shards already on `to` are left out; unknown ones too. The changes include those of `staged`.
+MovePlan planMove(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards, NodeId to,
+                  const std::vector<PlanStep>& staged = {});
+
+// A step of `added` replaces the earlier steps of its kind for the same shard.
+std::vector<PlanStep> joinSteps(std::vector<PlanStep> steps, const std::vector<PlanStep>& added);
 
 // "17 -> node 2: node 0 62 -> 48 %, node 2 31 -> 45 %, replays 8 120 records", with real arrows.
 QString movePlanText(const MovePlan& plan);

@@ -1,5 +1,6 @@
 #include "ui/board/node_strip.h"
 
+#include "ui/board/board_items.h"
 #include "ui/theme/formatting.h"
 
 #include <QMouseEvent>
@@ -69,8 +70,9 @@ void NodeStrip::paintEvent(QPaintEvent*)
     const Tokens& t = theme_.tokens();
     painter.fillRect(rect(), t.surface0);
     painter.setFont(theme_.label());
-    const double numberWidth =
-        painter.fontMetrics().horizontalAdvance(QString::number(nodes_.size())) + space::kInCard;
+    const double numberWidth = painter.fontMetrics().horizontalAdvance(
+                                   QString::number(nodes_.empty() ? 0 : nodes_.back().id.value))
+                               + space::kInCard;
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         const NodeSnapshot& node = nodes_[i];
         const QRectF place = tile(i);
@@ -80,7 +82,7 @@ void NodeStrip::paintEvent(QPaintEvent*)
         painter.drawRoundedRect(place, 3, 3);
         QRectF bar = place.adjusted(3, place.height() - 6, -3, -3);
         bar.setWidth(bar.width() * std::clamp(node.load / static_cast<double>(kOneNode), 0.0, 1.0));
-        painter.fillRect(bar, node.load >= kOneNode / 10 * 9 ? t.loadHigh : t.textSoft);
+        painter.fillRect(bar, nodeLoadColour(t, node.load, t.textSoft));
         painter.setPen(node.state == NodeState::kDead ? t.failed : t.text);
         // Where numbers would touch each other, some are left out.
         const auto every = static_cast<std::size_t>(numberWidth / std::max(1.0, place.width())) + 1;

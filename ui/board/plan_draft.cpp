@@ -1,14 +1,19 @@
 #include "ui/board/plan_draft.h"
 
+#include "ui/board/draft_editor.h"
+#include "ui/board/move_plan.h"
+#include "ui/bridge/command_change.h"
+#include "ui/bridge/proposal_command.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
 #include "ui/widgets/rehearsal_card.h"
 
-#include <QGridLayout>
 #include <QHBoxLayout>
 #include <QKeyEvent>
 #include <QLabel>
+#include <QPointer>
 #include <QPushButton>
+#include <QStyle>
 #include <QVBoxLayout>
 
 #include <algorithm>
@@ -19,9 +24,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr std::chrono::milliseconds kAskEvery{1000};
-constexpr std::size_t kNodesNamed = 6;
-constexpr int kStepsAbreast = 4;
-constexpr std::size_t kStepsNamed = 12;
+constexpr std::size_t kNodesNamed = 4;
 
 QLabel* makeLine(QWidget* parent, const char* role)
 {
@@ -33,20 +36,6 @@ QLabel* makeLine(QWidget* parent, const char* role)
     return label;
 }
 
-QString stepText(const PlanStep& step)
-{
-    const QString to = nodeName(step.to);
-    switch (step.kind) {
-        case PlanStepKind::kMove:
-            return QObject::tr("%1 \u2192 %2").arg(shardName(step.shard), to);
-        case PlanStepKind::kSplit:
-            return QObject::tr("split %1 \u2192 %2").arg(shardName(step.shard), to);
-        case PlanStepKind::kMerge:
-            return QObject::tr("%1 into %2").arg(shardName(step.ends), shardName(step.shard));
-    }
-    return {};
-}
-
 QString countText(const std::vector<PlanStep>& steps)
 {
     const bool moves = std::all_of(steps.begin(), steps.end(), [](const PlanStep& step) {
@@ -56,64 +45,77 @@ QString countText(const std::vector<PlanStep>& steps)
     return (moves ? QObject::tr("%1 moves") : QObject::tr("%1 steps")).arg(steps.size());
 }
 
-QString stateText(const PlanForecast& forecast)
+QString costText(const PlanForecast& forecast)
 {
-    const QString steps =
-        forecast.steps == 1 ? QObject::tr("1 step") : QObject::tr("%1 steps").arg(forecast.steps);
     return QObject::tr(
-               "%1 in about %2 ms, each shard pauses about %3 ms, %4 of state to load, %5 records "
-               "to replay")
-        .arg(steps)
-        .arg(forecast.durationMs)
-        .arg(forecast.pauseMs)
-        .arg(formatBytes(forecast.bytes), formatCount(forecast.records));
+               "Duration: %1   Pause per shard: %2   State to load: %3   Replay: %4 records")
+        .arg(formatMillis(forecast.durationMs), formatMillis(forecast.pauseMs),
+             formatBytes(forecast.bytes), formatCount(forecast.records));
+}
+
+// The busiest nodes first; the board has the bars of all.
+QString changesText(std::vector<NodeChange> changes)
+{
+    std::stable_sort(changes.begin(), changes.end(),
+                     [](const auto& a, const auto& b) { return a.after > b.after; });
+    QStringList nodes;
+    for (std::size_t i = 0; i < std::min(changes.size(), kNodesNamed); ++i)
+        nodes.append(nodeChangeText(changes[i]));
+    if (changes.size() > kNodesNamed)
+        nodes.append(QObject::tr("and %1 more").arg(changes.size() - kNodesNamed));
+    return nodes.join(QStringLiteral("   "));
+}
+
+bool isEditedAsSteps(const CommandBody& body)
+{
+    return !std::holds_alternative<IsolateCommand>(body)
+           && !std::holds_alternative<StandbyCommand>(body);
+}
+
+void setDraftRole(QWidget& widget, const char* role)
+{
+    if (widget.property("role").toString() == QLatin1String(role)) return;
+    widget.setProperty("role", QString::fromLatin1(role));
+    widget.style()->unpolish(&widget);
+    widget.style()->polish(&widget);
 }
 
 }  // namespace
-
-QString forecastText(const NodeForecast& node)
-{
-    const auto number = [](Ppm share) {
-        return formatPercent(share).section(QLatin1Char(' '), 0, 0);
-    };
-    return QStringLiteral("%1: %2 \u2192 %3 (%4 \u2013 %5)")
-        .arg(nodeName(node.node), number(node.before), formatPercent(node.after),
-             number(node.afterP10), formatPercent(node.afterP90));
-}
 
 PlanDraft::PlanDraft(EngineBridge& bridge, QWidget* parent) : QFrame(parent), bridge_(bridge)
 {
     setProperty("role", QStringLiteral("message"));
     setFocusPolicy(Qt::StrongFocus);
-    auto* row = new QHBoxLayout(this);
-    row->setContentsMargins(space::kBetweenCards, 8, space::kInCard, 8);
-    auto* lines = new QVBoxLayout;
-    lines->setSpacing(2);
+    auto* column = new QVBoxLayout(this);
+    column->setContentsMargins(space::kBetweenCards, space::kInCard, space::kInCard, space::kUnit);
+    column->setSpacing(space::kUnit);
+    auto* row = new QHBoxLayout;
+    column->addLayout(row);
     title_ = makeLine(this, nullptr);
+    row->addWidget(title_, 1);
+    warning_ = makeLine(this, "failed");
     forecast_ = makeLine(this, "soft");
-    nodes_ = makeLine(this, "soft");
-    for (QLabel* line : {title_, forecast_, nodes_})
-        lines->addWidget(line);
-    stepButtons_ = new QGridLayout;
-    stepButtons_->setSpacing(space::kUnit);
-    stepButtons_->setColumnStretch(kStepsAbreast, 1);
-    lines->addLayout(stepButtons_);
+    editor_ = new DraftEditor(bridge_, this);
     rehearsal_ = new RehearsalCard(bridge_, this);
-    lines->addWidget(rehearsal_);
-    row->addLayout(lines, 1);
+    for (QWidget* part : QWidgetList{warning_, forecast_, editor_, rehearsal_})
+        column->addWidget(part);
     rehearse_ = new QPushButton(tr("Rehearse"), this);
     rehearse_->setToolTip(tr("Simulates the steps on the last minute's load (R)"));
     carryOut_ = new QPushButton(tr("Apply"), this);
     carryOut_->setProperty("role", QStringLiteral("primary"));
     carryOut_->setAutoDefault(true);
-    discard_ = new QPushButton(tr("Discard"), this);
-    for (QPushButton* button : {rehearse_, carryOut_, discard_})
+    auto* discardButton = new QPushButton(tr("Discard"), this);
+    for (QPushButton* button : {rehearse_, carryOut_, discardButton})
         row->addWidget(button, 0, Qt::AlignTop);
     connect(rehearse_, &QPushButton::clicked, this, &PlanDraft::rehearse);
     connect(carryOut_, &QPushButton::clicked, this, &PlanDraft::carryOut);
-    connect(discard_, &QPushButton::clicked, this, &PlanDraft::discard);
+    connect(discardButton, &QPushButton::clicked, this, &PlanDraft::discard);
     connect(&bridge_, &EngineBridge::replyArrived, this, &PlanDraft::take);
     connect(&bridge_, &EngineBridge::clusterReplaced, this, &PlanDraft::discard);
+    connect(editor_, &DraftEditor::edited, this, &PlanDraft::revise);
+    connect(&bridge_, &EngineBridge::figuresChanged, this, [this] {
+        if (isVisible()) judge();
+    });
     connect(&timer_, &QTimer::timeout, this, &PlanDraft::ask);
     timer_.setInterval(kAskEvery);
     hide();
@@ -121,12 +123,12 @@ PlanDraft::PlanDraft(EngineBridge& bridge, QWidget* parent) : QFrame(parent), br
 
 QString PlanDraft::text() const
 {
-    return open() ? title_->text() + u'\n' + forecast_->text() + u'\n' + nodes_->text() : QString();
+    return open() ? title_->text() + u'\n' + harm_ + u'\n' + forecast_->text() : QString();
 }
 
 void PlanDraft::propose(CommandBody body, const QString& text)
 {
-    edited_ = {};
+    proposal_ = {};
     draw(std::move(body), text);
 }
 
@@ -137,155 +139,160 @@ void PlanDraft::drain(NodeId node)
 
 void PlanDraft::draw(CommandBody body, const QString& text)
 {
-    if (!bridge_.takesCommands()) return;
-    steps_.clear();
+    if (!bridge_.takesCommands() || !bridge_.newest()) return;
     body_ = std::move(body);
+    const auto* plan = std::get_if<PlanCommand>(&body_);
+    steps_ = plan == nullptr ? std::vector<PlanStep>{} : plan->steps;
     what_ = text;
+    ++revision_;
+    dryRun_.reset();
     title_->setText(tr("Draft: %1").arg(text));
     setAccessibleName(title_->text());
-    forecast_->setText(tr("waiting for the engine\u2026"));
-    nodes_->clear();
-    carryOut_->setEnabled(false);
     rehearsal_->forget();
-    rehearse_->setVisible(rehearsal_->can(body_));
-    showSteps();
     show();
     setFocus();
+    showSteps();
     timer_.start();
     ask();
+    judge();
+}
+
+void PlanDraft::revise(const CommandBody& body)
+{
+    const auto* plan = std::get_if<PlanCommand>(&body);
+    if (!bridge_.newest() || (plan != nullptr && plan->steps.empty())) return discard();
+    const QString text =
+        plan != nullptr ? countText(plan->steps) : describeChange(body, *bridge_.newest())->title;
+    draw(body, proposal_.id == 0
+                   ? text
+                   : tr("%1, from proposal %2").arg(text, QString::number(proposal_.id)));
 }
 
 void PlanDraft::gather(const std::vector<PlanStep>& steps)
 {
-    std::vector<PlanStep> all = steps_;
-    for (const PlanStep& step : steps) {
-        // The last word on a shard counts.
-        std::erase_if(all, [&step](const PlanStep& one) { return one.shard == step.shard; });
-        all.push_back(step);
-    }
-    if (!open()) edited_ = {};
-    draw(std::move(all));
-}
-
-void PlanDraft::draw(std::vector<PlanStep> steps)
-{
-    const QString text = countText(steps);
-    draw(PlanCommand{steps},
-         edited_.id == 0 ? text : tr("%1, from proposal %2").arg(text).arg(edited_.id));
-    steps_ = std::move(steps);
+    if (!isEditedAsSteps(body_) && steps_.empty()) proposal_ = {};
+    revise(PlanCommand{joinSteps(steps_, steps)});
 }
 
 void PlanDraft::edit(const ProposalSnapshot& proposal)
 {
-    if (proposal.steps.empty()) return;
-    edited_ = proposal;
-    draw(proposal.steps);
+    const std::optional<CommandBody> command = proposedCommand(proposal);
+    if (!command || !bridge_.takesCommands()) return;
+    proposal_.id = proposal.id;
+    revise(*command);
+    proposal_.revision = revision_;
 }
 
-// Each step is a button that leaves it out.
+CommandBody PlanDraft::editable() const
+{
+    return isEditedAsSteps(body_) ? PlanCommand{steps_} : body_;
+}
+
 void PlanDraft::showSteps()
 {
-    while (QLayoutItem* item = stepButtons_->takeAt(0)) {
-        item->widget()->hide();
-        item->widget()->deleteLater();
-        delete item;
-    }
-    const std::vector<PlanStep> all = steps();
-    const std::size_t named = std::min(all.size(), kStepsNamed);
-    for (std::size_t i = 0; i < named; ++i) {
-        const QString text = stepText(all[i]);
-        auto* button = new QPushButton(tr("%1  \u2715").arg(text), this);
-        button->setAccessibleName(tr("Remove: %1").arg(text));
-        button->setToolTip(tr("Removes this step; Shift+drop on the board adds one"));
-        connect(button, &QPushButton::clicked, this, [this, i] { leaveOut(i); });
-        const int place = static_cast<int>(i);
-        stepButtons_->addWidget(button, place / kStepsAbreast, place % kStepsAbreast);
-    }
-    if (named == all.size()) return;
-    auto* more = makeLine(this, "soft");
-    more->setText(tr("and %1 more").arg(all.size() - named));
-    stepButtons_->addWidget(more, static_cast<int>(named) / kStepsAbreast, 0);
-}
-
-void PlanDraft::leaveOut(std::size_t step)
-{
-    std::vector<PlanStep> left = steps();
-    left.erase(left.begin() + static_cast<std::ptrdiff_t>(step));
-    if (left.empty()) return discard();
-    draw(std::move(left));
-}
-
-// Of a command that names none, the engine draws them up.
-std::vector<PlanStep> PlanDraft::steps() const
-{
-    const auto* plan = std::get_if<PlanCommand>(&body_);
-    return plan == nullptr ? std::vector<PlanStep>{} : plan->steps;
+    editor_->edit(editable());
+    rehearse_->setVisible(rehearsal_->can(editable()));
 }
 
 void PlanDraft::rehearse()
 {
-    if (open()) rehearsal_->rehearse(body_);
+    if (open()) rehearsal_->rehearse(editable());
 }
 
 void PlanDraft::ask()
 {
     asked_ = bridge_.send(body_, {}, {.preview = true});
     if (asked_ != 0) return;
-    carryOut_->setEnabled(false);
-    forecast_->setText(tr("The engine is not responding: the draft is kept until it does."));
+    dryRun_.reset();
+    judge();
 }
 
 void PlanDraft::take(const CommandReply& reply)
 {
-    if (reply.id == carriedOut_ && carriedOut_ != 0) {
-        carriedOut_ = 0;
-        if (reply.ok)
-            bridge_.send(DecideCommand{replaced_, false},
-                         tr("Alternative to proposal %1").arg(replaced_), {.confirmed = true});
-        return;
+    if (reply.id == 0) return;
+    if (reply.id == alternative_.command && reply.ok) {
+        const std::uint64_t replaced = std::exchange(alternative_, {}).proposal;
+        bridge_.send(DecideCommand{replaced, false}, tr("Alternative to proposal %1").arg(replaced),
+                     {.confirmed = true});
     }
-    if (reply.id != asked_ || asked_ == 0 || !open()) return;
-    version_ = reply.version;
-    const bool changes = reply.ok && reply.forecast.steps > 0;
-    carryOut_->setEnabled(reply.ok);
+    if (reply.id != asked_ || !open()) return;
     // Asked again, the engine would balance the loads of then: its first answer is the draft.
     if (reply.ok && std::holds_alternative<RebalanceCommand>(body_)) {
-        if (!reply.steps.empty()) {
-            draw(PlanCommand{reply.steps}, what_);
-            steps_ = reply.steps;
-            return;
-        }
-        carryOut_->setEnabled(changes);
-        if (!changes) timer_.stop();
+        if (!reply.steps.empty()) return draw(PlanCommand{reply.steps}, what_);
+        if (reply.forecast.steps == 0) timer_.stop();
     }
-    if (!changes) {
-        forecast_->setText(engineText(reply.message));
-        nodes_->clear();
-        return;
+    dryRun_ = reply;
+    // A plain split lists only its follow-up move, which is not a plan that can be drawn.
+    const auto* isolate = std::get_if<IsolateCommand>(&body_);
+    const bool listed =
+        !std::holds_alternative<PlanCommand>(body_) && (isolate == nullptr || isolate->over > 1);
+    if (listed && reply.steps != steps_) {
+        steps_ = reply.steps;
+        showSteps();
     }
-    forecast_->setText(stateText(reply.forecast));
-    QStringList nodes;
-    for (const NodeForecast& node : reply.forecast.nodes) {
-        if (static_cast<std::size_t>(nodes.size()) < kNodesNamed) nodes.append(forecastText(node));
+    judge();
+}
+
+// Runs on every dry run and snapshot, so that a draft that becomes harmful while it waits warns.
+void PlanDraft::judge()
+{
+    const ClusterSnapshot& now = *bridge_.newest();
+    const Change change = describeChange(body_, now).value_or(Change{});
+    const bool accepted = dryRun_ && dryRun_->ok;
+    const bool changes = accepted && dryRun_->forecast.steps > 0;
+    effect_ = planEffect(now, steps_);
+    // The engine knows node speeds and standbys, but does not model a key that shards share.
+    if (changes && (isEditedAsSteps(body_) || steps_.empty())) {
+        effect_.changes.clear();
+        for (const NodeForecast& node : dryRun_->forecast.nodes)
+            effect_.changes.push_back({node.node, node.before, node.after});
     }
-    if (reply.forecast.nodes.size() > kNodesNamed)
-        nodes.append(tr("and %1 more").arg(reply.forecast.nodes.size() - kNodesNamed));
-    nodes_->setText(nodes.join(QStringLiteral("   ")));
+    harm_ = changes ? loadWarning(effect_.changes) : change.warning;
+    if (bridge_.showsFuture()) {
+        effect_ = planEffect(*bridge_.snapshot(), steps_);
+        const QString later = loadWarning(effect_.changes);
+        if (!harm_.isEmpty()) harm_ = tr("On the current load: %1").arg(harm_);
+        if (!later.isEmpty()) harm_ = tr("On the forecast load: %1").arg(later);
+    }
+    QString cost = asked_ == 0
+                       ? tr("The engine is not responding: the draft is kept until it does.")
+                       : tr("waiting for the engine\u2026");
+    if (dryRun_) cost = changes ? costText(dryRun_->forecast) : engineText(dryRun_->message);
+    if (accepted && std::holds_alternative<StandbyCommand>(body_)) cost = change.cost;
+    if (!effect_.changes.empty())
+        cost += u'\n' + tr("Forecast load") + QStringLiteral("   ") + changesText(effect_.changes);
+    forecast_->setText(cost);
+    const bool harmful = !harm_.isEmpty();
+    warning_->setText(QStringLiteral("\u26A0 ") + harm_);
+    warning_->setVisible(harmful);
+    setDraftRole(*this, harmful ? "error" : "message");
+    setDraftRole(*carryOut_, harmful ? "danger" : "primary");
+    carryOut_->setText(harmful                 ? tr("Apply anyway\u2026")
+                       : bridge_.showsFuture() ? tr("Apply now")
+                                               : tr("Apply"));
+    carryOut_->setEnabled(accepted && bridge_.takesCommands()
+                          && (changes || !std::holds_alternative<RebalanceCommand>(body_)));
+    if (bridge_.rewound()) effect_ = {};
+    Q_EMIT changed();
 }
 
 void PlanDraft::carryOut()
 {
     if (!open() || !carryOut_->isEnabled()) return;
-    std::uint64_t sent = 0;
-    if (edited_.id != 0 && steps() == edited_.steps) {
-        sent = bridge_.send(DecideCommand{edited_.id, true},
-                            tr("Accept proposal %1").arg(edited_.id), {.confirmed = true});
-    } else {
-        sent = bridge_.send(body_, what_, {.expectVersion = version_, .confirmed = true});
-        carriedOut_ = edited_.id == 0 ? 0 : sent;
-        replaced_ = edited_.id;
-    }
-    if (sent != 0) discard();
+    const ProposalSnapshot* proposal = itemWithId(bridge_.newest()->proposals, proposal_.id);
+    const bool undecided = proposal != nullptr && proposal->state == ProposalState::kOpen;
+    const bool accepts = undecided && proposal_.revision == revision_;
+    Sending how{.expectVersion = accepts ? 0 : dryRun_->version,
+                .confirmed = harm_.isEmpty(),
+                .warning = harm_};
+    how.onSent = [draft = QPointer(this), revision = revision_,
+                  replaced = undecided && !accepts ? proposal_.id : 0](std::uint64_t id) {
+        if (draft.isNull()) return;
+        if (replaced != 0) draft->alternative_ = {id, replaced};
+        if (draft->revision_ == revision) draft->discard();
+    };
+    bridge_.send(accepts ? DecideCommand{proposal_.id, true} : body_, accepts ? QString() : what_,
+                 how);
 }
 
 void PlanDraft::discard()
@@ -293,9 +300,12 @@ void PlanDraft::discard()
     if (!open()) return;
     timer_.stop();
     steps_.clear();
+    effect_ = {};
+    proposal_ = {};
     rehearsal_->forget();
     asked_ = 0;
     hide();
+    Q_EMIT changed();
     Q_EMIT closed();
 }
 

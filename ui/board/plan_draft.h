@@ -3,22 +3,20 @@
 // and whether to carry it out. Steps can be gathered, to be one plan, and rehearsed. Qt thread
 // only.
 #include "ui/bridge/engine_bridge.h"
+#include "ui/bridge/plan_effect.h"
 
 #include <QFrame>
 #include <QTimer>
 
 #include <vector>
 
-class QGridLayout;
 class QLabel;
 class QPushButton;
 
 namespace foreshard::ui {
 
+class DraftEditor;
 class RehearsalCard;
-
-// "node 0 31 -> 45 % (40 to 52 %)", with a real arrow.
-QString forecastText(const NodeForecast& node);
 
 class PlanDraft final : public QFrame {
     Q_OBJECT
@@ -32,11 +30,15 @@ public:
     void drain(NodeId node);
     // These steps too.
     void gather(const std::vector<PlanStep>& steps);
-    // The steps of an open proposal, to be changed. It is accepted when they are carried out as
-    // they were; otherwise it is rejected, once the other plan is taken.
+    // An open proposal of any kind. Applied unchanged, the proposal is accepted; otherwise it is
+    // rejected after the engine has taken the alternative.
     void edit(const ProposalSnapshot& proposal);
     bool open() const { return !isHidden(); }
     QString text() const;
+    // As drafted, or as the engine would take them.
+    const std::vector<PlanStep>& steps() const { return steps_; }
+    // On the loads of the moment that is shown.
+    const PlanEffect& effect() const { return effect_; }
 
 public Q_SLOTS:
     // On the loads of the last minute; only of a draft whose steps are known.
@@ -45,6 +47,7 @@ public Q_SLOTS:
     void discard();
 
 Q_SIGNALS:
+    void changed();
     void closed();
 
 protected:
@@ -53,30 +56,38 @@ protected:
 private:
     void ask();
     void take(const CommandReply& reply);
-    std::vector<PlanStep> steps() const;
     void draw(CommandBody body, const QString& text);
-    void draw(std::vector<PlanStep> steps);
+    void revise(const CommandBody& body);
     void showSteps();
-    void leaveOut(std::size_t step);
+    void judge();
+    // The form that can be edited and rehearsed.
+    CommandBody editable() const;
 
     EngineBridge& bridge_;
     QLabel* title_ = nullptr;
+    QLabel* warning_ = nullptr;
     QLabel* forecast_ = nullptr;
-    QLabel* nodes_ = nullptr;
-    QGridLayout* stepButtons_ = nullptr;
+    DraftEditor* editor_ = nullptr;
     RehearsalCard* rehearsal_ = nullptr;
     QPushButton* rehearse_ = nullptr;
     QPushButton* carryOut_ = nullptr;
-    QPushButton* discard_ = nullptr;
     QTimer timer_;
     CommandBody body_;
     QString what_;
-    std::vector<PlanStep> steps_;  // gathered
+    std::vector<PlanStep> steps_;
+    PlanEffect effect_;
+    QString harm_;  // how the result is worse; empty: it is not
     std::uint64_t asked_ = 0;
-    ProposalSnapshot edited_;       // id 0: the draft is of none
-    std::uint64_t carriedOut_ = 0;  // the command in the place of the proposal
-    std::uint64_t replaced_ = 0;    // by it
-    LogIndex version_ = 0;          // of the shard map that the forecast is of
+    std::optional<CommandReply> dryRun_;  // the newest one of this draft
+    std::uint64_t revision_ = 0;          // grows with each edit
+    struct {
+        std::uint64_t id = 0;        // 0: the draft is not from a proposal
+        std::uint64_t revision = 0;  // at which the draft equals the proposal
+    } proposal_;
+    struct {
+        std::uint64_t command = 0;
+        std::uint64_t proposal = 0;  // to reject when the command succeeds
+    } alternative_;
 };
 
 }  // namespace foreshard::ui

@@ -7,6 +7,7 @@
 #include "ui/widgets/plain_table.h"
 
 #include <QHBoxLayout>
+#include <QLabel>
 #include <QPushButton>
 
 #include <algorithm>
@@ -15,7 +16,6 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kRowsShown = 4;
-constexpr int kStateLeast = 200;
 
 QString phaseText(const MoveSnapshot& move)
 {
@@ -43,8 +43,8 @@ QString progressText(const PlanSnapshot& plan)
     if (plan.expectedMs == 0) return QObject::tr("done");
     // None, or control has changed since and nobody knows.
     if (plan.pauseMs == 0)
-        return QObject::tr("done in %1 ms (forecast %2)").arg(plan.tookMs).arg(plan.expectedMs);
-    return QObject::tr("done in %1 ms (forecast %2), paused %3 ms (%4)")
+        return QObject::tr("done in %1 ms (forecast %2 ms)").arg(plan.tookMs).arg(plan.expectedMs);
+    return QObject::tr("done in %1 ms (forecast %2 ms), paused %3 ms (%4 ms)")
         .arg(plan.tookMs)
         .arg(plan.expectedMs)
         .arg(plan.pauseMs)
@@ -155,36 +155,68 @@ PlanTray::PlanTray(EngineBridge& bridge, QWidget* parent) : QWidget(parent), bri
     table_->horizontalHeader()->setDefaultAlignment(Qt::AlignLeft | Qt::AlignVCenter);
     // What a narrow window has no room for stands in the tool tip.
     table_->horizontalHeader()->setSectionResizeMode(PlanTableModel::kWhat, QHeaderView::Stretch);
-    table_->setColumnWidth(PlanTableModel::kActor, 90);
-    table_->setColumnWidth(PlanTableModel::kTime, 100);
+    table_->setFixedHeight((kRowsShown + 1) * space::kRowHeight + space::kInCard);
+    table_->hide();
     undo_ = new QPushButton(tr("Undo"), this);
-    auto* row = new QHBoxLayout(this);
-    row->setContentsMargins(space::kAroundPanel, 4, space::kAroundPanel, 4);
-    row->addWidget(table_, 1);
-    row->addWidget(undo_, 0, Qt::AlignTop);
-    setFixedHeight((kRowsShown + 1) * space::kRowHeight + 16);
+    open_ = new QPushButton(this);
+    open_->setCheckable(true);
+    open_->setAccessibleName(tr("Show all plans"));
+    newest_ = new QLabel(this);
+    newest_->setTextFormat(Qt::PlainText);
+    newest_->setProperty("role", QStringLiteral("soft"));
+    newest_->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Fixed);
+    newest_->setFixedHeight(kLineHeight);
+    auto* row = new QHBoxLayout;
+    row->setSpacing(space::kInCard);
+    row->addWidget(newest_, 1);
+    row->addWidget(undo_);
+    row->addWidget(open_);
+    auto* column = new QVBoxLayout(this);
+    column->setContentsMargins(space::kAroundPanel, 0, space::kAroundPanel, 0);
+    column->setSpacing(0);
+    column->addLayout(row);
+    column->addWidget(table_);
+    connect(open_, &QPushButton::toggled, this, [this](bool open) {
+        table_->setVisible(open);
+        table_->clearSelection();
+        refresh();
+    });
     connect(undo_, &QPushButton::clicked, this, &PlanTray::undo);
     connect(&bridge_, &EngineBridge::snapshotChanged, this, &PlanTray::refresh);
     connect(&bridge_, &EngineBridge::linkChanged, this, &PlanTray::showChosen);
     connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
             &PlanTray::showChosen);
     undo_->setVisible(!bridge_.readOnly());
-    hide();
+}
+
+void PlanTray::showEvent(QShowEvent* event)
+{
+    QWidget::showEvent(event);
+    refresh();
 }
 
 void PlanTray::refresh()
 {
-    if (!bridge_.snapshot()) return;
-    const bool first = model_->rows().empty();
-    model_->show(*bridge_.snapshot());
-    if (first && !model_->rows().empty()) show();
-    int state = table_->horizontalHeader()->sectionSizeHint(PlanTableModel::kState);
-    for (const PlanTableModel::Row& row : model_->rows())
-        state = std::max(state, table_->fontMetrics().horizontalAdvance(row.state));
-    table_->setColumnWidth(
-        PlanTableModel::kState,
-        std::min(state + 4 * space::kInCard, std::max(kStateLeast, table_->width() / 2)));
+    if (!isVisible()) return;
+    if (bridge_.snapshot()) model_->show(*bridge_.snapshot());
+    const std::vector<PlanTableModel::Row>& rows = model_->rows();
+    const QString line =
+        rows.empty() ? tr("No plans yet")
+                     : tr("Latest plan: %1 \u00B7 %2").arg(rows.front().what, rows.front().state);
+    newest_->setText(newest_->fontMetrics().elidedText(line, Qt::ElideRight, newest_->width()));
+    open_->setText(open_->isChecked() ? tr("Hide plans") : tr("All plans (%1)").arg(rows.size()));
     showChosen();
+    if (!open_->isChecked()) return;
+    for (const int column :
+         {PlanTableModel::kState, PlanTableModel::kActor, PlanTableModel::kTime}) {
+        int cells = 0;
+        for (int row = 0; row < model_->rowCount(); ++row) {
+            const QString text = model_->index(row, column).data().toString();
+            cells = std::max(cells, table_->fontMetrics().horizontalAdvance(text));
+        }
+        table_->setColumnWidth(column, std::max(table_->horizontalHeader()->sectionSizeHint(column),
+                                                std::min(cells + 4 * space::kInCard, width() / 2)));
+    }
 }
 
 const PlanTableModel::Row* PlanTray::chosen() const
@@ -208,7 +240,11 @@ void PlanTray::showChosen()
 {
     const PlanTableModel::Row* row = target();
     const bool can = row != nullptr && canBeTakenBack(*row);
-    undo_->setText(row != nullptr && row->underWay ? tr("Cancel") : tr("Undo"));
+    // The line shows the newest plan, so the button names any other one.
+    const bool older = can && row != &model_->rows().front();
+    undo_->setText(can && row->underWay ? tr("Cancel")
+                   : older              ? tr("Undo plan %1").arg(row->plan)
+                                        : tr("Undo"));
     undo_->setEnabled(can && bridge_.takesCommands());
     const QString tip = row == nullptr ? tr("No plan can be undone")
                         : can          ? row->what

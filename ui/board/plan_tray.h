@@ -1,6 +1,6 @@
 #pragma once
 // The changes of the shard map: what is under way, and what was done with its pause and the way
-// back. It shows itself with the first of them. Qt thread only.
+// back. One line with the newest change, which opens into a table. Qt thread only.
 #include "ui/bridge/engine_bridge.h"
 
 #include <QAbstractTableModel>
@@ -8,6 +8,7 @@
 
 #include <vector>
 
+class QLabel;
 class QPushButton;
 class QTableView;
 
@@ -53,6 +54,8 @@ class PlanTray final : public QWidget {
     Q_OBJECT
 
 public:
+    static constexpr int kLineHeight = 36;
+
     explicit PlanTray(EngineBridge& bridge, QWidget* parent = nullptr);
 
     const PlanTableModel& model() const { return *model_; }
@@ -60,6 +63,9 @@ public:
 public Q_SLOTS:
     // The chosen one, or the newest that can be. What is under way is cancelled instead.
     void undo();
+
+protected:
+    void showEvent(QShowEvent* event) override;
 
 private:
     void refresh();
@@ -70,6 +76,8 @@ private:
     EngineBridge& bridge_;
     PlanTableModel* model_ = nullptr;
     QTableView* table_ = nullptr;
+    QLabel* newest_ = nullptr;
+    QPushButton* open_ = nullptr;
     QPushButton* undo_ = nullptr;
 };
 

@@ -109,6 +109,12 @@ QString loadWarning(const std::vector<NodeChange>& changes)
         .arg(nodeName(worst->node), formatPercent(worst->before), formatPercent(worst->after));
 }
 
+QString nameOfShards(const std::vector<ShardId>& shards)
+{
+    return shards.size() == 1 ? shardName(shards.front())
+                              : QObject::tr("%1 shards").arg(shards.size());
+}
+
 QString nodeChangeText(const NodeChange& change)
 {
     return QStringLiteral("%1: %2 \u2192 %3")

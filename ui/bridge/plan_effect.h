@@ -51,6 +51,8 @@ std::vector<PlanStep> moveSteps(const std::vector<ShardId>& shards, NodeId to);
 PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanStep>& steps);
 // A sentence if the changes overload a node, or raise the highest load to kTightLoad or more.
 QString loadWarning(const std::vector<NodeChange>& changes);
+// "shard 3", or "2 shards".
+QString nameOfShards(const std::vector<ShardId>& shards);
 // "node 0: 62 -> 48 %", with a real arrow.
 QString nodeChangeText(const NodeChange& change);
 

@@ -72,9 +72,7 @@ QString capacityWarning(const ClusterSnapshot& snapshot, std::size_t nodes)
 
 Change changeFor(const MoveCommand& move, const ClusterSnapshot& snapshot)
 {
-    const QString shards = move.shards.size() == 1
-                               ? shardName(move.shards.front())
-                               : QObject::tr("%1 shards").arg(move.shards.size());
+    const QString shards = nameOfShards(move.shards);
     Change change = stepsChange(QObject::tr("Move %1 to %2").arg(shards, nodeName(move.to)),
                                 moveSteps(move.shards, move.to), snapshot);
     change.verb = QObject::tr("Move %1").arg(shards);

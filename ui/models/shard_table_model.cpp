@@ -7,15 +7,21 @@
 namespace foreshard::ui {
 
 ShardTableModel::ShardTableModel(EngineBridge& bridge, QObject* parent)
-    : QAbstractTableModel(parent)
+    : QAbstractTableModel(parent), bridge_(bridge)
 {
-    connect(&bridge, &EngineBridge::snapshotChanged, this,
-            [this, &bridge](const SnapshotPtr& snapshot) {
-                sight_ = bridge.sight();
-                show(*snapshot);
-            });
-    sight_ = bridge.sight();
-    if (bridge.snapshot()) show(*bridge.snapshot());
+    setFollowing(true);
+}
+
+void ShardTableModel::setFollowing(bool following)
+{
+    disconnect(&bridge_, &EngineBridge::snapshotChanged, this, nullptr);
+    if (!following) return;
+    const auto follow = [this] {
+        sight_ = bridge_.sight();
+        if (bridge_.snapshot()) show(*bridge_.snapshot());
+    };
+    connect(&bridge_, &EngineBridge::snapshotChanged, this, follow);
+    follow();
 }
 
 void ShardTableModel::show(const ClusterSnapshot& snapshot)

@@ -32,6 +32,9 @@ public:
 
     explicit ShardTableModel(EngineBridge& bridge, QObject* parent = nullptr);
 
+    // False: ignores snapshots, for a table that is hidden.
+    void setFollowing(bool following);
+
     int rowCount(const QModelIndex& parent = {}) const override;
     int columnCount(const QModelIndex& parent = {}) const override;
     // Qt::DisplayRole in words; Qt::UserRole as a plain value, to sort by.
@@ -46,6 +49,7 @@ private:
     QString text(const ShardSnapshot& shard, int column) const;
     QVariant sortValue(const ShardSnapshot& shard, int column) const;
 
+    EngineBridge& bridge_;
     std::vector<ShardSnapshot> shards_;
     EngineSight sight_ = EngineSight::kLive;
 };

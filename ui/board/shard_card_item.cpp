@@ -1,0 +1,291 @@
+#include "ui/board/shard_card_item.h"
+
+#include "ui/board/board_choice.h"
+#include "ui/theme/formatting.h"
+
+#include <QPainter>
+#include <QPixmapCache>
+
+#include <algorithm>
+#include <array>
+
+namespace foreshard::ui {
+namespace {
+
+constexpr int kRing = space::kFocusRing;
+constexpr double kHeadHeight = 28;
+constexpr double kFigureHeight = 16;
+constexpr double kSparklineWidthMin = 24;
+
+struct CardFrame {
+    QPen border;
+    QColor fill;
+    QColor hatch;
+    QColor edge;
+};
+
+void drawCardFrame(QPainter& painter, const QRectF& rect, const CardFrame& frame)
+{
+    painter.setPen(Qt::NoPen);
+    for (const QBrush& brush : {QBrush(frame.fill), QBrush(frame.hatch, Qt::BDiagPattern)}) {
+        painter.setBrush(brush);
+        painter.drawRoundedRect(rect, space::kRadius, space::kRadius);
+    }
+    painter.setClipRect(QRectF(0, 0, space::kClassBar, rect.height()));
+    painter.setBrush(frame.edge);
+    painter.drawRoundedRect(rect, space::kRadius, space::kRadius);
+    painter.setClipping(false);
+    painter.setPen(frame.border);
+    painter.setBrush(Qt::NoBrush);
+    painter.drawRoundedRect(rect.adjusted(0.5, 0.5, -0.5, -0.5), space::kRadius, space::kRadius);
+}
+
+// A load class is no fault, so the classes differ in strength, not in signal colours.
+QColor classEdge(const Tokens& tokens, LoadClass loadClass)
+{
+    constexpr std::array kStrength = {0.2F, 0.55F, 1.0F};
+    return withAlpha(tokens.accent, kStrength.at(static_cast<std::size_t>(loadClass)));
+}
+
+}  // namespace
+
+void ShardCardItem::show(const ShardSnapshot& shard)
+{
+    constexpr std::uint32_t kEvery = 4;
+    const bool news = shard.state != shard_.state || shard.node != shard_.node;
+    shard_ = shard;
+    // A tenth of a second is too short to read a number. Columns take turns, to spread the work.
+    if ((style_.tick + shard.node.value) % kEvery == 0 || news || !style_.live()) update();
+}
+
+void ShardCardItem::setLook(const Look& look)
+{
+    if (look == look_) return;
+    look_ = look;
+    setOpacity(look.lifted ? 0.45 : 1.0);
+    update();
+}
+
+void ShardCardItem::setSize(QSizeF size)
+{
+    if (size == size_) return;
+    prepareGeometryChange();
+    size_ = size;
+}
+
+QRectF ShardCardItem::boundingRect() const
+{
+    return QRectF(QPointF(0, 0), size_).adjusted(-kRing, -kRing, kRing, kRing);
+}
+
+QString ShardCardItem::problemText() const
+{
+    if (!style_.live()) return {};
+    if (shard_.state == ShardState::kUnowned) return shardStateText(shard_.state);
+    if (shard_.predicted > kOneNode) return QObject::tr("exceeds one node");
+    return shard_.promiseKept || style_.forecast ? QString() : QObject::tr("slow recovery");
+}
+
+QString ShardCardItem::stateText() const
+{
+    if (look_.moving) return QObject::tr("moving \u2192 %1").arg(nodeName(*look_.moving));
+    if (look_.requested) return QObject::tr("requested \u2192 %1").arg(nodeName(*look_.requested));
+    if (look_.drafted) return QObject::tr("staged \u2192 %1").arg(nodeName(*look_.drafted));
+    if (!style_.live()) return sightShardText(style_.sight);
+    return shard_.state == ShardState::kLive ? QString() : shardStateText(shard_.state);
+}
+
+QString ShardCardItem::spokenText() const
+{
+    const QString name = shardName(shard_.id);
+    const QString node = nodeName(shard_.node);
+    if (!style_.live()) return QStringLiteral("%1, %2, %3").arg(name, node, stateText());
+    const QString state = stateText().isEmpty() ? shardStateText(shard_.state) : stateText();
+    QStringList parts{
+        style_.forecast
+            ? QObject::tr("%1 on %2, forecast load %3, %4")
+                  .arg(name, node, formatPercent(shard_.predicted), state)
+            : QObject::tr("%1 on %2, %3, load %4, checkpoint every %5, %6")
+                  .arg(name, node, QObject::tr(nameOf(shard_.loadClass)),
+                       formatPercent(shard_.actual), formatInterval(shard_.intervalMs), state),
+        problemText()};
+    if (shard_.hasStandby) parts.append(QObject::tr("standby on %1").arg(nodeName(shard_.standby)));
+    parts.removeAll(QString());
+    return parts.join(QStringLiteral(", "));
+}
+
+BoardFigure ShardCardItem::mainFigure() const
+{
+    if (style_.forecast) return {QObject::tr("Forecast"), formatPercent(shard_.predicted)};
+    const LoadSample* newest = style_.live() ? style_.newestOf(shard_.id) : nullptr;
+    return {style_.metric == ShardMetric::kRecovery ? QObject::tr("Recovery")
+                                                    : metricTitle(style_.metric),
+            newest == nullptr ? unknownText()
+                              : metricText(style_.metric, metricOf(style_.metric, *newest))};
+}
+
+std::vector<BoardFigure> ShardCardItem::figures() const
+{
+    if (style_.forecast)
+        return {mainFigure(),
+                {QObject::tr("Low (p10)"), formatPercent(shard_.predictedP10)},
+                {QObject::tr("High (p90)"), formatPercent(shard_.predictedP90)}};
+    const bool estimated = style_.live() && shard_.recoveryEstimateMs > 0;
+    const bool standby = style_.live() && shard_.hasStandby && shard_.standbyReady;
+    return {
+        mainFigure(),
+        {isPinned(shard_) ? QObject::tr("Pinned interval") : QObject::tr("Checkpoint every"),
+         formatInterval(shard_.intervalMs)},
+        {standby ? QObject::tr("Standby failover") : QObject::tr("Recovery"),
+         estimated ? formatMillis(static_cast<double>(shard_.recoveryEstimateMs)) : unknownText()},
+        {QObject::tr("Buffered"), formatBytes(shard_.bufferedBytes)}};
+}
+
+void ShardCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem* /*option*/,
+                          QWidget* /*widget*/)
+{
+    paintFrame(*painter);
+    const double left = space::kClassBar + space::kInCard;
+    const QRectF inside(left, 0, size_.width() - left - space::kInCard, size_.height());
+    if (inside.height() <= space::kRowHeight) return paintRow(*painter, inside);
+    paintHead(*painter, QRectF(left, space::kUnit, inside.width(), kHeadHeight - space::kUnit));
+    std::vector<BoardFigure> shown = figures();
+    const double room = inside.height() - kHeadHeight - 6;
+    // The least important figure gives way to the sparkline.
+    if (room < 6 * kFigureHeight) shown.resize(3);
+    const double spare = room - static_cast<double>(shown.size()) * kFigureHeight;
+    QRectF line(left, kHeadHeight, inside.width(), kFigureHeight);
+    const QRectF between = paintFigure(*painter, line, shown.front(), style_.tokens());
+    paintSparkline(*painter, spare < kFigureHeight
+                                 ? between
+                                 : QRectF(left, line.bottom(), line.width(), spare - space::kUnit));
+    line.translate(0, spare);
+    for (std::size_t i = 1; i < shown.size(); ++i) {
+        line.translate(0, kFigureHeight);
+        paintFigure(*painter, line, shown[i], style_.tokens());
+    }
+}
+
+void ShardCardItem::paintRow(QPainter& painter, const QRectF& line) const
+{
+    constexpr double kIdWidth = 34;
+    const Tokens& t = style_.tokens();
+    painter.setFont(style_.label);
+    painter.setPen(problemText().isEmpty() ? t.text : t.failed);
+    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, QString::number(shard_.id.value));
+    const QRectF rest = line.adjusted(kIdWidth, space::kUnit, 0, -space::kUnit);
+    if (const QString state = stateText(); !state.isEmpty()) {
+        painter.setPen(style_.live() ? t.accent : t.textSoft);
+        painter.drawText(rest, Qt::AlignRight | Qt::AlignVCenter, state);
+        return;
+    }
+    paintSparkline(painter, paintFigure(painter, rest, mainFigure(), t));
+}
+
+// Antialiased rounded shapes are expensive, and most frames look alike: each look is drawn once.
+void ShardCardItem::paintFrame(QPainter& painter) const
+{
+    const Tokens& t = style_.tokens();
+    CardFrame frame{QPen(look_.selected ? t.accent : t.line),
+                    look_.selected ? t.surface3 : t.surface2, Qt::transparent,
+                    style_.live() ? classEdge(t, shard_.loadClass) : t.lineStrong};
+    if (style_.forecast) frame.edge = t.predicted;
+    if (!problemText().isEmpty()) frame.edge = t.failed;
+    if (look_.requested || look_.drafted) frame.border = QPen(t.accent, 1, Qt::DashLine);
+    if (look_.focused) frame.border = QPen(t.accent, space::kFocusRing);
+    if (look_.requested || (style_.live() && shard_.state != ShardState::kLive))
+        frame.hatch = withAlpha(look_.requested || look_.moving ? t.accent : t.textFaint, 0.22F);
+    const double ratio = painter.device()->devicePixelRatioF();
+    const QString key = QString::asprintf(
+        "card %g %g %g %x %d %d %x %x %x", size_.width(), size_.height(), ratio,
+        frame.border.color().rgba(), frame.border.width(), static_cast<int>(frame.border.style()),
+        frame.fill.rgba(), frame.hatch.rgba(), frame.edge.rgba());
+    QPixmap picture;
+    if (!QPixmapCache::find(key, &picture)) {
+        picture = QPixmap(boundingRect().size().toSize() * ratio);
+        picture.setDevicePixelRatio(ratio);
+        picture.fill(Qt::transparent);
+        QPainter once(&picture);
+        once.setRenderHint(QPainter::Antialiasing);
+        once.translate(kRing, kRing);
+        drawCardFrame(once, QRectF(QPointF(0, 0), size_), frame);
+        once.end();
+        QPixmapCache::insert(key, picture);
+    }
+    painter.drawPixmap(QPointF(-kRing, -kRing), picture);
+}
+
+void ShardCardItem::paintHead(QPainter& painter, const QRectF& line) const
+{
+    const Tokens& t = style_.tokens();
+    QString note = stateText();
+    QColor ink = style_.live() ? t.accent : t.textSoft;
+    if (note.isEmpty() || note == problemText()) {
+        note = problemText();
+        ink = t.failed;
+    }
+    if (note.isEmpty() && !style_.forecast) {
+        note = QObject::tr("Class %1").arg(loadClassText(shard_.loadClass));
+        ink = t.textSoft;
+    }
+    painter.setFont(style_.title);
+    painter.setPen(t.text);
+    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, QString::number(shard_.id.value));
+    painter.setFont(style_.label);
+    painter.setPen(ink);
+    painter.drawText(line, Qt::AlignRight | Qt::AlignVCenter, note);
+}
+
+// The median and the band from p10 to p90, as shares of one node.
+void ShardCardItem::paintForecastBar(QPainter& painter, const QRectF& rect) const
+{
+    const auto span = [&rect](Ppm from, Ppm to, double height) {
+        const auto x = [&rect](Ppm load) {
+            return rect.width() * std::min(load, kOneNode) / kOneNode;
+        };
+        return QRectF(rect.left() + x(from), rect.center().y() - height / 2, x(to) - x(from),
+                      height);
+    };
+    const Tokens& t = style_.tokens();
+    painter.fillRect(span(0, kOneNode, space::kUnit), t.grid());
+    painter.fillRect(span(shard_.predictedP10, shard_.predictedP90, space::kBetweenCards), t.band);
+    painter.fillRect(span(0, shard_.predicted, space::kUnit), t.predicted);
+}
+
+void ShardCardItem::paintSparkline(QPainter& painter, const QRectF& rect) const
+{
+    if (rect.width() < kSparklineWidthMin) return;
+    if (style_.forecast) return paintForecastBar(painter, rect);
+    const Tokens& t = style_.tokens();
+    painter.fillRect(QRectF(rect.left(), rect.bottom() - 1, rect.width(), 1), t.grid());
+    const auto& samples = style_.history.samples(shard_.id);
+    constexpr std::size_t kShown = BoardStyle::kSparklineSamples;
+    const std::size_t size = style_.countOf(samples);
+    const std::size_t bucket = rect.width() < 150 ? 4 : 2;
+    QPolygonF actual;
+    QPolygonF predicted;
+    for (std::size_t i = size - std::min(size, kShown); i < size; i += bucket) {
+        const std::size_t end = std::min(i + bucket, size);
+        double sum = 0;
+        double sumPredicted = 0;
+        for (std::size_t j = i; j < end; ++j) {
+            sum += metricOf(style_.metric, samples[j]);
+            sumPredicted += samples[j].predicted;
+        }
+        const auto pointOf = [&](double total) {
+            const double share = total / static_cast<double>(end - i) / style_.scaleEnd;
+            return QPointF(rect.right() - rect.width() * static_cast<double>(size - end) / kShown,
+                           rect.bottom() - 1 - std::min(1.0, share) * (rect.height() - 2));
+        };
+        actual.append(pointOf(sum));
+        predicted.append(pointOf(sumPredicted));
+    }
+    // Cosmetic pens: wide pens on long polylines are slow at a screen scale of 2.
+    painter.setPen(QPen(t.actual, 0));
+    painter.drawPolyline(actual);
+    if (style_.metric != ShardMetric::kLoad) return;  // nothing else is forecast
+    painter.setPen(QPen(t.predicted, 0, Qt::DashLine));
+    painter.drawPolyline(predicted);
+}
+
+}  // namespace foreshard::ui
