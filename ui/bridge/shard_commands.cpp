@@ -78,11 +78,6 @@ std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& polic
     return bridge.send(PolicyCommand{policy}, {});
 }
 
-std::uint64_t setStandby(EngineBridge& bridge, ShardId shard, StandbyWish standby)
-{
-    return bridge.send(StandbyCommand{shard, standby}, {});
-}
-
 std::uint64_t restoreShard(EngineBridge& bridge, ShardId shard, CheckpointId checkpoint)
 {
     return bridge.send(RestoreCommand{shard, checkpoint}, {});

@@ -17,7 +17,6 @@ std::uint64_t checkpointNow(EngineBridge& bridge, ShardId shard);
 std::uint64_t locateOffset(EngineBridge& bridge, Offset offset);
 std::uint64_t locateKey(EngineBridge& bridge, const Bytes& key);
 std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& policy);
-std::uint64_t setStandby(EngineBridge& bridge, ShardId shard, StandbyWish standby);
 // Back to a checkpoint: its state is loaded, and the records behind it are applied again.
 std::uint64_t restoreShard(EngineBridge& bridge, ShardId shard, CheckpointId checkpoint);
 std::uint64_t killNode(EngineBridge& bridge, NodeId node);

@@ -10,7 +10,7 @@
 #include "ui/widgets/named_labels.h"
 #include "ui/window/command_palette.h"
 #include "ui/window/drawer.h"
-#include "ui/window/guarded_mode.h"
+#include "ui/window/gate_question.h"
 #include "ui/window/health_header.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/navigation_bar.h"
@@ -82,7 +82,7 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
                             {menus_->paletteAction(), menus_->freezeAction()}, this));
     linkPages(parts_);
     connectParts();
-    applyGuardedMode(options_.cluster.mode, bridge_, parts_.board->board(), *parts_.messages);
+    installGateQuestion(options_.cluster.mode, bridge_, *parts_.messages);
     if (!showView(options_.startView)) parts_.pages->showPage(0);
     if (options_.persist) loadWindowSettings(parts_, options_.startView.isEmpty());
     timer_.start(kRefresh);

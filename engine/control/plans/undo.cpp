@@ -131,6 +131,13 @@ Result<std::vector<PlanStep>> inverseOf(const ControlView& view, const PlanRecor
         if (steps.back().kind == PlanStepKind::kSplit)
             steps.back().to = homeOf(made, record->before.back());
     }
+    for (const PlanStep& step : steps) {
+        if (step.kind == PlanStepKind::kMerge) continue;
+        if (!view.nodes.has(step.to) || view.nodes.of(step.to).draining)
+            return Error{Errc::kUnavailable,
+                         nameOf(step.to)
+                             + " has left or is leaving: move the shards to another node instead"};
+    }
     if (!steps.empty()) return steps;
     return Error{Errc::kNotFound, "plan " + std::to_string(plan.index)
                                       + " changed nothing: there is nothing to undo"};
@@ -146,7 +153,8 @@ Result<Undoing> undoingOf(const ControlView& view, LogIndex plan)
         Result<std::vector<PlanStep>> inverse = inverseOf(view, *known);
         if (inverse.ok()) return Undoing{known->index, *std::move(inverse)};
         // An older one is not what is meant while the newest is under way.
-        if (plan != 0 || inverse.error().code == Errc::kBusy) return inverse.error();
+        const Errc code = inverse.error().code;
+        if (plan != 0 || code == Errc::kBusy || code == Errc::kUnavailable) return inverse.error();
     }
     return Error{Errc::kNotFound,
                  plan == 0 ? std::string("undo: there is no change to undo: see `plans`")

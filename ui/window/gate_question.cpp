@@ -1,6 +1,5 @@
-#include "ui/window/guarded_mode.h"
+#include "ui/window/gate_question.h"
 
-#include "ui/board/shard_board.h"
 #include "ui/bridge/engine_bridge.h"
 #include "ui/widgets/wheel_guard.h"
 #include "ui/window/status_message_bar.h"
@@ -9,11 +8,10 @@
 
 namespace foreshard::ui {
 
-void applyGuardedMode(ClusterMode mode, EngineBridge& bridge, ShardBoard& board,
+void installGateQuestion(ClusterMode mode, EngineBridge& bridge,
                       StatusMessageBar& messages)
 {
     installWheelGuard();
-    board.setGuarded(mode == ClusterMode::kGuarded);
     bridge.access().guarded = mode == ClusterMode::kGuarded;
     bridge.access().ask = [bar = QPointer(&messages)](const DescribeChange& describe,
                                                       std::function<void()> apply) {

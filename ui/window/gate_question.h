@@ -1,14 +1,13 @@
 #pragma once
-// In guarded mode, a dropped card becomes a draft, and every other change needs a confirmation.
+// Gives the gate its mode, and the message bar to ask its questions in.
 #include "ui/bridge/saved_clusters.h"
 
 namespace foreshard::ui {
 
 class EngineBridge;
-class ShardBoard;
 class StatusMessageBar;
 
-void applyGuardedMode(ClusterMode mode, EngineBridge& bridge, ShardBoard& board,
+void installGateQuestion(ClusterMode mode, EngineBridge& bridge,
                       StatusMessageBar& messages);
 
 }  // namespace foreshard::ui
