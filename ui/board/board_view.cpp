@@ -338,10 +338,7 @@ void BoardView::selectRowOfSelection()
 void BoardView::checkpointChosen()
 {
     if (!bridge_.takesCommands()) return;
-    std::vector<CommandBody> commands;
-    for (const ShardId shard : chosen())
-        commands.emplace_back(CheckpointCommand{shard});
-    sendTogether(bridge_, commands);
+    checkpointShards(bridge_, chosen());
 }
 
 void BoardView::mergeChosen()

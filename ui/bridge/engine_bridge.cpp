@@ -228,6 +228,7 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
         return refuse(Errc::kUnavailable,
                       "not sent: the engine is not responding: wait until it reconnects");
     const bool failed = newest_ && newest_->state == EngineState::kFailed;
+    if (failed && !asks && how.preview) return 0;
     if (failed && !asks)
         return refuse(Errc::kUnavailable, "not sent: the engine has failed: restart it to resume");
     if (newest_ && isSkewed(newest_->protocol) && !asks) {

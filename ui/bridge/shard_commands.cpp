@@ -36,7 +36,9 @@ void askBeforeSending(EngineBridge& bridge, const std::vector<CommandBody>& bodi
     const auto describe = [&bridge, bodies, warning = how.warning] {
         return withWarning(describeTogether(bridge, bodies), warning);
     };
-    bridge.access().ask(describe, [&bridge, bodies, text, how] {
+    bridge.access().ask(describe, [&bridge, bodies, text, how, asked = bridge.newest()] {
+        // The consent was for the cluster that was connected when the question was asked.
+        if (asked && asked->dataDirectory != bridge.newest()->dataDirectory) return;
         for (const CommandBody& body : bodies)
             bridge.send(body, text, how);
     });
@@ -51,14 +53,12 @@ void sendTogether(EngineBridge& bridge, const std::vector<CommandBody>& bodies)
         bridge.send(body, {});
 }
 
-std::uint64_t setInterval(EngineBridge& bridge, ShardId shard, std::uint32_t intervalMs)
+void checkpointShards(EngineBridge& bridge, const std::vector<ShardId>& shards)
 {
-    return bridge.send(IntervalCommand{shard, intervalMs}, {});
-}
-
-std::uint64_t checkpointNow(EngineBridge& bridge, ShardId shard)
-{
-    return bridge.send(CheckpointCommand{shard}, {});
+    std::vector<CommandBody> commands;
+    for (const ShardId shard : shards)
+        commands.emplace_back(CheckpointCommand{shard});
+    sendTogether(bridge, commands);
 }
 
 std::uint64_t locateOffset(EngineBridge& bridge, Offset offset)

@@ -11,9 +11,7 @@ void sendTogether(EngineBridge& bridge, const std::vector<CommandBody>& bodies);
 void askBeforeSending(EngineBridge& bridge, const std::vector<CommandBody>& bodies,
                       const QString& text, Sending how);
 
-std::uint64_t setInterval(EngineBridge& bridge, ShardId shard,
-                          std::uint32_t intervalMs);  // 0: automatic
-std::uint64_t checkpointNow(EngineBridge& bridge, ShardId shard);
+void checkpointShards(EngineBridge& bridge, const std::vector<ShardId>& shards);
 std::uint64_t locateOffset(EngineBridge& bridge, Offset offset);
 std::uint64_t locateKey(EngineBridge& bridge, const Bytes& key);
 std::uint64_t setPolicy(EngineBridge& bridge, const IntervalPolicySetting& policy);

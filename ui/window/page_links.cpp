@@ -29,10 +29,8 @@ void linkInspector(const WindowParts& parts)
     });
     QObject::connect(inspector, &InspectorPanel::intervalRequested, parts.board,
                      &BoardView::showIntervalMenu);
-    QObject::connect(inspector, &InspectorPanel::checkpointRequested, window, [&parts] {
-        for (const ShardId shard : parts.bridge.selectedShards())
-            checkpointNow(parts.bridge, shard);
-    });
+    QObject::connect(inspector, &InspectorPanel::checkpointRequested, window,
+                     [&parts] { checkpointShards(parts.bridge, parts.bridge.selectedShards()); });
     QObject::connect(inspector, &InspectorPanel::killRequested, window, &MainWindow::killNode);
     QObject::connect(inspector, &InspectorPanel::drainRequested, window, &MainWindow::drainNode);
     QObject::connect(inspector, &InspectorPanel::cordonRequested, window,

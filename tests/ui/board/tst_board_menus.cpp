@@ -231,8 +231,10 @@ private Q_SLOTS:
         reply.forecast.steps = 2;
         Q_EMIT stage.bridge.replyArrived(reply);
         QCoreApplication::processEvents();
-        QVERIFY(stage.view.draft().findChildren<QPushButton*>().back()->text().startsWith(
-            QStringLiteral("shard 7 \u2192 node 1")));
+        QStringList buttons;
+        for (const auto* button : stage.view.draft().findChildren<QPushButton*>())
+            buttons.append(button->accessibleName());
+        QVERIFY(buttons.contains(QStringLiteral("Change: shard 7 \u2192 node 1")));
         stage.press(Qt::Key_Return);
         const std::vector<PlanStep> moves{{PlanStepKind::kMove, {3}, {0}},
                                           {PlanStepKind::kMove, {7}, {1}}};
@@ -250,7 +252,7 @@ private Q_SLOTS:
         QCOMPARE(stage.newest<PlanCommand>().steps.at(0).to, NodeId{2});
     }
 
-    void cards_becomeLower_beforeTheyBecomeRows()
+    void fewCards_inALowView_doNotBecomeRows()
     {
         const Stage stage;
         for (const double height : {460.0, 330.0})

@@ -48,7 +48,7 @@ private Q_SLOTS:
         QCoreApplication::processEvents();
         QCOMPARE(bridge.snapshot()->seq, 1U);
         QCOMPARE(bridge.history().samples(ShardId{0}).size(), std::size_t{2});
-        checkpointNow(bridge, ShardId{0});
+        bridge.send(CheckpointCommand{ShardId{0}}, {});
         QVERIFY(!bridge.paused());
         QCOMPARE(bridge.snapshot()->seq, 2U);
     }
@@ -148,7 +148,7 @@ private Q_SLOTS:
         QCoreApplication::processEvents();
         QCOMPARE(bridge.snapshot(), past);
         const std::size_t sent = link.sent().size();
-        QCOMPARE(checkpointNow(bridge, ShardId{0}), 0U);
+        QCOMPARE(bridge.send(CheckpointCommand{ShardId{0}}, {}), 0U);
         QCOMPARE(link.sent().size(), sent);
         bridge.rewind(newest->wallMs + 5000);  // the future is now
         QVERIFY(!bridge.rewound() && !bridge.paused());

@@ -1,4 +1,5 @@
 #include "engine/control/plans/planner.h"
+#include "engine/control/plans/undo.h"
 #include "engine/control/pool/node_pool.h"
 #include "engine/control/pool/node_provider.h"
 #include "engine/control/pool/pool_moves.h"
@@ -161,6 +162,20 @@ private Q_SLOTS:
         rig.run();
         QCOMPARE(rig.shardCounts(), (Counts{0, 12}));
         QVERIFY(rig.dismissed.contains(kNode) && !rig.nodes.has(kNode));
+    }
+
+    void drain_ofANodeThatHasLeft_cannotBeUndone()
+    {
+        PoolRig rig;
+        rig.machines.list[kNode].leaving = true;
+        rig.run();
+        PlanRecord& move = rig.assignment.plans.emplace_back();
+        move.index = rig.assignment.version + 1;
+        move.before = move.after = {rig.assignment.shards.begin()->second};
+        move.before.front().node = kNode;
+        const auto inverse = inverseOf(rig.view, move);
+        QVERIFY(!inverse.ok());
+        QCOMPARE(inverse.error().code, Errc::kUnavailable);
     }
 
     void troubledNode_getsNoShardsAndBlocksNoOther()
