@@ -30,7 +30,6 @@
     <message><source>%1 failed</source><translation>%1 fiel aus</translation></message>
     <message><source>%1 frames LOST</source><translation>%1 Frames VERLOREN</translation></message>
     <message><source>%1 from %2</source><translation>%1 ab %2</translation></message>
-    <message><source>%1 in about %2 ms, each shard pauses about %3 ms, %4 of state to load, %5 records to replay</source><translation>%1 in etwa %2 ms, Pause je Shard etwa %3 ms, %4 Zustand zu laden, %5 Records erneut anzuwenden</translation></message>
     <message><source>%1 in size, %2 in time</source><translation>Größe %1, Dauer %2</translation></message>
     <message><source>%1 into %2</source><translation>%1 in %2</translation></message>
     <message><source>%1 is %2</source><translation>%1 %2</translation></message>
@@ -338,7 +337,6 @@
     <message><source>Correlation</source><translation>Korrelation</translation></message>
     <message><source>applied, with an unreadable time</source><translation>angewendet, mit unlesbarer Zeit</translation></message>
     <message><source>applied, with invalid UTF-8</source><translation>angewendet, mit ungültigem UTF-8</translation></message>
-    <message><source>cpu</source><translation>CPU</translation></message>
     <message><source>Process a CSV, JSON Lines or log file with an embedded engine, or open a recording.</source><translation>Eine CSV-, JSON-Lines- oder Logdatei mit einer eingebetteten Engine verarbeiten oder eine Aufzeichnung öffnen.</translation></message>
     <message><source>CSV, JSON lines, a log or a recording</source><translation>CSV, JSON-Zeilen, ein Log oder eine Aufzeichnung</translation></message>
     <message><source>Ctrl or Shift and click</source><translation>Strg oder Umschalt und Klick</translation></message>
@@ -359,10 +357,137 @@
     <message><source>without the plan</source><translation>ohne Plan</translation></message>
     <message><source>done</source><translation>fertig</translation></message>
     <message><source>Done</source><translation>Fertig</translation></message>
-    <message><source>done in %1 ms (forecast %2)</source><translation>fertig in %1 ms (Prognose %2)</translation></message>
-    <message><source>done in %1 ms (forecast %2), paused %3 ms (%4)</source><translation>fertig in %1 ms (Prognose %2), %3 ms Pause (%4)</translation></message>
     <message><source>done, paused %1 ms</source><translation>fertig, %1 ms Pause</translation></message>
     <message><source>Draft: %1</source><translation>Entwurf: %1</translation></message>
+    <message><source>Density: auto</source><translation>Dichte: automatisch</translation></message>
+    <message><source>Sparklines: last 20 s, 0–%1</source><translation>Verlauf: letzte 20 s, 0–%1</translation></message>
+    <message><source>%1, load %2 before the change, %3 after</source><translation>%1, Last %2 vor der Änderung, %3 danach</translation></message>
+    <message><source>forecast %1</source><translation>Prognose %1</translation></message>
+    <message><source>Before</source><translation>Vorher</translation></message>
+    <message><source>After</source><translation>Nachher</translation></message>
+    <message><source>Staged: %1</source><translation>Geplant: %1</translation></message>
+    <message><source>Split of %1</source><translation>Teil von %1</translation></message>
+    <message><source>Merge of %1</source><translation>Vereint: %1</translation></message>
+    <message><source>Load from %1</source><translation>Last von %1</translation></message>
+    <message><source>Forecast for %1 UTC.</source><translation>Prognose für %1 UTC.</translation></message>
+    <message><source>Drag a card to stage a move; nothing changes until you apply it.</source><translation>Eine Karte ziehen, um einen Umzug vorzumerken; erst Anwenden ändert etwas.</translation></message>
+    <message><source>Stage a move to</source><translation>Umzug vormerken nach</translation></message>
+    <message><source>Split %1: place the new shard on</source><translation>%1 teilen: neuer Shard auf</translation></message>
+    <message><source>Checkpoint interval of %1</source><translation>Checkpoint-Intervall von %1</translation></message>
+    <message><source>Steps of the draft</source><translation>Schritte des Entwurfs</translation></message>
+    <message><source>Change: %1</source><translation>Ändern: %1</translation></message>
+    <message><source>Shards for the key: %1</source><translation>Shards für den Schlüssel: %1</translation></message>
+    <message><source>First node: %1</source><translation>Erster Knoten: %1</translation></message>
+    <message><source>%1 is not running yet</source><translation>%1 läuft noch nicht</translation></message>
+    <message><source>Duration: %1   Pause per shard: %2   State to load: %3   Replay: %4 records</source><translation>Dauer: %1   Pause je Shard: %2   Zu ladender Zustand: %3   Wiederholung: %4 Datensätze</translation></message>
+    <message><source>On the current load: %1</source><translation>Bei der aktuellen Last: %1</translation></message>
+    <message><source>On the forecast load: %1</source><translation>Bei der prognostizierten Last: %1</translation></message>
+    <message><source>Apply anyway…</source><translation>Trotzdem anwenden…</translation></message>
+    <message><source>Apply now</source><translation>Jetzt anwenden</translation></message>
+    <message><source>done in %1 ms (forecast %2 ms)</source><translation>fertig in %1 ms (Prognose %2 ms)</translation></message>
+    <message><source>done in %1 ms (forecast %2 ms), paused %3 ms (%4 ms)</source><translation>fertig in %1 ms (Prognose %2 ms), Pause %3 ms (%4 ms)</translation></message>
+    <message><source>Show all plans</source><translation>Alle Pläne zeigen</translation></message>
+    <message><source>No plans yet</source><translation>Noch keine Pläne</translation></message>
+    <message><source>Latest plan: %1 · %2</source><translation>Neuester Plan: %1 · %2</translation></message>
+    <message><source>Hide plans</source><translation>Pläne ausblenden</translation></message>
+    <message><source>All plans (%1)</source><translation>Alle Pläne (%1)</translation></message>
+    <message><source>exceeds one node</source><translation>über einem Knoten</translation></message>
+    <message><source>slow recovery</source><translation>Ziel verfehlt</translation></message>
+    <message><source>staged → %1</source><translation>geplant → %1</translation></message>
+    <message><source>%1 on %2, forecast load %3, %4</source><translation>%1 auf %2, prognostizierte Last %3, %4</translation></message>
+    <message><source>standby on %1</source><translation>Standby auf %1</translation></message>
+    <message><source>Low (p10)</source><translation>Niedrig (p10)</translation></message>
+    <message><source>High (p90)</source><translation>Hoch (p90)</translation></message>
+    <message><source>Pinned interval</source><translation>Festes Intervall</translation></message>
+    <message><source>Checkpoint every</source><translation>Checkpoint alle</translation></message>
+    <message><source>Standby failover</source><translation>Standby-Wechsel</translation></message>
+    <message><source>Class %1</source><translation>Klasse %1</translation></message>
+    <message><source>%1 (drill)</source><translation>%1 (Übung)</translation></message>
+    <message><source>No records are lost.</source><translation>Kein Datensatz geht verloren.</translation></message>
+    <message><source>The node restarts, and its %1 shards recover in about %2.</source><translation>Der Knoten startet neu, und seine %1 Shards sind nach etwa %2 wiederhergestellt.</translation></message>
+    <message><source>Shards that would miss the %1 recovery target: %2.</source><translation>Shards, die das Wiederherstellungsziel von %1 verfehlen würden: %2.</translation></message>
+    <message><source>Checkpoints and changes cannot be committed until a new leader is elected.</source><translation>Bis zur Wahl eines neuen Leaders werden keine Checkpoints und Änderungen festgeschrieben.</translation></message>
+    <message><source>Turn autoscaling off</source><translation>Autoskalierung ausschalten</translation></message>
+    <message><source>Let autoscaling only propose node counts</source><translation>Autoskalierung Knotenzahlen nur vorschlagen lassen</translation></message>
+    <message><source>Let autoscaling add and remove nodes</source><translation>Autoskalierung Knoten hinzufügen und entfernen lassen</translation></message>
+    <message><source>The node's shards stop for 2 s and then catch up.</source><translation>Die Shards des Knotens stehen 2 s still und holen dann auf.</translation></message>
+    <message><source>Kill the Raft leader, member %1</source><translation>Den Raft-Leader, Mitglied %1, hart beenden</translation></message>
+    <message><source>Partition the Raft leader, member %1</source><translation>Den Raft-Leader, Mitglied %1, vom Netz trennen</translation></message>
+    <message><source>Slow the disk of member %1</source><translation>Die Platte von Mitglied %1 verlangsamen</translation></message>
+    <message><source>The member's writes take 900 ms for 10 s.</source><translation>Schreibzugriffe des Mitglieds dauern 10 s lang je 900 ms.</translation></message>
+    <message><source>Freeze %1</source><translation>%1 einfrieren</translation></message>
+    <message><source>Delay the buffer box of %1</source><translation>Die Pufferbox von %1 verzögern</translation></message>
+    <message><source>Discard the latest checkpoint of %1</source><translation>Den neuesten Checkpoint von %1 verwerfen</translation></message>
+    <message><source>A recovery then starts from an older checkpoint and replays more.</source><translation>Eine Wiederherstellung beginnt dann bei einem älteren Checkpoint und wiederholt mehr.</translation></message>
+    <message><source>Break the load model</source><translation>Das Lastmodell stören</translation></message>
+    <message><source>The model's forecasts are wrong for 30 s.</source><translation>Die Prognosen des Modells sind 30 s lang falsch.</translation></message>
+    <message><source>This changes how often all %1 shards take checkpoints. The current policy is %2.</source><translation>Das ändert, wie oft alle %1 Shards Checkpoints schreiben. Die aktuelle Regel ist %2.</translation></message>
+    <message><source>The job will have no recovery target.</source><translation>Der Job hat dann kein Wiederherstellungsziel.</translation></message>
+    <message><source>An overloaded node stays overloaded until you act.</source><translation>Ein überlasteter Knoten bleibt ohne Eingriff überlastet.</translation></message>
+    <message><source>Turn the planner off</source><translation>Den Planer ausschalten</translation></message>
+    <message><source>Let the planner only propose changes</source><translation>Den Planer Änderungen nur vorschlagen lassen</translation></message>
+    <message><source>Let the planner re-shard automatically</source><translation>Den Planer Shards automatisch umverteilen lassen</translation></message>
+    <message><source>The planner moves, splits and merges shards without asking; each change pauses a shard briefly.</source><translation>Der Planer verschiebt, teilt und vereint Shards ohne Rückfrage; jede Änderung hält einen Shard kurz an.</translation></message>
+    <message><source>The member copies the control log before it votes.</source><translation>Das Mitglied kopiert das Steuerlog, bevor es abstimmt.</translation></message>
+    <message><source>Add Raft member %1</source><translation>Raft-Mitglied %1 hinzufügen</translation></message>
+    <message><source>Remove Raft member %1</source><translation>Raft-Mitglied %1 entfernen</translation></message>
+    <message><source>The member stops voting.</source><translation>Das Mitglied stimmt nicht mehr ab.</translation></message>
+    <message><source>Replace the log of Raft member %1</source><translation>Das Log von Raft-Mitglied %1 ersetzen</translation></message>
+    <message><source>Without this member, one more failure stops the control log.</source><translation>Ohne dieses Mitglied hält ein weiterer Ausfall das Steuerlog an.</translation></message>
+    <message><source>The old leader restarts, and all shards pause while they restore.</source><translation>Der alte Leader startet neu, und alle Shards pausieren während ihrer Wiederherstellung.</translation></message>
+    <message><source>Transfer leadership from member %1 to member %2</source><translation>Die Führung von Mitglied %1 an Mitglied %2 übergeben</translation></message>
+    <message><source>Transfer leadership</source><translation>Führung übergeben</translation></message>
+    <message><source>Create a join token</source><translation>Beitrittstoken erzeugen</translation></message>
+    <message><source>Anyone who has the token can add nodes for 24 hours.</source><translation>Wer das Token hat, kann 24 Stunden lang Knoten hinzufügen.</translation></message>
+    <message><source>Remove machine %1</source><translation>Maschine %1 entfernen</translation></message>
+    <message><source>Remove machine</source><translation>Maschine entfernen</translation></message>
+    <message><source>The machine is drained and its key is revoked. This cannot be undone.</source><translation>Die Maschine wird geleert und ihr Schlüssel widerrufen. Das lässt sich nicht rückgängig machen.</translation></message>
+    <message><source>Stop the job that reads %1</source><translation>Den Job stoppen, der %1 liest</translation></message>
+    <message><source>Stop the job</source><translation>Job stoppen</translation></message>
+    <message><source>Every shard takes a final checkpoint. Nothing is processed until the job is resumed.</source><translation>Jeder Shard schreibt einen letzten Checkpoint. Bis zum Fortsetzen wird nichts verarbeitet.</translation></message>
+    <message><source>Scale from %1 to %2 nodes</source><translation>Von %1 auf %2 Knoten skalieren</translation></message>
+    <message><source>Shards move to new nodes and off released ones, each with a brief pause.</source><translation>Shards ziehen mit je einer kurzen Pause auf neue Knoten und verlassen freigegebene.</translation></message>
+    <message><source>Change the autoscaling limits</source><translation>Die Grenzen der Autoskalierung ändern</translation></message>
+    <message><source>Limits: %1 to %2 nodes (%3 in service). Target: at most %4 of records wait longer than %5.</source><translation>Grenzen: %1 bis %2 Knoten (%3 in Betrieb). Ziel: höchstens %4 der Datensätze warten länger als %5.</translation></message>
+    <message><source>Cancel expected peak %1</source><translation>Erwartete Spitze %1 absagen</translation></message>
+    <message><source>Nodes that were added for the peak may be released.</source><translation>Für die Spitze hinzugefügte Knoten können freigegeben werden.</translation></message>
+    <message><source>Expect %1 times the load for %2</source><translation>Die %1-fache Last für %2 erwarten</translation></message>
+    <message><source>Autoscaling plans for the peak, with up to %1 nodes.</source><translation>Die Autoskalierung plant die Spitze mit bis zu %1 Knoten ein.</translation></message>
+    <message><source>Import load history</source><translation>Lastverlauf importieren</translation></message>
+    <message><source>Capacity forecasts will use the imported load. This cannot be undone.</source><translation>Kapazitätsprognosen verwenden dann die importierte Last. Das lässt sich nicht rückgängig machen.</translation></message>
+    <message><source>Overloads %1: its load rises from %2 to %3 of capacity.</source><translation>Überlastet %1: die Last steigt von %2 auf %3 der Kapazität.</translation></message>
+    <message><source>Leaves %1 little headroom: its load rises from %2 to %3.</source><translation>Lässt %1 wenig Reserve: die Last steigt von %2 auf %3.</translation></message>
+    <message><source>Split %1 onto %2</source><translation>%1 teilen, neuer Shard auf %2</translation></message>
+    <message><source>Merge %1 into %2</source><translation>%1 mit %2 vereinen</translation></message>
+    <message><source>Each affected shard pauses briefly.</source><translation>Jeder betroffene Shard pausiert kurz.</translation></message>
+    <message><source>About %1 records are replayed.</source><translation>Etwa %1 Datensätze werden wiederholt.</translation></message>
+    <message><source>No other node can take shards.</source><translation>Kein anderer Knoten kann Shards übernehmen.</translation></message>
+    <message><source>The remaining nodes would average %1 of capacity.</source><translation>Die übrigen Knoten wären im Mittel zu %1 ausgelastet.</translation></message>
+    <message><source>Move %1</source><translation>%1 verschieben</translation></message>
+    <message><source>Isolate key %1 in its own shard</source><translation>Schlüssel %1 in einem eigenen Shard isolieren</translation></message>
+    <message><source>Spread key %1 over %2 shards</source><translation>Schlüssel %1 auf %2 Shards verteilen</translation></message>
+    <message><source>The key's shard pauses briefly for each new shard.</source><translation>Der Shard des Schlüssels pausiert für jeden neuen Shard kurz.</translation></message>
+    <message><source>Drain %1</source><translation>%1 leeren</translation></message>
+    <message><source>The node is cordoned. Shards to move, each with a brief pause: %1.</source><translation>Der Knoten wird gesperrt. Shards, die mit kurzer Pause umziehen: %1.</translation></message>
+    <message><source>Plans may place shards on the node again.</source><translation>Pläne dürfen dem Knoten wieder Shards zuteilen.</translation></message>
+    <message><source>The node keeps its shards and gets no new ones.</source><translation>Der Knoten behält seine Shards und bekommt keine neuen.</translation></message>
+    <message><source>Balance all %1 nodes</source><translation>Alle %1 Knoten ausgleichen</translation></message>
+    <message><source>Rescale from %1 to %2 shards</source><translation>Von %1 auf %2 Shards umstellen</translation></message>
+    <message><source>Cancel the latest plan</source><translation>Den neuesten Plan abbrechen</translation></message>
+    <message><source>Completed steps stay in effect.</source><translation>Abgeschlossene Schritte bleiben bestehen.</translation></message>
+    <message><source>No shard changes.</source><translation>Kein Shard ändert sich.</translation></message>
+    <message><source>The interval policy decides again.</source><translation>Die Intervallregel entscheidet wieder.</translation></message>
+    <message><source>A recovery replays up to %1 of input.</source><translation>Eine Wiederherstellung wiederholt bis zu %1 der Eingabe.</translation></message>
+    <message><source>Replay could take %1, which misses the %2 recovery target.</source><translation>Die Wiederholung kann %1 dauern und verfehlt das Wiederherstellungsziel von %2.</translation></message>
+    <message><source>A standby repeats the shard's work on another node: %1 of a node.</source><translation>Ein Standby wiederholt die Arbeit des Shards auf einem anderen Knoten: %1 eines Knotens.</translation></message>
+    <message><source>The shard will take longer to recover from a node failure.</source><translation>Nach einem Knotenausfall dauert die Wiederherstellung des Shards länger.</translation></message>
+    <message><source>One extra checkpoint is written.</source><translation>Ein zusätzlicher Checkpoint wird geschrieben.</translation></message>
+    <message><source>%1, and the same for %2 more</source><translation>%1, und dasselbe für %2 weitere</translation></message>
+    <message><source>Not applied: the console is read-only. Reopen it with changes allowed.</source><translation>Nicht angewendet: die Konsole darf nur lesen. Mit erlaubten Änderungen neu öffnen.</translation></message>
+    <message><source>Cancel rehearsal</source><translation>Probe abbrechen</translation></message>
+    <message><source>Progress of the rehearsal</source><translation>Fortschritt der Probe</translation></message>
+    <message><source>Rehearsed on the loads of the last %1 s, with a node failure and little state</source><translation>Geprobt mit den Lasten der letzten %1 s, mit einem Knotenausfall und wenig Zustand</translation></message>
+    <message><source>Peak load</source><translation>Spitzenlast</translation></message>
     <message><source>Drag</source><translation>Ziehen</translation></message>
     <message><source>Drag a card to a node, or press M.   D: draft   S: split   J: merge   B: balance   I: interval   C: checkpoint   T: table</source><translation>Karte ziehen oder M.   D: Entwurf   S: teilen   J: zusammenlegen   B: ausgleichen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
     <message><source>Drag the card to another node, or press M, choose a node with the arrow keys and press Enter. Ctrl+Z undoes the move.</source><translation>Die Karte auf einen anderen Knoten ziehen, oder M drücken, einen mit den Pfeilen wählen, dann Enter. Strg+Z nimmt es zurück.</translation></message>
@@ -449,7 +574,6 @@
     <message><source>Destination</source><translation>Ziel</translation></message>
     <message><source>Guarded: every change needs confirmation</source><translation>Gesichert: jede Änderung wird bestätigt</translation></message>
     <message><source>Saved to %1 (rows: %2)</source><translation>Gespeichert in %1 (Zeilen: %2)</translation></message>
-    <message><source>%1. Apply this change?</source><translation>%1. Diese Änderung anwenden?</translation></message>
     <message><source>Apply change</source><translation>Änderung anwenden</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
@@ -461,7 +585,6 @@
     <message><source>High contrast theme</source><translation>Hoher Kontrast</translation></message>
     <message><source>Highest</source><translation>Maximum</translation></message>
     <message><source>Highest first</source><translation>Höchste zuerst</translation></message>
-    <message><source>Peak load over one second</source><translation>Höchste Last einer Sekunde</translation></message>
     <message><source>Delay a buffer box for 2 s</source><translation>Eine Pufferbox um 2 s verzögern</translation></message>
     <message><source>Id</source><translation>Id</translation></message>
     <message><source>○ idle</source><translation>○ untätig</translation></message>
@@ -511,7 +634,6 @@
     <message><source>Legend: colour is the shard's load class, tall bars are full checkpoints, short bars are deltas, the dark part is the snapshot time and the pale part is the store time</source><translation>Legende: die Farbe ist die damalige Klasse des Shards, hohe Balken sind volle Checkpoints, niedrige Deltas, der dunkle Teil ist der Snapshot, der helle das Speichern</translation></message>
     <message><source>Keys</source><translation>Schlüssel</translation></message>
     <message><source>Kill %1</source><translation>%1 hart beenden</translation></message>
-    <message><source>Kill %1 (drill)</source><translation>%1 hart beenden (Übung)</translation></message>
     <message><source>Kill %1 (drill)…</source><translation>%1 hart beenden (Übung)…</translation></message>
     <message><source>Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are being restored and replay about %3 records. No records are lost.</source><translation>%1 zur Übung hart beenden? Er stoppt sofort und startet neu; seine %2 Shards werden geladen, mit Replay von etwa %3 Records. Kein Record geht verloren.</translation></message>
     <message><source>Kill a node…</source><translation>Einen Knoten hart beenden…</translation></message>
@@ -539,12 +661,10 @@
     <message><source>□ learner</source><translation>□ Lernend</translation></message>
     <message><source>Minimum severity</source><translation>Geringste gezeigte Schwere</translation></message>
     <message><source>Remove: %1</source><translation>Entfernen: %1</translation></message>
-    <message><source>Removes this step; Shift+drop on the board adds one</source><translation>Entfernt diesen Schritt; Umschalt+Ablegen auf dem Board fügt einen hinzu</translation></message>
     <message><source>Uncordon %1</source><translation>%1 freigeben</translation></message>
     <message><source>Light theme</source><translation>Helle Farben</translation></message>
     <message><source>line %1: %2</source><translation>Zeile %1: %2</translation></message>
     <message><source>Rejected lines</source><translation>Abgewiesene Zeilen</translation></message>
-    <message><source>Scale 0–%1</source><translation>Skala 0–%1</translation></message>
     <message><source>Contact</source><translation>Kontakt</translation></message>
     <message><source>Connection</source><translation>Verbindung</translation></message>
     <message><source>✕ disconnected</source><translation>✕ getrennt</translation></message>
@@ -553,8 +673,6 @@
     <message><source>live</source><comment>the latest moment</comment><translation>live</translation></message>
     <message><source>Load</source><translation>Last</translation></message>
     <message><source>Load</source><comment>a phase of a recovery</comment><translation>Laden</translation></message>
-    <message><source>load</source><translation>Last</translation></message>
-    <message><source>load %1 → %2</source><translation>Last %1 → %2</translation></message>
     <message><source>current load</source><translation>Last jetzt</translation></message>
     <message><source>Load of %1</source><translation>Last von %1</translation></message>
     <message><source>Load of %1, %</source><translation>Last von %1, %</translation></message>
@@ -740,7 +858,6 @@
     <message><source>Recoveries</source><translation>Wiederherstellungen</translation></message>
     <message><source>Recoveries (%1)</source><translation>Wiederherstellungen (%1)</translation></message>
     <message><source>Recoveries, newest first</source><translation>Wiederherstellungen, neueste zuerst</translation></message>
-    <message><source>recovers in</source><translation>zurück in</translation></message>
     <message><source>recovery: detect, load, replay</source><translation>Wiederherstellung: erkannt, geladen, Replay</translation></message>
     <message><source>Reduce motion</source><translation>Weniger Bewegung</translation></message>
     <message><source>refused: %1</source><translation>abgelehnt: %1</translation></message>
@@ -926,7 +1043,6 @@
     <message><source>Outcome</source><translation>Ergebnis</translation></message>
     <message><source>What changed</source><translation>Was sich geändert hat</translation></message>
     <message><source>What do you want to open?</source><translation>Was soll geöffnet werden?</translation></message>
-    <message><source>Size: auto</source><translation>Größe: automatisch</translation></message>
     <message><source>Type a note; Enter saves it</source><translation>Notiz eingeben; Enter speichert sie</translation></message>
     <message><source>Metric</source><translation>Kennzahl</translation></message>
     <message><source>read from its files</source><translation>aus ihren Dateien gelesen</translation></message>
@@ -988,7 +1104,6 @@
     <message><source>Close, and stop reading %1? Its results are discarded; use `foreshard run --data DIR` to keep them.</source><translation>Schließen und %1 nicht weiter lesen? Die Ergebnisse werden verworfen; `foreshard run --data DIR` behält sie.</translation></message>
     <message><source>Stop and close</source><translation>Beenden und schließen</translation></message>
     <message><source>Line</source><translation>Zeile</translation></message>
-    <message><source>Rehearsing on a virtual cluster…</source><translation>Probe auf einem virtuellen Cluster…</translation></message>
     <message><source>Rehearsing on a virtual cluster: %1 %</source><translation>Probe auf einem virtuellen Cluster: %1 %</translation></message>
     <message><source>1 record late</source><translation>1 Record verspätet</translation></message>
     <message><source>%1 records late</source><translation>%1 Records verspätet</translation></message>
@@ -1373,6 +1488,8 @@
     <message><source>unknown: no checkpoint yet</source><translation>unbekannt: noch kein Checkpoint</translation></message>
     <message><source>not finished after %1: see `shards`</source><translation>nach %1 nicht vorbei: die Shards ansehen</translation></message>
     <message><source>not sent: the console is showing the past: return to live first</source><translation>nicht gesendet: gezeigt ist ein früherer Moment: zurück zu live und neu ansehen</translation></message>
+    <message><source>not sent: the console is read-only: reopen it with changes allowed</source><translation>nicht gesendet: die Konsole darf nur lesen: mit erlaubten Änderungen neu öffnen</translation></message>
+    <message><source>%1 has left or is leaving: move the shards to another node instead</source><translation>%1 ist oder geht außer Betrieb: die Shards auf einen anderen Knoten verschieben</translation></message>
     <message><source>not sent: the command queue is full: try again in a moment</source><translation>nicht gesendet: die Befehlsschlange ist voll: gleich wiederholen</translation></message>
     <message><source>not sent: the engine uses another protocol: use a console of its version</source><translation>nicht gesendet: die Engine spricht ein anderes Protokoll: eine Konsole ihrer Version verwenden</translation></message>
     <message><source>not sent: the engine is not responding: wait until it reconnects</source><translation>nicht gesendet: die Engine antwortet nicht: warten, bis die Verbindung wieder da ist</translation></message>

@@ -4,6 +4,7 @@
 #include "ui/board/move_plan.h"
 #include "ui/bridge/command_change.h"
 #include "ui/bridge/proposal_command.h"
+#include "ui/bridge/shard_changes.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
 #include "ui/widgets/rehearsal_card.h"
@@ -247,13 +248,15 @@ void PlanDraft::judge()
         for (const NodeForecast& node : dryRun_->forecast.nodes)
             effect_.changes.push_back({node.node, node.before, node.after});
     }
-    harm_ = changes ? loadWarning(effect_.changes) : change.warning;
+    harm_ = loadWarning(effect_.changes);
     if (bridge_.showsFuture()) {
         effect_ = planEffect(*bridge_.snapshot(), steps_);
         const QString later = loadWarning(effect_.changes);
         if (!harm_.isEmpty()) harm_ = tr("On the current load: %1").arg(harm_);
         if (!later.isEmpty()) harm_ = tr("On the forecast load: %1").arg(later);
     }
+    harm_ = withSavepointWarning(harm_, steps_, now);
+    if (harm_.isEmpty() && !isEditedAsSteps(body_)) harm_ = change.warning;
     QString cost = asked_ == 0
                        ? tr("The engine is not responding: the draft is kept until it does.")
                        : tr("waiting for the engine\u2026");

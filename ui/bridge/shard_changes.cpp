@@ -1,5 +1,7 @@
 #include "ui/bridge/shard_changes.h"
 
+#include "engine/model/key_hash.h"
+#include "ui/bridge/checkpoint_changes.h"
 #include "ui/bridge/command_change.h"
 #include "ui/bridge/plan_effect.h"
 #include "ui/bridge/proposal_command.h"
@@ -32,7 +34,8 @@ Change stepsChange(const QString& title, const std::vector<PlanStep>& steps,
                    const ClusterSnapshot& snapshot)
 {
     const PlanEffect effect = planEffect(snapshot, steps);
-    Change change{title, QObject::tr("Apply change"), pauseCost(), loadWarning(effect.changes)};
+    Change change{title, QObject::tr("Apply change"), pauseCost(),
+                  withSavepointWarning(loadWarning(effect.changes), steps, snapshot)};
     if (effect.replayRecords > 0) change.cost += u' ' + replayCost(effect.replayRecords);
     return change;
 }
@@ -52,6 +55,18 @@ NodeId leastLoadedNode(const ClusterSnapshot& snapshot)
 }
 
 }  // namespace
+
+QString withSavepointWarning(const QString& warning, const std::vector<PlanStep>& steps,
+                             const ClusterSnapshot& snapshot)
+{
+    std::vector<ShardId> resharded;
+    for (const PlanStep& step : steps) {
+        if (step.kind != PlanStepKind::kMove) resharded.push_back(step.shard);
+        if (step.kind == PlanStepKind::kMerge) resharded.push_back(step.ends);
+    }
+    if (resharded.empty()) return warning;
+    return QString(warning + u' ' + savepointWarning(resharded, snapshot)).trimmed();
+}
 
 QString replayCost(std::uint64_t records)
 {
@@ -104,14 +119,20 @@ Change changeFor(const MergeCommand& merge, const ClusterSnapshot& snapshot)
     return stepsChange(stepTitle(step), {step}, snapshot);
 }
 
-Change changeFor(const IsolateCommand& isolate, const ClusterSnapshot& /*snapshot*/)
+Change changeFor(const IsolateCommand& isolate, const ClusterSnapshot& snapshot)
 {
+    const std::uint32_t slot = slotOfHash(keyHash(isolate.key));
+    std::vector<ShardId> owners;
+    for (const ShardSnapshot& shard : snapshot.shards)
+        for (const SlotRange& range : shard.slots)
+            if (slot >= range.first && slot < range.last) owners.push_back(shard.id);
     const QString key = plainText(isolate.key, 40);
     return {.title = isolate.over <= 1 ? QObject::tr("Isolate key %1 in its own shard").arg(key)
                                        : QObject::tr("Spread key %1 over %2 shards")
                                              .arg(key, QString::number(isolate.over)),
             .verb = QObject::tr("Apply change"),
             .cost = QObject::tr("The key's shard pauses briefly for each new shard."),
+            .warning = savepointWarning(owners, snapshot),
             .disruptive = true};
 }
 

@@ -6,6 +6,9 @@
 
 namespace foreshard::ui {
 
+// Appends a sentence if the splits and merges among `steps` make savepoints unusable.
+QString withSavepointWarning(const QString& warning, const std::vector<PlanStep>& steps,
+                             const ClusterSnapshot& snapshot);
 // A sentence on the records that a change replays.
 QString replayCost(std::uint64_t records);
 // A sentence if so many nodes are too few for the forecast load.

@@ -185,6 +185,17 @@ private Q_SLOTS:
         QCOMPARE(std::get<PlanCommand>(rig.link.applied.at(0)).steps, proposal.steps);
     }
 
+    void draft_thatInvalidatesASavepoint_warns()
+    {
+        BoardRig rig;
+        rig.link.now.savepoints.emplace_back().name = "before-sale";
+        rig.link.publish();
+        rig.draft.gather(moveSteps({{0}}, {2}));
+        QVERIFY(!showsText(rig.draft, QStringLiteral("before-sale")));
+        rig.draft.gather({{PlanStepKind::kMerge, {1}, {}, {}, {0}}});
+        QVERIFY(showsText(rig.draft, QStringLiteral("before-sale")));
+    }
+
     void splitMenu_saysWhatItChooses()
     {
         BoardRig rig;
