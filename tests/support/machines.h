@@ -16,6 +16,8 @@ inline void spreadOverMachines(ClusterSnapshot& snapshot)
         snapshot.machines.push_back({"m" + number, "tcp://10.0.0." + number + ":7401", node.place,
                                      i < 3 ? "control,edge,node" : "node", "1.4.0", kProtocol,
                                      i + 1 == snapshot.nodes.size() ? 12'400 : 40, i == 0});
+        snapshot.machines.back().node = i;
+        if (i < 3) snapshot.machines.back().member = i;
     }
     snapshot.source.acknowledgement =
         "a record is on the disk of the edge and in the memory of two of three servers (JetStream "

@@ -27,8 +27,9 @@ QString roleText(RaftRole role)
 
 RaftMemberModel::RaftMemberModel(QObject* parent) : QAbstractTableModel(parent) {}
 
-void RaftMemberModel::observe(const RaftSnapshot& raft)
+void RaftMemberModel::observe(const RaftSnapshot& raft, std::vector<MachineSnapshot> machines)
 {
+    machines_ = std::move(machines);
     const bool sameIds = std::equal(
         members_.begin(), members_.end(), raft.members.begin(), raft.members.end(),
         [](const RaftMemberSnapshot& a, const RaftMemberSnapshot& b) { return a.id == b.id; });
@@ -58,7 +59,7 @@ QVariant RaftMemberModel::headerData(int section, Qt::Orientation orientation, i
     if (orientation != Qt::Horizontal) return {};
     if (role == Qt::TextAlignmentRole)
         return QVariant::fromValue(Qt::Alignment{Qt::AlignVCenter}
-                                   | (section == kRole ? Qt::AlignLeft : Qt::AlignRight));
+                                   | (section <= kRole ? Qt::AlignLeft : Qt::AlignRight));
     if (role != Qt::DisplayRole) return {};
     switch (section) {
         case kId:
@@ -66,9 +67,9 @@ QVariant RaftMemberModel::headerData(int section, Qt::Orientation orientation, i
         case kRole:
             return tr("Role");
         case kMatch:
-            return tr("Match");
+            return tr("Match index");
         case kHeard:
-            return tr("Contact");
+            return tr("Last contact");
         default:
             return {};
     }
@@ -81,7 +82,7 @@ QVariant RaftMemberModel::data(const QModelIndex& index, int role) const
     if (role == Qt::DisplayRole) return cell(member, index.column());
     if (role == Qt::TextAlignmentRole)
         return QVariant::fromValue(Qt::Alignment{Qt::AlignVCenter}
-                                   | (index.column() == kRole ? Qt::AlignLeft : Qt::AlignRight));
+                                   | (index.column() <= kRole ? Qt::AlignLeft : Qt::AlignRight));
     return {};
 }
 
@@ -89,6 +90,10 @@ QString RaftMemberModel::cell(const RaftMemberSnapshot& member, int column) cons
 {
     switch (column) {
         case kId:
+            for (const MachineSnapshot& machine : machines_) {
+                if (machine.member == member.id)
+                    return QStringLiteral("%1 (%2)").arg(member.id).arg(plainText(machine.name));
+            }
             return QString::number(member.id);
         case kRole:
             return roleText(member.role);

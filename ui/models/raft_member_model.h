@@ -25,7 +25,8 @@ public:
 
     explicit RaftMemberModel(QObject* parent = nullptr);
     // Rows keep their place: ids are matched, only what differs is announced.
-    void observe(const RaftSnapshot& raft);
+    void observe(const RaftSnapshot& raft, std::vector<MachineSnapshot> machines = {});
+    std::uint32_t memberAt(int row) const { return members_.at(static_cast<std::size_t>(row)).id; }
 
     int rowCount(const QModelIndex& parent = {}) const override;
     int columnCount(const QModelIndex& parent = {}) const override;
@@ -36,6 +37,7 @@ private:
     QString cell(const RaftMemberSnapshot& member, int column) const;
 
     std::vector<RaftMemberSnapshot> members_;
+    std::vector<MachineSnapshot> machines_;
     std::uint32_t leader_ = 0;
 };
 

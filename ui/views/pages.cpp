@@ -1,6 +1,9 @@
 #include "ui/views/pages.h"
 
 #include "ui/board/board_view.h"
+#include "ui/cluster/drills_view.h"
+#include "ui/cluster/machines_view.h"
+#include "ui/cluster/raft_view.h"
 #include "ui/heatmap/heatmap_view.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/views/correlation_view.h"
@@ -8,7 +11,6 @@
 #include "ui/views/forecast_view.h"
 #include "ui/views/load_charts.h"
 #include "ui/views/operators_view.h"
-#include "ui/views/raft_view.h"
 #include "ui/views/results_view.h"
 #include "ui/views/streams_view.h"
 
@@ -64,6 +66,8 @@ std::vector<Page> pages()
          QObject::tr("Cluster"),
          {
              {QStringLiteral("raft"), QObject::tr("Raft"), make<RaftView>},
+             {QStringLiteral("machines"), QObject::tr("Machines"), make<MachinesView>},
+             {QStringLiteral("drills"), QObject::tr("Drills"), make<DrillsView>},
          }},
     };
 }

@@ -2,12 +2,12 @@
 #include "tests/support/shown_words.h"
 #include "tests/support/still_link.h"
 #include "ui/board/board_view.h"
+#include "ui/cluster/raft_view.h"
 #include "ui/inspector/inspector_panel.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/theme.h"
 #include "ui/views/events_view.h"
 #include "ui/views/load_charts.h"
-#include "ui/views/raft_view.h"
 #include "ui/window/health_header.h"
 #include "ui/window/main_window.h"
 #include "ui/window/status_message_bar.h"
@@ -186,7 +186,7 @@ void StillPicturesTest::raft_ofADirectory_showsItsLog()
     QCOMPARE(figure(view, QStringLiteral("Leader")), unknownText());
     const auto* strip = view.findChild<QWidget*>(QStringLiteral("terms"));
     QVERIFY(strip != nullptr);
-    QVERIFY(strip->accessibleDescription().startsWith(QStringLiteral("2 commits from ")));
+    QVERIFY(strip->accessibleDescription().endsWith(QStringLiteral("commits in this range: 2.")));
     QVERIFY(showsText(view, QStringLiteral("Other members' logs are not read")));
 }
 

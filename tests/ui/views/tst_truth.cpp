@@ -5,13 +5,13 @@
 #include "ui/board/board_view.h"
 #include "ui/bridge/happenings.h"
 #include "ui/bridge/policy_scores.h"
+#include "ui/cluster/leader_timeline.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/timeline/timeline_coordinates.h"
 #include "ui/timeline/timeline_scene.h"
 #include "ui/views/correlation_start.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/save_page.h"
-#include "ui/widgets/term_strip.h"
 #include "ui/window/health_header.h"
 #include "ui/window/main_window.h"
 #include "ui/window/status_message_bar.h"
@@ -207,11 +207,10 @@ private Q_SLOTS:
         SnapshotHistory history;
         history.add(now);
         history.merge(past(at(96'500)));
-        const Theme theme;
-        TermStrip strip{theme};
-        strip.observe(history, now.raft, now.wallMs);
-        QCOMPARE(strip.accessibleDescription(),
-                 u"2 elections since 00:01:36 UTC; term 3 began at 00:01:38."_s);
+        const LeaderTimeline timeline = leaderTimeline(now, history, {0, now.wallMs});
+        QCOMPARE(timeline.terms.size(), 3U);
+        QCOMPARE(timeline.terms.front().time.fromMs, 96'000);
+        QVERIFY(timelineSummary(timeline).startsWith(u"Term 3 began at 00:01:38 UTC."));
     }
 
     void timeline_thatHadNoWidth_keepsItsSpan()
@@ -285,12 +284,13 @@ private Q_SLOTS:
         const auto machines =
             std::ranges::find(tables, u"Machines of the cluster"_s, &QTableView::accessibleName);
         QVERIFY(machines != tables.end());
-        stage.window.showView(u"raft"_s);
-        QVERIFY(!(*machines)->isVisible());
+        stage.window.showView(u"machines"_s);
+        QCOMPARE((*machines)->model()->index(0, 0).data(), u"node 0"_s);
         stage.link.engine.setEdit(spreadOverMachines);
         stage.run(5);
         QVERIFY((*machines)->isVisible());
         QCOMPARE((*machines)->model()->rowCount(), 4);
+        QCOMPARE((*machines)->model()->index(0, 0).data(), u"m1"_s);
         QCOMPARE(healthOf(*stage.bridge.newest()).front().text, u"machine m4 is unreachable"_s);
         stage.window.showView(u"streams"_s);
         QVERIFY(showsText(stage.window, u"JetStream 2.9.10"_s));

@@ -2,6 +2,8 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/shown_words.h"
+#include "ui/cluster/leader_rules.h"
+#include "ui/cluster/raft_view.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/events_view.h"
@@ -9,7 +11,6 @@
 #include "ui/views/load_charts.h"
 #include "ui/views/load_charts_data.h"
 #include "ui/views/load_charts_panel.h"
-#include "ui/views/raft_view.h"
 
 #include <QAbstractItemModelTester>
 #include <QChartView>

@@ -3,7 +3,6 @@
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/hit_lanes.h"
 #include "ui/widgets/plain_table.h"
-#include "ui/widgets/term_strip.h"
 
 #include <QStandardItemModel>
 #include <QtTest>
@@ -19,16 +18,6 @@ LocateHit hit(std::uint32_t shard, bool verified)
     out.shard = ShardId{shard};
     out.verified = verified;
     return out;
-}
-
-ClusterSnapshot atTerm(std::uint64_t seq, std::uint64_t term, LogIndex commit)
-{
-    ClusterSnapshot snapshot;
-    snapshot.seq = seq;
-    snapshot.wallMs = 1'767'258'664'000 + static_cast<WallMillis>(seq) * 100;
-    snapshot.raft.term = term;
-    snapshot.raft.commit = commit;
-    return snapshot;
 }
 
 }  // namespace
@@ -65,32 +54,6 @@ private Q_SLOTS:
         QCOMPARE(lanes.sizeHint().height(), more);
         QCOMPARE(lanes.accessibleDescription().count(QStringLiteral("verified")),
                  static_cast<qsizetype>(HitLanes::kLanesMax));
-    }
-
-    void termStrip_withoutElection_countsCommits()
-    {
-        const Theme theme;
-        TermStrip strip{theme};
-        SnapshotHistory history;
-        strip.observe(history, {}, 0);
-        QCOMPARE(strip.accessibleDescription(), QStringLiteral("No term seen yet."));
-        for (std::uint64_t i = 1; i <= 4; ++i)
-            history.add(atTerm(i, 1, i / 2));
-        strip.observe(history, {}, 1'767'258'664'400);
-        QVERIFY(strip.accessibleDescription().startsWith(QStringLiteral("No election since ")));
-        QVERIFY(strip.accessibleDescription().endsWith(QStringLiteral("2 commits in that time.")));
-    }
-
-    void termStrip_withANewTerm_saysWhenItBegan()
-    {
-        const Theme theme;
-        TermStrip strip{theme};
-        SnapshotHistory history;
-        history.add(atTerm(1, 1, 1));
-        history.add(atTerm(2, 3, 1));
-        strip.observe(history, {}, 1'767'258'664'400);
-        QVERIFY(strip.accessibleDescription().startsWith(QStringLiteral("1 election since ")));
-        QVERIFY(strip.accessibleDescription().contains(QStringLiteral("term 3 began at ")));
     }
 
     void plainTable_hasNoGrid_andNothingToEdit()

@@ -1,12 +1,10 @@
 #pragma once
-// The Raft page: who keeps the control log (term, leader, commit, applied, members), when terms
-// changed, its changes of the shard map in words, and the map that they make; of a
-// cluster also its machines.
+// The Raft view: the members of the control log, who led when, the log's changes of the shard map,
+// and the resulting map.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
 #include <QWidget>
-
 #include <array>
 
 class QLabel;
@@ -15,14 +13,11 @@ class QTableView;
 
 namespace foreshard::ui {
 
-class MachinePanel;
+class ClusterPanel;
+class MemberPanel;
 class RaftLogModel;
-class RaftMemberModel;
 class TermStrip;
 class TextRowsModel;
-
-// What the number of members means for a commit, in a sentence or two.
-QString membershipText(const RaftSnapshot& raft);
 
 class RaftView final : public QWidget {
     Q_OBJECT
@@ -35,38 +30,29 @@ protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 
 private:
-    enum Number {
-        kTerm,
-        kLeader,
-        kCommit,
-        kApplied,
-        kNumbers
-    };
+    enum Number { kTerm, kLeader, kCommit, kApplied, kNumbers };
 
     QWidget* buildNumbers();
-    QWidget* buildMembers();
+    QWidget* buildLeaders();
     QWidget* buildLog();
     QWidget* buildMap();
+    void showNumbers(const ClusterSnapshot& snapshot);
     void showMap(const ClusterSnapshot& snapshot);
-    void fitLog();
-    void applyTheme();
     void refresh();
 
     EngineBridge& bridge_;
     const Theme& theme_;
-    RaftMemberModel* members_;
+    MemberPanel* members_;
     RaftLogModel* log_;
     TextRowsModel* map_;
     TermStrip* strip_;
-    MachinePanel* machines_;
     std::array<QLabel*, kNumbers> numbers_{};
-    QLabel* sentence_ = nullptr;
-    QLabel* membersTitle_ = nullptr;
-    QLabel* logTitle_ = nullptr;
-    QLabel* mapTitle_ = nullptr;
+    QLabel* quorum_ = nullptr;
+    QLabel* failover_ = nullptr;
+    QLabel* termSummary_ = nullptr;
     QWidget* owners_ = nullptr;
-    QWidget* mapPanel_ = nullptr;
-    QTableView* memberTable_ = nullptr;
+    ClusterPanel* logPanel_ = nullptr;
+    ClusterPanel* mapPanel_ = nullptr;
     QTableView* logTable_ = nullptr;
     QStackedWidget* pages_ = nullptr;
 };

@@ -1,0 +1,78 @@
+#include "ui/cluster/leader_rules.h"
+
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+
+#include <algorithm>
+
+namespace foreshard::ui {
+namespace {
+
+const MachineSnapshot* machineOfMember(const ClusterSnapshot& snapshot, std::int64_t member)
+{
+    const auto found = std::ranges::find(snapshot.machines, member, &MachineSnapshot::member);
+    return found == snapshot.machines.end() ? nullptr : &*found;
+}
+
+bool canLead(const MachineSnapshot& machine)
+{
+    return machine.roles.find("edge") != std::string::npos;
+}
+
+}  // namespace
+
+QString memberName(const ClusterSnapshot& snapshot, std::uint32_t member)
+{
+    QString name = QObject::tr("member %1").arg(member);
+    if (const MachineSnapshot* machine = machineOfMember(snapshot, member))
+        name += QStringLiteral(" (%1)").arg(plainText(machine->name));
+    return name;
+}
+
+QString membershipText(const RaftSnapshot& raft)
+{
+    const auto members = std::ssize(raft.members);
+    if (members == 0)
+        return QObject::tr("The engine has not reported the members of its control log.");
+    const RaftRole first = raft.members.front().role;
+    if (members == 1 && (first == RaftRole::kNotRunning || first == RaftRole::kNotAsked))
+        return QObject::tr("This is the log of member 0. Other members' logs are not read.");
+    if (raft.etcd) return QObject::tr("etcd stores the control log and elects the leader.");
+    if (members == 1) return QObject::tr("1 member: commits are durable on this machine only.");
+    const auto voters =
+        members - std::ranges::count(raft.members, RaftRole::kLearner, &RaftMemberSnapshot::role);
+    const auto majority = voters / 2 + 1;
+    return QObject::tr(
+               "%1 members, %2 voting: an entry is committed when %3 of them have stored it, so %4 "
+               "may fail.")
+        .arg(members)
+        .arg(voters)
+        .arg(majority)
+        .arg(voters - majority);
+}
+
+QString failoverObstacle(const ClusterSnapshot& snapshot)
+{
+    if (snapshot.raft.members.size() < 2) return QObject::tr("No other member could take over.");
+    if (!snapshot.machines.empty() && std::ranges::count_if(snapshot.machines, canLead) < 2)
+        return QObject::tr("Only a machine with the role edge can take over.");
+    return {};
+}
+
+QString transferObstacle(const ClusterSnapshot& snapshot, std::optional<std::uint32_t> member)
+{
+    const RaftSnapshot& raft = snapshot.raft;
+    if (raft.etcd) return QObject::tr("etcd does not let you choose the leader.");
+    if (raft.externalMembers) return QObject::tr("External members vote, but cannot run the job.");
+    if (QString obstacle = failoverObstacle(snapshot); !obstacle.isEmpty()) return obstacle;
+    const auto target =
+        std::ranges::find(raft.members, member.value_or(raft.leader), &RaftMemberSnapshot::id);
+    if (target == raft.members.end() || target->role != RaftRole::kFollower)
+        return QObject::tr("Select a follower to make it the leader.");
+    const MachineSnapshot* const machine = machineOfMember(snapshot, target->id);
+    if (machine == nullptr || canLead(*machine)) return {};
+    return QObject::tr("Only a machine with the role edge can take over.");
+}
+
+}  // namespace foreshard::ui

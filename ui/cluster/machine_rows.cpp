@@ -1,0 +1,92 @@
+#include "ui/cluster/machine_rows.h"
+
+#include "engine/model/machine_silence.h"
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+
+#include <algorithm>
+
+namespace foreshard::ui {
+namespace {
+
+QString contactText(const MachineSnapshot& machine, bool silent)
+{
+    if (machine.leads) return QObject::tr("leader");
+    if (machine.lastHeardMs < 0)
+        return silent ? QObject::tr("\u2715 unreachable") : QObject::tr("no contact yet");
+    if (silent) return QObject::tr("\u2715 unreachable for %1").arg(formatAge(machine.lastHeardMs));
+    return QObject::tr("reachable");
+}
+
+QString machineState(const MachineRow& row, const ClusterSnapshot& snapshot, bool silent)
+{
+    QStringList parts;
+    if (row.machine) parts << contactText(*row.machine, silent);
+    if (row.node && !silent && (!row.machine || row.node->state != NodeState::kUp))
+        parts << nodeStateText(row.node->state);
+    if (row.machine && row.machine->leaving) {
+        parts << QObject::tr("leaving");
+    } else if (row.node && row.node->cordoned) {
+        const bool moving = std::ranges::any_of(snapshot.moves, [&row](const MoveSnapshot& move) {
+            return move.from == row.node->id && !isOver(move.phase);
+        });
+        parts << (row.node->shards == 0 ? QObject::tr("drained")
+                  : moving              ? QObject::tr("draining")
+                                        : QObject::tr("cordoned"));
+    }
+    return parts.join(QStringLiteral(", "));
+}
+
+void fillCells(MachineRow& row, const ClusterSnapshot& snapshot, bool live)
+{
+    const bool silent = row.machine && isSilent(*row.machine, snapshot.uptimeSeconds);
+    row.needsAction = live && (silent || (row.node && row.node->state == NodeState::kDead));
+    QStringList& cells = row.cells;
+    cells.resize(MachineRow::kColumns);
+    if (live) cells[MachineRow::kState] = machineState(row, snapshot, silent);
+    if (row.node) {
+        cells[MachineRow::kName] = nodeName(row.node->id);
+        cells[MachineRow::kShards] = formatCount(row.node->shards);
+        if (live && !row.needsAction) cells[MachineRow::kLoad] = formatPercent(row.node->load);
+    }
+    if (!row.machine) return;
+    const MachineSnapshot& machine = *row.machine;
+    cells[MachineRow::kName] = plainText(machine.name);
+    cells[MachineRow::kRoles] = plainText(machine.roles).replace(u',', QStringLiteral(", "));
+    cells[MachineRow::kAddress] = plainText(machine.address);
+    if (machine.place.host != machine.name)
+        cells[MachineRow::kHost] = plainText(machine.place.host);
+    cells[MachineRow::kZone] = plainText(machine.place.zone);
+    cells[MachineRow::kVersion] = plainText(machine.version);
+    if (machine.protocol != 0 && machine.protocol != snapshot.protocol)
+        cells[MachineRow::kVersion] += QObject::tr(", protocol %1").arg(machine.protocol);
+}
+
+}  // namespace
+
+QStringList machineHeaders()
+{
+    return {QObject::tr("Name"),   QObject::tr("State"), QObject::tr("Roles"),
+            QObject::tr("Shards"), QObject::tr("Load"),  QObject::tr("Address"),
+            QObject::tr("Host"),   QObject::tr("Zone"),  QObject::tr("Version")};
+}
+
+std::vector<MachineRow> machineRows(const ClusterSnapshot& snapshot, bool live)
+{
+    std::vector<MachineRow> rows;
+    for (const MachineSnapshot& machine : snapshot.machines) {
+        rows.push_back({machine, {}});
+        for (const NodeSnapshot& node : snapshot.nodes)
+            if (node.id.value == machine.node) rows.back().node = node;
+    }
+    if (snapshot.machines.empty()) {
+        for (const NodeSnapshot& node : snapshot.nodes)
+            rows.push_back({{}, node});
+    }
+    for (MachineRow& row : rows)
+        fillCells(row, snapshot, live);
+    return rows;
+}
+
+}  // namespace foreshard::ui

@@ -1,0 +1,36 @@
+#pragma once
+// The rows of the Machines view: a cluster's machines, or the nodes of a single process. Pure.
+#include "engine/model/snapshot.h"
+
+#include <QStringList>
+
+#include <optional>
+#include <vector>
+
+namespace foreshard::ui {
+
+struct MachineRow {
+    enum Column {
+        kName,
+        kState,
+        kRoles,
+        kShards,
+        kLoad,
+        kAddress,
+        kHost,
+        kZone,
+        kVersion,
+        kColumns
+    };
+
+    std::optional<MachineSnapshot> machine;
+    std::optional<NodeSnapshot> node;
+    QStringList cells = {};  // an empty one has no value
+    bool needsAction = false;
+};
+
+QStringList machineHeaders();
+// `live`: states and loads are known.
+std::vector<MachineRow> machineRows(const ClusterSnapshot& snapshot, bool live);
+
+}  // namespace foreshard::ui

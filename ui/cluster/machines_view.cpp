@@ -1,0 +1,135 @@
+#include "ui/cluster/machines_view.h"
+
+#include "ui/cluster/autoscale_panel.h"
+#include "ui/cluster/join_dialog.h"
+#include "ui/models/text_rows_model.h"
+#include "ui/theme/formatting.h"
+#include "ui/widgets/plain_table.h"
+
+#include <algorithm>
+
+namespace foreshard::ui {
+
+MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
+    : QWidget(parent),
+      bridge_(bridge),
+      theme_(theme),
+      panel_(new ClusterPanel(theme, tr("Machines"), this)),
+      model_(new TextRowsModel(machineHeaders(), this)),
+      table_(makePlainTable(model_, tr("Machines of the cluster"), panel_)),
+      autoscale_(new AutoscalePanel(bridge, theme, this))
+{
+    model_->setNumberColumns({MachineRow::kShards, MachineRow::kLoad});
+    table_->setSelectionMode(QAbstractItemView::SingleSelection);
+    panel_->column().addWidget(table_, 1);
+    note_ = panel_->addNote();
+    addButtons();
+    QVBoxLayout* column = makePageColumn(this);
+    column->addWidget(panel_, 1);
+    column->addWidget(autoscale_);
+    connect(table_->selectionModel(), &QItemSelectionModel::selectionChanged, this,
+            [this] { updateButtons(); });
+    connect(table_, &QTableView::activated, this, [this] {
+        if (const auto node = selectedRow().node) bridge_.selectNode(node->id);
+    });
+    refreshWhileVisible(this, bridge_, theme_, [this] { refresh(); });
+}
+
+void MachinesView::addButtons()
+{
+    add_ = panel_->addButton(tr("Add a machine\u2026"), [this] {
+        auto* dialog = findChild<JoinDialog*>();
+        if (dialog == nullptr) dialog = new JoinDialog(bridge_, theme_, this);
+        dialog->show();
+        dialog->raise();
+    });
+    drain_ = panel_->addButton(tr("Drain"), [this] {
+        if (const auto node = selectedRow().node) bridge_.send(DrainCommand{node->id}, {});
+    });
+    cordon_ = panel_->addButton(tr("Cordon"), [this] {
+        if (const auto node = selectedRow().node)
+            bridge_.send(CordonCommand{node->id, node->cordoned}, {});
+    });
+    remove_ = panel_->addButton(tr("Remove"), [this] {
+        if (const auto machine = selectedRow().machine)
+            bridge_.send(RemoveMachineCommand{machine->name}, {});
+    });
+}
+
+MachineRow MachinesView::selectedRow() const
+{
+    const QModelIndexList cells = table_->selectionModel()->selectedIndexes();
+    return cells.isEmpty() ? MachineRow{} : rows_.at(static_cast<std::size_t>(cells.front().row()));
+}
+
+void MachinesView::updateButtons()
+{
+    const MachineRow row = selectedRow();
+    const bool cluster = bridge_.newest() && !bridge_.newest()->machines.empty();
+    const QString locked = changeObstacle(bridge_);
+    const QString noNode =
+        row.node ? QString() : tr("Select a row with a node to drain or cordon it.");
+    QString stays;
+    if (!row.machine)
+        stays = tr("Select a machine to drain, cordon or remove it.");
+    else if (row.machine->leads)
+        stays = tr("To remove the leader, first let another machine take over in the Raft tab.");
+    else if (row.machine->leaving)
+        stays = tr("This machine is removed as soon as its shards have moved.");
+    add_->setVisible(cluster);
+    remove_->setVisible(cluster);
+    enableUnless(*add_, {locked});
+    enableUnless(*drain_, {locked, noNode});
+    enableUnless(*cordon_, {locked, noNode});
+    enableUnless(*remove_, {locked, stays});
+    cordon_->setText(row.node && row.node->cordoned ? tr("Uncordon") : tr("Cordon"));
+    const QString single =
+        tr("This job runs in one process, and its nodes are threads.") + u' ' + noNode;
+    note_->setText(!locked.isEmpty() ? locked : cluster ? stays : single);
+}
+
+void MachinesView::showRows(std::vector<MachineRow> rows)
+{
+    const QString selected = selectedRow().cells.value(MachineRow::kName);
+    std::vector<QStringList> texts;
+    QList<QColor> inks;
+    int reselect = -1;
+    for (const MachineRow& row : rows) {
+        if (row.cells[MachineRow::kName] == selected) reselect = static_cast<int>(texts.size());
+        std::ranges::replace(texts.emplace_back(row.cells), QString(), unknownText());
+        inks << (row.needsAction ? theme_.tokens().failed : theme_.tokens().text);
+    }
+    model_->setRowInks(std::move(inks));
+    model_->setRows(std::move(texts));
+    rows_ = std::move(rows);
+    // The selection follows the machine, not the row number.
+    table_->selectionModel()->select(model_->index(reselect, 0), QItemSelectionModel::ClearAndSelect
+                                                                     | QItemSelectionModel::Rows);
+    for (int column = MachineRow::kState; column < MachineRow::kColumns; ++column) {
+        table_->setColumnHidden(column, std::ranges::all_of(rows_, [column](const MachineRow& row) {
+                                    return row.cells[column].isEmpty();
+                                }));
+    }
+    fitColumns(*table_);
+    // A fixed width keeps the columns still while the load changes.
+    table_->setColumnWidth(
+        MachineRow::kLoad,
+        fontMetrics().horizontalAdvance(QStringLiteral("0.000 %")) + 2 * space::kAroundPanel);
+}
+
+void MachinesView::refresh()
+{
+    const SnapshotPtr& snapshot = bridge_.snapshot();
+    panel_->setTitle(snapshot && snapshot->machines.empty() ? tr("Nodes") : tr("Machines"));
+    showRows(snapshot ? machineRows(*snapshot, bridge_.live()) : std::vector<MachineRow>());
+    updateButtons();
+    autoscale_->refresh();
+}
+
+void MachinesView::showEvent(QShowEvent* event)
+{
+    QWidget::showEvent(event);
+    refresh();
+}
+
+}  // namespace foreshard::ui
