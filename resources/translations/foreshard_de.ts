@@ -17,11 +17,7 @@
     <message><source>%1 checkpoints retained</source><translation>%1 Checkpoints vorhanden</translation></message>
     <message><source>%1, %2 alerts</source><translation>%1, %2 Alarme</translation></message>
     <message><source>%1, 1 alert</source><translation>%1, 1 Alarm</translation></message>
-    <message><source>1 commit at %1 UTC, in term %2.</source><translation>1 Commit um %1 UTC, in Term %2.</translation></message>
-    <message><source>%1 commits from %2 to %3 UTC</source><translation>%1 Commits von %2 bis %3 UTC</translation></message>
     <message><source>%1 does not exist</source><translation>%1 gibt es nicht</translation></message>
-    <message><source>%1 election since %2 UTC; term %3 began at %4.</source><translation>%1 Wahl seit %2 UTC; Term %3 begann um %4.</translation></message>
-    <message><source>%1 elections since %2 UTC; term %3 began at %4.</source><translation>%1 Wahlen seit %2 UTC; Term %3 begann um %4.</translation></message>
     <message><source>%1 events</source><translation>%1 Ereignisse</translation></message>
     <message><source>%1   (currently unavailable)</source><translation>%1   (jetzt nicht möglich)</translation></message>
     <message><source>%1 failed; its shards recovered in %2</source><translation>%1 fiel aus; seine Shards waren nach %2 wiederhergestellt</translation></message>
@@ -38,7 +34,6 @@
     <message><source>%1 is down: choose another node</source><translation>%1 ist ausgefallen: einen anderen Knoten wählen</translation></message>
     <message><source>%1 lines were rejected. First: %2. Latest: %3.</source><translation>%1 Zeilen wurden abgewiesen. Die erste: %2. Die neueste: %3.</translation></message>
     <message><source>%1 maybe</source><translation>%1 vielleicht</translation></message>
-    <message><source>1 member: commits are durable on this machine only. For replication, start the engine with --members 3.</source><translation>1 Mitglied: Commits liegen nur auf dieser Maschine dauerhaft. Zur Replikation die Engine mit --members 3 starten.</translation></message>
     <message><source>%1 members, %2 voting: an entry is committed when %3 of them have stored it, so %4 may fail.</source><translation>%1 Mitglieder, %2 stimmen ab: ein Eintrag gilt, wenn %3 ihn haben; %4 dürfen ausfallen.</translation></message>
     <message><source>1 move</source><translation>1 Umzug</translation></message>
     <message><source>%1 moves</source><translation>%1 Umzüge</translation></message>
@@ -90,10 +85,8 @@
     <message><source>%1 would miss the recovery target</source><translation>%1 würde das Wiederherstellungsziel verfehlen</translation></message>
     <message><source>%1, %2 checkpoint %3&#xa;%4, %5 keys&#xa;snapshot %6, store %7&#xa;%8</source><translation>%1, Checkpoint %3 (%2)&#xa;%4, %5 Schlüssel&#xa;Snapshot %6, Speichern %7&#xa;%8</translation></message>
     <message><source>%1, %2 of them full</source><translation>%1, davon %2 volle</translation></message>
-    <message><source>%1, all in term %2.</source><translation>%1, alle in Term %2.</translation></message>
     <message><source>%1, all its shards</source><translation>%1, alle seine Shards</translation></message>
     <message><source>%1, from proposal %2</source><translation>%1, aus Vorschlag %2</translation></message>
-    <message><source>%1, in %2 terms.</source><translation>%1, in %2 Terms.</translation></message>
     <message><source>%1, index %2</source><translation>%1, Index %2</translation></message>
     <message><source>%1, load %2, forecast %3, cpu %4</source><translation>%1, Last %2, Prognose %3, CPU %4</translation></message>
     <message><source>17, high, node 2, moving, pinned or a key; all words must match</source><translation>17, hoch, Knoten 2, zieht um, fixiert, ein Schlüssel: alle Wörter müssen passen</translation></message>
@@ -305,12 +298,10 @@
     <message><source>✕ unreachable for %1</source><translation>✕ seit %1 nicht erreichbar</translation></message>
     <message><source>reachable</source><translation>erreichbar</translation></message>
     <message><source>Machines</source><translation>Maschinen</translation></message>
-    <message><source>Machine</source><translation>Maschine</translation></message>
     <message><source>Roles</source><translation>Rollen</translation></message>
     <message><source>Address</source><translation>Adresse</translation></message>
     <message><source>Host</source><translation>Host</translation></message>
     <message><source>Zone</source><translation>Zone</translation></message>
-    <message><source>Version, protocol</source><translation>Version, Protokoll</translation></message>
     <message><source>Machines of the cluster</source><translation>Maschinen des Clusters</translation></message>
     <message><source>Acknowledgement: %1</source><translation>Bestätigung: %1</translation></message>
     <message><source>machine %1 is unreachable</source><translation>Maschine %1 ist nicht erreichbar</translation></message>
@@ -665,7 +656,6 @@
     <message><source>Light theme</source><translation>Helle Farben</translation></message>
     <message><source>line %1: %2</source><translation>Zeile %1: %2</translation></message>
     <message><source>Rejected lines</source><translation>Abgewiesene Zeilen</translation></message>
-    <message><source>Contact</source><translation>Kontakt</translation></message>
     <message><source>Connection</source><translation>Verbindung</translation></message>
     <message><source>✕ disconnected</source><translation>✕ getrennt</translation></message>
     <message><source>✕ Disconnected since %1: %2. The last known state is shown and commands are disabled; the console keeps retrying.</source><translation>✕ Verbindung weg seit %1: %2. Gezeigt ist der letzte Stand, Befehle gehen nicht; die Konsole versucht es weiter.</translation></message>
@@ -692,7 +682,6 @@
     <message><source>Environment</source><translation>Umgebung</translation></message>
     <message><source>Markdown (*.md);;Picture (*.png)</source><translation>Markdown (*.md);;Bild (*.png)</translation></message>
     <message><source>Selection</source><translation>Auswahl</translation></message>
-    <message><source>Match</source><translation>Match</translation></message>
     <message><source>? maybe</source><translation>? vielleicht</translation></message>
     <message><source>MB</source><translation>MB</translation></message>
     <message><source>Member</source><translation>Mitglied</translation></message>
@@ -724,7 +713,6 @@
     <message><source>No control log yet. The term, leader, members and ownership changes appear here once an engine is connected.</source><translation>Noch kein Control-Log. Term, Leader, Mitglieder und jeder Besitzerwechsel stehen hier, sobald eine Engine antwortet.</translation></message>
     <message><source>No chapter contains this word.</source><translation>Kein Kapitel enthält dieses Wort.</translation></message>
     <message><source>no data yet</source><translation>noch keine Daten</translation></message>
-    <message><source>No election since %1 UTC; %2 commits in that time.</source><translation>Keine Wahl seit %1 UTC; Commits seither: %2.</translation></message>
     <message><source>No engine is responding</source><translation>Keine Engine antwortet</translation></message>
     <message><source>no engine is running</source><translation>keine Engine läuft</translation></message>
     <message><source>No engine is running: the next start replays about %1 records.</source><translation>Hier läuft keine Engine: beim nächsten Start werden etwa %1 Records erneut angewendet.</translation></message>
@@ -741,7 +729,6 @@
     <message><source>No shard</source><translation>Kein Shard</translation></message>
     <message><source>No shards yet. Each shard gets a lane here once an engine is connected.</source><translation>Noch keine Shards. Jeder Shard bekommt hier eine Bahn, sobald eine Engine antwortet.</translation></message>
     <message><source>No source yet. The source and the sink appear here once an engine is connected.</source><translation>Noch keine Quelle. Woher Records kommen und wohin Ergebnisse gehen, steht hier, sobald eine Engine antwortet.</translation></message>
-    <message><source>No term seen yet.</source><translation>Noch kein Term.</translation></message>
     <message><source>&amp;Node</source><translation>&amp;Knoten</translation></message>
     <message><source>Node</source><translation>Knoten</translation></message>
     <message><source>node %1</source><translation>Knoten %1</translation></message>
@@ -934,8 +921,6 @@
     <message><source>slots</source><translation>Slots</translation></message>
     <message><source>Slowest recovery</source><translation>Längste Wiederherstellung</translation></message>
     <message><source>Slowest first</source><translation>Langsamste zuerst</translation></message>
-    <message><source>small ticks are commits</source><translation>kleine Striche sind Commits</translation></message>
-    <message><source>small ticks are commits; a member's lane is filled while it is the leader</source><translation>kleine Striche sind Commits; die Bahn eines Mitglieds ist gefüllt, solange es führt</translation></message>
     <message><source>Snapshot</source><translation>Snapshot</translation></message>
     <message><source>Source</source><translation>Quelle</translation></message>
     <message><source>◑ source ended</source><translation>◑ Quelle zu Ende</translation></message>
@@ -970,6 +955,112 @@
     <message><source>⚑ term %1</source><translation>⚑ Term %1</translation></message>
     <message><source>term %1   commit %2</source><translation>Term %1   Commit %2</translation></message>
     <message><source>Terms over time</source><translation>Terms über die Zeit</translation></message>
+    <message><source>Autoscaling is off: the number of nodes stays as it is.</source><translation>Autoscaling ist aus: Die Zahl der Knoten bleibt unverändert.</translation></message>
+    <message><source>The autoscaler is still measuring the load.</source><translation>Der Autoscaler misst noch die Last.</translation></message>
+    <message><source>The wanted number of nodes follows the measured load.</source><translation>Die gewünschte Knotenzahl folgt der gemessenen Last.</translation></message>
+    <message><source>The wanted number of nodes follows the backlog.</source><translation>Die gewünschte Knotenzahl folgt dem Rückstand.</translation></message>
+    <message><source>The wanted number of nodes follows the forecast.</source><translation>Die gewünschte Knotenzahl folgt der Prognose.</translation></message>
+    <message><source>The wanted number of nodes follows a declared peak.</source><translation>Die gewünschte Knotenzahl folgt einer angekündigten Spitze.</translation></message>
+    <message><source>The wanted number of nodes follows the limits.</source><translation>Die gewünschte Knotenzahl folgt den Grenzen.</translation></message>
+    <message><source>Autoscaling</source><translation>Autoscaling</translation></message>
+    <message><source>Accept proposal</source><translation>Vorschlag annehmen</translation></message>
+    <message><source>Revert</source><translation>Zurücksetzen</translation></message>
+    <message><source>Apply settings</source><translation>Einstellungen anwenden</translation></message>
+    <message><source>Live nodes</source><translation>Aktive Knoten</translation></message>
+    <message><source>Starting nodes</source><translation>Startende Knoten</translation></message>
+    <message><source>Draining nodes</source><translation>Auslaufende Knoten</translation></message>
+    <message><source>Wanted nodes</source><translation>Gewünschte Knoten</translation></message>
+    <message><source>Time to start a node</source><translation>Startdauer eines Knotens</translation></message>
+    <message><source>Propose only</source><translation>Nur vorschlagen</translation></message>
+    <message><source>Automatic</source><translation>Automatisch</translation></message>
+    <message><source>Mode</source><translation>Modus</translation></message>
+    <message><source>Minimum nodes</source><translation>Knoten mindestens</translation></message>
+    <message><source>Maximum nodes</source><translation>Knoten höchstens</translation></message>
+    <message><source>A record is late after</source><translation>Record verspätet nach</translation></message>
+    <message><source>Late records allowed</source><translation>Erlaubt verspätet</translation></message>
+    <message><source>The minimum must not exceed the maximum.</source><translation>Das Minimum darf das Maximum nicht überschreiten.</translation></message>
+    <message><source>No setting has changed.</source><translation>Keine Einstellung wurde geändert.</translation></message>
+    <message><source>Changes need a connection to a running engine.</source><translation>Änderungen brauchen eine Verbindung zu einer laufenden Engine.</translation></message>
+    <message><source>This connection does not allow changes.</source><translation>Diese Verbindung erlaubt keine Änderungen.</translation></message>
+    <message><source>Return to live to change the cluster.</source><translation>Zum Ändern des Clusters zur Live-Ansicht zurückkehren.</translation></message>
+    <message><source>Shards recovered: %1, %2%3. Detection %4, checkpoint load %5, replay %6 (%7 records).</source><translation>Wiederhergestellte Shards: %1, %2%3. Erkennung %4, Laden des Checkpoints %5, Replay %6 (%7 Records).</translation></message>
+    <message><source>Kill a node</source><translation>Knoten hart beenden</translation></message>
+    <message><source>Restarts the node without warning, and measures how long its shards take to recover.</source><translation>Startet den Knoten ohne Vorwarnung neu und misst, wann seine Shards wiederhergestellt sind.</translation></message>
+    <message><source>Leader failover</source><translation>Leader-Failover</translation></message>
+    <message><source>Kills the Raft leader, and measures the time until a new leader runs the job.</source><translation>Beendet den Raft-Leader hart und misst, wann ein neuer Leader den Job führt.</translation></message>
+    <message><source>Partition the leader</source><translation>Leader abtrennen</translation></message>
+    <message><source>Disconnects the Raft leader from the other members for 2 s.</source><translation>Trennt den Raft-Leader für 2 s von den anderen Mitgliedern.</translation></message>
+    <message><source>Slow down a disk</source><translation>Platte verlangsamen</translation></message>
+    <message><source>Delays each write of a Raft member by 900 ms, for 10 s.</source><translation>Verzögert 10 s lang jeden Schreibvorgang eines Raft-Mitglieds um 900 ms.</translation></message>
+    <message><source>Freeze a node</source><translation>Knoten einfrieren</translation></message>
+    <message><source>Pauses the node for 2 s, and measures when its backlog is cleared.</source><translation>Hält den Knoten 2 s an und misst, wann sein Rückstand abgebaut ist.</translation></message>
+    <message><source>Delay a buffer box</source><translation>Pufferbox verzögern</translation></message>
+    <message><source>Withholds the node's input for 2 s, and measures when its backlog is cleared.</source><translation>Hält die Eingabe des Knotens 2 s zurück und misst, wann sein Rückstand abgebaut ist.</translation></message>
+    <message><source>Lose a checkpoint</source><translation>Checkpoint verlieren</translation></message>
+    <message><source>Invalidates the shard's latest checkpoint, and measures the time until the next one.</source><translation>Macht den neuesten Checkpoint des Shards ungültig und misst die Zeit bis zum nächsten.</translation></message>
+    <message><source>Break the model</source><translation>Modell stören</translation></message>
+    <message><source>Makes the model's forecasts wrong for 30 s, and reports the forecast error.</source><translation>Verfälscht die Prognosen des Modells für 30 s und meldet den Prognosefehler.</translation></message>
+    <message><source>the current leader</source><translation>der aktuelle Leader</translation></message>
+    <message><source>the forecast model</source><translation>das Prognosemodell</translation></message>
+    <message><source>This drill needs several Raft members in one process.</source><translation>Diese Übung braucht mehrere Raft-Mitglieder in einem Prozess.</translation></message>
+    <message><source>control resumed after %1</source><translation>Control lief nach %1 wieder</translation></message>
+    <message><source>Failover drill at %1 UTC: %2.</source><translation>Failover-Übung um %1 UTC: %2.</translation></message>
+    <message><source>Run drill</source><translation>Übung starten</translation></message>
+    <message><source>Recovery target</source><translation>Wiederherstellungsziel</translation></message>
+    <message><source>Choose a target</source><translation>Ziel wählen</translation></message>
+    <message><source>Drill results</source><translation>Ergebnisse der Übungen</translation></message>
+    <message><source>No drills yet. Run one to compare the measured recovery time with its target and forecast.</source><translation>Noch keine Übungen. Eine Übung vergleicht die gemessene Wiederherstellung mit Ziel und Prognose.</translation></message>
+    <message><source>Add a machine</source><translation>Maschine hinzufügen</translation></message>
+    <message><source>Join command</source><translation>Befehl zum Beitritt</translation></message>
+    <message><source>Node: processes shards</source><translation>Node: verarbeitet Shards</translation></message>
+    <message><source>Control and node: also votes</source><translation>Control und Node: stimmt auch ab</translation></message>
+    <message><source>Edge, control and node: can also lead</source><translation>Edge, Control und Node: kann auch Leader sein</translation></message>
+    <message><source>Rack or availability zone (optional)</source><translation>Rack oder Verfügbarkeitszone (optional)</translation></message>
+    <message><source>Copy command</source><translation>Befehl kopieren</translation></message>
+    <message><source>Enter a name for the machine.</source><translation>Einen Namen für die Maschine eingeben.</translation></message>
+    <message><source>%1 has joined the cluster. Enter another name to add another machine.</source><translation>%1 ist dem Cluster beigetreten. Für eine weitere Maschine einen anderen Namen eingeben.</translation></message>
+    <message><source>Create a join token to see the command.</source><translation>Ein Token erzeugen, um den Befehl zu sehen.</translation></message>
+    <message><source>Enter the host and port at which the other machines reach this one, such as 10.0.0.4:7400.</source><translation>Host und Port eingeben, unter denen die anderen Maschinen diese erreichen, etwa 10.0.0.4:7400.</translation></message>
+    <message><source>On a control machine, with DIR as its data directory:</source><translation>Auf einer Control-Maschine, mit DIR als ihrem Datenverzeichnis:</translation></message>
+    <message><source>Copy the token file to the new machine, and run there:</source><translation>Die Token-Datei auf die neue Maschine kopieren und dort ausführen:</translation></message>
+    <message><source>Run this on the new machine. The token is a secret and is valid for 24 hours.</source><translation>Auf der neuen Maschine ausführen. Das Token ist geheim und 24 Stunden gültig.</translation></message>
+    <message><source>Only a control machine can create a token for these roles.</source><translation>Nur eine Control-Maschine kann ein Token für diese Rollen erzeugen.</translation></message>
+    <message><source>etcd stores the control log and elects the leader.</source><translation>etcd speichert das Control-Log und wählt den Leader.</translation></message>
+    <message><source>1 member: commits are durable on this machine only.</source><translation>1 Mitglied: Commits sind nur auf dieser Maschine gesichert.</translation></message>
+    <message><source>No other member could take over.</source><translation>Kein anderes Mitglied könnte übernehmen.</translation></message>
+    <message><source>Only a machine with the role edge can take over.</source><translation>Nur eine Maschine mit der Rolle edge kann übernehmen.</translation></message>
+    <message><source>etcd does not let you choose the leader.</source><translation>Mit etcd lässt sich der Leader nicht auswählen.</translation></message>
+    <message><source>External members vote, but cannot run the job.</source><translation>Externe Mitglieder stimmen ab, können den Job aber nicht ausführen.</translation></message>
+    <message><source>Select a follower to make it the leader.</source><translation>Einen Follower auswählen, um ihn zum Leader zu machen.</translation></message>
+    <message><source>Term %1 began before the retained log.</source><translation>Term %1 begann vor dem aufbewahrten Log.</translation></message>
+    <message><source>Term %1 began at %2 UTC.</source><translation>Term %1 begann um %2 UTC.</translation></message>
+    <message><source>Term %1 began at %2 UTC, after %3 without a leader.</source><translation>Term %1 begann um %2 UTC, nach %3 ohne Leader.</translation></message>
+    <message><source>No leader is recorded in this time range.</source><translation>In diesem Zeitraum ist kein Leader verzeichnet.</translation></message>
+    <message><source>Shard map commits in this range: %1.</source><translation>Commits der Shard-Karte in diesem Zeitraum: %1.</translation></message>
+    <message><source>leaving</source><translation>tritt aus</translation></message>
+    <message><source>drained</source><translation>geleert</translation></message>
+    <message><source>draining</source><translation>wird geleert</translation></message>
+    <message><source>, protocol %1</source><translation>, Protokoll %1</translation></message>
+    <message><source>Version</source><translation>Version</translation></message>
+    <message><source>Add a machine…</source><translation>Maschine hinzufügen…</translation></message>
+    <message><source>Drain</source><translation>Leeren</translation></message>
+    <message><source>Remove</source><translation>Entfernen</translation></message>
+    <message><source>Select a row with a node to drain or cordon it.</source><translation>Eine Zeile mit einem Knoten auswählen, um ihn zu leeren oder zu sperren.</translation></message>
+    <message><source>Select a machine to drain, cordon or remove it.</source><translation>Eine Maschine auswählen, um sie zu leeren, zu sperren oder zu entfernen.</translation></message>
+    <message><source>To remove the leader, first let another machine take over in the Raft tab.</source><translation>Um den Leader zu entfernen, zuerst im Tab Raft eine andere Maschine übernehmen lassen.</translation></message>
+    <message><source>This machine is removed as soon as its shards have moved.</source><translation>Diese Maschine wird entfernt, sobald ihre Shards verschoben sind.</translation></message>
+    <message><source>This job runs in one process, and its nodes are threads.</source><translation>Dieser Job läuft in einem Prozess, und seine Knoten sind Threads.</translation></message>
+    <message><source>Nodes</source><translation>Knoten</translation></message>
+    <message><source>Make leader</source><translation>Zum Leader</translation></message>
+    <message><source>Failover drill</source><translation>Failover-Übung</translation></message>
+    <message><source>Membership</source><translation>Mitgliedschaft</translation></message>
+    <message><source>Add member %1</source><translation>Mitglied %1 hinzufügen</translation></message>
+    <message><source>Remove member %1</source><translation>Mitglied %1 entfernen</translation></message>
+    <message><source>Replace member %1</source><translation>Mitglied %1 ersetzen</translation></message>
+    <message><source>Leader over time</source><translation>Leader im Zeitverlauf</translation></message>
+    <message><source>unknown member</source><translation>unbekanntes Mitglied</translation></message>
+    <message><source>commits</source><translation>Commits</translation></message>
+    <message><source>Match index</source><translation>Match-Index</translation></message>
     <message><source>Test</source><translation>Test</translation></message>
     <message><source>This misses the recovery target: split or move the shard, or add a standby.</source><translation>Das verfehlt das Wiederherstellungsziel: den Shard teilen oder verschieben oder einen Standby hinzufügen.</translation></message>
     <message><source>The shard map has changed. Review the new state and try again.</source><translation>Die Shard-Karte hat sich geändert. Den neuen Stand ansehen, dann wiederholen.</translation></message>
@@ -1419,6 +1510,11 @@
     <message><source>key field is missing</source><translation>das Schlüsselfeld fehlt</translation></message>
     <message><source>key is neither text nor a number</source><translation>der Schlüssel ist weder Text noch Zahl</translation></message>
     <message><source>key is not valid UTF-8</source><translation>der Schlüssel ist kein gültiges UTF-8</translation></message>
+    <message><source>transfer leadership to %1: started</source><translation>Übergabe der Führung an %1: gestartet</translation></message>
+    <message><source>the leading machine is killed and restarts</source><translation>die führende Maschine wird hart beendet und startet neu</translation></message>
+    <message><source>a new leader was elected after %1 ms, and control resumed after %2 ms</source><translation>ein neuer Leader war nach %1 ms gewählt, und Control lief nach %2 ms wieder</translation></message>
+    <message><source>created a join token for nodes, valid for 24 hours</source><translation>Token für den Beitritt von Knoten erzeugt, 24 Stunden gültig</translation></message>
+    <message><source>remove machine %1: started; stop its process once it has left</source><translation>Entfernen der Maschine %1: gestartet; danach ihren Prozess beenden</translation></message>
     <message><source>kill-leader</source><translation>Ausfall des Leaders</translation></message>
     <message><source>kill-leader: %1</source><translation>Ausfall des Leaders: %1</translation></message>
     <message><source>kill-leader: in progress</source><translation>Ausfall des Leaders: läuft noch</translation></message>
