@@ -83,7 +83,7 @@ int tell(const CtlFlags& flags, CommandBody body)
     } else if (!reply->joinToken.empty()) {
         printed = printOut(shown(reply->joinToken) + "\n");
     } else if (reply->ok) {
-        printed = printOut(shown(reply->message) + "\n" + hitLines(*reply)
+        printed = printOut(shown(reply->message) + "\n" + hitLines(*reply) + tailLines(reply->tail)
                            + forecastLines(reply->forecast));
     }
     return reply->ok ? printed : reportError(Error{reply->code, reply->message});
@@ -520,6 +520,8 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addAutoscaling(*ctl, flags, exitCode);
     addMachines(*ctl, flags, exitCode);
     addLoadHistory(*ctl, flags, exitCode);
+    ctl->add_subcommand("tail", "show recent input records and output rows")
+        ->callback([flags, &exitCode] { exitCode = tell(*flags, TailCommand{}); });
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");
     CLI::Option* offset =
         addOption(*command, "--offset OFFSET", flags->locate.offset, "record at this offset");

@@ -12,6 +12,37 @@ namespace foreshard {
 
 using Json = nlohmann::ordered_json;
 
+namespace {
+
+Json tailJson(const std::vector<TailRow>& rows)
+{
+    Json json = Json::array();
+    for (const TailRow& row : rows) {
+        json.push_back({{"offset", row.offset},
+                        {"shard", row.shard.value},
+                        {"key", row.key},
+                        {"text", row.text},
+                        {"rejected", row.rejected}});
+    }
+    return json;
+}
+
+}  // namespace
+
+std::string tailLines(const Tail& tail)
+{
+    std::string lines;
+    for (const TailRow& row : tail.input) {
+        lines += (row.rejected ? "rejected\t" : "input\t") + std::to_string(row.offset) + '\t'
+                 + printable(row.text) + '\n';
+    }
+    for (const TailRow& row : tail.output) {
+        lines += "output\t" + std::to_string(row.offset) + '\t' + printable(row.key) + '\t'
+                 + printable(row.text, LineEnds::kKeep) + '\n';
+    }
+    return lines;
+}
+
 std::string replyJson(const CommandReply& reply, const DrillSnapshot* drill)
 {
     Json json = {{"ok", reply.ok}, {"message", reply.message}, {"version", reply.version}};
@@ -21,6 +52,10 @@ std::string replyJson(const CommandReply& reply, const DrillSnapshot* drill)
     json["forecast"] = forecastJson(reply.forecast);
     if (drill != nullptr) json["drill"] = drillJson(*drill);
     if (!reply.joinToken.empty()) json["join_token"] = reply.joinToken;
+    if (!reply.tail.input.empty() || !reply.tail.output.empty()) {
+        json["input"] = tailJson(reply.tail.input);
+        json["output"] = tailJson(reply.tail.output);
+    }
     json["hits"] = Json::array();
     for (const LocateHit& hit : reply.hits) {
         json["hits"].push_back({{"verified", hit.verified},

@@ -10,5 +10,6 @@ namespace foreshard {
 std::string replyJson(const CommandReply& reply, const DrillSnapshot* drill = nullptr);
 // A line per hit of a look-up; empty when there is none.
 std::string hitLines(const CommandReply& reply);
+std::string tailLines(const Tail& tail);
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "app/links/kept_history.h"
 #include "engine/archive/locate.h"
+#include "engine/archive/stored_tail.h"
 #include "engine/directory/data_format.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/write_times.h"
@@ -172,8 +173,10 @@ CommandReply ArchiveLink::refusal() const
 void ArchiveLink::answer(const Command& command)
 {
     CommandReply reply;
-    if (const auto* what = std::get_if<LocateCommand>(&command.body)) {
-        const Result<CommandReply> found = locate(disk_, dataDirectory_, *what);
+    const auto* what = std::get_if<LocateCommand>(&command.body);
+    if (what != nullptr || std::holds_alternative<TailCommand>(command.body)) {
+        const Result<CommandReply> found = what != nullptr ? locate(disk_, dataDirectory_, *what)
+                                                           : storedTail(disk_, dataDirectory_);
         if (found.ok()) {
             reply = *found;
         } else {

@@ -57,11 +57,13 @@ fs_add_module(engine_control_core
         view/closing_forecast.cpp
         view/edge_table.cpp
         view/effects.cpp
+        view/flow_meter.cpp
         view/load_core.cpp
         view/load_tracker.cpp
         view/node_speeds.cpp
         view/node_table.cpp
         view/sink_monitor.cpp
+        view/tail_collector.cpp
     DEPENDS fs_engine_capacity fs_engine_control_log fs_engine_predict)
 # How it meets the world.
 fs_add_module(engine_control

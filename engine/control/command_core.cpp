@@ -52,6 +52,7 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
                 answered(text.ok() ? dryRun(command, *text) : text);
             },
             [&](const DecideCommand& m) { decide(now, from, command, m, effects); },
+            [&](const TailCommand&) { tails_.take(now, from, command.id, view_.nodes, effects); },
             [&](const LocateCommand& m) { locate(now, from, command, m, effects); },
             [&](const RestoreCommand& m) {
                 if (life_.stopping && view_.owner(m.shard) != nullptr)

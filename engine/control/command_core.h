@@ -11,6 +11,7 @@
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 #include "engine/control/view/engine_life.h"
+#include "engine/control/view/tail_collector.h"
 #include "engine/model/command.h"
 
 #include <cstdint>
@@ -36,7 +37,7 @@ public:
 
     // `firstId` numbers the look-ups: an answer to an earlier control must match none of them.
     CommandCore(const ControlView& view, const EngineLife& life, Parts parts, std::uint64_t firstId)
-        : view_(view), life_(life), parts_(parts), nextId_(firstId)
+        : view_(view), life_(life), parts_(parts), tails_(firstId), nextId_(firstId)
     {
     }
 
@@ -44,6 +45,7 @@ public:
     Status admissible(const Command& command) const;
     void take(Instant now, const std::string& from, const Command& command, Effects& effects);
     void located(const LocateReply& reply, Effects& effects);
+    TailCollector& tails() { return tails_; }
     // Outcome of an append with a ticket of this part.
     void committed(Instant now, std::uint64_t number, const Result<LogIndex>& index,
                    Effects& effects);
@@ -104,6 +106,7 @@ private:
     std::map<std::uint64_t, Asked> proposed_;
     std::map<std::uint64_t, LookUp> lookUps_;
     std::map<std::string, Watching> watchers_;
+    TailCollector tails_;
     std::uint64_t nextId_;
     std::uint64_t nextTicket_ = 1;
 };

@@ -190,7 +190,10 @@ void ControlCore::message(Instant now, const std::string& from, const Message& m
                        life_.leaving = supervisor_.membersLeaving();
                        asked_.commands.take(now, from, m, effects);
                    },
-                   [&](const LocateReply& m) { asked_.commands.located(m, effects); },
+                   [&](const LocateReply& m) {
+                       if (!from.starts_with("node/")) return asked_.commands.located(m, effects);
+                       asked_.commands.tails().heard(now, from, m, effects);
+                   },
                    [](const auto&) {},  // meant for other receivers
                },
                message);
@@ -274,6 +277,7 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     ownership_.spread(now, effects);
     ownership_.routes().sendOwed(now, effects);
     asked_.drills.step(now, effects);
+    asked_.commands.tails().tick(now, effects);
     // What follows looks at every shard. Plans do so just once, and few are open at a time: at a
     // slow pace, a large cluster would get through fewer of them than a small one.
     const bool due = ++ticks_.count % slowPace(view_.assignment.shards.size()) == 0;

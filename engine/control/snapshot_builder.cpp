@@ -96,6 +96,8 @@ void SnapshotBuilder::heard(const Recovered& recovered)
 void SnapshotBuilder::sample(Instant now)
 {
     figures_.sample(now, view_.edge.report().source.bytesIn);
+    const auto reported = [this](ShardId shard) { return view_.reported(shard); };
+    flow_.sample(now, view_.edge.report(), view_.assignment, reported, parts_.sink.status().rows);
     latency_.sample(now);
     outputLatency_.sample(now);
 }
@@ -409,6 +411,7 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.deadLetters = view_.letters.count();
     snapshot.refusedMessages = engine.refusedMessages;
     snapshot.sink = sink();
+    snapshot.flow = flow_.flow();
     snapshot.operators = operators();
     return snapshot;
 }

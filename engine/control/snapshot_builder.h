@@ -11,6 +11,7 @@
 #include "engine/control/shards/ownership_core.h"
 #include "engine/control/shards/recovery_forecast.h"
 #include "engine/control/view/control_view.h"
+#include "engine/control/view/flow_meter.h"
 #include "engine/control/view/load_tracker.h"
 #include "engine/control/view/sink_monitor.h"
 #include "engine/model/snapshot.h"
@@ -93,6 +94,7 @@ private:
     std::vector<OperatorSnapshot> operators_;  // when all shards were last heard of
     HistoryRings rings_;
     RunFigures figures_;
+    FlowMeter flow_;
     LatencyFigures latency_;        // until records were applied
     LatencyFigures outputLatency_;  // until the sink had their outputs
     std::uint64_t seq_ = 0;

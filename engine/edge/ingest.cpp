@@ -111,6 +111,8 @@ void Ingest::readSoon(Nanos delay)
 
 void Ingest::goOn()
 {
+    if (reading_.blockedAt) reading_.blocked += env_.strand.now() - *reading_.blockedAt;
+    reading_.blockedAt.reset();
     if (boxes_.batchesInFlight() >= options_.compressFromBatches)
         compressUntil_ = boxes_.span().last + kCompressedBatches;
     if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
@@ -132,6 +134,7 @@ void Ingest::goOn()
         case ReadStep::kWaitForSpace:
             return readSoon(kSpaceAgain);
         case ReadStep::kWaitForBacklog:
+            reading_.blockedAt = env_.strand.now();
             return readSoon(kIdle);
         case ReadStep::kRead:
         case ReadStep::kWrite:
@@ -312,6 +315,7 @@ void Ingest::closeTick(Nanos span, EdgeReport& report)
 {
     report.shards = batches_.closeTick(span);
     report.offer = reading_.offer.report(env_.strand.now(), notes_.hasEnded());
+    report.source.blockedNanos = reading_.blocked.count();
     report.offer.busy = batches_.busiest();
 }
 

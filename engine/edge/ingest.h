@@ -99,6 +99,8 @@ private:
         bool holds = false;    // see SourceReader::Read::heldFor
         bool ended = false;    // the last block was read
         std::uint64_t openRowLine = 0;
+        std::optional<Instant> blockedAt;  // by backpressure
+        Nanos blocked{0};
         QuietTimer quiet;
         OfferCounter offer;
     };

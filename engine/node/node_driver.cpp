@@ -89,8 +89,11 @@ Status NodeDriver::start()
 void NodeDriver::say(const char* to, const Message& message)
 {
     if (std::holds_alternative<Recovered>(message)) ticks_.report = {};  // with the next tick
-    if (!std::holds_alternative<Applied>(message))
-        return env_.network.send(address_, to, encode(message));
+    if (!std::holds_alternative<Applied>(message)) {
+        SharedBytes bytes = encode(message);
+        if (std::holds_alternative<OutputBatch>(message)) applying_.recent.addOutputs(bytes);
+        return env_.network.send(address_, to, std::move(bytes));
+    }
     // Each would wake the edge. Those of the frames that came together go together.
     applied_.push_back(encode(message));
     if (applied_.size() >= kAppliedAtOnce || inbox_.size() <= 1) sayApplied();
@@ -137,6 +140,7 @@ void NodeDriver::onMessage(const std::string& from, SharedBytes message)
             },
             [&](const Quarantined& m) { with(m, [&](auto& r) { r.onQuarantined(m); }); },
             [&](const OutputTaken& m) { with(m, [&](auto& r) { r.onTaken(m); }); },
+            [&](const Command& m) { onCommand(m); },
             [&](const Revoke& m) {
                 const auto it = shards_.find(m.shard);
                 if (it != shards_.end() && it->second->epoch() <= m.epoch) shards_.erase(it);
@@ -158,6 +162,15 @@ void NodeDriver::onAnswer(const CheckpointAnswer& answer)
     if (ShardRunner* runner = runnerOf(answer)) runner->onAnswer(answer);
 }
 
+void NodeDriver::onCommand(const Command& command)
+{
+    if (!std::holds_alternative<TailCommand>(command.body)) return;
+    LocateReply answer;
+    answer.id = command.id;
+    answer.reply.tail = applying_.recent.tail();
+    say("control", answer);
+}
+
 void NodeDriver::applyNextFrame()
 {
     Result<SharedFrame> frame =
@@ -168,6 +181,7 @@ void NodeDriver::applyNextFrame()
         const bool wanted = it != shards_.end() && !it->second->fenced() && !it->second->gaveUp();
         if (wanted) it->second->onFrame(*frame);
         if (wanted && it->second->gone()) return;
+        if (frame->header.records > 0) applying_.recent.addFrame(std::move(inbox_.front()));
     }
     inbox_.pop_front();
     if (inbox_.empty()) sayApplied();

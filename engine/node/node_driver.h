@@ -3,6 +3,7 @@
 // it, and reports every 50 ms. Destroying it is what a crash of the node looks like to everybody
 // else: nothing is said and nothing is saved. Lives on its own strand.
 #include "engine/node/pack_queue.h"
+#include "engine/node/recent_messages.h"
 #include "engine/node/shard_runner.h"
 
 #include <atomic>
@@ -50,6 +51,7 @@ private:
     void say(const char* to, const Message& message);
     void sayApplied();
     void onAnswer(const CheckpointAnswer& answer);
+    void onCommand(const Command& command);
     void applyNextFrame();
     void packIfDue();
     void packNext();
@@ -77,6 +79,7 @@ private:
         explicit Applying(const OperatorSpec& spec) : applier(spec, costs) {}
         CostMeter costs;
         FrameApplier applier;
+        RecentMessages recent;
     } applying_{options_.operatorSpec};
     std::unique_ptr<CheckpointStore> store_;
     std::optional<NodeContext> context_;

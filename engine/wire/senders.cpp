@@ -30,7 +30,7 @@ bool maySayToControl(std::string_view from, WireType type)
         case WireType::kScrubReply:
             return from == "query";
         case WireType::kLocateReply:
-            return from == "query" || from == "history";
+            return from == "query" || from == "history" || isNode(from);
         case WireType::kPredictReply:
         case WireType::kCapacityReply:
             return from == "predictor";
@@ -71,6 +71,7 @@ bool maySayToNode(std::string_view from, WireType type)
         case WireType::kCheckpointNow:
         case WireType::kCheckpointAnswer:
         case WireType::kQuarantined:
+        case WireType::kCommand:  // a node answers only TailCommand
             return from == "control";
         case WireType::kFrame:
         case WireType::kColumnFrame:

@@ -1,0 +1,98 @@
+#include "engine/control/view/flow_meter.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace foreshard {
+
+void ArrivalMarks::update(Instant now, std::uint64_t arrived, std::uint64_t records,
+                          std::uint64_t processed)
+{
+    Mark newest{now, arrived, records};
+    for (; !marks_.empty() && marks_.back().position >= arrived; marks_.pop_back())
+        newest.at = marks_.back().at;
+    marks_.push_back(newest);
+    // A replay repeats positions that were processed before.
+    const std::uint64_t done = std::max(processed, processed_.position);
+    const auto waiting = std::find_if(marks_.begin(), marks_.end(),
+                                      [done](const Mark& mark) { return mark.position > done; });
+    if (waiting != marks_.begin()) processed_ = *(waiting - 1);
+    marks_.erase(marks_.begin(), waiting);
+    if (marks_.size() <= kMarksMax) return;
+    // Joins the two marks that cover the shortest time, so that the error stays evenly small.
+    auto closest = marks_.begin();
+    for (auto mark = closest; mark + 2 != marks_.end(); ++mark) {
+        if (mark[2].at - mark->at < closest[2].at - closest->at) closest = mark;
+    }
+    closest[1].at = closest->at;
+    marks_.erase(closest);
+}
+
+Nanos ArrivalMarks::oldestAge(Instant now) const
+{
+    return marks_.empty() ? Nanos{0} : now - marks_.front().at;
+}
+
+std::uint64_t ArrivalMarks::waitingRecords() const
+{
+    if (marks_.empty()) return 0;
+    return marks_.back().records - std::min(marks_.back().records, processed_.records);
+}
+
+void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentState& assignment,
+                       const Reported& reported, std::uint64_t sinkRows)
+{
+    const Totals totals{Nanos{edge.offer.uptimeNanos}, edge.source.recordsIn, sinkRows,
+                        Nanos{edge.source.blockedNanos}};
+    const bool restarted =
+        !totals_.empty()
+        && (totals.uptime < totals_.back().uptime || totals.read < totals_.back().read);
+    if (restarted) *this = {};
+    flow_ = {.measured = true};
+    measureRates(totals);
+    std::erase_if(
+        shards_, [&assignment](const auto& one) { return !assignment.shards.contains(one.first); });
+    Nanos lag{0};
+    for (const EdgeShardReport& shard : edge.shards) {
+        if (!assignment.shards.contains(shard.tick.shard)) continue;
+        const NodeShardReport* owner = reported(shard.tick.shard);
+        ArrivalMarks& marks = shards_[shard.tick.shard];
+        marks.update(now, shard.lastN, shard.recordsIn, owner == nullptr ? 0 : owner->applied);
+        lag = std::max(lag, marks.oldestAge(now));
+        flow_.unappliedRecords += std::min(marks.waitingRecords(), shard.bufferedRecords);
+        if (owner != nullptr && owner->outputsFull) ++flow_.shardsBlocked;
+    }
+    // The unfinished last line of a followed file is not lag.
+    flow_.unreadRecords = edge.offer.waiting > 1 ? edge.offer.waiting : 0;
+    const std::uint64_t offered = totals.read + flow_.unreadRecords;
+    source_.update(now, offered, offered,
+                   totals.read - std::min(totals.read, flow_.unappliedRecords));
+    lag = std::max(lag, source_.oldestAge(now));
+    flow_.lagMs = std::chrono::duration_cast<std::chrono::milliseconds>(lag).count();
+}
+
+void FlowMeter::measureRates(const Totals& newest)
+{
+    constexpr Nanos kReadWindow = 1s;
+    // Sinks write in bursts, one for each checkpoint.
+    constexpr Nanos kWindow = 5s;
+    if (totals_.empty() || newest.uptime > totals_.back().uptime) totals_.push_back(newest);
+    while (totals_.size() > 2 && newest.uptime - totals_[1].uptime >= kWindow)
+        totals_.pop_front();
+    if (totals_.size() < 2) return;
+    const Totals& oldest = totals_.front();
+    const Totals* recent = &oldest;
+    for (const Totals& one : totals_) {
+        if (newest.uptime - one.uptime >= kReadWindow) recent = &one;
+    }
+    flow_.readPerSecond =
+        static_cast<double>(newest.read - recent->read) / toSeconds(newest.uptime - recent->uptime);
+    const double seconds = toSeconds(newest.uptime - oldest.uptime);
+    // A restarted sink counts from zero.
+    const std::uint64_t before = oldest.written <= newest.written ? oldest.written : 0;
+    flow_.writtenPerSecond = static_cast<double>(newest.written - before) / seconds;
+    flow_.sourceBlocked =
+        clampPpm(std::min(1.0, toSeconds(newest.blocked - oldest.blocked) / seconds) * kOneNode);
+}
+
+}  // namespace foreshard
