@@ -140,12 +140,15 @@ const FolderTable& allowedConsoleFolders()
         {"board", {"theme", "bridge", "models", "widgets"}},
         {"timeline", {"theme", "bridge", "models", "widgets"}},
         {"cluster", {"theme", "bridge", "models", "widgets"}},
+        {"forecast", {"theme", "bridge", "models", "widgets"}},
         {"heatmap", {"theme", "bridge", "models", "widgets"}},
         {"views",
-         {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap", "cluster"}},
+         {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap", "forecast",
+          "cluster"}},
         {"start", {"theme", "bridge", "models", "widgets", "views"}},
         {"window",
-         {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "views"}},
+         {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "forecast",
+          "views"}},
     };
     return kTable;
 }

@@ -337,8 +337,7 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
                  : tr("No engine is running: the next start replays about %1 records.")
                        .arg(formatCount(shard.bufferedRecords)));
     band_->setVisible(live);
-    if (live)
-        band_->show(tr("Load"), bridge_.history().samples(shard.id), bridge_.snapshot()->wallMs);
+    if (live) band_->setScene(secondsScene(bridge_, {.shard = shard.id}));
 }
 
 void InspectorPanel::showSeveral(const ClusterSnapshot& snapshot)
@@ -396,8 +395,7 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
         setText(nodePage_.values[i], values[i]);
     setText(nodePage_.answer, live ? answerOf(node, *bridge_.snapshot()) : QString());
     nodeBand_->setVisible(live);
-    if (live)
-        nodeBand_->show(tr("Load"), bridge_.history().samples(node.id), bridge_.snapshot()->wallMs);
+    if (live) nodeBand_->setScene(secondsScene(bridge_, {.node = node.id}));
     if (kill_ == nullptr) return;
     cordon_->setText(node.cordoned ? tr("Uncordon") : tr("Cordon"));
     kill_->setEnabled(node.state != NodeState::kDead && bridge_.takesCommands());

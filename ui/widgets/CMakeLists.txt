@@ -4,4 +4,5 @@ fs_add_module(ui_widgets
         shard_lanes.cpp
         change_dialog.cpp wheel_guard.cpp
         time_axis.cpp
+        forecast_painter.cpp forecast_scene.cpp
     DEPENDS fs_ui_bridge)

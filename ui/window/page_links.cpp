@@ -2,12 +2,12 @@
 
 #include "ui/board/board_view.h"
 #include "ui/bridge/shard_commands.h"
+#include "ui/forecast/forecast_view.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/inspector/inspector_panel.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/events_view.h"
-#include "ui/views/forecast_view.h"
 #include "ui/views/load_charts.h"
 #include "ui/views/operators_view.h"
 #include "ui/views/results_view.h"
@@ -65,7 +65,6 @@ void linkShards(const WindowParts& parts)
 void linkForecast(const WindowParts& parts)
 {
     const auto* forecast = parts.pages->view<ForecastView>();
-    QObject::connect(forecast, &ForecastView::killRequested, &parts.window, &MainWindow::killNode);
     QObject::connect(forecast, &ForecastView::editRequested, &parts.window,
                      [&parts](const ProposalSnapshot& open) {
                          parts.pages->showView(QStringLiteral("board"));

@@ -3,14 +3,14 @@
 #include "ui/board/board_view.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/shard_commands.h"
+#include "ui/forecast/forecast_view.h"
+#include "ui/inspector/inspector_dock.h"
+#include "ui/inspector/inspector_panel.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
 #include "ui/theme/translation.h"
-#include "ui/views/forecast_view.h"
 #include "ui/window/drawer.h"
 #include "ui/window/handbook.h"
-#include "ui/inspector/inspector_dock.h"
-#include "ui/inspector/inspector_panel.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/layouts.h"
 #include "ui/window/main_window.h"
@@ -53,7 +53,13 @@ QAction* WindowMenus::addTo(QMenu* menu, const QString& text, const QKeySequence
     return action;
 }
 
-WindowMenus::WindowMenus(const WindowParts& parts, bool persist) : QObject(&parts.window), parts_(parts), window_(parts.window), bridge_(parts.bridge), theme_(parts.theme), persist_(persist)
+WindowMenus::WindowMenus(const WindowParts& parts, bool persist)
+    : QObject(&parts.window),
+      parts_(parts),
+      window_(parts.window),
+      bridge_(parts.bridge),
+      theme_(parts.theme),
+      persist_(persist)
 {
     // A desktop's own bar has room for one of a window's clusters only.
     if (!window_.isWindow()) window_.menuBar()->setNativeMenuBar(false);
@@ -99,15 +105,17 @@ void WindowMenus::buildViewMenu()
     auto* menu = window_.menuBar()->addMenu(tr("&View"));
     addPageActions(menu);
     menu->addSeparator();
-    for (QAction* action : {parts_.board->tableAction(), parts_.board->filterAction(), parts_.inspector->allowAction()}) {
+    for (QAction* action : {parts_.board->tableAction(), parts_.board->filterAction(),
+                            parts_.inspector->allowAction()}) {
         menu->addAction(action);
         actions_.append(action);
     }
     setThemedIcon(parts_.board->tableAction(), QStringLiteral("table"), theme_);
     auto* drawer =
         addTo(menu, tr("Alerts, tasks, audit, events"), QKeySequence(QStringLiteral("Ctrl+J")));
-    connect(drawer, &QAction::triggered, this,
-            [this] { parts_.drawer->isOpen() ? parts_.drawer->close() : parts_.drawer->open(Drawer::kAlerts); });
+    connect(drawer, &QAction::triggered, this, [this] {
+        parts_.drawer->isOpen() ? parts_.drawer->close() : parts_.drawer->open(Drawer::kAlerts);
+    });
     addFreezeAction(menu);
     auto* time = addTo(menu, tr("Rewind"), QKeySequence(QStringLiteral("Ctrl+T")));
     time->setToolTip(tr("Arrow keys, comma and period move in time; End returns to live"));
@@ -116,9 +124,10 @@ void WindowMenus::buildViewMenu()
     buildThemeMenu(menu);
     letReduceMotion(*addTo(menu, tr("Reduce motion")), window_, persist_);
     auto* layouts = menu->addMenu(tr("Layout"));
-    new Layouts({window_, *parts_.inspector, *parts_.drawer, [this] { return window_.currentView(); },
-                 [this](const QString& page) { window_.showView(page); }},
-                persist_, *layouts);
+    new Layouts(
+        {window_, *parts_.inspector, *parts_.drawer, [this] { return window_.currentView(); },
+         [this](const QString& page) { window_.showView(page); }},
+        persist_, *layouts);
     buildLanguageMenu(menu);
     auto* restore = addTo(menu, tr("Restore default layout"));
     connect(restore, &QAction::triggered, &window_, &MainWindow::restoreDefaultLayout);
@@ -130,14 +139,16 @@ void WindowMenus::addPageActions(QMenu* menu)
     for (const Page& page : pages()) {
         QAction* action = addTo(menu, page.title, keyOfPage(place));
         setThemedIcon(action, page.iconName(), theme_);
-        connect(action, &QAction::triggered, this, [this, place] { parts_.pages->showPage(static_cast<int>(place)); });
+        connect(action, &QAction::triggered, this,
+                [this, place] { parts_.pages->showPage(static_cast<int>(place)); });
         ++place;
     }
     QMenu* tabs = menu->addMenu(tr("Go to tab"));
     for (const Page& page : pages()) {
         for (const PageView& view : page.views) {
             if (view.title == page.title) continue;
-            connect(addTo(tabs, view.title), &QAction::triggered, this, [this, name = view.name] { window_.showView(name); });
+            connect(addTo(tabs, view.title), &QAction::triggered, this,
+                    [this, name = view.name] { window_.showView(name); });
         }
     }
 }
@@ -145,11 +156,13 @@ void WindowMenus::addPageActions(QMenu* menu)
 void WindowMenus::addFreezeAction(QMenu* menu)
 {
     freezeAction_ = addTo(menu, {}, QKeySequence(QStringLiteral("Ctrl+Space")));
-    connect(freezeAction_, &QAction::triggered, this, [this] { bridge_.setPaused(!bridge_.paused()); });
+    connect(freezeAction_, &QAction::triggered, this,
+            [this] { bridge_.setPaused(!bridge_.paused()); });
     const auto relabel = [this] {
         const bool frozen = bridge_.paused();
         freezeAction_->setText(frozen ? tr("Go live") : tr("Freeze view"));
-        freezeAction_->setIcon(icon(frozen ? QStringLiteral("play") : QStringLiteral("pause"), theme_));
+        freezeAction_->setIcon(
+            icon(frozen ? QStringLiteral("play") : QStringLiteral("pause"), theme_));
     };
     connect(&bridge_, &EngineBridge::pausedChanged, this, relabel);
     connect(&theme_, &Theme::changed, this, relabel);
@@ -172,8 +185,10 @@ void WindowMenus::buildThemeMenu(QMenu* menu)
         action->setChecked(theme_.kind() == kind);
         setThemedIcon(action, QStringLiteral("theme"), theme_);
         group->addAction(action);
-        connect(action, &QAction::triggered, this, [this, kind = kind] { theme_.apply(*qApp, kind); });
-        connect(&theme_, &Theme::changed, action, [this, action, kind = kind] { action->setChecked(theme_.kind() == kind); });
+        connect(action, &QAction::triggered, this,
+                [this, kind = kind] { theme_.apply(*qApp, kind); });
+        connect(&theme_, &Theme::changed, action,
+                [this, action, kind = kind] { action->setChecked(theme_.kind() == kind); });
     }
 }
 
@@ -203,7 +218,8 @@ void WindowMenus::buildEngineMenu()
     auto* why = addTo(menu, tr("Explain the selected shard"), QKeySequence(Qt::Key_Y));
     connect(why, &QAction::triggered, this, [this] {
         if (const auto shard = bridge_.selectedShard()) return window_.askWhy(*shard);
-        parts_.messages->showNews(tr("Select a shard first: click its card, or use the arrow keys."));
+        parts_.messages->showNews(
+            tr("Select a shard first: click its card, or use the arrow keys."));
     });
     connect(parts_.inspector->panel(), &InspectorPanel::whyRequested, why, &QAction::trigger);
     // Their own page has the keys.
@@ -253,8 +269,8 @@ void WindowMenus::buildShardMenus()
     add(tr("Drain the selected node\u2026"), [this](NodeId one) { window_.drainNode(one); });
     add(tr("Cordon or uncordon the selected node"),
         [this](NodeId one) { toggleCordon(bridge_, one); });
-    QAction* kill =
-        add(tr("Kill the selected node (drill)\u2026"), [this](NodeId one) { window_.killNode(one); });
+    QAction* kill = add(tr("Kill the selected node (drill)\u2026"),
+                        [this](NodeId one) { window_.killNode(one); });
     setThemedIcon(kill, QStringLiteral("kill"), theme_);
     connect(&bridge_, &EngineBridge::selectionChanged, this, &WindowMenus::allowCommands);
     allowCommands();
@@ -269,7 +285,8 @@ void WindowMenus::buildHelpMenu()
     auto* book = addTo(menu, tr("Handbook"), QKeySequence::HelpContents);
     connect(book, &QAction::triggered, this, [this] {
         auto* handbook = new Handbook(theme_, &window_);
-        if (!handbook->openChapter(parts_.pages->currentView().title)) handbook->openChapter(parts_.pages->currentPage().title);
+        if (!handbook->openChapter(parts_.pages->currentView().title))
+            handbook->openChapter(parts_.pages->currentPage().title);
         handbook->show();
     });
     auto* tour = addTo(menu, tr("Tour in five steps"));
@@ -280,8 +297,8 @@ void WindowMenus::buildHelpMenu()
     about->setMenuRole(QAction::AboutRole);
     connect(about, &QAction::triggered, this, [this] {
         parts_.messages->showNews(tr("Foreshard %1: dynamic data sharding with predictive "
-                               "checkpointing. GPL-3.0-or-later.")
-                                .arg(QApplication::applicationVersion()));
+                                     "checkpointing. GPL-3.0-or-later.")
+                                      .arg(QApplication::applicationVersion()));
     });
 }
 

@@ -1,6 +1,7 @@
 #include "ui/window/window_news.h"
 
 #include "ui/bridge/work_aside.h"
+#include "ui/forecast/forecast_view.h"
 #include "ui/theme/formatting.h"
 #include "ui/window/main_window.h"
 #include "ui/window/standing.h"
@@ -39,8 +40,10 @@ void WindowNews::refreshStanding()
     StatusMessageBar::Standing standing = standingOf(bridge_, parts_.time->marks());
     standing.act = [this] {
         if (bridge_.paused()) return bridge_.setPaused(false);
-        if (bridge_.sight() == EngineSight::kLive)
+        if (bridge_.sight() == EngineSight::kLive) {
+            parts_.window.findChild<ForecastView*>()->showProposals();
             return parts_.window.jump({.page = QStringLiteral("forecast")});
+        }
         Q_EMIT parts_.window.connectRequested(bridge_.liveEndpoint());
     };
     parts_.messages->setStanding(std::move(standing));

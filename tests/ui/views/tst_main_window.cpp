@@ -2,11 +2,11 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
+#include "ui/forecast/forecast_view.h"
 #include "ui/inspector/inspector_panel.h"
 #include "ui/inspector/why_sheet.h"
 #include "ui/theme/icons.h"
 #include "ui/views/events_view.h"
-#include "ui/views/forecast_view.h"
 #include "ui/window/main_window.h"
 #include "ui/window/status_message_bar.h"
 

@@ -6,6 +6,7 @@
 #include "ui/bridge/happenings.h"
 #include "ui/bridge/policy_scores.h"
 #include "ui/cluster/leader_timeline.h"
+#include "ui/forecast/forecast_view.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/timeline/timeline_coordinates.h"
 #include "ui/timeline/timeline_scene.h"
@@ -17,6 +18,7 @@
 #include "ui/window/status_message_bar.h"
 
 #include <QLineEdit>
+#include <QTabWidget>
 #include <QTableView>
 #include <QtTest>
 
@@ -259,6 +261,7 @@ private Q_SLOTS:
         QCOMPARE(scores.front().policy.kind, PolicyKind::kFixed);
         QVERIFY(scores.back().checkpoints > 0 && scores.back().awayMs > 0);
         stage.window.showView(u"forecast"_s);
+        stage.window.findChild<ForecastView*>()->findChild<QTabWidget*>()->setCurrentIndex(2);
         QTRY_VERIFY(showsText(stage.window, u"; previously: "_s));
     }
 

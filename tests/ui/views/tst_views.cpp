@@ -4,10 +4,10 @@
 #include "tests/support/shown_words.h"
 #include "ui/cluster/leader_rules.h"
 #include "ui/cluster/raft_view.h"
+#include "ui/forecast/forecast_view.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/events_view.h"
-#include "ui/views/forecast_view.h"
 #include "ui/views/load_charts.h"
 #include "ui/views/load_charts_data.h"
 #include "ui/views/load_charts_panel.h"
@@ -69,31 +69,10 @@ private Q_SLOTS:
     void charts_tableOfAnotherShard_staysAValidModel();
     void events_findKey_leadsToTheFilter();
     void hits_copyKey_copiesTheChosenRows();
-    void forecast_openProposal_isAnswered();
     void forecast_openProposal_isRehearsed_withoutAWaitingWindow();
     void forecast_rehearsalOfAProposalThatIsGone_isNotShown();
-    void forecast_longVerdict_isShownWhole();
-    void forecast_drills_areAskedFor();
     void views_withoutAnEngine_sayWhatWouldBeHere();
 };
-
-void ViewsTest::forecast_openProposal_isAnswered()
-{
-    OpenProposal open;
-    QVERIFY(showsText(open.view, QStringLiteral("one is waiting for a decision")));
-    const auto* const proposals = open.view.findChildren<QTableView*>().front();
-    QAbstractItemModelTester tester(proposals->model());
-    QCOMPARE(proposals->model()->rowCount(), 2);
-    QVERIFY(proposals->model()->index(0, 3).data().toString() == QStringLiteral("split 5"));
-    for (QPushButton* button : open.view.findChildren<QPushButton*>()) {
-        if (button->text() != QStringLiteral("Accept")) continue;
-        QVERIFY(button->isEnabled());
-        QTest::mouseClick(button, Qt::LeftButton);
-    }
-    const auto& decided = std::get<DecideCommand>(open.bench.link.sent().back().body);
-    QVERIFY(decided.accept);
-    QCOMPARE(decided.proposal, std::uint64_t{2});
-}
 
 void ViewsTest::forecast_openProposal_isRehearsed_withoutAWaitingWindow()
 {
@@ -120,45 +99,6 @@ void ViewsTest::forecast_rehearsalOfAProposalThatIsGone_isNotShown()
     open.bench.run(2);
     QVERIFY(!showsText(open.view, QStringLiteral("without the plan")));
     QVERIFY(!showsText(open.view, QStringLiteral("Rehears")));
-}
-
-void ViewsTest::forecast_longVerdict_isShownWhole()
-{
-    ConsoleBench bench;
-    bench.theme.apply(*qApp, ThemeKind::kDark);
-    ForecastView view{bench.bridge, bench.theme};
-    view.resize(900, 690);
-    view.show();
-    bench.run(5);
-    const auto* const table = view.findChildren<QTableView*>().front();
-    const QModelIndex verdict = table->model()->index(1, 5);
-    const int sides = 24;  // padding of a cell, by the style sheet
-    const QRect room(0, 0, table->columnWidth(5) - sides, 10'000);
-    const QRect text =
-        table->fontMetrics().boundingRect(room, Qt::TextWordWrap, verdict.data().toString());
-    QVERIFY(text.height() > 3 * table->fontMetrics().height());
-    QVERIFY(table->rowHeight(1) >= text.height());
-    QVERIFY(table->rowViewportPosition(1) + table->rowHeight(1) <= table->viewport()->height());
-}
-
-void ViewsTest::forecast_drills_areAskedFor()
-{
-    ConsoleBench bench;
-    bench.run(5);
-    ForecastView view{bench.bridge, bench.theme};
-    view.show();
-    bench.bridge.selectNode(NodeId{2});
-    bench.run(2);
-    const QSignalSpy kills(&view, &ForecastView::killRequested);
-    std::set<DrillKind> asked;
-    const std::size_t before = bench.link.sent().size();
-    for (QAction* action : view.findChild<QMenu*>()->actions())
-        action->trigger();
-    for (std::size_t i = before; i < bench.link.sent().size(); ++i)
-        asked.insert(std::get<DrillCommand>(bench.link.sent()[i].body).kind);
-    QCOMPARE(asked.size(), std::size_t{4});
-    QCOMPARE(kills.size(), 1);
-    QCOMPARE(kills.front().front().value<NodeId>(), NodeId{2});
 }
 
 void ViewsTest::exportCsv_withAFilter_writesTheRowsShown()

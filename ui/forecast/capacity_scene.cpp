@@ -1,0 +1,130 @@
+#include "ui/forecast/capacity_scene.h"
+
+#include "ui/bridge/capacity_time.h"
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+
+namespace foreshard::ui {
+namespace {
+
+QString nodeChangeLabel(const PlannedAction& action)
+{
+    if (action.kind == CapacityActionKind::kPrepareShard) return u' ' + shardName(action.shard);
+    return action.toNodes > action.fromNodes
+               ? QStringLiteral("+%1").arg(action.toNodes - action.fromNodes)
+               : QStringLiteral("\u2212%1").arg(action.fromNodes - action.toNodes);
+}
+
+void addPastLines(const CapacitySnapshot& capacity, ForecastScene& scene)
+{
+    const std::int64_t fromMs = scene.range.fromMs - 5 * CapacityTime::kMsPerMinute;
+    bool differs = false;
+    for (const CapacitySample& sample : capacity.past) {
+        const std::int64_t atMs = sample.minute * CapacityTime::kMsPerMinute;
+        if (atMs < fromMs || atMs >= *scene.nowMs) continue;
+        scene.actual.push_back({atMs, sample.load});
+        scene.capacity.push_back({atMs, capacityValue(sample.nodes)});
+        scene.reactive.push_back({atMs, capacityValue(sample.reactiveNodes)});
+        differs = differs || (sample.reactiveNodes != 0 && sample.reactiveNodes != sample.nodes);
+        if (sample.forecast > 0)
+            scene.earlier.push_back({atMs, sample.forecast, sample.forecast, sample.forecast});
+    }
+    scene.actual.push_back({*scene.nowMs, capacity.offeredLoad});
+    if (!differs) scene.reactive.clear();
+}
+
+void addPlannedLine(const ClusterSnapshot& now, ForecastScene& scene)
+{
+    const ScenePoint current{*scene.nowMs, capacityValue(plannedNodesAt(now, 0))};
+    scene.capacity.push_back(current);
+    SceneLine& line = now.capacity.mode == AutoscaleMode::kAuto ? scene.planned : scene.capacity;
+    line.push_back(current);
+    for (const PlannedAction& action : now.capacity.planned) {
+        if (action.kind != CapacityActionKind::kPrepareShard && action.readyMs < scene.range.toMs)
+            line.push_back(
+                {std::max(action.readyMs, line.back().atMs), capacityValue(action.toNodes)});
+    }
+    line.push_back({scene.range.toMs, line.back().value});
+}
+
+void addFailureMarks(const ClusterSnapshot& now, std::vector<ForecastMark>& marks)
+{
+    constexpr WallMillis kSameFailureMs = 1000;
+    for (const RecoverySnapshot& one : now.recoveries) {
+        if (one.cause != RestoreCause::kNodeKilled && one.cause != RestoreCause::kNodeSilent)
+            continue;
+        const WallMillis at = one.wallMs - std::clamp<WallMillis>(one.totalMs, 0, one.wallMs);
+        // The last shard to recover represents the failure.
+        if (!marks.empty() && std::abs(marks.back().atMs - at) < kSameFailureMs) marks.pop_back();
+        marks.push_back({at,
+                         ForecastMarkKind::kFailure,
+                         {},
+                         QObject::tr("A node failed; its shards recovered in %1")
+                             .arg(formatMillis(static_cast<double>(one.totalMs)))});
+    }
+}
+
+}  // namespace
+
+Ppm capacityValue(std::uint32_t nodes)
+{
+    return nodes == 0 ? ScenePoint::kGap : clampPpm(static_cast<double>(nodes) * kOneNode);
+}
+
+std::vector<ForecastMark> forecastMarks(const ClusterSnapshot& now)
+{
+    const CapacityTime time(now);
+    std::vector<ForecastMark> marks;
+    addFailureMarks(now, marks);
+    for (const LoadExpectation& one : now.capacity.expectations) {
+        const QString factor = tenthsText(one.factor) + QChar(0xD7);
+        marks.push_back({time.toWall(one.fromMs), ForecastMarkKind::kEvent, u' ' + factor,
+                         QObject::tr("%1 the load is expected until %2")
+                             .arg(factor, clockMinuteText(one.untilMs))});
+    }
+    for (const FutureAction& one : plannedActions(now))
+        marks.push_back(
+            {one.wallMs, ForecastMarkKind::kPlanned, nodeChangeLabel(one.action), one.text});
+    for (const CapacityAction& one : now.capacity.actions) {
+        if (one.kind == CapacityActionKind::kPrepareShard) continue;
+        const PlannedAction taken{
+            .kind = one.kind, .fromNodes = one.fromNodes, .toNodes = one.toNodes};
+        marks.push_back({time.toWall(one.takenMs), ForecastMarkKind::kScaling,
+                         nodeChangeLabel(taken), plannedText(taken)});
+    }
+    for (const ProposalSnapshot& one : now.proposals)
+        marks.push_back(
+            {one.wallMs, ForecastMarkKind::kProposal, {}, QObject::tr("Proposal %1").arg(one.id)});
+    for (const PlanSnapshot& one : now.plans)
+        marks.push_back({one.wallMs, ForecastMarkKind::kMove, {}, engineText(one.reason, 100)});
+    return marks;
+}
+
+ForecastScene capacityScene(const ClusterSnapshot& now, std::int64_t pastMs, std::int64_t aheadMs)
+{
+    const CapacityTime time(now);
+    const std::int64_t nowMs = time.toClock(now.wallMs);
+    ForecastScene scene;
+    scene.title = QObject::tr("Job load and capacity");
+    scene.nowMs = nowMs;
+    scene.range = {nowMs - pastMs, nowMs + aheadMs};
+    scene.speed = time.speed();
+    if (now.capacity.mode != AutoscaleMode::kOff) scene.leadMs = now.capacity.terms.leadMs;
+    addPastLines(now.capacity, scene);
+    addPlannedLine(now, scene);
+    if (hasLongForecast(now)) scene.future = clusterFuture(now);
+    for (FuturePoint& point : scene.future)
+        point.wallMs = time.toClock(point.wallMs);
+    const FuturePoint last = futureAt(scene.future, scene.range.toMs);
+    if (std::erase_if(scene.future,
+                      [&](const FuturePoint& one) { return one.wallMs >= last.wallMs; })
+        > 0)
+        scene.future.push_back(last);
+    scene.marks = forecastMarks(now);
+    for (ForecastMark& mark : scene.marks)
+        mark.atMs = time.toClock(mark.atMs);
+    return scene;
+}
+
+}  // namespace foreshard::ui

@@ -1,0 +1,111 @@
+#include "ui/forecast/forecast_chart_panel.h"
+
+#include "ui/bridge/capacity_time.h"
+#include "ui/forecast/capacity_scene.h"
+#include "ui/forecast/card_list.h"
+
+#include <QAbstractItemView>
+#include <QBoxLayout>
+#include <QComboBox>
+#include <QLabel>
+
+namespace foreshard::ui {
+namespace {
+
+constexpr std::array<std::int64_t, 4> kChartHorizonsMs{kHorizonMs.back(), CapacityTime::kMsPerHour,
+                                                       6 * CapacityTime::kMsPerHour,
+                                                       24 * CapacityTime::kMsPerHour};
+
+int defaultHorizon(const ClusterSnapshot& now)
+{
+    const CapacitySnapshot& capacity = now.capacity;
+    if (capacity.clockSpeed > 1) return 2;
+    if (!hasLongForecast(now)) return 0;
+    if (!capacity.advice.curve.empty()) return capacity.historyMinutes < kMinutesPerDay ? 2 : 3;
+    const std::int64_t inMs =
+        std::ranges::min(capacity.expectations, {}, &LoadExpectation::fromMs).fromMs
+        - capacity.nowMs;
+    return inMs < kChartHorizonsMs[1] ? 1 : inMs < kChartHorizonsMs[2] ? 2 : 3;
+}
+
+}  // namespace
+
+ForecastChartPanel::ForecastChartPanel(EngineBridge& bridge, const Theme& theme, QWidget* parent)
+    : QFrame(parent),
+      bridge_(bridge),
+      title_(makeWrappedLabel(this, theme.title())),
+      horizon_(new QComboBox{this}),
+      band_(new ForecastBand{theme, this, ForecastDetail::kFull})
+{
+    setProperty("role", QStringLiteral("panel"));
+    auto* label = new QLabel{tr("Horizon"), this};
+    label->setProperty("role", QStringLiteral("soft"));
+    horizon_->setAccessibleName(label->text());
+    for (const std::int64_t ms : kChartHorizonsMs)
+        horizon_->addItem(roundedSpanText(ms));
+    auto* head = new QHBoxLayout;
+    head->setSpacing(space::kInCard);
+    head->addWidget(title_, 1);
+    head->addWidget(label);
+    head->addWidget(horizon_);
+    auto* column = new QVBoxLayout{this};
+    column->setContentsMargins(space::kBetweenCards, space::kInCard, space::kBetweenCards,
+                               space::kUnit);
+    column->setSpacing(0);
+    column->addLayout(head);
+    column->addWidget(band_, 1);
+    connect(horizon_, &QComboBox::activated, this, [this] {
+        chosen_ = true;
+        refresh(now_);
+    });
+    connect(band_, &ForecastBand::timeClicked, this, &ForecastChartPanel::showMoment);
+}
+
+void ForecastChartPanel::refresh(SnapshotPtr now)
+{
+    now_ = std::move(now);
+    horizon_->setEnabled(now_ != nullptr);
+    if (now_ && !chosen_ && !horizon_->view()->isVisible())
+        horizon_->setCurrentIndex(defaultHorizon(*now_));
+    band_->setScene(buildScene());
+    title_->setText(band_->scene().title);
+}
+
+ForecastScene ForecastChartPanel::buildScene() const
+{
+    ForecastScene scene;
+    if (!now_) {
+        scene.title = tr("Job load and capacity");
+        scene.emptyText = tr("Load, forecast and capacity appear here while the job is running.");
+        return scene;
+    }
+    const std::int64_t aheadMs =
+        kChartHorizonsMs[static_cast<std::size_t>(horizon_->currentIndex())];
+    const WallMillis shownMs = bridge_.snapshot()->wallMs;
+    if (horizon_->currentIndex() == 0) {
+        scene =
+            secondsScene(bridge_, {bridge_.selectedShard(), bridge_.selectedNode()}, 4 * aheadMs);
+        scene.marks = forecastMarks(*now_);
+        if (bridge_.showsFuture()) scene.shownMs = shownMs;
+        return scene;
+    }
+    const CapacityTime time(*now_);
+    scene = capacityScene(
+        *now_, std::clamp(bridge_.time().spanMs(), aheadMs, kChartHorizonsMs.back()), aheadMs);
+    if (shownMs != now_->wallMs) scene.shownMs = time.toClock(shownMs);
+    // A compressed clock stands still during a long outage.
+    if (time.speed() == 1) scene.outages = bridge_.history().outages();
+    return scene;
+}
+
+void ForecastChartPanel::showMoment(std::int64_t atMs)
+{
+    if (!now_) return;
+    const WallMillis at = horizon_->currentIndex() == 0 ? atMs : CapacityTime(*now_).toWall(atMs);
+    if (at > bridge_.newest()->wallMs)
+        bridge_.time().showFuture(at);
+    else
+        bridge_.rewind(at);
+}
+
+}  // namespace foreshard::ui

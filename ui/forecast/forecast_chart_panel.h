@@ -1,0 +1,34 @@
+#pragma once
+// ForecastChartPanel is the Forecast page's chart with its choice of horizon. Until the user
+// chooses, the panel shows hours if the engine forecasts them, and seconds otherwise.
+#include "ui/bridge/engine_bridge.h"
+#include "ui/widgets/forecast_band.h"
+
+#include <QFrame>
+
+class QComboBox;
+class QLabel;
+
+namespace foreshard::ui {
+
+class ForecastChartPanel final : public QFrame {
+    Q_OBJECT
+public:
+    ForecastChartPanel(EngineBridge& bridge, const Theme& theme, QWidget* parent);
+
+    // `now` is null unless a job is running.
+    void refresh(SnapshotPtr now);
+
+private:
+    ForecastScene buildScene() const;
+    void showMoment(std::int64_t atMs);
+
+    EngineBridge& bridge_;
+    QLabel* title_;
+    QComboBox* horizon_;
+    ForecastBand* band_;
+    SnapshotPtr now_;
+    bool chosen_ = false;
+};
+
+}  // namespace foreshard::ui

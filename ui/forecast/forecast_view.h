@@ -1,0 +1,54 @@
+#pragma once
+// The Forecast page: what load comes next, what the engine does about it, and what that has saved.
+#include "ui/bridge/engine_bridge.h"
+#include "ui/theme/theme.h"
+
+#include <QWidget>
+
+class QLabel;
+class QTabWidget;
+
+namespace foreshard::ui {
+
+class CardList;
+class ForecastChartPanel;
+class ProposalPanel;
+
+class ForecastView final : public QWidget {
+    Q_OBJECT
+public:
+    explicit ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
+
+    QAction* rehearseAction() const;
+    QAction* editAction() const;  // null: read-only
+    void showProposals();
+
+Q_SIGNALS:
+    void editRequested(const foreshard::ProposalSnapshot& proposal);
+
+protected:
+    void showEvent(QShowEvent* event) override;
+
+private:
+    QWidget* buildHeadline(const QString& caption, QLabel* figure, QLabel* detail);
+    // The snapshot that the forecast starts from. Null unless a job is running.
+    SnapshotPtr origin() const;
+    void refresh();
+    void refreshHeadlines();
+    void refreshTabs();
+
+    EngineBridge& bridge_;
+    const Theme& theme_;
+    QLabel* expected_;
+    QLabel* action_;
+    QLabel* saved_;
+    QLabel* savedDetail_;
+    ForecastChartPanel* chart_;
+    QTabWidget* tabs_;
+    CardList* incidents_;
+    CardList* details_;
+    ProposalPanel* proposals_ = nullptr;
+    bool tabChosen_ = false;
+};
+
+}  // namespace foreshard::ui
