@@ -59,13 +59,11 @@
     <message><source>%1 records applied</source><translation>%1 Records angewendet</translation></message>
     <message><source>%1 records at the next start</source><translation>%1 Records beim nächsten Start</translation></message>
     <message><source>%1 records if it failed now</source><translation>%1 Records, fiele er jetzt aus</translation></message>
-    <message><source>%1 s ago</source><translation>vor %1 s</translation></message>
     <message><source>%1 segments checked, %2 candidates</source><translation>%1 Segmente geprüft, %2 Kandidaten</translation></message>
     <message><source>1 shard</source><translation>1 Shard</translation></message>
     <message><source>1 high-load shard</source><translation>1 Shard mit hoher Last</translation></message>
     <message><source>%1 shards</source><translation>%1 Shards</translation></message>
     <message><source>%1 shards are not live</source><translation>%1 Shards nicht aktiv</translation></message>
-    <message><source>%1 shards recovered, %2%3</source><translation>%1 Shards zurück, %2%3</translation></message>
     <message><source>%1 shards since %2 UTC. Use the arrow keys to select a cell.</source><translation>%1 Shards ab %2 UTC. Die Pfeiltasten gehen durch die Zellen.</translation></message>
     <message><source>%1 high-load shards</source><translation>%1 Shards mit hoher Last</translation></message>
     <message><source>%1 shards on %2 nodes, intervals %3</source><translation>%1 Shards auf %2 Knoten, Intervalle %3</translation></message>
@@ -227,13 +225,11 @@
     <message><source>Base</source><translation>Basis</translation></message>
     <message><source>Reason</source><translation>Grund</translation></message>
     <message><source>committing</source><translation>wird festgeschrieben</translation></message>
-    <message><source>◔ in progress</source><translation>◔ in Arbeit</translation></message>
     <message><source>, compared with %1 others</source><translation>, verglichen mit %1 anderen</translation></message>
     <message><source>Board</source><translation>Board</translation></message>
     <message><source>Board of shards</source><translation>Board der Shards</translation></message>
     <message><source>bootstrap</source><translation>Anfang</translation></message>
     <message><source>Box</source><translation>Box</translation></message>
-    <message><source>Break the model for 30 s</source><translation>Modell für 30 s stören</translation></message>
     <message><source>Buffer boxes and checkpoints need disk space; the engine pauses before the disk is full. Free some space, or retain less with --retain.</source><translation>Pufferboxen und Checkpoints brauchen Platz; bevor die Platte voll ist, stoppt die Engine. Platz schaffen oder mit --retain weniger behalten.</translation></message>
     <message><source>Buffered</source><translation>Gepuffert</translation></message>
     <message><source>Buffered bytes</source><translation>Gepufferte Bytes</translation></message>
@@ -249,8 +245,6 @@
     <message><source>Bytes</source><translation>Bytes</translation></message>
     <message><source>Bytes written</source><translation>Bytes geschrieben</translation></message>
     <message><source>Bytes/s</source><translation>Bytes/s</translation></message>
-    <message><source>━ actual   ┅ forecast</source><translation>━ Ist   ┅ Prognose</translation></message>
-    <message><source>━ actual   ┅ forecast, with p10 to p90</source><translation>━ Ist   ┅ Prognose, mit p10 bis p90</translation></message>
     <message><source>Can be undone</source><translation>Lässt sich rückgängig machen</translation></message>
     <message><source>Cancel</source><translation>Abbrechen</translation></message>
     <message><source>Cancel plan %1</source><translation>Plan %1 abbrechen</translation></message>
@@ -488,7 +482,6 @@
     <message><source>Drain %1: move its shards to the others…</source><translation>%1 leeren: Shards auf die anderen verteilen…</translation></message>
     <message><source>Drill</source><translation>Übung</translation></message>
     <message><source>drill</source><translation>Übung</translation></message>
-    <message><source>Drill: %1</source><translation>Übung: %1</translation></message>
     <message><source>Drills</source><translation>Übungen</translation></message>
     <message><source>Drills, newest first</source><translation>Übungen, neueste zuerst</translation></message>
     <message><source>Each bar is a checkpoint. Busy shards checkpoint more often, so less is replayed after a failure.</source><translation>Jeder Balken ist ein Checkpoint. Bei Shards mit viel Last liegen sie dichter, damit nach einem Ausfall weniger nachzuholen ist.</translation></message>
@@ -550,7 +543,6 @@
     <message><source>Foreshard, %1 to %2</source><translation>Foreshard, %1 bis %2</translation></message>
     <message><source>Frame n</source><translation>Frame n</translation></message>
     <message><source>Direct: a dropped card moves immediately</source><translation>Direkt: eine abgelegte Karte zieht sofort um</translation></message>
-    <message><source>Freeze a node for 2 s</source><translation>Einen Knoten für 2 s einfrieren</translation></message>
     <message><source>From</source><translation>Von</translation></message>
     <message><source>From (UTC)</source><translation>Von (UTC)</translation></message>
     <message><source>from %1 to %2</source><translation>von %1 bis %2</translation></message>
@@ -568,7 +560,6 @@
     <message><source>Apply change</source><translation>Änderung anwenden</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
-    <message><source>✔ effective</source><translation>✔ wirksam</translation></message>
     <message><source>Health</source><translation>Zustand</translation></message>
     <message><source>Heatmap</source><translation>Heatmap</translation></message>
     <message><source>Heatmap of shards over time</source><translation>Heatmap der Shards über die Zeit</translation></message>
@@ -576,7 +567,6 @@
     <message><source>High contrast theme</source><translation>Hoher Kontrast</translation></message>
     <message><source>Highest</source><translation>Maximum</translation></message>
     <message><source>Highest first</source><translation>Höchste zuerst</translation></message>
-    <message><source>Delay a buffer box for 2 s</source><translation>Eine Pufferbox um 2 s verzögern</translation></message>
     <message><source>Id</source><translation>Id</translation></message>
     <message><source>○ idle</source><translation>○ untätig</translation></message>
     <message><source>If %1 failed now, the standby on %2 would take over immediately.</source><translation>Fiele %1 jetzt aus, übernähme der Standby auf %2 sofort.</translation></message>
@@ -587,7 +577,6 @@
     <message><source>in checkpoint %1 and all later ones</source><translation>in Checkpoint %1 und allen späteren</translation></message>
     <message><source>not in a checkpoint yet: it would be replayed</source><translation>noch in keinem Checkpoint: er käme beim Replay wieder</translation></message>
     <message><source>▲ unhealthy</source><translation>▲ gestört</translation></message>
-    <message><source>✖ ineffective</source><translation>✖ unwirksam</translation></message>
     <message><source>Incarnation</source><translation>Inkarnation</translation></message>
     <message><source>Incident</source><translation>Vorfall</translation></message>
     <message><source>Index</source><translation>Index</translation></message>
@@ -608,7 +597,6 @@
     <message><source>accepting rows</source><translation>nimmt Zeilen an</translation></message>
     <message><source>Its hottest key is %1, with %2 of its records.</source><translation>Sein häufigster Schlüssel ist %1, mit %2 seiner Records.</translation></message>
     <message><source>Name (replaces a layout with the same name):</source><translation>Name (ersetzt eine gleichnamige Anordnung):</translation></message>
-    <message><source>; its node is at %1</source><translation>; sein Knoten liegt bei %1</translation></message>
     <message><source>its result is waiting for a checkpoint</source><translation>sein Ergebnis wartet auf einen Checkpoint</translation></message>
     <message><source>its result was sent to the sink with that checkpoint</source><translation>sein Ergebnis ging mit diesem Checkpoint an die Senke</translation></message>
     <message><source>Its shards are being restored from their checkpoints, and the node is restarted.</source><translation>Seine Shards werden aus ihren Checkpoints wiederhergestellt, und er startet neu.</translation></message>
@@ -627,7 +615,6 @@
     <message><source>Kill %1</source><translation>%1 hart beenden</translation></message>
     <message><source>Kill %1 (drill)…</source><translation>%1 hart beenden (Übung)…</translation></message>
     <message><source>Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are being restored and replay about %3 records. No records are lost.</source><translation>%1 zur Übung hart beenden? Er stoppt sofort und startet neu; seine %2 Shards werden geladen, mit Replay von etwa %3 Records. Kein Record geht verloren.</translation></message>
-    <message><source>Kill a node…</source><translation>Einen Knoten hart beenden…</translation></message>
     <message><source>Kill node (drill)…</source><translation>Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kill the selected node (drill)…</source><translation>Gewählten Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kind</source><translation>Art</translation></message>
@@ -667,7 +654,6 @@
     <message><source>Load of %1</source><translation>Last von %1</translation></message>
     <message><source>Load of %1, %</source><translation>Last von %1, %</translation></message>
     <message><source>Load of %1, % of a node</source><translation>Last von %1, % eines Knotens</translation></message>
-    <message><source>Load of %1, the busiest</source><translation>Last von %1, der vollste</translation></message>
     <message><source>Load of the shard, one row per second, newest first</source><translation>Last des Shards, eine Zeile je Sekunde, neueste zuerst</translation></message>
     <message><source>Loaded</source><translation>Geladen</translation></message>
     <message><source>Locate key %1</source><translation>Schlüssel %1 suchen</translation></message>
@@ -676,7 +662,6 @@
     <message><source>Longest wait</source><translation>Längste Wartezeit</translation></message>
     <message><source>Zoom in; reset the zoom</source><translation>Vergrößern; Zoom zurücksetzen</translation></message>
     <message><source>Loading…</source><translation>Wird geladen…</translation></message>
-    <message><source>Lose a shard's latest checkpoint</source><translation>Neuesten Checkpoint eines Shards verlieren</translation></message>
     <message><source>M, then ← →</source><translation>M, dann ← →</translation></message>
     <message><source>Note</source><translation>Anmerkung</translation></message>
     <message><source>Environment</source><translation>Umgebung</translation></message>
@@ -720,13 +705,11 @@
     <message><source>No events: this data directory has no history, or its history cannot be read.</source><translation>Keine Ereignisse: dieses Datenverzeichnis führt keinen Verlauf, oder er ist nicht lesbar.</translation></message>
     <message><source>No events yet. Moves, recoveries and problems are listed here as they happen.</source><translation>Noch keine Ereignisse. Umzüge, Wiederherstellungen und alles, was schiefgeht, stehen hier, sobald es geschieht.</translation></message>
     <message><source>No data for this time.</source><translation>Aus dieser Zeit sind keine Zahlen bekannt.</translation></message>
-    <message><source>No forecast has been scored yet. Intervals: %1.</source><translation>Noch keine Prognose bewertet. Intervalle: %1.</translation></message>
     <message><source>No load data yet. Each shard gets a row here once an engine is connected.</source><translation>Noch keine Last. Jeder Shard ist hier eine Zeile, sobald eine Engine antwortet.</translation></message>
     <message><source>No load data yet. Each shard's predicted and actual load appears here once an engine is connected.</source><translation>Noch keine Last. Last und Prognose jedes Shards erscheinen hier, sobald eine Engine antwortet.</translation></message>
     <message><source>no records were read: these are index filter results only</source><translation>kein Record gelesen: nur die Filter haben geantwortet</translation></message>
     <message><source>No recoveries listed. After a node is lost, each recovery is listed here with the time it took to detect, load and replay.</source><translation>Keine Wiederherstellungen. Nach einem Knotenausfall steht hier jede mit der Zeit für Erkennen, Laden und Replay.</translation></message>
     <message><source>No samples: this data directory has no history, or its history cannot be read.</source><translation>Keine Messwerte: dieses Datenverzeichnis führt keinen Verlauf, oder er ist nicht lesbar.</translation></message>
-    <message><source>No shard</source><translation>Kein Shard</translation></message>
     <message><source>No shards yet. Each shard gets a lane here once an engine is connected.</source><translation>Noch keine Shards. Jeder Shard bekommt hier eine Bahn, sobald eine Engine antwortet.</translation></message>
     <message><source>No source yet. The source and the sink appear here once an engine is connected.</source><translation>Noch keine Quelle. Woher Records kommen und wohin Ergebnisse gehen, steht hier, sobald eine Engine antwortet.</translation></message>
     <message><source>&amp;Node</source><translation>&amp;Knoten</translation></message>
@@ -738,9 +721,7 @@
     <message><source>none</source><translation>keine</translation></message>
     <message><source>none</source><comment>no leader</comment><translation>keiner</translation></message>
     <message><source>none yet</source><translation>noch keiner</translation></message>
-    <message><source>none yet: one is made when a node is forecast to reach 80 %</source><translation>noch keine: einer entsteht, wenn ein Knoten laut Prognose 80 % erreicht</translation></message>
     <message><source>none (full checkpoint)</source><translation>keine (voller Checkpoint)</translation></message>
-    <message><source>– expired</source><translation>– abgelaufen</translation></message>
     <message><source>not applied yet: %1 is at frame %2</source><translation>noch nicht angewendet: %1 ist bei Frame %2</translation></message>
     <message><source>not queried</source><translation>nicht abgefragt</translation></message>
     <message><source>Not confirmed</source><translation>Unbestätigt</translation></message>
@@ -762,7 +743,6 @@
     <message><source>Number of shards</source><translation>Anzahl der Shards</translation></message>
     <message><source>of a node, predicted</source><translation>eines Knotens, laut Prognose</translation></message>
     <message><source>of a node, in total</source><translation>eines Knotens, zusammen</translation></message>
-    <message><source>Targets the selected node or shard, otherwise the busiest</source><translation>Am gewählten Knoten oder Shard, sonst am vollsten</translation></message>
     <message><source>Offset</source><translation>Offset</translation></message>
     <message><source>Offset %1</source><translation>Offset %1</translation></message>
     <message><source>offset %1</source><translation>Offset %1</translation></message>
@@ -774,8 +754,6 @@
     <message><source>On the timeline</source><translation>Auf der Zeitachse</translation></message>
     <message><source>1 % of the records take longer than this to be applied. Look for a node near its capacity, or a shard that is being restored.</source><translation>Einer von hundert Records braucht länger, bis er angewendet ist. Ist ein Knoten am Limit, oder wird ein Shard wiederhergestellt?</translation></message>
     <message><source>p99 latency exceeds</source><translation>Die p99-Latenz übersteigt</translation></message>
-    <message><source>one is waiting for a decision</source><translation>einer wartet auf eine Entscheidung</translation></message>
-    <message><source>● open</source><translation>● offen</translation></message>
     <message><source>Open a data directory…</source><translation>Datenverzeichnis öffnen…</translation></message>
     <message><source>Opens its steps as a draft on the board (E)</source><translation>Öffnet seine Schritte als Entwurf auf dem Board (E)</translation></message>
     <message><source>Order of the shards</source><translation>Reihenfolge der Shards</translation></message>
@@ -800,7 +778,6 @@
     <message><source>plan %1 started: %2</source><translation>Plan %1 begonnen: %2</translation></message>
     <message><source>plan changed</source><translation>Plan geändert</translation></message>
     <message><source>Planner</source><translation>Planer</translation></message>
-    <message><source>Planner: %1</source><translation>Planer: %1</translation></message>
     <message><source>Plans</source><translation>Pläne</translation></message>
     <message><source>Simulates its steps on the last minute's load (R)</source><translation>Spielt seine Schritte mit der Last der letzten Minute durch (R)</translation></message>
     <message><source>Simulates the steps on the last minute's load (R)</source><translation>Spielt die Schritte mit der Last der letzten Minute durch (R)</translation></message>
@@ -817,6 +794,133 @@
     <message><source>Proposal %1: %2; a plan would reduce it to %3.</source><translation>Vorschlag %1: %2; ein Plan brächte ihn auf %3.</translation></message>
     <message><source>Proposals</source><translation>Vorschläge</translation></message>
     <message><source>Proposals, newest first</source><translation>Vorschläge, neueste zuerst</translation></message>
+    <message><source>Load is forecast to rise to %1 within %2.</source><translation>Die Last steigt laut Prognose binnen %2 auf %1.</translation></message>
+    <message><source>Load is forecast to fall to %1 within %2.</source><translation>Die Last fällt laut Prognose binnen %2 auf %1.</translation></message>
+    <message><source>Load is forecast to stay near %1 for the next %2.</source><translation>Die Last bleibt laut Prognose für %2 bei etwa %1.</translation></message>
+    <message><source>The 24-hour forecast needs 3 h of load history and starts in %1.</source><translation>Die 24-Stunden-Prognose braucht 3 h Lastverlauf und beginnt in %1.</translation></message>
+    <message><source>There is no 24-hour forecast: the predictor is starting or turned off.</source><translation>Keine 24-Stunden-Prognose: Der Prädiktor startet oder ist aus.</translation></message>
+    <message><source>The 24-hour forecast starts when more load has been recorded.</source><translation>Die 24-Stunden-Prognose beginnt, wenn mehr Last aufgezeichnet ist.</translation></message>
+    <message><source>Autoscaling follows measured load until the predictor answers.</source><translation>Die Autoskalierung folgt der gemessenen Last, bis der Prädiktor antwortet.</translation></message>
+    <message><source>Autoscaling follows measured load until there are about 40 h of history.</source><translation>Die Autoskalierung folgt der gemessenen Last, bis etwa 40 h Verlauf vorliegen.</translation></message>
+    <message><source>Autoscaling follows measured load, because the forecast saved too little in a replay.</source><translation>Die Autoskalierung folgt der gemessenen Last, weil die Prognose in der Simulation zu wenig sparte.</translation></message>
+    <message><source>Autoscaling follows measured load, because the forecast recently did worse.</source><translation>Die Autoskalierung folgt der gemessenen Last, weil die Prognose zuletzt schlechter war.</translation></message>
+    <message><source>No change of the node count is planned.</source><translation>Keine Änderung der Knotenzahl geplant.</translation></message>
+    <message><source>Load exceeds the capacity by %1 UTC. Add nodes or turn on autoscaling on the Cluster page.</source><translation>Die Last übersteigt die Kapazität bis %1 UTC. Auf der Seite Cluster Knoten hinzufügen oder die Autoskalierung einschalten.</translation></message>
+    <message><source>The current nodes are enough for the forecast load.</source><translation>Die vorhandenen Knoten reichen für die erwartete Last.</translation></message>
+    <message><source>%1 of a node</source><translation>%1 eines Knotens</translation></message>
+    <message><source>%1 nodes</source><translation>%1 Knoten</translation></message>
+    <message><source>Prepare %1</source><translation>%1 vorbereiten</translation></message>
+    <message><source>Scale from %1 nodes to 1</source><translation>Von %1 Knoten auf 1 skalieren</translation></message>
+    <message><source>There is no forecast while the job is not running.</source><translation>Solange der Job nicht läuft, gibt es keine Prognose.</translation></message>
+    <message><source>Load is forecast to peak at %1 around %2 UTC, in %3.</source><translation>Lastspitze von %1 gegen %2 UTC erwartet, in %3.</translation></message>
+    <message><source>Load is forecast to fall to %1 by %2 UTC, in %3.</source><translation>Die Last fällt laut Prognose bis %2 UTC auf %1, in %3.</translation></message>
+    <message><source>In progress: %1, ready around %2.</source><translation>Läuft: %1, bereit gegen %2.</translation></message>
+    <message><source>Next action: %1 around %2.</source><translation>Nächste Aktion: %1 gegen %2.</translation></message>
+    <message><source>Nothing yet</source><translation>Noch nichts</translation></message>
+    <message><source>Reactive scaling would have done the same.</source><translation>Reaktive Skalierung hätte dasselbe getan.</translation></message>
+    <message><source>Savings need automatic scaling, which is off.</source><translation>Ersparnis setzt Autoskalierung voraus; sie ist aus.</translation></message>
+    <message><source>equal lateness</source><translation>gleiche Verspätung</translation></message>
+    <message><source>%1 fewer late records</source><translation>%1 verspätete Records weniger</translation></message>
+    <message><source>%1 more late records</source><translation>%1 verspätete Records mehr</translation></message>
+    <message><source>equal node-hours</source><translation>gleich viele Knotenstunden</translation></message>
+    <message><source>%1 fewer node-hours</source><translation>%1 Knotenstunden weniger</translation></message>
+    <message><source>%1 more node-hours</source><translation>%1 Knotenstunden mehr</translation></message>
+    <message><source>and %1, compared with reactive scaling</source><translation>und %1, verglichen mit reaktiver Skalierung</translation></message>
+    <message><source>%1 %2 (estimate).</source><translation>%1 %2 (geschätzt).</translation></message>
+    <message><source>A node failed; its shards recovered in %1</source><translation>Ein Knoten fiel aus; seine Shards waren nach %1 wiederhergestellt</translation></message>
+    <message><source>%1 the load is expected until %2</source><translation>Bis %2 wird %1 so viel Last erwartet</translation></message>
+    <message><source>Proposal %1</source><translation>Vorschlag %1</translation></message>
+    <message><source>Job load and capacity</source><translation>Last und Kapazität des Jobs</translation></message>
+    <message><source>Horizon</source><translation>Horizont</translation></message>
+    <message><source>Load, forecast and capacity appear here while the job is running.</source><translation>Last, Prognose und Kapazität erscheinen hier, solange der Job läuft.</translation></message>
+    <message><source>Incidents</source><translation>Vorfälle</translation></message>
+    <message><source>Models</source><translation>Modelle</translation></message>
+    <message><source>Forecast details</source><translation>Details der Prognose</translation></message>
+    <message><source>Expected next</source><translation>Als Nächstes erwartet</translation></message>
+    <message><source>Saved by prediction so far (estimate)</source><translation>Bisher durch Prognose gespart (geschätzt)</translation></message>
+    <message><source>There is no forecast without a connection to a running job.</source><translation>Ohne Verbindung zu einem laufenden Job gibt es keine Prognose.</translation></message>
+    <message><source>Proposals (1 open)</source><translation>Vorschläge (1 offen)</translation></message>
+    <message><source>Each load peak gets a card here: when it was forecast, when the engine acted, and how late records were with and without prediction.</source><translation>Jede Lastspitze erhält hier eine Karte: wann sie vorhergesagt wurde, wann die Engine handelte und wie verspätet Records mit und ohne Prognose waren.</translation></message>
+    <message><source>Turn on autoscaling on the Cluster page.</source><translation>Die Autoskalierung auf der Seite Cluster einschalten.</translation></message>
+    <message><source>did not happen</source><translation>nicht eingetreten</translation></message>
+    <message><source>not yet</source><translation>noch nicht</translation></message>
+    <message><source>%1 ahead</source><translation>%1 vorher</translation></message>
+    <message><source>%1 after the load</source><translation>%1 nach der Last</translation></message>
+    <message><source>With prediction</source><translation>Mit Prognose</translation></message>
+    <message><source>Without prediction</source><translation>Ohne Prognose</translation></message>
+    <message><source>Longest wait %1</source><translation>Wartezeit bis %1</translation></message>
+    <message><source>%1 node-hours</source><translation>%1 Knotenstunden</translation></message>
+    <message><source>%1 of real time</source><translation>%1 Echtzeit</translation></message>
+    <message><source>A node failed at %1. Recovery took %2</source><translation>Um %1 fiel ein Knoten aus. Die Wiederherstellung dauerte %2</translation></message>
+    <message><source>%1, within the %2 target.</source><translation>%1 und hielt das Ziel von %2 ein.</translation></message>
+    <message><source>%1 and missed the %2 target.</source><translation>%1 und verfehlte das Ziel von %2.</translation></message>
+    <message><source>Peak of %1</source><translation>Spitze von %1</translation></message>
+    <message><source>Ended %1, %2</source><translation>Beendet %1, %2</translation></message>
+    <message><source>In progress</source><translation>Läuft</translation></message>
+    <message><source>Extra nodes not needed</source><translation>Zusätzliche Knoten unnötig</translation></message>
+    <message><source>Peak expected</source><translation>Spitze erwartet</translation></message>
+    <message><source>Declared at</source><translation>Angekündigt um</translation></message>
+    <message><source>Forecast at</source><translation>Vorhergesagt um</translation></message>
+    <message><source>Acted at</source><translation>Gehandelt um</translation></message>
+    <message><source>First node ready at</source><translation>Erster Knoten um</translation></message>
+    <message><source>Load arrived at</source><translation>Last kam um</translation></message>
+    <message><source>Both sides are estimates, simulated on the actual load. Measured: %1 of %2 records were late (waited over %3).</source><translation>Beide Seiten sind Schätzungen, simuliert mit der tatsächlichen Last. Gemessen: %1 von %2 Records waren verspätet (warteten über %3).</translation></message>
+    <message><source>Peak on %1</source><translation>Spitze auf %1</translation></message>
+    <message><source>Shard ready at</source><translation>Shard bereit um</translation></message>
+    <message><source>Reactive action at</source><translation>Reaktive Aktion um</translation></message>
+    <message><source>shards prepared: %1</source><translation>vorbereitete Shards: %1</translation></message>
+    <message><source>24-hour forecast</source><translation>24-Stunden-Prognose</translation></message>
+    <message><source>In use</source><translation>Verwendet</translation></message>
+    <message><source>Not in use</source><translation>Nicht verwendet</translation></message>
+    <message><source>Load history</source><translation>Lastverlauf</translation></message>
+    <message><source>Lead time</source><translation>Vorlauf</translation></message>
+    <message><source>measured</source><translation>gemessen</translation></message>
+    <message><source>assumed</source><translation>angenommen</translation></message>
+    <message><source>Model: %1</source><translation>Modell: %1</translation></message>
+    <message><source>In a replay of %1, the forecast needed %2 fewer node-hours than reactive scaling.</source><translation>In einer Simulation über %1 brauchte die Prognose %2 weniger Knotenstunden als reaktive Skalierung.</translation></message>
+    <message><source>In a replay of %1, the forecast needed %2 more node-hours than reactive scaling.</source><translation>In einer Simulation über %1 brauchte die Prognose %2 mehr Knotenstunden als reaktive Skalierung.</translation></message>
+    <message><source>The lead time runs from ordering a node to its first live shard.</source><translation>Der Vorlauf reicht von der Anforderung eines Knotens bis zu seinem ersten laufenden Shard.</translation></message>
+    <message><source>3-second forecast</source><translation>3-Sekunden-Prognose</translation></message>
+    <message><source>No forecast has been scored yet.</source><translation>Noch keine Prognose bewertet.</translation></message>
+    <message><source>Forecast error is %1 below a moving average.</source><translation>Der Prognosefehler liegt %1 unter dem eines gleitenden Mittels.</translation></message>
+    <message><source>Forecast error is %1 above a moving average.</source><translation>Der Prognosefehler liegt %1 über dem eines gleitenden Mittels.</translation></message>
+    <message><source>%1 of the loads stayed below p90.</source><translation>%1 der Lastwerte blieben unter p90.</translation></message>
+    <message><source>Forecaster weights: %1</source><translation>Gewichte der Verfahren: %1</translation></message>
+    <message><source>Split %1</source><translation>%1 teilen</translation></message>
+    <message><source>Move %1 shards</source><translation>%1 Shards verschieben</translation></message>
+    <message><source>Re-shard in %1 steps</source><translation>In %1 Schritten neu aufteilen</translation></message>
+    <message><source>Helped</source><translation>Hat geholfen</translation></message>
+    <message><source>Not enough</source><translation>Reichte nicht</translation></message>
+    <message><source>Not needed</source><translation>War unnötig</translation></message>
+    <message><source>Did not help</source><translation>Half nicht</translation></message>
+    <message><source>Awaiting decision</source><translation>Entscheidung offen</translation></message>
+    <message><source>Rejected</source><comment>proposal</comment><translation>Abgelehnt</translation></message>
+    <message><source>Withdrawn</source><translation>Zurückgezogen</translation></message>
+    <message><source>Expired</source><translation>Abgelaufen</translation></message>
+    <message><source>Applied ahead of the expected load.</source><translation>Vor der erwarteten Last angewendet.</translation></message>
+    <message><source>Afterwards the busiest node was at %1, against %2 without the plan.</source><translation>Danach lag der vollste Knoten bei %1, gegenüber %2 ohne den Plan.</translation></message>
+    <message><source>%1 (%2 on the chart)</source><translation>%1 (%2 im Diagramm)</translation></message>
+    <message><source>Proposal %1, as of %2: %3 With the plan: %4.</source><translation>Vorschlag %1, Stand %2: %3 Mit dem Plan: %4.</translation></message>
+    <message><source>Accept the open proposal</source><translation>Offenen Vorschlag annehmen</translation></message>
+    <message><source>Reject the open proposal</source><translation>Offenen Vorschlag ablehnen</translation></message>
+    <message><source>No proposals. Unless the planner is off, it makes one when a node is forecast to reach 80 % of capacity.</source><translation>Keine Vorschläge. Ist der Planer an, entsteht einer, wenn ein Knoten laut Prognose 80 % seiner Kapazität erreicht.</translation></message>
+    <message><source>Forecast: %1 (%2 to %3)</source><translation>Prognose: %1 (%2 bis %3)</translation></message>
+    <message><source>Planned</source><translation>Geplant</translation></message>
+    <message><source>Capacity without prediction</source><translation>Kapazität ohne Prognose</translation></message>
+    <message><source>Node failure</source><translation>Knotenausfall</translation></message>
+    <message><source>Expected event</source><translation>Erwartetes Ereignis</translation></message>
+    <message><source>Planned action</source><translation>Geplante Aktion</translation></message>
+    <message><source>Node count changed</source><translation>Knotenzahl geändert</translation></message>
+    <message><source>Proposal</source><translation>Vorschlag</translation></message>
+    <message><source>Shards moved</source><translation>Shards verschoben</translation></message>
+    <message><source>Forecast, p10 to p90</source><translation>Prognose, p10 bis p90</translation></message>
+    <message><source>Capacity: %1, above the scale</source><translation>Kapazität: %1, oberhalb der Skala</translation></message>
+    <message><source>1 node</source><translation>1 Knoten</translation></message>
+    <message><source>Load, in % of a node</source><translation>Last in % eines Knotens</translation></message>
+    <message><source>Real time</source><translation>Echtzeit</translation></message>
+    <message><source>Time is compressed %1×: one hour passes in %2</source><translation>Zeitraffer %1×: Eine Stunde vergeht in %2</translation></message>
+    <message><source>Selected time</source><translation>Gewählte Zeit</translation></message>
+    <message><source>Lead time %1</source><translation>Vorlauf %1</translation></message>
     <message><source>propose</source><translation>vorschlagen</translation></message>
     <message><source>&amp;Quit</source><translation>&amp;Beenden</translation></message>
     <message><source>Raft</source><translation>Raft</translation></message>
@@ -853,7 +957,6 @@
     <message><source>Rehearsed on the loads of the last %1 s</source><translation>Durchgespielt mit der Last der letzten %1 s</translation></message>
     <message><source>Reject</source><translation>Ablehnen</translation></message>
     <message><source>Reject proposal %1</source><translation>Vorschlag %1 ablehnen</translation></message>
-    <message><source>– rejected</source><translation>– abgelehnt</translation></message>
     <message><source>Replay</source><translation>Replay</translation></message>
     <message><source>Replayed</source><translation>Nachgeholt</translation></message>
     <message><source>replays %1 records</source><translation>Replay von %1 Records</translation></message>
@@ -1079,7 +1182,6 @@
     <message><source>The engine has stopped. All ingested records are safe, and the next start resumes from there.</source><translation>Die Engine steht. Was sie gelesen hat, ist sicher: der nächste Start macht dort weiter.</translation></message>
     <message><source>The engine is busy. Try again in a moment.</source><translation>Die Engine ist gerade beschäftigt. Gleich noch einmal versuchen.</translation></message>
     <message><source>an update from the engine is overdue</source><translation>eine Meldung der Engine ist überfällig</translation></message>
-    <message><source>Forecast error is %1 times that of a moving average, and %2 of the loads were below p90. Forecaster weights: %3. Intervals: %4.</source><translation>Der Prognosefehler ist %1-mal der eines gleitenden Mittels, und %2 der Lasten lagen unter p90. Gewichte der Prognoseverfahren: %3. Intervalle: %4.</translation></message>
     <message><source>The highest value of each shard</source><translation>Der höchste Wert jedes Shards</translation></message>
     <message><source>The inspector on the right shows why the shard is busy and how long it would take to recover. Press Y for a full explanation.</source><translation>Der Inspektor rechts zeigt, warum der Shard ausgelastet ist und wie lange seine Wiederherstellung dauern würde. Die Taste Y erklärt es ausführlich.</translation></message>
     <message><source>The language changes at the next start.</source><translation>Die Sprache wechselt beim nächsten Start.</translation></message>
@@ -1088,7 +1190,6 @@
     <message><source>Fits the selected time range to the timeline (F)</source><translation>Die markierte Zeit füllt die Breite (F)</translation></message>
     <message><source>The operating system refused a read or a write. See the engine's log.</source><translation>Das Betriebssystem hat Lesen oder Schreiben verweigert. Mehr im Log der Engine.</translation></message>
     <message><source>The peer is not responding. Check that it is running and reachable.</source><translation>Die Gegenseite antwortet nicht. Läuft sie, und ist sie erreichbar?</translation></message>
-    <message><source>the planner is waiting for a plan to finish</source><translation>der Planer wartet auf das Ende eines Plans</translation></message>
     <message><source>The same checkpoints as a table</source><translation>Dieselben Checkpoints als Tabelle</translation></message>
     <message><source>the sink is not accepting rows</source><translation>die Senke nimmt ihre Zeilen nicht an</translation></message>
     <message><source>the source cannot be read</source><translation>die Quelle ist nicht lesbar</translation></message>
@@ -1498,7 +1599,6 @@
     <message><source>  interval changed: from %1 to %2 ms (%3)</source><translation>  Intervall geändert: von %1 auf %2 ms (%3)</translation></message>
     <message><source>  interval: %1 (%2)</source><translation>  Intervall: %1 (%2)</translation></message>
     <message><source>isolate %1: %2</source><translation>%1 isolieren: %2</translation></message>
-    <message><source>it no longer applies: the busiest node is forecast at %1; the forecast without the plan was %2</source><translation>er passt nicht mehr: die Prognose des vollsten Knotens ist %1; ohne Plan war sie %2</translation></message>
     <message><source>the node had no shards</source><translation>er hatte keinen Shard</translation></message>
     <message><source>no contact with %1 for %2</source><translation>%2 lang kein Kontakt zu %1</translation></message>
     <message><source>removed from the membership</source><translation>aus der Mitgliederliste entfernt</translation></message>
@@ -1572,7 +1672,14 @@
     <message><source>this is the longest interval allowed</source><translation>dies ist das längste erlaubte Intervall</translation></message>
     <message><source>no loads are known yet: try again in a few seconds</source><translation>noch ist keine Last bekannt: in ein paar Sekunden wiederholen</translation></message>
     <message><source>every node has been below %1 load for five minutes</source><translation>seit fünf Minuten hatte kein Knoten mehr als %1 zu tun</translation></message>
-    <message><source>no decision was made: the busiest node is forecast at %1; the forecast without the plan was %2</source><translation>keine Entscheidung getroffen: die Prognose des vollsten Knotens ist %1; ohne Plan war sie %2</translation></message>
+    <message><source>no decision was made</source><translation>keine Entscheidung getroffen</translation></message>
+    <message><source>withdrawn because the shard map has changed</source><translation>zurückgezogen, weil sich die Shard-Zuordnung geändert hat</translation></message>
+    <message><source>withdrawn because a node or shard is not reporting</source><translation>zurückgezogen, weil sich ein Knoten oder Shard nicht meldet</translation></message>
+    <message><source>withdrawn because the expected load has changed</source><translation>zurückgezogen, weil sich die erwartete Last geändert hat</translation></message>
+    <message><source>withdrawn because the recovery estimate has changed</source><translation>zurückgezogen, weil sich die geschätzte Wiederherstellung geändert hat</translation></message>
+    <message><source>withdrawn because the forecast for %1 changed to %2</source><translation>zurückgezogen, weil die Prognose für %1 auf %2 wechselte</translation></message>
+    <message><source>withdrawn because the plan's result changed to %1</source><translation>zurückgezogen, weil der Plan inzwischen %1 ergäbe</translation></message>
+    <message><source>%1 is forecast to reach %2 of capacity, of which %3 is backlog</source><translation>%1 erreicht laut Prognose %2 seiner Kapazität, davon %3 Rückstand</translation></message>
     <message><source>the control log's leader is partitioned for two seconds</source><translation>der Leader des Control-Logs ist zwei Sekunden lang abgetrennt</translation></message>
     <message><source>outcome unknown: the control log's leader has changed</source><translation>Ausgang unbekannt: der Leader des Control-Logs hat gewechselt</translation></message>
     <message><source>outcome unknown: a new control log leader was elected after %1 ms</source><translation>Ausgang unbekannt: nach %1 ms wurde ein neuer Leader des Control-Logs gewählt</translation></message>
