@@ -22,6 +22,7 @@ using Json = nlohmann::ordered_json;
 using Row = std::vector<std::string>;
 
 constexpr std::size_t kRead = 256U << 10U;
+constexpr std::size_t kReadForDisorder = 16U << 20U;
 constexpr std::size_t kRowsMax = 20;
 constexpr std::size_t kPathsMax = 60;
 
@@ -30,14 +31,15 @@ constexpr const char* kWebLog = R"(^(?P<client>\S+) \S+ \S+ \[(?P<time>[^\]]+)\]
                                 R"((?P<path>[^ ?"]+)[^"]*" (?P<status>\d+) (?P<bytes>\d+|-))";
 constexpr const char* kFirstWord = R"(^\s*(?P<first_word>\S+))";
 
-Result<Bytes> firstText(const std::string& path, const std::string& encoding)
+Result<Bytes> firstText(const std::string& path, const std::string& encoding,
+                        std::size_t bytes = kRead)
 {
     std::error_code none;
     if (std::filesystem::exists(path, none) && !std::filesystem::is_regular_file(path, none))
         return Error{Errc::kInvalid, path + " is not a file: choose CSV, JSON lines or a log"};
     FS_TRY(std::unique_ptr<Input> file, openPosixInput(path));
     TextInput input(std::move(file), {encoding}, true);
-    FS_TRY(Bytes text, readExactly(input, 0, kRead));
+    FS_TRY(Bytes text, readExactly(input, 0, bytes));
     FS_TRY_STATUS(checkText(text, RecordFormatKind::kLines));
     if (text.find('\0') != Bytes::npos)
         return Error{Errc::kInvalid, path + " is not a text file: choose CSV, JSON lines or a log"};
@@ -57,6 +59,7 @@ BytesView bodyOf(BytesView text, const std::string& comment)
 
 Row columnsOf(BytesView body, const Dialect& dialect)
 {
+    if (!dialect.columns.empty()) return dialect.columns;
     const CsvSyntax syntax(dialect);
     std::vector<CsvField> fields;
     syntax.split(withoutLineEnd(body.substr(0, body.find('\n'))), fields);
@@ -138,17 +141,20 @@ std::string timeFieldOf(const ui::StreamPreview& preview)
     return {};
 }
 
-Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form)
+// A `sample` takes the place of the file.
+Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form,
+                                 const Bytes& sample = {})
 {
     if (form.format == "lines" && form.pattern.empty()) {
-        Result<ui::StreamPreview> log = readAs(path, {form.format, kWebLog, form.dialect});
+        Result<ui::StreamPreview> log = readAs(path, {form.format, kWebLog, form.dialect}, sample);
         if (log.ok() && !log->rows.empty()) return log;
         form.pattern = kFirstWord;
     }
     StreamSchema schema;
     schema.dialect = form.dialect;
     FS_TRY(const Dialect dialect, dialectOf(schema));
-    FS_TRY(const Bytes text, firstText(path, dialect.encoding));
+    FS_TRY(const Bytes text,
+           sample.empty() ? firstText(path, dialect.encoding) : Result<Bytes>(sample));
     const BytesView start = bodyOf(text, dialect.comment);
     const BytesView body = form.format == "csv" ? tableOf(start, dialect) : start;
     const Row all = form.format == "csv"     ? columnsOf(body, dialect)
@@ -157,6 +163,10 @@ Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form)
     const std::multiset<std::string> names(all.begin(), all.end());
     FileStart file{form.format + ':' + path, form.pattern, all, text,
                    text.size() < kRead,      form.dialect};
+    if (sample.empty())
+        file.readFurther = [path, dialect] {
+            return firstText(path, dialect.encoding, kReadForDisorder);
+        };
     // The parser finds a header by the job's columns, which are not chosen yet.
     const BytesView title = start.substr(0, start.size() - body.size());
     file.bytes.replace(text.size() - start.size(), title.size(), lineFeeds(title), '\n');
@@ -172,7 +182,9 @@ Result<ui::StreamPreview> readAs(const std::string& path, ui::FileForm form)
     preview.timeField = timeFieldOf(preview);
     preview.tryOut = [file](const ui::JobWords& job) { return tryJob(file, job); };
     preview.dialect = form.dialect;
-    preview.readAs = [path](const ui::FileForm& other) { return readAs(path, other); };
+    preview.readAs = [path, sample](const ui::FileForm& other) {
+        return readAs(path, other, sample);
+    };
     return preview;
 }
 
@@ -229,6 +241,16 @@ std::optional<Row> guessCsv(const std::string& path, BytesView body, const Row& 
 }
 
 }  // namespace
+
+Result<ui::StreamPreview> previewStream(const std::string& path, const ui::FileForm& form)
+{
+    return readAs(path, form);
+}
+
+Result<ui::StreamPreview> previewSample(const Bytes& rows, const ui::FileForm& form)
+{
+    return readAs("sample", form, rows);
+}
 
 Result<ui::StreamPreview> previewStream(const std::string& path)
 {

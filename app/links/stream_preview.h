@@ -8,5 +8,8 @@
 namespace foreshard {
 
 Result<ui::StreamPreview> previewStream(const std::string& path);
+Result<ui::StreamPreview> previewStream(const std::string& path, const ui::FileForm& form);
+// The same for whole rows that another kind of source has delivered.
+Result<ui::StreamPreview> previewSample(const Bytes& rows, const ui::FileForm& form);
 
 }  // namespace foreshard

@@ -109,6 +109,26 @@ std::int64_t applyRows(const ParsedBatch& batch, KeyedState& state, ui::StreamTr
     return timeMs;
 }
 
+// A lateness that suits the tried rows alone would drop later ones.
+std::int64_t disorderFurtherOn(FileStart file, const StreamSchema& schema)
+{
+    constexpr std::size_t kRowsScanned = 1'000'000;
+    if (file.readFurther && !file.whole) {
+        Result<Bytes> more = file.readFurther();
+        if (more.ok()) file.bytes = std::move(*more);
+    }
+    const Result<ParsedBatch> batch = parse(file, schema, kRowsScanned);
+    if (!batch.ok()) return 0;
+    std::int64_t timeMs = kNoTime;
+    std::int64_t disorderMs = 0;
+    for (const RecordView& record : batch->records) {
+        timeMs = std::max(timeMs, record.streamTimeMs);
+        if (record.kind == RecordKind::kData)
+            disorderMs = std::max(disorderMs, timeMs - record.streamTimeMs);
+    }
+    return disorderMs;
+}
+
 Result<ui::StreamTrial> run(const FileStart& file, const ui::JobWords& words)
 {
     FS_TRY(const StreamSchema schema, schemaOf(file, words));
@@ -127,6 +147,11 @@ Result<ui::StreamTrial> run(const FileStart& file, const ui::JobWords& words)
         timeMs = applyRows(batch, *states.front(), trial);
     } catch (const std::exception& failure) {
         return Error{Errc::kInvalid, failure.what()};
+    }
+    if (plan.timed()) {
+        const std::int64_t furtherMs = disorderFurtherOn(file, schema);
+        trial.laterDisorder = furtherMs > std::max(trial.disorderMs, plan.latenessMs);
+        trial.disorderMs = std::max(trial.disorderMs, furtherMs);
     }
     ResultTable table(*keyed, std::move(states), 0, timeMs);
     trial.results = resultRowsOf(table, plan, {});

@@ -18,6 +18,7 @@ struct FileStart {
     Bytes bytes;
     bool whole = false;  // the file has no more
     std::vector<std::string> dialect = {};
+    std::function<Result<Bytes>()> readFurther = {};  // a longer beginning; may be empty
 };
 
 // Those of the first `rows` that are records, each with one text a field.

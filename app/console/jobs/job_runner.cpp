@@ -1,0 +1,209 @@
+#include "app/console/jobs/job_runner.h"
+
+#include "app/console/jobs/embedded_job.h"
+#include "app/console/jobs/job_directory.h"
+#include "app/console/jobs/job_log.h"
+#include "app/console/jobs/job_store.h"
+#include "engine/directory/job_switch.h"
+#include "engine/env/real/lock_probe.h"
+#include "engine/env/real/private_file.h"
+
+#include <QDateTime>
+#include <QDir>
+#include <QProcess>
+
+#include <csignal>
+#include <filesystem>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+constexpr int kExitBySignal = 128;
+
+bool isSameFile(const QString& one, const std::string& other)
+{
+    std::error_code unknown;
+    return std::filesystem::equivalent(one.toStdString(), other, unknown);
+}
+
+// The id in a lock may be that of another console, or come from another container.
+bool isEngineProcess(int process, const DataDirectory& data)
+{
+    QFile command(QStringLiteral("/proc/%1/cmdline").arg(process));
+    if (process <= 0 || !command.open(QIODevice::ReadOnly)
+        || !command.readAll().split('\0').contains("run"))
+        return false;
+    const QDir files(QStringLiteral("/proc/%1/fd").arg(process));
+    const QStringList names = files.entryList(QDir::Files);
+    return std::any_of(names.begin(), names.end(), [&](const QString& name) {
+        return isSameFile(files.filePath(name), data.lock());
+    });
+}
+
+// Empty: the run ended well.
+std::string failureOf(const JobLog& log)
+{
+    if (log.exitCode == 0 || (log.stopRequested && log.exitCode == kExitBySignal + SIGTERM))
+        return {};
+    if (!log.exitCode || *log.exitCode > kExitBySignal)
+        return "the engine was killed, or the machine was shut down: resume the job to recover";
+    if (!log.lastMessage.empty()) return log.lastMessage;
+    return "the engine exited with code " + std::to_string(*log.exitCode) + ": see the job's log";
+}
+
+}  // namespace
+
+ui::JobStatus directoryStatus(const std::string& data)
+{
+    ui::JobStatus status{.data = data};
+    if (data.empty()) return status;
+    const std::string lock = DataDirectory(data).lock();
+    if (const auto holder = lockHolder(lock); !holder.ok() || !*holder) {
+        if (isDataDirectory(data)) status.state = ui::JobState::kStopped;
+        return status;
+    }
+    status.endpoint = lockNote(lock);
+    const std::optional<int> percent =
+        status.endpoint.empty() ? buildProgressOf(data) : std::nullopt;
+    status.state = percent ? ui::JobState::kReprocessing : ui::JobState::kRunning;
+    status.percent = percent.value_or(0);
+    return status;
+}
+
+JobRunner::JobRunner(QString program) : program_(std::move(program)) {}
+
+JobRunner::~JobRunner() = default;
+
+bool JobRunner::runsInConsole() const { return embedded_ && !embedded_->over(); }
+
+// Also before the engine has taken its lock, and after it has released it.
+bool JobRunner::isAlive(const ui::JobDraft& job) const
+{
+    const QString log = logFileOf(job.file);
+    const auto writesLog = [&log](qint64 process) {
+        return isSameFile(QStringLiteral("/proc/%1/fd/2").arg(process), log.toStdString());
+    };
+    return runsInConsole() || writesLog(shell_) || writesLog(readJobLog(log).shell);
+}
+
+ui::JobStatus JobRunner::status(const ui::JobDraft& job) const
+{
+    using ui::JobState;
+    const bool alive = isAlive(job);  // first, so that the log below is complete
+    ui::JobStatus status = directoryStatus(job.data);
+    if (alive && status.endpoint.empty() && status.state != JobState::kReprocessing)
+        status.state = JobState::kStarting;
+    if (stopping_) status.state = JobState::kStopping;
+    if (status.active()) return status;
+    const JobLog log = readJobLog(logFileOf(job.file));
+    const QFileInfo seal(QString::fromStdString(DataDirectory(job.data).seal()));
+    const bool ranSince =
+        seal.exists() && seal.lastModified() > QFileInfo(logFileOf(job.file)).lastModified();
+    if (!log.exists || ranSince) return status;
+    status.error = failureOf(log);
+    if (!status.error.empty())
+        status.state = JobState::kFailed;
+    else if (job.untilEnd && !log.stopRequested)
+        status.state = JobState::kFinished;
+    return status;
+}
+
+Status JobRunner::start(const ui::JobDraft& job, ui::JobPlan plan)
+{
+    job_ = job;
+    if (!status(job).active()) return launch(plan);
+    if (!stopping_) FS_TRY_STATUS(stop(job));
+    restart_ = plan;
+    return {};
+}
+
+Status JobRunner::stop(const ui::JobDraft& job)
+{
+    job_ = job;
+    restart_.reset();
+    if (!status(job).active()) return {};
+    signalled_ = false;
+    const Status signalled = signalEngine();
+    if (isAlive(job))
+        appendToJobLog(logFileOf(job.file), kStopLine);
+    else
+        FS_TRY_STATUS(signalled);
+    stopping_ = true;
+    return {};
+}
+
+Status JobRunner::signalEngine()
+{
+    if (runsInConsole()) {
+        embedded_->stop();
+        signalled_ = true;
+        return {};
+    }
+    FS_TRY(const auto holder, lockHolder(DataDirectory(job_.data).lock()));
+    if (!holder) return {};
+    const int process = QString::fromStdString(*holder).section(u' ', -1).toInt();
+    signalled_ = isEngineProcess(process, job_.data) && ::kill(process, SIGTERM) == 0;
+    if (signalled_) return {};
+    return Error{Errc::kBusy,
+                 "the job runs in another console, container or account: stop it there"};
+}
+
+void JobRunner::advance()
+{
+    if (!stopping_) return;
+    if (isAlive(job_) || directoryStatus(job_.data).active()) {
+        // An engine that is starting can be found only once it has its lock.
+        if (!signalled_) static_cast<void>(signalEngine());
+        return;
+    }
+    stopping_ = false;
+    if (!restart_) return;
+    const Status launched = launch(*std::exchange(restart_, std::nullopt));
+    if (!launched.ok())
+        appendToJobLog(logFileOf(job_.file),
+                       "foreshard: " + launched.error().message + '\n' + kExitLine + '1');
+}
+
+bool JobRunner::release()
+{
+    if (!job_.background) restart_.reset();
+    if (runsInConsole() && !stopping_) static_cast<void>(stop(job_));
+    advance();
+    return !runsInConsole() && !restart_ && (!stopping_ || signalled_);
+}
+
+Status JobRunner::launch(ui::JobPlan plan)
+{
+    const QString log = logFileOf(job_.file);
+    const std::string endpoint = job_.listen.empty() ? defaultEndpointOf(job_.file) : job_.listen;
+    QStringList command{program_, QStringLiteral("run"), QStringLiteral("--config"), job_.file};
+    if (plan.need == ui::JobNeed::kReprocess) command << QStringLiteral("--reprocess");
+    if (plan.partial) command << QStringLiteral("--accept-partial");
+    if (!job_.background) {
+        FS_TRY(RunWords words, embeddedWordsOf(job_.text));
+        words.listen = endpoint;
+        FS_TRY_STATUS(writePrivate(log.toStdString(), {}));
+        command << QStringLiteral("--prepare");
+        if (plan.need < ui::JobNeed::kApply) command.clear();
+        embedded_ = std::make_unique<EmbeddedJob>(std::move(words), command, log);
+        usedConsole_ = true;
+        return {};
+    }
+    if (job_.listen.empty()) command << QString::fromStdString("--listen=" + endpoint);
+    FS_TRY_STATUS(writePrivate(log.toStdString(), {}));
+    // The shell records the exit code, because the console may be gone by then.
+    const QString script = QStringLiteral("trap : TERM; echo $$ >&2; \"$@\"; echo \"%1$?\" >&2")
+                               .arg(QLatin1String(kExitLine));
+    QProcess shell;
+    shell.setProgram(QStringLiteral("/bin/sh"));
+    shell.setArguments(QStringList{QStringLiteral("-c"), script, QStringLiteral("sh")} + command);
+    shell.setStandardInputFile(QProcess::nullDevice());
+    shell.setStandardOutputFile(QProcess::nullDevice());
+    shell.setStandardErrorFile(log, QIODevice::Append);
+    if (shell.startDetached(&shell_)) return {};
+    return Error{Errc::kIo, "start the engine: " + shell.errorString().toStdString()
+                                + ": check the limits on processes and memory"};
+}
+
+}  // namespace foreshard
