@@ -54,7 +54,7 @@ QList<QCommandLineOption> consoleOptions()
              "Connect to an engine's endpoint, or to a comma-separated list for a cluster."),
          QStringLiteral("ENDPOINT")},
         {QStringLiteral("profile"),
-         QStringLiteral("Open the saved cluster of that name, with its colour and mode."),
+         QStringLiteral("Open the job or saved cluster of that name, in its mode."),
          QStringLiteral("NAME")},
         {QStringLiteral("keys"),
          QStringLiteral("Key folder from `foreshard keys new`, for tcp endpoints."),

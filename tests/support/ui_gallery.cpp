@@ -3,15 +3,16 @@
 //            [--only NAME]
 #include "app/links/stream_preview.h"
 #include "tests/support/console_bench.h"
+#include "tests/support/fake_jobs.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/machines.h"
 #include "tests/support/scripted_link.h"
 #include "ui/board/board_view.h"
 #include "ui/bridge/alert_watch.h"
 #include "ui/forecast/forecast_view.h"
+#include "ui/start/job_dialog.h"
 #include "ui/start/job_form.h"
 #include "ui/start/start_page.h"
-#include "ui/start/stream_dialog.h"
 #include "ui/theme/translation.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
@@ -222,7 +223,9 @@ private:
     {
         for (const auto& one : {std::pair{"stream", "net > 40"}, {"stream-fault", "totl > 40"}}) {
             shot(QLatin1String(one.first), [&](MainWindow& window, ScriptedLink&, EngineBridge&) {
-                auto* dialog = new StreamDialog(theme_, madeUpFile(), &window);
+                jobs_.sample = madeUpFile();
+                auto* dialog =
+                    new JobDialog(theme_, jobs_, {.sources = jobs_.job.sources}, false, &window);
                 dialog->show();
                 QTest::qWait(400);
                 dialog->findChildren<QPlainTextEdit*>().constFirst()->setPlainText(
@@ -390,11 +393,7 @@ private:
             book->show();
         });
         shot(QStringLiteral("start"), [this](MainWindow& window, ScriptedLink&, EngineBridge&) {
-            (new StartPage(
-                 theme_,
-                 [](const std::string&) -> Result<StreamPreview> { return StreamPreview{}; },
-                 &window))
-                ->show();
+            (new StartPage({theme_, jobs_}, &window))->show();
         });
     }
 
@@ -463,6 +462,7 @@ private:
     }
 
     Theme theme_;
+    FakeJobs jobs_;
     QString directory_;
     QString prefix_;
     QSize size_;

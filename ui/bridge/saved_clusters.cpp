@@ -5,7 +5,6 @@
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QObject>
-#include <QRegularExpression>
 
 #include <algorithm>
 
@@ -48,7 +47,7 @@ std::vector<SavedCluster> read(const char* list)
     for (int i = 0; i < count; ++i) {
         kept.setArrayIndex(i);
         SavedCluster one;
-        one.kind = enumOf(kept.value(QStringLiteral("kind")), ClusterKind::kStream);
+        one.kind = enumOf(kept.value(QStringLiteral("kind")), ClusterKind::kJob);
         one.where = kept.value(QStringLiteral("where")).toString();
         one.name = kept.value(QStringLiteral("name")).toString();
         one.mode = enumOf(kept.value(QStringLiteral("mode")), ClusterMode::kReadOnly);
@@ -67,15 +66,6 @@ bool isSame(const SavedCluster& a, const SavedCluster& b)
     return a.kind == b.kind && a.where == b.where;
 }
 
-QString shellWord(QString word)
-{
-    static const QRegularExpression kSpecial(QStringLiteral("[^A-Za-z0-9_,./:-]"));
-    static const QRegularExpression kSpecialInDoubleQuotes(QStringLiteral("[\"$`!\\\\]"));
-    if (!word.contains(kSpecial)) return word;
-    if (word.contains(u'\'') && !word.contains(kSpecialInDoubleQuotes)) return u'"' + word + u'"';
-    return u'\'' + word.replace(u'\'', QStringLiteral("'\\''")) + u'\'';
-}
-
 }  // namespace
 
 QString titleOf(const SavedCluster& cluster)
@@ -84,22 +74,6 @@ QString titleOf(const SavedCluster& cluster)
     if (cluster.kind == ClusterKind::kStream)
         return streamOf(cluster.where).source.section(QLatin1Char('/'), -1);
     return cluster.kind == ClusterKind::kDemo ? QObject::tr("Demo") : cluster.where;
-}
-
-QString textOf(const StreamWords& words)
-{
-    const JobWords& job = words.job;
-    QJsonArray all{words.source, words.pattern, QString::fromStdString(job.key), words.value,
-                   words.rate};
-    for (const std::string& text : {job.where, job.time, job.aggregates, job.operation})
-        all.append(QString::fromStdString(text));
-    for (const std::string& let : job.lets)
-        all.append(QString::fromStdString(let));
-    QJsonArray dialect;
-    for (const std::string& word : words.dialect)
-        dialect.append(QString::fromStdString(word));
-    if (!dialect.isEmpty()) all.append(dialect);
-    return QString::fromUtf8(QJsonDocument(all).toJson(QJsonDocument::Compact));
 }
 
 StreamWords streamOf(const QString& text)
@@ -122,36 +96,6 @@ StreamWords streamOf(const QString& text)
             all.at(4).toString(),
             job,
             dialect};
-}
-
-QString commandLineOf(const StreamWords& words)
-{
-    QString line = QStringLiteral("foreshard run");
-    const auto add = [&line](const char* flag, const std::string& value) {
-        if (value.empty()) return;
-        line += u' ' + QString::fromLatin1(flag) + (value.front() == '-' ? u'=' : u' ')
-                + shellWord(QString::fromStdString(value));
-    };
-    add("--source", words.source.toStdString());
-    add("--pattern", words.pattern.toStdString());
-    for (const std::string& word : words.dialect) {
-        const std::size_t equals = word.find('=');
-        if (word == "no-header=true")
-            line += QStringLiteral(" --no-header");
-        else
-            add(("--" + word.substr(0, equals)).c_str(), word.substr(equals + 1));
-    }
-    for (const std::string& let : words.job.lets)
-        add("--let", let);
-    add("--where", words.job.where);
-    add("--key", words.job.key);
-    add("--time", words.job.time);
-    add("--value", words.value.toStdString());
-    add("--agg", words.job.aggregates);
-    add("--operator", words.job.operation);
-    add("--rate", words.rate.toStdString());
-    add("--data", "foreshard-data");
-    return line;
 }
 
 std::vector<SavedCluster> savedClusters() { return read(kList); }
@@ -179,7 +123,8 @@ SavedCluster asRemembered(SavedCluster cluster)
 
 void saveCluster(const SavedCluster& cluster)
 {
-    if (cluster.kind == ClusterKind::kDemo) return;  // it is always there
+    // The start page always has these.
+    if (cluster.kind == ClusterKind::kDemo || cluster.kind == ClusterKind::kJob) return;
     std::vector<SavedCluster> clusters = savedClusters();
     std::erase_if(clusters, [&](const SavedCluster& one) { return isSame(one, cluster); });
     clusters.insert(clusters.begin(), cluster);

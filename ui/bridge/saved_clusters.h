@@ -31,7 +31,7 @@ enum class ClusterColour : std::uint8_t {
 
 struct SavedCluster {
     ClusterKind kind = ClusterKind::kDemo;
-    QString where = {};  // endpoint, directory, job file, or textOf() a stream
+    QString where = {};  // endpoint, directory, job file, or the text for streamOf()
     QString name = {};   // empty: `where` says it
     ClusterMode mode = ClusterMode::kFree;
     ClusterColour colour = ClusterColour::kNone;
@@ -48,10 +48,7 @@ struct StreamWords {
     std::vector<std::string> dialect = {};
     friend bool operator==(const StreamWords&, const StreamWords&) = default;
 };
-QString textOf(const StreamWords& words);
 StreamWords streamOf(const QString& text);
-// The same run for a shell.
-QString commandLineOf(const StreamWords& words);
 
 // The one used last first.
 std::vector<SavedCluster> savedClusters();
@@ -61,8 +58,7 @@ SavedCluster asRemembered(SavedCluster cluster);
 void saveCluster(const SavedCluster& cluster);
 void forgetCluster(const SavedCluster& cluster);
 
-// The tabs of the window that was closed last. An engine inside the program has ended with it, and
-// is left out.
+// The tabs of the window that was closed last. The demo has ended with it, and is left out.
 std::vector<SavedCluster> clustersLeftOpen();
 void noteLeftOpen(std::vector<SavedCluster> clusters);
 

@@ -1,4 +1,6 @@
-# The start page and the dialog that opens a stream.
+# The start page, the job form, and a job's menu and bar.
 fs_add_module(ui_start
-    SOURCES dialect_panel.cpp job_examples.cpp job_form.cpp start_page.cpp stream_dialog.cpp
+    SOURCES connect_dialog.cpp connector_address.cpp connector_row.cpp dialect_panel.cpp form_parts.cpp
+        job_actions.cpp job_bar.cpp job_dialog.cpp job_examples.cpp job_form.cpp job_preview.cpp
+        job_texts.cpp start_page.cpp
     DEPENDS fs_ui_views)

@@ -8,7 +8,7 @@
 namespace foreshard::ui {
 
 DialectPanel::DialectPanel(const Theme& theme, const StreamPreview& preview, QWidget* parent)
-    : QWidget(parent), row_(new QHBoxLayout)
+    : QWidget(parent), given_(preview.dialect), row_(new QHBoxLayout)
 {
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 0);
@@ -34,13 +34,14 @@ DialectPanel::DialectPanel(const Theme& theme, const StreamPreview& preview, QWi
     add("time-format", tr("Time format"),
         "auto\n%d.%m.%Y %T\n%m/%d/%Y %T\n%d/%m/%Y %T\ns\nms\nus\nns", "", 3);
     add("time-zone", tr("Time zone"), "UTC\nEurope/Berlin\nAmerica/New_York\n+05:30", "", 3);
-    for (const Choice& choice : choices_) {
+    for (Choice& choice : choices_) {
         for (const std::string& word : preview.dialect) {
             if (!word.starts_with(choice.option + '=')) continue;
             choice.box->setCurrentText(choice.box == header
                                            ? header->itemText(1)
                                            : QString::fromStdString(word).section(u'=', 1));
         }
+        choice.initial = choice.box->currentText();
         if (choice.box->isEditable()) choice.box->lineEdit()->setCursorPosition(0);
         connect(choice.box, &QComboBox::currentTextChanged, this, &DialectPanel::followFormat);
     }
@@ -87,9 +88,13 @@ void DialectPanel::followFormat()
 
 FileForm DialectPanel::form() const
 {
-    FileForm form{format_->currentText().toStdString()};
-    for (const auto& [option, formats, box] : choices_) {
+    FileForm form{format_->currentText().toStdString(), {}, given_};
+    for (const auto& [option, formats, box, initial] : choices_) {
         const QString text = box->currentText();
+        if (option != "pattern" && text == initial && !box->parentWidget()->isHidden()) continue;
+        std::erase_if(form.dialect, [start = option + '='](const std::string& word) {
+            return word.starts_with(start);
+        });
         if (box == format_ || box->parentWidget()->isHidden() || text.isEmpty()
             || text == box->itemText(0))
             continue;
@@ -101,6 +106,8 @@ FileForm DialectPanel::form() const
     }
     return form;
 }
+
+void DialectPanel::lockFormat() { format_->setEnabled(false); }
 
 void DialectPanel::showFault(const QString& fault)
 {

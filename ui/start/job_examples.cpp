@@ -58,7 +58,8 @@ std::size_t likelyKey(const StreamPreview& preview)
     std::size_t best = 0;
     std::size_t most = 1;
     for (std::size_t field = 0; field < preview.fields.size(); ++field) {
-        if (preview.fields[field] == preview.timeField) continue;
+        if (preview.fields[field] == preview.timeField || preview.fields[field] == "_timestamp")
+            continue;
         std::vector<std::string> texts;
         for (const auto& row : preview.rows)
             texts.push_back(row[field]);

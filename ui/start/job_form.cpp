@@ -1,6 +1,7 @@
 #include "ui/start/job_form.h"
 
 #include "engine/model/plain_text.h"
+#include "ui/start/job_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QBoxLayout>
@@ -25,14 +26,15 @@ struct Kind {
 std::vector<Kind> kinds()
 {
     return {{QObject::tr("Aggregate per key"), "", ""},
-            {QObject::tr("Tumbling windows"), "window:tumbling", "size lateness"},
-            {QObject::tr("Sliding windows"), "window:sliding", "size every lateness"},
-            {QObject::tr("Session windows"), "window:session", "gap lateness"},
+            {QObject::tr("Tumbling windows"), "window:tumbling", "size lateness idle"},
+            {QObject::tr("Sliding windows"), "window:sliding", "size every lateness idle"},
+            {QObject::tr("Session windows"), "window:session", "gap lateness idle"},
             {QObject::tr("Top keys"), "topk", "k"},
-            {QObject::tr("Top keys per window"), "topk", "k size lateness"},
+            {QObject::tr("Top keys per window"), "topk", "k size lateness idle"},
             {QObject::tr("Top records per key"), "topk", "k of", false},
             {QObject::tr("Count distinct values"), "distinct", "of", false},
-            {QObject::tr("Drop duplicates"), "dedup", "within lateness", false}};
+            {QObject::tr("Drop duplicates"), "dedup", "within lateness", false},
+            {QObject::tr("Custom: join, script or several"), "", ""}};
 }
 
 Kind kindOf(const QComboBox& choice)
@@ -63,7 +65,7 @@ JobForm::JobForm(const Theme& theme, const StreamPreview& preview, QWidget* pare
     : QWidget(parent), examples_(examplesOf(preview)), column_(new QVBoxLayout(this))
 {
     column_->setContentsMargins(0, 0, space::kUnit, 0);
-    column_->setSpacing(space::kInCard);
+    column_->setSpacing(space::kUnit);
     QStringList fields;
     QStringList keys;  // where a comma parts two fields
     for (const std::string& field : preview.fields) {
@@ -74,15 +76,15 @@ JobForm::JobForm(const Theme& theme, const StreamPreview& preview, QWidget* pare
     buildExpressions(theme);
     key_ = makeChoice(keys, keys.value(static_cast<qsizetype>(likelyKey(preview))));
     key_->setToolTip(tr("One field, or a comma-separated list"));
-    addPart(JobPart::kKey, tr("Group by"), "--key", key_);
+    addPart(JobPart::kKey, tr("Group by"), key_);
     time_ = makeChoice(fields, QString::fromStdString(preview.timeField));
     time_->lineEdit()->setPlaceholderText(tr("none; required for windows"));
-    addPart(JobPart::kTime, tr("Event time"), "--time", time_);
+    addPart(JobPart::kTime, tr("Event time"), time_);
     buildOperator(fields);
     aggregates_ = new QLineEdit(QStringLiteral("count"), this);
     aggregates_->setFont(theme.mono());
     connect(aggregates_, &QLineEdit::textChanged, this, &JobForm::changed);
-    addPart(JobPart::kAggregates, tr("Aggregates"), "--agg", aggregates_,
+    addPart(JobPart::kAggregates, tr("Aggregates"), aggregates_,
             makeExamples(&FieldExamples::aggregates,
                          [this](const QString& text) { append(*aggregates_, ",", text); }));
     column_->addStretch(1);
@@ -95,17 +97,17 @@ void JobForm::buildExpressions(const Theme& theme)
     lets_->setFont(theme.mono());
     lets_->setTabChangesFocus(true);
     lets_->setPlaceholderText(tr("NAME=EXPRESSION, one per line"));
-    lets_->setFixedHeight(3 * QFontMetrics(theme.mono()).lineSpacing() + space::kAroundPanel
+    lets_->setFixedHeight(2 * QFontMetrics(theme.mono()).lineSpacing() + space::kAroundPanel
                           + space::kUnit);
     connect(lets_, &QPlainTextEdit::textChanged, this, &JobForm::changed);
-    addPart(JobPart::kLets, tr("Computed fields"), "--let", lets_,
+    addPart(JobPart::kLets, tr("Computed fields"), lets_,
             makeExamples(&FieldExamples::lets,
                          [this](const QString& text) { lets_->appendPlainText(text); }));
     where_ = new QLineEdit(this);
     where_->setFont(theme.mono());
     where_->setPlaceholderText(tr("an SQL condition; empty: all rows"));
     connect(where_, &QLineEdit::textChanged, this, &JobForm::changed);
-    addPart(JobPart::kWhere, tr("Filter"), "--where", where_,
+    addPart(JobPart::kWhere, tr("Filter"), where_,
             makeExamples(&FieldExamples::conditions,
                          [this](const QString& text) { append(*where_, " AND ", text); }));
 }
@@ -136,30 +138,39 @@ void JobForm::buildOperator(const QStringList& fields)
     add("gap", tr("Session gap"), makeChoice(spans, QStringLiteral("30m")));
     add("within", tr("Within"), makeChoice(spans, QStringLiteral("10m")));
     QComboBox* lateness = makeChoice(spans, {});
-    lateness->lineEdit()->setPlaceholderText(tr("how long to wait for out-of-order records"));
+    lateness->lineEdit()->setPlaceholderText(tr("wait for late records"));
     add("lateness", tr("Lateness"), lateness);
-    addPart(JobPart::kOperation, tr("Operator"), "--operator", all);
+    QComboBox* idle = makeChoice(listOf("5s 1m 10m 1h"), {});
+    idle->lineEdit()->setPlaceholderText(tr("never"));
+    idle->setToolTip(
+        tr("After this long without records, as at the end of a file, past windows close and go to "
+           "the sinks. Records that arrive later for those windows are late."));
+    add("idle", tr("Close when idle for"), idle);
+    custom_ = new QPlainTextEdit(all);
+    custom_->setAccessibleName(tr("Operators, one per line"));
+    custom_->setPlaceholderText(QStringLiteral("join?within=60s\ntotals=aggregate"));
+    custom_->setTabChangesFocus(true);
+    custom_->setFixedHeight(3 * space::kRowHeight);
+    connect(custom_, &QPlainTextEdit::textChanged, this, &JobForm::changed);
+    parameterRows_->addRow(custom_);
+    addPart(JobPart::kOperation, tr("Operator"), all);
 }
 
-void JobForm::addPart(JobPart part, const QString& title, const char* flag, QWidget* input,
-                      QWidget* examples)
+void JobForm::addPart(JobPart part, const QString& title, QWidget* input, QWidget* examples)
 {
     auto* box = new QWidget(this);
     auto* name = new QLabel(title, box);
     name->setBuddy(input);
     input->setAccessibleName(title);
-    auto* flagName = new QLabel(QLatin1String(flag), box);
-    flagName->setProperty("role", QStringLiteral("soft"));
     auto* head = new QHBoxLayout;
     head->setSpacing(space::kInCard);
-    head->addWidget(name);
-    head->addWidget(flagName, 1);
+    head->addWidget(name, 1);
     if (examples != nullptr) {
-        examples->setAccessibleName(tr("Examples for %1").arg(QLatin1String(flag)));
+        examples->setAccessibleName(tr("Examples for %1").arg(title));
         head->addWidget(examples);
     }
     QLabel* fault = faults_[part] = new QLabel(box);
-    fault->setAccessibleName(tr("Error in %1").arg(QLatin1String(flag)));
+    fault->setAccessibleName(tr("Error in %1").arg(title));
     fault->setProperty("role", QStringLiteral("failed"));
     fault->setTextFormat(Qt::PlainText);
     fault->setWordWrap(true);
@@ -209,6 +220,8 @@ void JobForm::followKind()
     const Kind kind = kindOf(*kind_);
     for (const auto& [name, choice] : parameters_)
         parameterRows_->setRowVisible(choice, listOf(kind.parameters).contains(name));
+    parameterRows_->setRowVisible(custom_, isCustom());
+    givenParameters_.clear();
     aggregates_->parentWidget()->setVisible(kind.aggregates);
     Q_EMIT changed();
 }
@@ -223,29 +236,75 @@ JobWords JobForm::words() const
     words.key = key_->currentText().toStdString();
     words.time = time_->currentText().toStdString();
     if (kind.aggregates) words.aggregates = aggregates_->text().trimmed().toStdString();
-    QStringList given;
+    words.operation = operation().toStdString();
+    return words;
+}
+
+bool JobForm::isCustom() const { return kind_->currentIndex() == kind_->count() - 1; }
+
+QString JobForm::operation() const
+{
+    if (isCustom()) return custom_->toPlainText().trimmed();
+    const Kind kind = kindOf(*kind_);
+    QStringList all = givenParameters_;
     for (const QString& name : listOf(kind.parameters)) {
         const QString value = parameters_.at(name)->currentText().trimmed();
-        if (!value.isEmpty()) given << name + u'=' + value;
+        const auto given = std::find_if(all.begin(), all.end(), [&name](const QString& one) {
+            return one.startsWith(name + u'=');
+        });
+        (given == all.end() ? all.emplace_back() : *given) =
+            value.isEmpty() ? QString() : name + u'=' + value;
     }
-    words.operation = kind.word;
-    if (!given.isEmpty()) words.operation += '?' + given.join(u'&').toStdString();
-    return words;
+    all.removeAll(QString());
+    return QLatin1String(kind.word) + (all.isEmpty() ? QString() : u'?' + all.join(u'&'));
+}
+
+void JobForm::setOperation(const QString& text)
+{
+    const QStringList given = text.section(u'?', 1).split(u'&', Qt::SkipEmptyParts);
+    std::map<QString, QString> values;
+    for (const QString& one : given)
+        values[one.section(u'=', 0, 0)] = one.section(u'=', 1);
+    const std::vector<Kind> all = kinds();
+    const auto found = std::find_if(all.begin(), all.end() - 1, [&](const Kind& kind) {
+        const auto agrees = [&](const QString& name) {
+            return listOf(kind.parameters).contains(name) == values.contains(name);
+        };
+        return text.section(u'?', 0, 0) == QLatin1String(kind.word) && !text.contains(u'\n')
+               && agrees(QStringLiteral("size")) && agrees(QStringLiteral("of"));
+    });
+    kind_->setCurrentIndex(static_cast<int>(found - all.begin()));
+    if (isCustom()) custom_->setPlainText(text);
+    for (const QString& name : listOf(found->parameters))
+        parameters_.at(name)->setCurrentText(values[name]);
+    givenParameters_ = given;
+}
+
+void JobForm::setWords(const JobWords& words)
+{
+    lets_->clear();
+    for (const std::string& let : words.lets)
+        lets_->appendPlainText(QString::fromStdString(let));
+    where_->setText(QString::fromStdString(words.where));
+    key_->setCurrentText(QString::fromStdString(words.key));
+    time_->setCurrentText(QString::fromStdString(words.time));
+    aggregates_->setText(QString::fromStdString(words.aggregates));
+    setOperation(QString::fromStdString(words.operation));
 }
 
 QWidget* JobForm::showFault(const std::optional<JobFault>& fault)
 {
     for (const auto& [part, label] : faults_) {
         const bool here = fault && fault->part == part;
-        label->setText(here ? engineText(fault->message, 1000) : QString());
+        label->setText(here ? jobMessage(fault->message) : QString());
         label->setVisible(here);
     }
     return fault ? faults_.at(fault->part) : nullptr;
 }
 
-void JobForm::setLateness(const QString& span)
+void JobForm::setParameter(const char* name, const QString& value)
 {
-    parameters_.at(QStringLiteral("lateness"))->setCurrentText(span);
+    parameters_.at(QLatin1String(name))->setCurrentText(value);
 }
 
 }  // namespace foreshard::ui

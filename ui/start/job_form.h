@@ -27,23 +27,26 @@ public:
     JobForm(const Theme& theme, const StreamPreview& preview, QWidget* parent);
 
     JobWords words() const;
+    void setWords(const JobWords& words);
+    // Scripts, plug-ins, joins and several operators are written as text.
+    bool isCustom() const;
     // Gives the label that says it; null without one.
     QWidget* showFault(const std::optional<JobFault>& fault);
-    void setLateness(const QString& span);
+    void setParameter(const char* name, const QString& value);
 
 Q_SIGNALS:
     void changed();
 
 private:
-    // `flag` is how the command line calls it.
-    void addPart(JobPart part, const QString& title, const char* flag, QWidget* input,
-                 QWidget* examples = nullptr);
+    void addPart(JobPart part, const QString& title, QWidget* input, QWidget* examples = nullptr);
     QWidget* makeExamples(QStringList FieldExamples::*which,
                           const std::function<void(const QString&)>& take);
     QComboBox* makeChoice(const QStringList& offers, const QString& first);
     void buildExpressions(const Theme& theme);
     void buildOperator(const QStringList& fields);
     void followKind();
+    void setOperation(const QString& text);
+    QString operation() const;
 
     std::vector<FieldExamples> examples_;
     QVBoxLayout* column_;
@@ -53,6 +56,9 @@ private:
     QComboBox* time_ = nullptr;
     QLineEdit* aggregates_ = nullptr;
     QComboBox* kind_ = nullptr;
+    QPlainTextEdit* custom_ = nullptr;
+    // From setWords(): their order is kept, and so are those that have no field.
+    QStringList givenParameters_;
     QFormLayout* parameterRows_ = nullptr;
     std::map<QString, QComboBox*> parameters_;
     std::map<JobPart, QLabel*> faults_;

@@ -1,199 +1,253 @@
 #include "ui/start/start_page.h"
 
-#include "ui/start/stream_dialog.h"
+#include "ui/models/text_rows_model.h"
+#include "ui/start/connect_dialog.h"
+#include "ui/start/form_parts.h"
+#include "ui/start/job_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
+#include "ui/widgets/empty_label.h"
+#include "ui/widgets/plain_table.h"
 
-#include <QComboBox>
+#include <QBoxLayout>
 #include <QFileDialog>
-#include <QFormLayout>
-#include <QHBoxLayout>
-#include <QLabel>
-#include <QLineEdit>
-#include <QListWidget>
-#include <QPushButton>
 #include <QShortcut>
-#include <QVBoxLayout>
-
-#include <utility>
 
 namespace foreshard::ui {
+namespace {
 
-StartPage::StartPage(const Theme& theme, StreamPreviewer preview, QWidget* parent)
-    : QDialog(parent), theme_(theme), preview_(std::move(preview))
+constexpr int kListRefreshMs = 500;
+
+QString entryTypeText(const SavedCluster& entry)
+{
+    if (entry.kind == ClusterKind::kJob) return StartPage::tr("Job");
+    if (entry.kind == ClusterKind::kConnect) return StartPage::tr("Cluster");
+    if (entry.kind == ClusterKind::kStream) return StartPage::tr("Recent file");
+    return entry.where.endsWith(u".fsrec") ? StartPage::tr("Recording")
+                                           : StartPage::tr("Data directory");
+}
+
+// Adds what only the running engine knows.
+void addEngineState(JobStatus& status, const ClusterSnapshot& live)
+{
+    if (status.entry.kind == ClusterKind::kConnect)
+        status.state = live.state == EngineState::kFailed ? JobState::kFailed
+                       : live.state == EngineState::kDone ? JobState::kStopped
+                                                          : JobState::kRunning;
+    for (const std::string& problem :
+         {live.failure, live.source.problem, live.source.sight.waitingFor, live.sink.problem})
+        if (status.error.empty()) status.error = problem;
+}
+
+QStringList entryRow(const JobStatus& status, const ClusterSnapshot* live)
+{
+    const SavedCluster& entry = status.entry;
+    QString state = jobStateText(status);
+    if (entry.kind == ClusterKind::kConnect && live == nullptr) state = StartPage::tr("No answer");
+    if (entry.kind == ClusterKind::kOpen && status.state == JobState::kNew) state = unknownText();
+    if (status.state == JobState::kRunning && !status.error.empty())
+        state = StartPage::tr("Waiting");
+    const QString place = entry.kind == ClusterKind::kJob      ? plainText(status.source)
+                          : entry.kind == ClusterKind::kStream ? streamOf(entry.where).source
+                                                               : entry.where;
+    return {titleOf(entry),
+            entryTypeText(entry),
+            state,
+            live != nullptr ? formatRate(live->recordsPerSecond) : unknownText(),
+            live != nullptr ? sourceLagText(*live) : unknownText(),
+            place};
+}
+
+}  // namespace
+
+StartPage::StartPage(JobContext context, QWidget* parent)
+    : QDialog(parent), context_(context), actions_(new JobActions(context, {}, this))
 {
     setWindowTitle(tr("Foreshard"));
     setWindowIcon(applicationIcon());
     auto* column = new QVBoxLayout(this);
-    column->setContentsMargins(2 * space::kAroundPanel, 2 * space::kAroundPanel,
-                               2 * space::kAroundPanel, 2 * space::kAroundPanel);
-    column->setSpacing(space::kAroundPanel);
-    auto* title = new QLabel(tr("What do you want to open?"), this);
-    title->setFont(theme_.title());
+    column->setContentsMargins(QMargins() + space::kAroundPanel + space::kInCard);
+    column->setSpacing(space::kBetweenCards);
+    auto* title = new QLabel(tr("Jobs and clusters"), this);
+    title->setFont(context.theme.title());
     column->addWidget(title);
-    problem_ = new QLabel(this);
-    problem_->setTextFormat(Qt::PlainText);
-    problem_->setWordWrap(true);
-    problem_->setProperty("role", QStringLiteral("failed"));
-    problem_->hide();
-    column->addWidget(problem_);
-    buildWays(column);
-    buildForm(column);
-    buildRecent(column);
-    column->setStretchFactor(list_, 8);
-    column->addStretch(1);
-    resize(720, 560);
+    column->addLayout(buildWays());
+    buildList();
+    column->addWidget(table_, 1);
+    column->addWidget(empty_, 1);
+    column->addWidget(details_ = makeNote(tr("Details"), this));
+    column->addWidget(message_ = makeNote(tr("Message"), this));
+    column->addLayout(buildButtons());
+    connect(actions_, &JobActions::opened, this, &StartPage::choose);
+    connect(actions_, &JobActions::saved, this,
+            [this](const SavedCluster& job) { refresh(job.where); });
+    connect(actions_, &JobActions::deleted, this, [this] { refresh({}); });
+    connect(actions_, &JobActions::noted, this,
+            [this](const QString& text, bool failed) { showNote(*message_, text, failed); });
+    connect(&timer_, &QTimer::timeout, this, [this] { refresh(selected().entry.where); });
+    timer_.start(kListRefreshMs);
+    resize(1100, 560);
+    refresh({});
+    if (!entries_.empty()) table_->setFocus();
 }
 
-void StartPage::showProblem(const QString& problem)
-{
-    problem_->setText(problem);
-    problem_->setVisible(!problem.isEmpty());
-}
+void StartPage::showProblem(const QString& problem) { showNote(*message_, problem, true); }
 
-void StartPage::buildWays(QLayout* column)
+QLayout* StartPage::buildWays()
 {
     auto* row = new QHBoxLayout;
-    const auto way = [this, row](const QString& text, const QString& what, auto act) {
-        auto* one = new QVBoxLayout;
-        auto* button = new QPushButton(text, this);
-        auto* words = new QLabel(what, this);
-        words->setWordWrap(true);
-        words->setProperty("role", QStringLiteral("soft"));
-        one->addWidget(button);
-        one->addWidget(words);
-        one->addStretch(1);
-        row->addLayout(one, 1);
+    QPushButton* create = makeActionButton(actions_->action(JobAct::kNew), this);
+    create->setProperty("role", QStringLiteral("primary"));
+    row->addWidget(create);
+    const auto add = [this, row](const QString& text, auto act) {
+        QPushButton* button = makeFormButton(text, this);
+        row->addWidget(button);
         connect(button, &QPushButton::clicked, this, act);
         return button;
     };
-    way(tr("Start the demo"),
-        tr("An embedded cluster on a synthetic stream. Its data is deleted when you quit."),
-        [this] { choose({}); })
-        ->setDefault(true);
-    way(tr("Read a file\u2026"),
-        tr("Process a CSV, JSON Lines or log file with an embedded engine, or open a recording."),
-        [this] { openStream(); })
-        ->setEnabled(static_cast<bool>(preview_));
-    way(tr("Open a data directory\u2026"),
-        tr("Inspect the data of a stopped or running engine, read-only."),
-        [this] { openDirectory(); });
-    static_cast<QVBoxLayout*>(column)->addLayout(row);
-}
-
-void StartPage::buildForm(QLayout* column)
-{
-    auto* form = new QFormLayout;
-    where_ = new QLineEdit(this);
-    where_->setPlaceholderText(tr("ipc:///tmp/orders.sock or tcp://127.0.0.1:7000"));
-    where_->setToolTip(
-        tr("For a cluster, a comma-separated list: tcp://a@10.0.0.1:7400,tcp://b@10.0.0.2:7400"));
-    name_ = new QLineEdit(this);
-    name_->setPlaceholderText(tr("display name"));
-    mode_ = new QComboBox(this);
-    mode_->addItems({tr("Direct: a dropped card moves immediately"),
-                     tr("Guarded: every change needs confirmation"), tr("Read-only")});
-    colour_ = new QComboBox(this);
-    colour_->addItems({tr("None"), tr("Production"), tr("Staging"), tr("Test")});
-    connect_ = new QPushButton(tr("Connect"), this);
-    connect_->setEnabled(false);
-    form->addRow(tr("Engine address"), where_);
-    form->addRow(tr("Name"), name_);
-    form->addRow(tr("Changes"), mode_);
-    form->addRow(tr("Environment"), colour_);
-    form->addRow(QString(), connect_);
-    connect(where_, &QLineEdit::textChanged, this,
-            [this](const QString& text) { connect_->setEnabled(!text.trimmed().isEmpty()); });
-    connect(connect_, &QPushButton::clicked, this, &StartPage::connectFromForm);
-    static_cast<QVBoxLayout*>(column)->addLayout(form);
-}
-
-void StartPage::buildRecent(QLayout* column)
-{
-    list_ = new QListWidget(this);
-    list_->setAccessibleName(tr("Recent"));
-    list_->setToolTip(tr("Enter or double-click opens an entry; Del removes it from the list"));
-    column->addWidget(list_);
-    fillRecent();
-    const auto current = [this]() -> const SavedCluster* {
-        const int row = list_->currentRow();
-        return row < 0 ? nullptr : &recent_[static_cast<std::size_t>(row)];
+    const auto inspect = [this](const QString& path) {
+        if (!path.isEmpty()) choose({ClusterKind::kOpen, path, {}, ClusterMode::kReadOnly});
     };
-    connect(list_, &QListWidget::itemActivated, this, [this, current] {
-        if (const SavedCluster* cluster = current()) choose(SavedCluster(*cluster));
+    add(tr("Connect to a cluster\u2026"), [this] { askToConnect({}); });
+    add(tr("Open a data directory\u2026"), [this, inspect] {
+        inspect(QFileDialog::getExistingDirectory(this, tr("Data directory")));
     });
-    connect(list_, &QListWidget::currentRowChanged, this, [this, current] {
-        const SavedCluster* cluster = current();
-        if (cluster != nullptr && cluster->kind == ClusterKind::kConnect) edit(*cluster);
+    add(tr("Open a recording\u2026"), [this, inspect] {
+        inspect(QFileDialog::getOpenFileName(this, tr("Recording"), {}, tr("Recording (*.fsrec)")));
     });
-    auto* forget = new QShortcut(QKeySequence::Delete, list_);
-    forget->setContext(Qt::WidgetShortcut);
-    connect(forget, &QShortcut::activated, this, [this, current] {
-        if (const SavedCluster* cluster = current()) forgetCluster(*cluster);
-        fillRecent();
-    });
+    row->addStretch(1);
+    add(tr("Start the demo"), [this] { choose({}); })
+        ->setToolTip(
+            tr("An embedded cluster on a synthetic stream. Its data is deleted when you quit."));
+    return row;
 }
 
-void StartPage::fillRecent()
+void StartPage::buildList()
 {
-    const QSignalBlocker quiet(list_);
-    recent_ = savedClusters();
-    list_->clear();
-    for (const SavedCluster& cluster : recent_) {
-        const QString kind = cluster.kind == ClusterKind::kOpen     ? tr("directory")
-                             : cluster.kind == ClusterKind::kStream ? tr("stream")
-                                                                    : tr("engine");
-        const QString title = titleOf(cluster);
-        const bool says = title == cluster.where || cluster.kind == ClusterKind::kStream;
-        list_->addItem(says ? QStringLiteral("%1   (%2)").arg(title, kind)
-                            : QStringLiteral("%1   (%2 %3)").arg(title, kind, cluster.where));
+    model_ = new TextRowsModel(
+        {tr("Name"), tr("Type"), tr("State"), tr("Rate"), tr("Lag"), tr("Source or address")},
+        this);
+    model_->setNumberColumns({3, 4});
+    table_ = makePlainTable(model_, tr("Jobs and clusters"), this);
+    table_->setSelectionMode(QAbstractItemView::SingleSelection);
+    table_->setTextElideMode(Qt::ElideMiddle);
+    int column = 0;
+    for (const int width : {190, 115, 155, 125, 140})
+        table_->setColumnWidth(column++, width);
+    table_->horizontalHeader()->setStretchLastSection(true);
+    empty_ =
+        makeEmptyLabel(tr("No jobs yet. A job reads a file, Kafka or NATS, and keeps its results "
+                          "up to date. Create one, or start the demo to see a cluster at work."),
+                       this);
+    connect(table_, &QTableView::activated, this, &StartPage::openSelected);
+    connect(table_->selectionModel(), &QItemSelectionModel::currentRowChanged, this, [this] {
+        showProblem({});
+        followSelection();
+    });
+    auto* remove = new QShortcut(QKeySequence::Delete, table_);
+    remove->setContext(Qt::WidgetShortcut);
+    connect(remove, &QShortcut::activated, this, &StartPage::removeSelected);
+}
+
+QLayout* StartPage::buildButtons()
+{
+    auto* row = new QHBoxLayout;
+    row->addWidget(open_ = makeFormButton(tr("Open"), this));
+    for (const JobAct act : {JobAct::kStart, JobAct::kStop, JobAct::kEdit, JobAct::kDuplicate,
+                             JobAct::kCopy, JobAct::kDelete}) {
+        QPushButton* button = makeActionButton(actions_->action(act), this);
+        connect(button, &QPushButton::pressed, this, [this] { showProblem({}); });
+        buttons_.emplace_back(act, button);
+        row->addWidget(button);
     }
-    list_->setVisible(!recent_.empty());
+    row->addWidget(connection_ = makeFormButton(tr("Edit the connection\u2026"), this));
+    row->addWidget(forget_ = makeFormButton(tr("Remove from the list"), this));
+    row->addStretch(1);
+    connect(open_, &QPushButton::clicked, this, &StartPage::openSelected);
+    connect(connection_, &QPushButton::clicked, this, [this] { askToConnect(selected().entry); });
+    connect(forget_, &QPushButton::clicked, this, &StartPage::removeSelected);
+    return row;
 }
 
-void StartPage::edit(const SavedCluster& cluster)
+JobStatus StartPage::selected() const
 {
-    where_->setText(cluster.where);
-    name_->setText(cluster.name);
-    mode_->setCurrentIndex(static_cast<int>(cluster.mode));
-    colour_->setCurrentIndex(static_cast<int>(cluster.colour));
+    const auto row = static_cast<std::size_t>(table_->currentIndex().row());
+    return row < entries_.size() ? entries_[row] : JobStatus{};
+}
+
+void StartPage::refresh(const QString& select)
+{
+    entries_ = context_.jobs.jobs();
+    for (const SavedCluster& cluster : savedClusters())
+        entries_.push_back(context_.jobs.status(cluster));
+    std::vector<QStringList> rows;
+    QList<QColor> inks;
+    int current = 0;
+    const Tokens& tokens = context_.theme.tokens();
+    for (JobStatus& one : entries_) {
+        if (one.entry.where == select) current = static_cast<int>(rows.size());
+        if (one.entry.kind == ClusterKind::kConnect) one.endpoint = one.entry.where.toStdString();
+        const auto live = one.endpoint.empty() ? nullptr : context_.jobs.watch(one.endpoint);
+        if (live) addEngineState(one, *live);
+        rows.push_back(entryRow(one, live.get()));
+        inks << (!one.error.empty() ? tokens.failed : one.active() ? tokens.text : tokens.textSoft);
+    }
+    model_->setRowInks(inks);
+    model_->setRows(std::move(rows));
+    if (table_->currentIndex().row() != current) table_->selectRow(current);
+    table_->setVisible(!entries_.empty());
+    empty_->setVisible(entries_.empty());
+    followSelection();
+}
+
+void StartPage::followSelection()
+{
+    const JobStatus status = selected();
+    const bool job = status.entry.kind == ClusterKind::kJob;
+    actions_->setTarget(status);
+    for (const auto& [act, button] : buttons_)
+        button->setVisible(actions_->action(act)->isVisible() && (job || button->isEnabled()));
+    open_->setVisible(!entries_.empty());
+    connection_->setVisible(status.entry.kind == ClusterKind::kConnect);
+    forget_->setVisible(!entries_.empty() && !job);
+    if (!status.error.empty()) return showNote(*details_, jobMessage(status.error), true);
+    showNote(*details_, job ? tr("Job file: %1").arg(status.entry.where) + u'\n'
+                                  + tr("Data directory: %1").arg(plainText(status.data))
+                            : QString());
+}
+
+void StartPage::openSelected()
+{
+    const SavedCluster entry = selected().entry;
+    if (entry.kind == ClusterKind::kStream && !context_.readOnly)
+        return actions_->action(JobAct::kEdit)->trigger();
+    if (!entry.where.isEmpty()) choose(entry);
+}
+
+void StartPage::removeSelected()
+{
+    if (selected().entry.kind == ClusterKind::kJob)
+        return actions_->action(JobAct::kDelete)->trigger();
+    forgetCluster(selected().entry);
+    refresh({});
+}
+
+void StartPage::askToConnect(const SavedCluster& cluster)
+{
+    auto* dialog = new ConnectDialog(cluster, this);
+    dialog->setAttribute(Qt::WA_DeleteOnClose);
+    connect(dialog, &QDialog::accepted, this, [this, dialog, cluster] {
+        // Otherwise the remembered mode and environment would replace the default ones.
+        if (dialog->cluster().where == cluster.where) saveCluster(dialog->cluster());
+        choose(dialog->cluster());
+    });
+    dialog->open();
 }
 
 void StartPage::choose(const SavedCluster& cluster)
 {
     chosen_ = cluster;
     accept();
-}
-
-void StartPage::connectFromForm()
-{
-    choose({ClusterKind::kConnect, where_->text().trimmed(), name_->text().trimmed(),
-            static_cast<ClusterMode>(mode_->currentIndex()),
-            static_cast<ClusterColour>(colour_->currentIndex())});
-}
-
-void StartPage::openStream()
-{
-    const QString path =
-        QFileDialog::getOpenFileName(this, tr("CSV, JSON lines, a log or a recording"));
-    if (!path.isEmpty()) previewFile(path);
-}
-
-void StartPage::previewFile(const QString& path)
-{
-    if (path.endsWith(QStringLiteral(".fsrec")))
-        return choose({ClusterKind::kOpen, path, {}, ClusterMode::kReadOnly});
-    Result<StreamPreview> preview = preview_(path.toStdString());
-    if (!preview.ok()) return showProblem(engineText(preview.error().message));
-    StreamDialog dialog(theme_, *std::move(preview), this);
-    if (dialog.exec() == QDialog::Accepted) choose({ClusterKind::kStream, textOf(dialog.words())});
-}
-
-void StartPage::openDirectory()
-{
-    const QString directory =
-        QFileDialog::getExistingDirectory(this, tr("The data directory of an engine"));
-    if (!directory.isEmpty()) choose({ClusterKind::kOpen, directory, {}, ClusterMode::kReadOnly});
 }
 
 }  // namespace foreshard::ui

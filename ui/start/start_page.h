@@ -1,27 +1,24 @@
 #pragma once
-// What the console begins with when nothing was named: the demo, an engine, a data directory, or
-// one of those that were seen before.
-#include "ui/bridge/saved_clusters.h"
-#include "ui/bridge/stream_preview.h"
-#include "ui/theme/theme.h"
+// The list of jobs and clusters with their state, rate and lag, and the ways to add one.
+#include "ui/start/job_actions.h"
 
 #include <QDialog>
+#include <QTimer>
 
 #include <optional>
 
-class QComboBox;
 class QLabel;
-class QLineEdit;
-class QListWidget;
-class QPushButton;
+class QTableView;
 
 namespace foreshard::ui {
+
+class TextRowsModel;
 
 class StartPage final : public QDialog {
     Q_OBJECT
 
 public:
-    explicit StartPage(const Theme& theme, StreamPreviewer preview = {}, QWidget* parent = nullptr);
+    explicit StartPage(JobContext context, QWidget* parent = nullptr);
 
     // After accept(): what is to be shown.
     const std::optional<SavedCluster>& chosen() const { return chosen_; }
@@ -29,29 +26,31 @@ public:
     void showProblem(const QString& problem);
 
 private:
-    void buildWays(QLayout* column);
-    void buildRecent(QLayout* column);
-    void buildForm(QLayout* column);
-    void fillRecent();
-    // To be changed before it is used.
-    void edit(const SavedCluster& cluster);
+    QLayout* buildWays();
+    void buildList();
+    QLayout* buildButtons();
+    JobStatus selected() const;
+    void refresh(const QString& select);
+    void followSelection();
+    void openSelected();
+    void removeSelected();
+    void askToConnect(const SavedCluster& cluster);
     void choose(const SavedCluster& cluster);
-    void connectFromForm();
-    void openDirectory();
-    void openStream();
-    void previewFile(const QString& path);
 
-    const Theme& theme_;
-    StreamPreviewer preview_;
+    JobContext context_;
+    JobActions* actions_;
     std::optional<SavedCluster> chosen_;
-    std::vector<SavedCluster> recent_;
-    QLabel* problem_ = nullptr;
-    QListWidget* list_ = nullptr;
-    QLineEdit* where_ = nullptr;
-    QLineEdit* name_ = nullptr;
-    QComboBox* mode_ = nullptr;
-    QComboBox* colour_ = nullptr;
-    QPushButton* connect_ = nullptr;
+    std::vector<JobStatus> entries_;
+    TextRowsModel* model_ = nullptr;
+    QTableView* table_ = nullptr;
+    QLabel* empty_ = nullptr;
+    QLabel* details_ = nullptr;
+    QLabel* message_ = nullptr;
+    QPushButton* open_ = nullptr;
+    QPushButton* connection_ = nullptr;
+    QPushButton* forget_ = nullptr;
+    std::vector<std::pair<JobAct, QPushButton*>> buttons_;
+    QTimer timer_;
 };
 
 }  // namespace foreshard::ui

@@ -14,6 +14,16 @@ QString timeText(QString iso)
     return iso.replace(u'T', u' ');
 }
 
+// Four decimals, or four significant digits below 1. Whole numbers keep every digit.
+QString roundedText(const QString& exact)
+{
+    bool isNumber = false;
+    const double value = exact.toDouble(&isNumber);
+    if (!isNumber || !exact.contains(u'.')) return exact;
+    if (qAbs(value) < 1 || qAbs(value) >= 1e15) return QString::number(value, 'g', 4);
+    return QString::number(QString::number(value, 'f', 4).toDouble(), 'g', 15);
+}
+
 }  // namespace
 
 ResultTexts textsOf(const ResultRows& results)
@@ -24,10 +34,11 @@ ResultTexts textsOf(const ResultRows& results)
         const bool time = results.kinds[column] == ColumnKind::kTime;
         const QString name = plainText(results.headers[column], 80);
         texts.headers << (time ? QStringLiteral("%1 (UTC)").arg(name) : name);
-        if (results.kinds[column] == ColumnKind::kNumber) texts.numbers << static_cast<int>(column);
+        const bool number = results.kinds[column] == ColumnKind::kNumber;
+        if (number) texts.numbers << static_cast<int>(column);
         for (std::size_t row = 0; row < results.rows.size(); ++row) {
             const QString text = plainText(results.rows[row][column]);
-            texts.rows[row] << (time ? timeText(text) : text);
+            texts.rows[row] << (time ? timeText(text) : number ? roundedText(text) : text);
         }
     }
     return texts;

@@ -12,6 +12,7 @@
 #include <QBoxLayout>
 #include <QComboBox>
 #include <QDateTime>
+#include <QFileDialog>
 #include <QHeaderView>
 #include <QLabel>
 #include <QLineEdit>
@@ -48,7 +49,7 @@ ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     pages_ = new QStackedWidget(this);
     pages_->addWidget(
         makeEmptyLabel(tr("Results are read from the data directory, which is not on this machine. "
-                          "There, `foreshard results --data DIR` prints them."),
+                          "Open the console on the engine's machine to see them."),
                        pages_));
     auto* both = new QWidget(pages_);
     chart_ = new ResultChartPanel(theme, both);
@@ -97,7 +98,27 @@ QWidget* ResultsView::buildQuestion()
     row->addWidget(words_, 4);
     row->addWidget(read_);
     row->addStretch(1);
+    auto* save = new QPushButton(tr("Export all rows\u2026"), question);
+    connect(save, &QPushButton::clicked, this, [this] {
+        const QString path = QFileDialog::getSaveFileName(
+            this, tr("Export all rows"), QDir::home().filePath(QStringLiteral("results.csv")),
+            tr("Table (*.csv)"));
+        if (!path.isEmpty()) exportAll(path);
+    });
+    row->addWidget(save);
     return question;
+}
+
+void ResultsView::exportAll(const QString& path)
+{
+    if (!bridge_.insight().exportResults) return;
+    say(tr("Exporting\u2026"));
+    const ResultQuestion all{.asOf = question_.asOf, .name = question_.name};
+    workAside(this, bridge_.insight().exportResults(all, path.toStdString()),
+              [this, path](const Result<std::size_t>& rows) {
+                  say(rows.ok() ? tr("Saved to %1 (rows: %2)").arg(path, formatCount(*rows))
+                                : engineText(rows.error().message));
+              });
 }
 
 void ResultsView::showEvent(QShowEvent* event)
@@ -222,7 +243,7 @@ void ResultsView::addShares(const ResultRows& answer, ResultTexts& texts)
     }
     shares_->setShares(std::move(figures));
     table_->setItemDelegateForColumn(columns_, shares_);
-    texts.headers << tr("%1, compared").arg(texts.headers[by]);
+    texts.headers << tr("%1, relative to the highest").arg(texts.headers[by]);
 }
 
 void ResultsView::say(const QString& text) { state_->setText(text); }

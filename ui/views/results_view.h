@@ -31,6 +31,8 @@ public:
 
     void search(const QString& words);
     void showOperator(const std::string& name);
+    // Every row of the shown operator and moment, unfiltered and not rounded.
+    void exportAll(const QString& path);
     // What the table shows.
     const ResultQuestion& question() const { return question_; }
 

@@ -2,6 +2,7 @@
 
 #include "engine/base/check.h"
 #include "ui/theme/icons.h"
+#include "ui/window/status_message_bar.h"
 
 #include <QCloseEvent>
 #include <QPointer>
@@ -94,7 +95,7 @@ void ClusterWindow::addKeys()
     };
     on(Qt::CTRL | Qt::Key_Tab, [walk] { walk(1); });
     on(Qt::CTRL | Qt::SHIFT | Qt::Key_Tab, [walk] { walk(-1); });
-    on(Qt::CTRL | Qt::Key_W, [this] { askToRemove(current()); });
+    on(Qt::CTRL | Qt::Key_W, [this] { remove(current()); });
 }
 
 MainWindow& ClusterWindow::add(EngineBridge& bridge, const MainWindow::Options& options)
@@ -112,6 +113,25 @@ MainWindow& ClusterWindow::add(EngineBridge& bridge, const MainWindow::Options& 
     return *view;
 }
 
+MainWindow& ClusterWindow::replace(MainWindow& view, EngineBridge& bridge,
+                                   const MainWindow::Options& options)
+{
+    const int tab = views_->indexOf(&view);
+    const int shown = tabs_->currentIndex();
+    view.close();  // saves its layout for its successor
+    auto* next = new MainWindow(bridge, theme_, options, views_);
+    clusters_[static_cast<std::size_t>(tab)] = {options.cluster, &bridge, next};
+    views_->insertWidget(tab, next);
+    views_->removeWidget(&view);
+    delete &view;
+    tabs_->tabButton(tab, QTabBar::RightSide)->deleteLater();
+    addCloseButton(tab, *next);
+    showTab(shown);
+    if (tab == shown) next->showView(next->currentView());
+    refresh();
+    return *next;
+}
+
 void ClusterWindow::addCloseButton(int tab, MainWindow& view)
 {
     auto* button = new QToolButton(tabs_);
@@ -120,7 +140,7 @@ void ClusterWindow::addCloseButton(int tab, MainWindow& view)
     button->setToolTip(button->accessibleName());
     button->setFixedSize(kSwatch.height(), kSwatch.height());
     button->setFocusPolicy(Qt::NoFocus);
-    connect(button, &QToolButton::clicked, &view, [this, &view] { askToRemove(view); });
+    connect(button, &QToolButton::clicked, &view, [this, &view] { remove(view); });
     tabs_->setTabButton(tab, QTabBar::RightSide, button);
 }
 
@@ -144,13 +164,6 @@ void ClusterWindow::showTab(int tab)
 {
     views_->setCurrentIndex(tab);
     setWindowTitle(current().windowTitle());
-}
-
-void ClusterWindow::askToRemove(MainWindow& view)
-{
-    if (!view.endsSomebodysStream(tr("Stop and close"), [this, &view] { remove(view); }))
-        return remove(view);
-    tabs_->setCurrentIndex(views_->indexOf(&view));
 }
 
 // Later, since it may be one of the view's own buttons that asks.
@@ -179,7 +192,6 @@ void ClusterWindow::closeUnasked()
     close();
 }
 
-// Each stream that would end is asked about, one after the other.
 std::vector<SavedCluster> ClusterWindow::clusters() const
 {
     std::vector<SavedCluster> all;
@@ -190,16 +202,17 @@ std::vector<SavedCluster> ClusterWindow::clusters() const
 
 void ClusterWindow::closeEvent(QCloseEvent* event)
 {
-    for (const Cluster& one : clusters_) {
-        const auto goOn = [this, view = one.view] {
-            remove(*view);
-            QTimer::singleShot(0, this, &QWidget::close);
+    const QStringList jobs = embeddedJobs_ ? embeddedJobs_() : QStringList();
+    if (!mayClose_ && !jobs.isEmpty() && !clusters_.empty()) {
+        const auto question = [jobs] {
+            return tr("Quit, and stop the jobs that run in the console (%1)? They keep their "
+                      "results and can be resumed.")
+                .arg(jobs.join(u", "));
         };
-        if (mayClose_ || !one.view->endsSomebodysStream(tr("Stop and close"), goOn)) continue;
-        tabs_->setCurrentIndex(views_->indexOf(one.view));
+        current().messages().ask(question, tr("Stop and close"), [this] { closeUnasked(); });
         return event->ignore();
     }
-    if (!clusters_.empty()) current().closeUnasked();  // its layout is the one that is kept
+    if (!clusters_.empty()) current().close();  // its layout is the one that is kept
     event->accept();
 }
 

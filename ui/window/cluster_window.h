@@ -24,6 +24,10 @@ public:
 
     // And shows it. `bridge` lives until removed() names it, or this ends. REQUIRES: !full().
     MainWindow& add(EngineBridge& bridge, const MainWindow::Options& options);
+    // Deletes `view` at once, and puts a new one in its tab. removed() is not emitted.
+    MainWindow& replace(MainWindow& view, EngineBridge& bridge, const MainWindow::Options& options);
+    // The window asks before it closes while `names` gives jobs that run in this program.
+    void setEmbeddedJobs(std::function<QStringList()> names) { embeddedJobs_ = std::move(names); }
     bool full() const { return clusters_.size() >= kClustersMax; }
     std::vector<SavedCluster> clusters() const;
     // False: it is not open.
@@ -32,7 +36,7 @@ public:
     MainWindow& current() const;
     // At the next turn of the event loop, without a question. With the last one the window closes.
     void remove(MainWindow& view);
-    // Also while engines in this program read somebody's streams.
+    // Also while jobs run in this program.
     void closeUnasked();
 
 Q_SIGNALS:
@@ -51,7 +55,6 @@ private:
     void addKeys();
     void addCloseButton(int tab, MainWindow& view);
     void showTab(int tab);
-    void askToRemove(MainWindow& view);
     void removeNow(MainWindow& view);
     void refresh();
     void applyTheme();
@@ -60,6 +63,7 @@ private:
     QTabBar* tabs_;
     QStackedWidget* views_;
     std::vector<Cluster> clusters_;  // as the tabs and the views
+    std::function<QStringList()> embeddedJobs_;
     QTimer timer_;
     bool mayClose_ = false;
 };

@@ -241,33 +241,8 @@ void MainWindow::restoreDefaultLayout()
     resizeDocks({parts_.inspector}, {InspectorDock::kWidth}, Qt::Horizontal);
 }
 
-void MainWindow::closeUnasked()
-{
-    mayClose_ = true;
-    close();
-}
-
-// A demo can be had again. What was made of somebody's own stream ends with the engine in here.
-bool MainWindow::endsSomebodysStream(const QString& verb, std::function<void()> act)
-{
-    const SnapshotPtr& newest = bridge_.newest();
-    const bool works = newest && newest->state == EngineState::kRunning && !newest->source.end;
-    if (mayClose_ || !works || options_.cluster.kind != ClusterKind::kStream) return false;
-    const QString source = plainText(newest->source.uri);
-    parts_.messages->ask(
-        [source] {
-            return tr("Close, and stop reading %1? Its results are discarded; use `foreshard run "
-                      "--data DIR` to keep them.")
-                .arg(source);
-        },
-        verb, std::move(act));
-    return true;
-}
-
 void MainWindow::closeEvent(QCloseEvent* event)
 {
-    if (endsSomebodysStream(tr("Stop and close"), [this] { closeUnasked(); }))
-        return event->ignore();
     if (options_.persist) saveWindowSettings(parts_);
     event->accept();
 }

@@ -48,8 +48,6 @@ public:
     // Also accepts the name of a page. False for an unknown name.
     bool showView(const QString& name);
     QString currentView() const;
-    // Asks first, then `act` is done; false: there is nothing to ask.
-    bool endsSomebodysStream(const QString& verb, std::function<void()> act);
 
     BoardView& boardView() { return *parts_.board; }
     StatusMessageBar& messages() { return *parts_.messages; }
@@ -64,8 +62,6 @@ public Q_SLOTS:
     void openPalette();
     void showShortcuts();
     void restoreDefaultLayout();
-    // Also while an engine in this program reads somebody's stream.
-    void closeUnasked();
     // Asks first, inline.
     void killNode(foreshard::NodeId node);
     // Drafts the plan, on the board.
@@ -102,7 +98,6 @@ private:
     WhySheet* why_ = nullptr;
     WindowMenus* menus_ = nullptr;
     WindowNews* news_ = nullptr;
-    bool mayClose_ = false;
 };
 
 }  // namespace foreshard::ui

@@ -23,7 +23,7 @@ class ConsoleOptions(ProgramTest):
         console = subprocess.Popen(
             [PROGRAM.with_name("foreshard-console"), *arguments], stderr=subprocess.PIPE, text=True,
             env={**os.environ, "QT_QPA_PLATFORM": "offscreen", "XDG_CONFIG_HOME": self.folder,
-                 "XDG_RUNTIME_DIR": self.folder})
+                 "XDG_RUNTIME_DIR": self.folder, "XDG_DATA_HOME": self.folder})
         self.addCleanup(console.stderr.close)
         self.addCleanup(console.wait)
         self.addCleanup(console.kill)
@@ -51,6 +51,19 @@ class ConsoleOptions(ProgramTest):
     def test_read_only_leaves_the_saved_mode(self):
         self.look("--connect", self.endpoint, "--read-only")
         self.assertEqual(self.first("clusters"), ("orders", GUARDED))
+
+    def test_file_entry_of_the_released_console_becomes_a_job_that_keeps_its_data(self):
+        self.append("in.csv", "k", "a")
+        (self.folder / SETTINGS).unlink()
+        self.append(SETTINGS, "[clusters]", "size=1", r"1\kind=3",
+                    rf'1\where="[\"csv:{self.folder}/in.csv\",\"\",\"k\",\"\",\"1000\"]"')
+        data = self.folder / "foreshard/data/in-csv"
+        console = self.console("--profile", "in.csv")
+        self.wait_for((data / "stream.schema").exists)
+        console.terminate()
+        self.assertEqual(console.wait(90), 0)
+        self.assertTrue((data / "SEAL").exists())
+        self.assertEqual(self.first("open")[0], "in.csv")
 
     def test_unknown_profile_is_refused_with_those_there_are(self):
         console = self.console("--profile", "ord\x1b[2J")

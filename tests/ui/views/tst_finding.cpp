@@ -119,7 +119,7 @@ private Q_SLOTS:
         bench.run(5);
         ResultsView view(bench.bridge, bench.theme);
         view.show();
-        QVERIFY(showsText(view, QStringLiteral("foreshard results --data")));
+        QVERIFY(showsText(view, QStringLiteral("on the engine's machine")));
     }
 
     void results_ofAnotherOperator_areAskedForInItsOwnOrder()

@@ -254,21 +254,6 @@ private Q_SLOTS:
         QCOMPARE(std::get<CordonCommand>(bench.link.sent().back().body).node, NodeId{2});
     }
 
-    void somebodysStream_isNotStopped_unasked()
-    {
-        ConsoleBench bench;
-        MainWindow window(bench.bridge, bench.theme,
-                          {.persist = false, .cluster = {.kind = ClusterKind::kStream}});
-        window.show();
-        bench.run(5);
-        QVERIFY(!window.close());
-        QVERIFY(window.messages().text().contains(QStringLiteral("stop reading")));
-        QTest::keyClick(&window, Qt::Key_Escape);
-        QVERIFY(window.isVisible());
-        window.closeUnasked();
-        QVERIFY(!window.isVisible());
-    }
-
     void errorOfBefore_doesNotHideThatTheLinkIsLost()
     {
         ConsoleBench bench;

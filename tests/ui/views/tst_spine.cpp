@@ -201,12 +201,15 @@ private Q_SLOTS:
         QVERIFY(two.first.isVisible() && !two.tabs.isVisible());
     }
 
-    void closingTheWindow_asksAboutAStreamThatIsNotSeen()
+    void closingTheWindow_asksAboutJobsInTheConsole()
     {
         TwoClusters two;
+        two.window.setEmbeddedJobs([&two] { return QStringList{two.orders.name}; });
         QVERIFY(!two.window.close());
-        QVERIFY(two.first.isVisible());
-        for (auto* button : two.first.messages().findChildren<QPushButton*>())
+        QVERIFY(two.second.messages().text().contains(two.orders.name));
+        QTest::keyClick(&two.second, Qt::Key_Escape);
+        QVERIFY(two.window.isVisible() && !two.window.close());
+        for (auto* button : two.second.messages().findChildren<QPushButton*>())
             if (button->text().startsWith(u"Stop and close")) button->click();
         QTRY_VERIFY(!two.window.isVisible());
     }

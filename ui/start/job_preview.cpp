@@ -1,4 +1,4 @@
-#include "ui/start/stream_dialog.h"
+#include "ui/start/job_preview.h"
 
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
@@ -6,15 +6,12 @@
 #include "ui/start/job_form.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/result_texts.h"
+#include "ui/start/form_parts.h"
+#include "ui/start/job_texts.h"
 #include "ui/widgets/plain_table.h"
 
 #include <QBoxLayout>
-#include <QClipboard>
-#include <QComboBox>
-#include <QDialogButtonBox>
-#include <QGuiApplication>
 #include <QLabel>
-#include <QPlainTextEdit>
 #include <QPushButton>
 #include <QScrollArea>
 
@@ -62,6 +59,7 @@ QString summaryOf(const StreamTrial& trial)
         first != trial.rows.end())
         parts << QObject::tr("%1 rejected (line %2: %3)")
                      .arg(formatCount(count(faulty)), formatCount(first->line), fateOf(*first));
+    if (trial.laterDisorder) parts << QObject::tr("rows further on may be late");
     if (!trial.absentField.empty())
         parts << QObject::tr("no row has the field %1").arg(plainText(trial.absentField, 40));
     return parts.join(QStringLiteral(", "));
@@ -76,79 +74,85 @@ QString spanAbove(std::int64_t ms)
     return QString::number(ms / 1000 + 1) + u's';
 }
 
+// A file's last windows would otherwise never reach the sinks.
+QString defaultIdle(bool ofFile) { return ofFile ? QStringLiteral("5s") : QString(); }
+
 }  // namespace
 
-StreamDialog::StreamDialog(const Theme& theme, StreamPreview preview, QWidget* parent)
-    : QDialog(parent), theme_(theme), preview_(std::move(preview))
+JobPreview::JobPreview(const Theme& theme, const JobDraft& draft, QWidget* parent)
+    : QWidget(parent), theme_(theme), column_(new QVBoxLayout(this)), formArea_(new QScrollArea(this)), wait_(makeFormButton({}, this))
 {
-    setWindowTitle(tr("Read a file as a stream"));
-    setFont(theme.body());
-    formArea_ = new QScrollArea(this);
-    buildForm();
+    if (draft.job.key.empty() && draft.text.empty()) guessed_.emplace();
+    buildForm(guessed_ ? JobWords{.aggregates = "count"} : draft.job);
     formArea_->setWidgetResizable(true);
     formArea_->setFrameShape(QFrame::NoFrame);
     formArea_->setFocusPolicy(Qt::NoFocus);
     formArea_->setFixedWidth(kFormWidth);
-    wait_ = new QPushButton(this);
-    wait_->setAutoDefault(false);
-    connect(wait_, &QPushButton::clicked, this, [this] { form_->setLateness(lateness_); });
+    connect(wait_, &QPushButton::clicked, this, [this] { form_->setParameter("lateness", lateness_); });
     auto* sheets = new QVBoxLayout;
-    sheets->addWidget(buildSheet(rows_, tr("First rows"), wait_), 5);
-    sheets->addWidget(buildSheet(results_, tr("Results of these rows")), 4);
-    wait_->hide();
+    sheets->addWidget(buildSheet(rows_, tr("First rows"), wait_), 1);
+    sheets->addWidget(buildSheet(results_, tr("Results of these rows")), 1);
     auto* sides = new QHBoxLayout;
     sides->addWidget(formArea_);
     sides->addLayout(sheets, 1);
-    command_ = new QPlainTextEdit(this);
-    command_->setAccessibleName(tr("Equivalent command"));
-    command_->setReadOnly(true);
-    command_->setFont(theme.mono());
-    command_->setFixedHeight(3 * QFontMetrics(theme.mono()).lineSpacing() + space::kAroundPanel
-                             + space::kUnit);
-    auto* column = new QVBoxLayout(this);
-    column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
-                               space::kBetweenCards);
-    column->setSpacing(space::kBetweenCards);
-    if (preview_.readAs) {
-        dialect_ = new DialectPanel(theme, preview_, this);
-        column->addWidget(dialect_);
-        connect(dialect_, &DialectPanel::changed, this, [this] {
-            dialectChanged_ = true;
-            followWords();
-        });
-    }
-    column->addLayout(sides, 1);
-    column->addWidget(command_);
-    column->addLayout(buildEnd());
+    column_->setContentsMargins(0, 0, 0, 0);
+    column_->addLayout(sides, 1);
     typing_.setSingleShot(true);
-    connect(&typing_, &QTimer::timeout, this, &StreamDialog::tryOut);
-    resize(1220, 740);
+    connect(&typing_, &QTimer::timeout, this, &JobPreview::tryOut);
+    setSample({}, true);
+}
+
+void JobPreview::setSample(StreamPreview sample, bool ofFile)
+{
+    if (std::exchange(ofFile_, ofFile) != ofFile && guessed_) form_->setParameter("idle", defaultIdle(ofFile));
+    const bool newFields = !sample.fields.empty() && sample.fields != preview_.fields;
+    preview_ = std::move(sample);
+    delete dialect_;
+    dialect_ = new DialectPanel(theme_, preview_, this);
+    if (!ofFile) dialect_->lockFormat();
+    column_->insertWidget(0, dialect_);
+    dialectChanged_ = false;
+    connect(dialect_, &DialectPanel::changed, this, [this] {
+        dialectChanged_ = true;
+        followWords();
+    });
+    if (newFields) buildForm(words());
     followWords();
     tryOut();
 }
 
-void StreamDialog::buildForm()
+JobWords JobPreview::words() const { return form_->words(); }
+
+FileForm JobPreview::fileForm() const { return dialect_->form(); }
+
+// A new guess replaces the previous guess, but never what the user has entered.
+void JobPreview::buildForm(JobWords words)
 {
     form_ = new JobForm(theme_, preview_, formArea_);
+    if (guessed_) {
+        const JobWords previous = std::exchange(*guessed_, form_->words());
+        if (words.key == previous.key) words.key = guessed_->key;
+        if (words.time == previous.time) words.time = guessed_->time;
+    }
+    form_->setParameter("idle", defaultIdle(ofFile_));
+    form_->setWords(words);
     formArea_->setWidget(form_);
-    connect(form_, &JobForm::changed, this, &StreamDialog::followWords);
+    connect(form_, &JobForm::changed, this, &JobPreview::followWords);
 }
 
-// The job stays as long as the fields do.
-bool StreamDialog::readAgain()
+bool JobPreview::readAgain()
 {
     Result<StreamPreview> again = preview_.readAs(dialect_->form());
-    dialect_->showFault(again.ok() ? QString() : engineText(again.error().message));
+    dialect_->showFault(again.ok() ? QString() : jobMessage(again.error().message));
     if (!again.ok()) return false;
     const bool sameFields = again->fields == preview_.fields;
     preview_ = *std::move(again);
     dialectChanged_ = false;
-    if (!sameFields) buildForm();
-    command_->setPlainText(commandLineOf(words()));
+    if (!sameFields) buildForm(words());
     return true;
 }
 
-QWidget* StreamDialog::buildSheet(Sheet& sheet, const QString& title, QWidget* act)
+QWidget* JobPreview::buildSheet(Sheet& sheet, const QString& title, QWidget* act)
 {
     auto* panel = new QFrame(this);
     panel->setProperty("role", QStringLiteral("panel"));
@@ -172,66 +176,47 @@ QWidget* StreamDialog::buildSheet(Sheet& sheet, const QString& title, QWidget* a
     return panel;
 }
 
-QLayout* StreamDialog::buildEnd()
+void JobPreview::followWords()
 {
-    auto* copy = new QPushButton(tr("Copy the command"), this);
-    copy->setAutoDefault(false);
-    connect(copy, &QPushButton::clicked, this,
-            [this] { QGuiApplication::clipboard()->setText(commandLineOf(words())); });
-    rate_ = new QComboBox(this);
-    rate_->setAccessibleName(tr("Read rate"));
-    for (const int rate : {100, 1000, 10'000})
-        rate_->addItem(
-            tr("%1 records per second").arg(formatCount(static_cast<std::uint64_t>(rate))),
-            QString::number(rate));
-    rate_->addItem(tr("Unlimited"), QStringLiteral("max"));
-    rate_->setCurrentIndex(1);
-    connect(rate_, &QComboBox::currentIndexChanged, this, &StreamDialog::followWords);
-    auto* buttons = new QDialogButtonBox(QDialogButtonBox::Cancel, this);
-    start_ = new QPushButton(tr("Start"), this);
-    start_->setProperty("role", QStringLiteral("primary"));
-    buttons->addButton(start_, QDialogButtonBox::AcceptRole);
-    start_->setDefault(true);
-    connect(buttons, &QDialogButtonBox::accepted, this, &QDialog::accept);
-    connect(buttons, &QDialogButtonBox::rejected, this, &QDialog::reject);
-    auto* row = new QHBoxLayout;
-    row->addWidget(copy);
-    row->addStretch(1);
-    row->addWidget(rate_);
-    row->addWidget(buttons);
-    return row;
-}
-
-// Only what has been tried can be started.
-void StreamDialog::followWords()
-{
-    command_->setPlainText(commandLineOf(words()));
-    start_->setEnabled(!preview_.tryOut);
+    ++changes_;
+    // A broker's sample lacks some message fields, so an error in its trial is only advice.
+    ready_ = !preview_.tryOut || !ofFile_ || form_->isCustom();
     typing_.start(kTypingMs);
+    Q_EMIT changed();
 }
 
-void StreamDialog::tryOut()
+void JobPreview::tryOut()
 {
     typing_.stop();
-    if (!preview_.tryOut || trying_ || (dialectChanged_ && !readAgain())) return;
+    if (!preview_.tryOut) {
+        showTrial({});
+        rows_.words->setText(tr("appear when you choose a file or test the source"));
+        return results_.words->clear();
+    }
+    if (trying_ || (dialectChanged_ && !readAgain())) return;
     trying_ = true;
-    const JobWords job = form_->words();
+    JobWords job = words();
+    if (form_->isCustom()) job.operation.clear();  // a script or plug-in must not run here
     const Work<StreamTrial> work = [attempt = preview_.tryOut, job](const WorkWatch&) {
         return Result<StreamTrial>(attempt(job));
     };
-    workAside(this, work, [this, job](const Result<StreamTrial>& trial) {
+    workAside(this, work, [this, changes = changes_](const Result<StreamTrial>& trial) {
         trying_ = false;
-        if (dialectChanged_ || job != form_->words()) return tryOut();
+        if (changes != changes_) return tryOut();
         showTrial(*trial);
+        if (!form_->isCustom()) return;
+        results_.model->setTable({}, {});
+        results_.words->setText(tr("no preview for a custom operator"));
     });
 }
 
-void StreamDialog::showTrial(const StreamTrial& trial)
+void JobPreview::showTrial(const StreamTrial& trial)
 {
-    start_->setEnabled(!trial.fault);
+    ready_ = ready_ || !trial.fault;
+    Q_EMIT tried();
     lateness_ = spanAbove(trial.disorderMs);
     wait_->setText(tr("Set the lateness to %1").arg(lateness_));
-    wait_->setVisible(std::any_of(trial.rows.begin(), trial.rows.end(),
+    wait_->setVisible(trial.laterDisorder || std::any_of(trial.rows.begin(), trial.rows.end(),
                                   [](const TriedRow& row) { return row.late; }));
     ResultTexts texts = textsOf(trial.results);
     results_.model->setNumberColumns(texts.numbers);
@@ -250,7 +235,7 @@ void StreamDialog::showTrial(const StreamTrial& trial)
     showRows(trial);
 }
 
-void StreamDialog::showRows(const StreamTrial& trial)
+void JobPreview::showRows(const StreamTrial& trial)
 {
     const Tokens& t = theme_.tokens();
     QStringList headers{tr("Line"), tr("Outcome")};
@@ -259,6 +244,7 @@ void StreamDialog::showRows(const StreamTrial& trial)
         const QString name = plainText(trial.fields[i], 80);
         headers << (i < made ? tr("%1 (new)").arg(name) : name);
     }
+    if (trial.fields.empty()) headers.clear();
     std::vector<QStringList> rows;
     QList<QColor> inks;
     for (const TriedRow& row : trial.rows) {
@@ -272,16 +258,6 @@ void StreamDialog::showRows(const StreamTrial& trial)
     rows_.model->setRowInks(inks);
     rows_.model->setTable(std::move(headers), std::move(rows));
     fitColumns(*rows_.table);
-}
-
-StreamWords StreamDialog::words() const
-{
-    return {QString::fromStdString(preview_.source),
-            QString::fromStdString(preview_.pattern),
-            {},
-            rate_->currentData().toString(),
-            form_->words(),
-            preview_.dialect};
 }
 
 }  // namespace foreshard::ui

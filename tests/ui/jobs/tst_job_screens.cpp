@@ -1,0 +1,391 @@
+// The start page, the job form, the Job menu and the export, over a fake job service.
+#include "tests/support/console_bench.h"
+#include "tests/support/fake_jobs.h"
+#include "tests/support/shown_words.h"
+#include "ui/start/job_bar.h"
+#include "ui/start/job_dialog.h"
+#include "ui/start/job_texts.h"
+#include "ui/start/start_page.h"
+#include "ui/views/result_texts.h"
+#include "ui/views/results_view.h"
+#include "ui/window/cluster_window.h"
+#include "ui/window/command_palette.h"
+
+#include <QComboBox>
+#include <QListWidget>
+#include <QMessageBox>
+#include <QProgressBar>
+#include <QSettings>
+#include <QTableView>
+#include <QTemporaryDir>
+#include <QTest>
+
+using namespace foreshard;
+using namespace foreshard::ui;
+
+namespace {
+
+template <class Condition>
+bool soon(Condition condition)
+{
+    return QTest::qWaitFor(condition, 30'000);
+}
+
+template <class Widget>
+Widget& control(const QWidget& parent, const char* name)
+{
+    for (auto* one : parent.findChildren<Widget*>())
+        if (one->accessibleName() == QLatin1String(name)) return *one;
+    qFatal("no control is called %s", name);
+}
+
+// Null unless it can be pressed.
+QPushButton* button(const QWidget& parent, const char* start)
+{
+    for (auto* one : parent.findChildren<QPushButton*>())
+        if (one->isVisible() && one->isEnabled()
+            && one->text().remove(u'\u2026') == QLatin1String(start))
+            return one;
+    return nullptr;
+}
+
+bool press(const QWidget& parent, const char* text)
+{
+    if (!soon([&] { return button(parent, text) != nullptr; })) return false;
+    button(parent, text)->click();
+    return true;
+}
+
+bool says(const QWidget& widget, const char* text)
+{
+    return soon([&] { return showsText(widget, QLatin1String(text)); });
+}
+
+struct Screens {
+    Theme theme;
+    FakeJobs jobs;
+    std::unique_ptr<QDialog> shown;
+
+    JobDialog& form(const JobDraft& draft = {.sources = {"csv:/in/reviews.csv"}})
+    {
+        return show(std::make_unique<JobDialog>(theme, jobs, draft, false, nullptr));
+    }
+    StartPage& page(bool readOnly = false)
+    {
+        return show(std::make_unique<StartPage>(JobContext{theme, jobs, readOnly}));
+    }
+    template <class Dialog>
+    Dialog& show(std::unique_ptr<Dialog> dialog)
+    {
+        shown = std::move(dialog);
+        shown->show();
+        return static_cast<Dialog&>(*shown);
+    }
+    QTableView& table() const { return *shown->findChild<QTableView*>(); }
+    QString cell(int row, int column) const
+    {
+        return table().model()->index(row, column).data().toString();
+    }
+};
+
+}  // namespace
+
+class JobScreensTest : public QObject {
+    Q_OBJECT
+
+private Q_SLOTS:
+    void init()
+    {
+        settings_.emplace();
+        QSettings::setPath(QSettings::IniFormat, QSettings::UserScope, settings_->path());
+    }
+
+    void startPage_listsJobsAndClusters_withStateRateAndLag()
+    {
+        saveCluster({ClusterKind::kConnect, QStringLiteral("ipc:///a")});
+        Screens s;
+        ClusterSnapshot live;
+        live.recordsPerSecond = 250;
+        live.source.sight = {{}, "messages", {}, 1, 17};
+        s.jobs.live = std::make_shared<ClusterSnapshot>(live);
+        s.page();
+        QCOMPARE(s.cell(0, 2), QStringLiteral("Stopped"));
+        QCOMPARE(s.cell(1, 2), QStringLiteral("Running"));
+        QCOMPARE(s.cell(1, 3), QStringLiteral("250 rec/s"));
+        QCOMPARE(s.cell(1, 4), QStringLiteral("17 messages"));
+        s.jobs.live.reset();
+        QVERIFY(soon([&] { return s.cell(1, 2) == u"No answer"; }));
+    }
+
+    void startPage_connectsWithNameAndMode()
+    {
+        const SavedCluster prod{ClusterKind::kConnect, QStringLiteral("ipc:///a"),
+                                QStringLiteral("prod"), ClusterMode::kGuarded,
+                                ClusterColour::kProduction};
+        saveCluster(prod);
+        Screens s;
+        const StartPage& page = s.page();
+        s.table().selectRow(1);
+        QVERIFY(press(page, "Edit the connection") && press(page, "Connect"));
+        QVERIFY(page.chosen() == prod);
+    }
+
+    void startPage_forgetsACluster_withTheDeleteKey()
+    {
+        saveCluster({ClusterKind::kConnect, QStringLiteral("ipc:///a")});
+        Screens s;
+        QVERIFY(QTest::qWaitForWindowActive(&s.page()));
+        s.table().selectRow(1);
+        QTest::keyClick(&s.table(), Qt::Key_Delete);
+        QCOMPARE(s.table().model()->rowCount(), 1);
+        QVERIFY(savedClusters().empty());
+    }
+
+    void recentFile_opensInTheForm_andBecomesAJob()
+    {
+        saveCluster({ClusterKind::kStream, QStringLiteral("[\"csv:/orders.csv\"]")});
+        Screens s;
+        const StartPage& page = s.page();
+        s.table().selectRow(1);
+        QVERIFY(press(page, "Open") && press(page, "Save"));
+        QVERIFY(soon([] { return savedClusters().empty(); }));
+        QCOMPARE(s.jobs.calls, {QStringLiteral("save")});
+    }
+
+    void readOnlyConsole_offersNoChange()
+    {
+        Screens s;
+        const StartPage& page = s.page(true);
+        for (const char* change : {"New job", "Resume", "Edit", "Duplicate", "Delete"})
+            QVERIFY2(button(page, change) == nullptr, change);
+        QVERIFY(press(page, "Copy as command"));
+    }
+
+    void guardedJob_resumesOnlyAfterAConfirmation()
+    {
+        Screens s;
+        s.jobs.job.guarded = true;
+        const StartPage& page = s.page();
+        QVERIFY(press(page, "Resume") && says(page, "Start the job orders?"));
+        QVERIFY(s.jobs.calls.isEmpty());
+        QVERIFY(press(page, "Start"));
+        QCOMPARE(s.jobs.calls, {QStringLiteral("start")});
+    }
+
+    void deletion_namesTheDataThatIsLost_andCanBeCancelled()
+    {
+        Screens s;
+        s.jobs.job.createdData = s.jobs.job.data;
+        const StartPage& page = s.page();
+        QVERIFY(press(page, "Delete") && says(page, "/data/orders are deleted")
+                && press(page, "Cancel"));
+        QVERIFY(s.jobs.calls.isEmpty());
+    }
+
+    void duplicate_hasItsOwnNameFileAndData()
+    {
+        Screens s;
+        QVERIFY(press(s.page(), "Duplicate"));
+        const JobDraft copy = s.shown->findChild<JobDialog*>()->draft();
+        QVERIFY(copy.file.isEmpty() && copy.job == s.jobs.job.job);
+        QCOMPARE(copy.data, "/data/orders copy");
+    }
+
+    void bar_offersResume_andShowsErrorsAndProgress()
+    {
+        Screens s;
+        QWidget window;
+        JobActions actions({s.theme, s.jobs}, {}, &window);
+        JobBar bar(actions, &window);
+        window.show();
+        const JobStatus directory{{ClusterKind::kOpen, QStringLiteral("/d")}, JobState::kStopped};
+        actions.setTarget(directory);
+        bar.showStatus(directory);
+        QVERIFY(button(bar, "Resume") != nullptr);
+        bar.showStatus({s.jobs.state.entry, JobState::kFailed, 0, "full: use another --data"});
+        QVERIFY(says(bar, "full: use another data directory"));
+        bar.showStatus({s.jobs.state.entry, JobState::kReprocessing, 40});
+        QCOMPARE(bar.findChild<QProgressBar*>()->value(), 40);
+        bar.showStatus({s.jobs.state.entry, JobState::kRunning});
+        QVERIFY(bar.isHidden());
+    }
+
+    void palette_findsStopSinkAndKafka_andNoPause()
+    {
+        ConsoleBench bench;
+        FakeJobs jobs;
+        MainWindow window(bench.bridge, bench.theme, {.persist = false});
+        JobActions actions({bench.theme, jobs}, {}, &window);
+        actions.setTarget({jobs.state.entry, JobState::kRunning});
+        window.insertMenu(actions.makeMenu());
+        window.openPalette();
+        const auto first = [palette = window.findChild<CommandPalette*>()](const char* word) {
+            palette->findChild<QLineEdit*>()->setText(QLatin1String(word));
+            return palette->findChild<QListWidget*>()->model()->index(0, 0).data().toString();
+        };
+        QCOMPARE(first("stop"), actions.action(JobAct::kStop)->text());
+        QCOMPARE(first("sink"), actions.action(JobAct::kEdit)->text());
+        QCOMPARE(first("kafka"), actions.action(JobAct::kNew)->text());
+        QVERIFY(!first("pause").startsWith(u"Pause"));
+        QVERIFY(first("freeze view").startsWith(u"Freeze view"));
+    }
+
+    void newFileJob_guessesItsKey_keepsRunning_andClosesIdleWindows()
+    {
+        Screens s;
+        s.jobs.sample = {"csv:a",
+                         {},
+                         {"when", "vendor", "rating"},
+                         {{"1", "a", "5"}, {"2", "b", "5"}, {"3", "a", "4"}, {"4", "c", "5"}}};
+        const JobDialog& form = s.form();
+        control<QComboBox>(form, "Operator").setCurrentIndex(1);
+        control<QComboBox>(form, "Sink type").setCurrentText(QStringLiteral("SQLite"));
+        control<QLineEdit>(form, "Sink address").setText(QStringLiteral("/out.db"));
+        QVERIFY(press(form, "Save and start") && soon([&] { return s.jobs.calls.size() == 2; }));
+        QCOMPARE(s.jobs.job, (JobDraft{.name = "reviews",
+                                       .data = "/data/reviews",
+                                       .sources = {"csv:/in/reviews.csv"},
+                                       .sinks = {"sqlite:/out.db?table=results"},
+                                       .job = {.key = "vendor",
+                                               .aggregates = "count",
+                                               .operation = "window:tumbling?size=1h&idle=5s"}}));
+    }
+
+    void form_leavesWhatTheUserDoesNotTouch()
+    {
+        for (const char* operation :
+             {"window:tumbling?keep=7d&size=1d", "topk?of=n&k=2", "a=lua:/x.lua\nb=aggregate"}) {
+            Screens s;
+            JobDraft job = s.jobs.job;
+            job.job.operation = operation;
+            job.sources = {"a=csv:/a.csv", "b=jsonl:/b"};
+            job.sinks = {"sqlite:/o.db?table=t&form=log", "postgresql://h/d?table=t"};
+            job.dialect = {"delimiter=,", "null=NA", "null=-", "max-future=off"};
+            job.value = "n";
+            job.rate = "250";
+            QCOMPARE(s.form(job).draft(), job);
+        }
+    }
+
+    void edit_saysThatReprocessingIsNeeded_andAsksBeforeIt()
+    {
+        Screens s;
+        s.jobs.state.state = JobState::kRunning;
+        const JobDialog& form = s.form(s.jobs.job);
+        QVERIFY(says(form, "No reprocessing is needed"));
+        s.jobs.need = {JobNeed::kReprocess, true};
+        control<QLineEdit>(form, "Aggregates").setText(QStringLiteral("max(n)"));
+        QVERIFY(says(form, "Reprocessing is needed"));
+        QVERIFY(press(form, "Save and restart") && says(form, "Retention has deleted"));
+        QVERIFY(s.jobs.calls.isEmpty());
+        QVERIFY(press(form, "Reprocess"));
+        QCOMPARE(s.jobs.calls.join(u' '), QStringLiteral("save reprocess"));
+    }
+
+    void form_withAnError_saysItInPlace_andCannotStart()
+    {
+        Screens s;
+        s.jobs.sample = {"csv:a", {}, {"n"}, {{"5"}}};
+        s.jobs.sample.tryOut = [](const JobWords& job) {
+            StreamTrial trial;
+            trial.fields = {"n"};
+            trial.rows = {
+                {2, {"5"}, job.where.empty() ? RejectReason::kNone : RejectReason::kFiltered}};
+            if (job.where.ends_with('(')) trial.fault = JobFault{JobPart::kWhere, "<b>no</b>"};
+            return trial;
+        };
+        const JobDialog& form = s.form();
+        QVERIFY(says(form, "1 of 1 accepted"));
+        for (QAction* example : form.findChildren<QAction*>())
+            if (example->text() == u"n < 5") example->trigger();
+        QVERIFY(says(form, "0 of 1 accepted, 1 filtered out"));
+        QVERIFY(button(form, "Save and start") != nullptr);
+        QTest::keyClicks(&control<QLineEdit>(form, "Filter"), QStringLiteral("("));
+        QVERIFY(
+            soon([&] { return figure(form, QStringLiteral("Error in Filter")) == u"<b>no</b>"; }));
+        QVERIFY(button(form, "Save and start") == nullptr);
+    }
+
+    void form_inAnotherDialect_readsTheFileAgain()
+    {
+        Screens s;
+        StreamPreview& sample = s.jobs.sample = {"csv:a", {}, {"k;n"}, {{"a;1"}}};
+        sample.tryOut = [](const JobWords&) { return StreamTrial{{}, {"k", "n"}, {}, {}, 0, {}}; };
+        sample.readAs = [other = sample](const FileForm& form) mutable -> Result<StreamPreview> {
+            if (form.dialect.at(0) != "delimiter=;") return Error{Errc::kInvalid, "not so"};
+            other.fields = other.rows[0] = {"k", "n"};
+            return other;
+        };
+        const JobDialog& form = s.form();
+        QVERIFY(says(form, "The source is readable"));
+        control<QComboBox>(form, "Delimiter").setCurrentText(QStringLiteral("|"));
+        QVERIFY(says(form, "not so") && button(form, "Save") == nullptr);
+        control<QComboBox>(form, "Delimiter").setCurrentText(QStringLiteral(";"));
+        QVERIFY(soon([&] { return button(form, "Save") != nullptr; }));
+        QCOMPARE(form.draft().dialect.at(0), "delimiter=;");
+        QCOMPARE(form.draft().job.key, "k");
+    }
+
+    void form_withLateRows_offersALatenessThatTakesThem()
+    {
+        Screens s;
+        s.jobs.sample = {"csv:a", {}, {"n"}, {{"5"}}};
+        s.jobs.sample.tryOut = [](const JobWords& job) {
+            return StreamTrial{{}, {"n"},  {{.texts = {"5"}, .late = !job.operation.empty()}},
+                               {}, 90'000, {}};
+        };
+        const JobDialog& form = s.form();
+        control<QComboBox>(form, "Operator").setCurrentIndex(1);
+        QVERIFY(says(form, "1 late") && press(form, "Set the lateness to 2m"));
+        QCOMPARE(form.draft().job.operation, "window:tumbling?size=1h&idle=5s&lateness=2m");
+    }
+
+    void login_isEncodedInTheAddress()
+    {
+        ConnectorAddress address = splitAddress(
+            ConnectorRole::kSource, QStringLiteral("nats:nats://h:1/ORDERS?start=latest"));
+        QCOMPARE(address.target, QStringLiteral("ORDERS"));
+        address.user = QStringLiteral("ann");
+        address.password = QStringLiteral("a&b?%");
+        const QString uri = joinAddress(ConnectorRole::kSource, address);
+        QVERIFY(uri.endsWith(u"/ORDERS?start=latest&auth.user=ann&auth.password=a%26b%3F%25"));
+        QCOMPARE(splitAddress(ConnectorRole::kSource, uri), address);
+    }
+
+    void results_areRoundedForReading_exceptKeysAndWholeNumbers()
+    {
+        ResultRows rows;
+        rows.rows = {{"1.234567", "3.3333333333333335", "1234567.25", "0.000123456",
+                      "9007199254740993", ""}};
+        rows.headers.resize(6);
+        rows.kinds.assign(6, ColumnKind::kNumber);
+        rows.kinds.front() = ColumnKind::kText;
+        QCOMPARE(textsOf(rows).rows.at(0).join(u' '),
+                 QStringLiteral("1.234567 3.3333 1234567.25 0.0001235 9007199254740993 "));
+    }
+
+    void exportOfAllRows_ignoresTheSearch()
+    {
+        ConsoleBench bench;
+        bench.bridge.insight().results = [](const ResultQuestion&) {
+            return [](const WorkWatch&) { return Result<ResultRows>(ResultRows{}); };
+        };
+        bench.bridge.insight().exportResults = [](const ResultQuestion& question,
+                                                  const std::string&) {
+            return [question](const WorkWatch&) {
+                return Result<std::size_t>(question.words.empty() ? 900U : 1U);
+            };
+        };
+        ResultsView view(bench.bridge, bench.theme);
+        view.search(QStringLiteral("ann"));
+        QVERIFY(says(view, "0 of 0 rows"));
+        view.exportAll(QStringLiteral("all.csv"));
+        QVERIFY(says(view, "all.csv (rows: 900)"));
+    }
+
+private:
+    std::optional<QTemporaryDir> settings_;
+};
+
+QTEST_MAIN(JobScreensTest)
+#include "tst_job_screens.moc"

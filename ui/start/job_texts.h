@@ -1,0 +1,19 @@
+#pragma once
+// The states and changes of jobs in words. Pure.
+#include "ui/bridge/change_gate.h"
+#include "ui/start/job_service.h"
+
+namespace foreshard::ui {
+
+QString jobStateText(const JobStatus& status);
+// A message of the engine, with the form's terms in the place of flags.
+QString jobMessage(const std::string& message);
+QString jobPlanText(JobPlan plan);
+// The input that the source has not read yet.
+QString sourceLagText(const ClusterSnapshot& snapshot);
+
+Change describeJobStart(const JobDraft& job, JobPlan plan, bool restarts);
+Change describeJobStop(const QString& name);
+Change describeJobDeletion(const JobDraft& job);
+
+}  // namespace foreshard::ui
