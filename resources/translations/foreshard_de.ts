@@ -55,7 +55,6 @@
     <message><source>%1 read</source><translation>%1 gelesen</translation></message>
     <message><source>%1 rec</source><translation>%1 Rec</translation></message>
     <message><source>%1 records</source><translation>%1 Records</translation></message>
-    <message><source>%1 records per second</source><translation>%1 Records pro Sekunde</translation></message>
     <message><source>%1 records applied</source><translation>%1 Records angewendet</translation></message>
     <message><source>%1 records at the next start</source><translation>%1 Records beim nächsten Start</translation></message>
     <message><source>%1 records if it failed now</source><translation>%1 Records, fiele er jetzt aus</translation></message>
@@ -322,8 +321,6 @@
     <message><source>Correlation</source><translation>Korrelation</translation></message>
     <message><source>applied, with an unreadable time</source><translation>angewendet, mit unlesbarer Zeit</translation></message>
     <message><source>applied, with invalid UTF-8</source><translation>angewendet, mit ungültigem UTF-8</translation></message>
-    <message><source>Process a CSV, JSON Lines or log file with an embedded engine, or open a recording.</source><translation>Eine CSV-, JSON-Lines- oder Logdatei mit einer eingebetteten Engine verarbeiten oder eine Aufzeichnung öffnen.</translation></message>
-    <message><source>CSV, JSON lines, a log or a recording</source><translation>CSV, JSON-Zeilen, ein Log oder eine Aufzeichnung</translation></message>
     <message><source>Ctrl or Shift and click</source><translation>Strg oder Umschalt und Klick</translation></message>
     <message><source>Dark theme</source><translation>Dunkle Farben</translation></message>
     <message><source>data age %1</source><translation>Alter der Daten %1</translation></message>
@@ -335,7 +332,6 @@
     <message><source>Detect</source><translation>Erkennen</translation></message>
     <message><source>Detected</source><translation>Erkannt</translation></message>
     <message><source>✕ crashed</source><translation>✕ abgestürzt</translation></message>
-    <message><source>directory</source><translation>Verzeichnis</translation></message>
     <message><source>Discard</source><translation>Verwerfen</translation></message>
     <message><source>Dismiss</source><translation>Schließen</translation></message>
     <message><source>off</source><translation>aus</translation></message>
@@ -492,12 +488,10 @@
     <message><source>End the tour</source><translation>Rundgang beenden</translation></message>
     <message><source>ended</source><translation>beendet</translation></message>
     <message><source>&amp;Engine</source><translation>&amp;Engine</translation></message>
-    <message><source>engine</source><translation>Engine</translation></message>
     <message><source>Engine address</source><translation>Adresse der Engine</translation></message>
     <message><source>Enter</source><translation>Enter</translation></message>
     <message><source>Enter or click jumps to that time and object</source><translation>Enter oder ein Klick führt zum Moment und zum Objekt</translation></message>
     <message><source>Enter or double-click finds the key's records</source><translation>Enter oder Doppelklick findet die Records des Schlüssels</translation></message>
-    <message><source>Enter or double-click opens an entry; Del removes it from the list</source><translation>Enter oder Doppelklick öffnet einen Eintrag, Entf entfernt ihn aus der Liste</translation></message>
     <message><source>Enter or double-click explains the shard's state at that time</source><translation>Enter oder Doppelklick erklärt den damaligen Zustand des Shards</translation></message>
     <message><source>Epoch</source><translation>Epoche</translation></message>
     <message><source>✖ error</source><translation>✖ Fehler</translation></message>
@@ -926,8 +920,6 @@
     <message><source>Raft</source><translation>Raft</translation></message>
     <message><source>Rate</source><translation>Rate</translation></message>
     <message><source>Read</source><translation>Gelesen</translation></message>
-    <message><source>Read a file as a stream</source><translation>Datei als Stream lesen</translation></message>
-    <message><source>Read a file…</source><translation>Eine Datei lesen…</translation></message>
     <message><source>read from the source as offset %1</source><translation>aus der Quelle gelesen als Offset %1</translation></message>
     <message><source>Read results</source><translation>Ergebnisse lesen</translation></message>
     <message><source>Read, records/s</source><translation>Gelesen, Records/s</translation></message>
@@ -963,7 +955,6 @@
     <message><source>self</source><translation>selbst</translation></message>
     <message><source>Restore default layout</source><translation>Anordnung zurücksetzen</translation></message>
     <message><source>Results</source><translation>Ergebnisse</translation></message>
-    <message><source>Results are read from the data directory, which is not on this machine. There, `foreshard results --data DIR` prints them.</source><translation>Ergebnisse werden aus dem Datenverzeichnis gelesen, und das liegt nicht auf dieser Maschine. Dort gibt `foreshard results --data DIR` sie aus.</translation></message>
     <message><source>Results by key</source><translation>Ergebnisse nach Schlüssel</translation></message>
     <message><source>Role</source><translation>Rolle</translation></message>
     <message><source>Rows</source><translation>Zeilen</translation></message>
@@ -980,7 +971,6 @@
     <message><source>Saves the rows shown, with the filters applied</source><translation>Speichert die gezeigten Zeilen, so wie gefiltert</translation></message>
     <message><source>Scale</source><translation>Skala</translation></message>
     <message><source>Search by</source><translation>Suchen nach</translation></message>
-    <message><source>Recent</source><translation>Zuletzt geöffnet</translation></message>
     <message><source>Select a shard first: click its card, or use the arrow keys.</source><translation>Erst einen Shard wählen: mit einem Klick auf seine Karte oder den Pfeilen.</translation></message>
     <message><source>Select several shards</source><translation>Mehrere Shards auswählen</translation></message>
     <message><source>Restore %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
@@ -1045,7 +1035,6 @@
     <message><source>◑ stopping</source><translation>◑ stoppt</translation></message>
     <message><source>Store</source><translation>Speichern</translation></message>
     <message><source>Stored data is damaged. Verify the data directory before you continue.</source><translation>Gespeicherte Daten sind beschädigt. Erst das Datenverzeichnis prüfen (verify).</translation></message>
-    <message><source>stream</source><translation>Stream</translation></message>
     <message><source>Stream offset</source><translation>Offset im Stream</translation></message>
     <message><source>Stream offset to find</source><translation>Gesuchter Offset</translation></message>
     <message><source>Stream offset: 0, 1, 2…</source><translation>Offset im Stream: 0, 1, 2…</translation></message>
@@ -1171,7 +1160,6 @@
     <message><source>Stops counting the selected alert, or all alerts</source><translation>Der gewählte Alarm oder alle werden nicht mehr gezählt</translation></message>
     <message><source>The data directory cannot be written. Check its permissions.</source><translation>Das Datenverzeichnis ist nicht beschreibbar. Die Rechte prüfen.</translation></message>
     <message><source>The data directory is not on this machine.</source><translation>Das Datenverzeichnis liegt nicht auf dieser Maschine.</translation></message>
-    <message><source>The data directory of an engine</source><translation>Das Datenverzeichnis einer Engine</translation></message>
     <message><source>Open the demo or another cluster…</source><translation>Demo oder anderen Cluster öffnen…</translation></message>
     <message><source>Free disk space is below</source><translation>Der freie Plattenplatz liegt unter</translation></message>
     <message><source>The disk is full. Free some space; the engine resumes automatically.</source><translation>Die Platte ist voll. Platz schaffen; die Engine macht von selbst weiter.</translation></message>
@@ -1231,10 +1219,8 @@
     <message><source>Watch</source><translation>Beobachten</translation></message>
     <message><source>Message</source><translation>Meldung</translation></message>
     <message><source>Description</source><translation>Beschreibung</translation></message>
-    <message><source>Inspect the data of a stopped or running engine, read-only.</source><translation>Die Daten einer gestoppten oder laufenden Engine ansehen, nur lesend.</translation></message>
     <message><source>Outcome</source><translation>Ergebnis</translation></message>
     <message><source>What changed</source><translation>Was sich geändert hat</translation></message>
-    <message><source>What do you want to open?</source><translation>Was soll geöffnet werden?</translation></message>
     <message><source>Type a note; Enter saves it</source><translation>Notiz eingeben; Enter speichert sie</translation></message>
     <message><source>Metric</source><translation>Kennzahl</translation></message>
     <message><source>read from its files</source><translation>aus ihren Dateien gelesen</translation></message>
@@ -1293,7 +1279,6 @@
     <message><source>Cordon or uncordon the selected node</source><translation>Gewählten Knoten sperren oder freigeben</translation></message>
     <message><source>Verifying files, checksums and links: %1 % of the bytes</source><translation>Dateien, Prüfsummen und Verweise werden geprüft: %1 % der Bytes</translation></message>
     <message><source>The stored data is damaged: %1</source><translation>Die gespeicherten Daten sind beschädigt: %1</translation></message>
-    <message><source>Close, and stop reading %1? Its results are discarded; use `foreshard run --data DIR` to keep them.</source><translation>Schließen und %1 nicht weiter lesen? Die Ergebnisse werden verworfen; `foreshard run --data DIR` behält sie.</translation></message>
     <message><source>Stop and close</source><translation>Beenden und schließen</translation></message>
     <message><source>Line</source><translation>Zeile</translation></message>
     <message><source>Rehearsing on a virtual cluster: %1 %</source><translation>Probe auf einem virtuellen Cluster: %1 %</translation></message>
@@ -1368,7 +1353,6 @@
     <message><source>Slide</source><translation>Schrittweite</translation></message>
     <message><source>Session gap</source><translation>Session-Lücke</translation></message>
     <message><source>Within</source><translation>Innerhalb von</translation></message>
-    <message><source>how long to wait for out-of-order records</source><translation>Wartezeit auf Records außer der Reihe</translation></message>
     <message><source>Examples for %1</source><translation>Beispiele für %1</translation></message>
     <message><source>Error in %1</source><translation>Fehler in %1</translation></message>
     <message><source>Examples ▾</source><translation>Beispiele ▾</translation></message>
@@ -1383,9 +1367,149 @@
     <message><source>%1 rejected (line %2: %3)</source><translation>%1 abgewiesen (Zeile %2: %3)</translation></message>
     <message><source>no row has the field %1</source><translation>keine Zeile hat das Feld %1</translation></message>
     <message><source>First rows</source><translation>Die ersten Zeilen</translation></message>
+    <message><source>servers, as host:port</source><translation>Server, als Host:Port</translation></message>
+    <message><source>Topic</source><translation>Topic</translation></message>
+    <message><source>Subject</source><translation>Subject</translation></message>
+    <message><source>endpoint, as ipc:///path</source><translation>Endpunkt, als ipc:///Pfad</translation></message>
+    <message><source>Other</source><translation>Andere</translation></message>
+    <message><source>complete address</source><translation>vollständige Adresse</translation></message>
+    <message><source>File or folder</source><translation>Datei oder Ordner</translation></message>
+    <message><source>a CSV, JSON or log file, a folder, or a pattern with *</source><translation>eine CSV-, JSON- oder Logdatei, ein Ordner oder ein Muster mit *</translation></message>
+    <message><source>Generator</source><translation>Generator</translation></message>
+    <message><source>shop or mixed</source><translation>shop oder mixed</translation></message>
+    <message><source>path of the file to write</source><translation>Pfad der Ausgabedatei</translation></message>
+    <message><source>The results stay in the data directory, and can be exported.</source><translation>Die Ergebnisse bleiben im Datenverzeichnis und lassen sich exportieren.</translation></message>
+    <message><source>Table</source><translation>Tabelle</translation></message>
+    <message><source>CSV file</source><translation>CSV-Datei</translation></message>
+    <message><source>JSON Lines file</source><translation>JSON-Lines-Datei</translation></message>
+    <message><source>Source type</source><translation>Art der Quelle</translation></message>
+    <message><source>Sink type</source><translation>Art der Senke</translation></message>
+    <message><source>Source name</source><translation>Name der Quelle</translation></message>
+    <message><source>Source address</source><translation>Adresse der Quelle</translation></message>
+    <message><source>Sink address</source><translation>Adresse der Senke</translation></message>
+    <message><source>Browse…</source><translation>Auswählen…</translation></message>
+    <message><source>User</source><translation>Benutzer</translation></message>
+    <message><source>Password</source><translation>Passwort</translation></message>
+    <message><source>Stored in a file that only you can read, not in the job file</source><translation>Steht in einer privaten Datei, nicht in der Job-Datei</translation></message>
+    <message><source>(unchanged)</source><translation>(unverändert)</translation></message>
+    <message><source>Options</source><translation>Optionen</translation></message>
+    <message><source>Test source</source><translation>Quelle testen</translation></message>
+    <message><source>Test sink</source><translation>Senke testen</translation></message>
+    <message><source>Add source</source><translation>Weitere Quelle</translation></message>
+    <message><source>Add sink</source><translation>Weitere Senke</translation></message>
+    <message><source>Source test</source><translation>Test der Quelle</translation></message>
+    <message><source>Sink test</source><translation>Test der Senke</translation></message>
+    <message><source>Optional parameters, such as %1</source><translation>Optionale Parameter, etwa %1</translation></message>
+    <message><source>Not tested</source><translation>Nicht getestet</translation></message>
+    <message><source>%1 copy</source><translation>%1 Kopie</translation></message>
+    <message><source>New job from a file, Kafka or NATS…</source><translation>Neuer Job aus Datei, Kafka oder NATS…</translation></message>
+    <message><source>New job…</source><translation>Neuer Job…</translation></message>
+    <message><source>Start or resume the job</source><translation>Job starten oder fortsetzen</translation></message>
+    <message><source>Stop</source><translation>Stoppen</translation></message>
+    <message><source>Edit the job: source, aggregates, sinks…</source><translation>Job bearbeiten: Quelle, Aggregate, Senken…</translation></message>
+    <message><source>Edit…</source><translation>Bearbeiten…</translation></message>
+    <message><source>Duplicate the job…</source><translation>Job duplizieren…</translation></message>
+    <message><source>Duplicate…</source><translation>Duplizieren…</translation></message>
+    <message><source>Copy the job as a command</source><translation>Job als Befehl kopieren</translation></message>
+    <message><source>Copy as command</source><translation>Als Befehl kopieren</translation></message>
+    <message><source>Delete the job…</source><translation>Job löschen…</translation></message>
+    <message><source>Delete…</source><translation>Löschen…</translation></message>
+    <message><source>&amp;Job</source><translation>&amp;Job</translation></message>
+    <message><source>Resume</source><translation>Fortsetzen</translation></message>
+    <message><source>The command is on the clipboard.</source><translation>Der Befehl ist in der Zwischenablage.</translation></message>
+    <message><source>Job state</source><translation>Zustand des Jobs</translation></message>
+    <message><source>Progress of reprocessing</source><translation>Fortschritt der Neuverarbeitung</translation></message>
+    <message><source>The job failed: %1</source><translation>Der Job ist fehlgeschlagen: %1</translation></message>
+    <message><source>Job state: %1</source><translation>Zustand des Jobs: %1</translation></message>
+    <message><source>New job</source><translation>Neuer Job</translation></message>
+    <message><source>Edit the job %1</source><translation>Job %1 bearbeiten</translation></message>
+    <message><source>Runs</source><translation>Läuft</translation></message>
+    <message><source>Job name</source><translation>Name des Jobs</translation></message>
+    <message><source>Data directory</source><translation>Datenverzeichnis</translation></message>
+    <message><source>Holds the job's stored rows, checkpoints and results</source><translation>Enthält gespeicherte Zeilen, Checkpoints und Ergebnisse des Jobs</translation></message>
+    <message><source>In the background, also after you quit</source><translation>Im Hintergrund, auch nach dem Beenden</translation></message>
+    <message><source>In the console, until you quit</source><translation>In der Konsole, bis zum Beenden</translation></message>
+    <message><source>At the end</source><translation>Am Ende</translation></message>
+    <message><source>Wait for more records</source><translation>Auf weitere Records warten</translation></message>
+    <message><source>Wait, and follow log rotation</source><translation>Warten und Logrotation folgen</translation></message>
+    <message><source>Close all windows and finish</source><translation>Alle Fenster schließen und enden</translation></message>
+    <message><source>Guarded</source><translation>Geschützt</translation></message>
+    <message><source>Effect of saving</source><translation>Wirkung des Speicherns</translation></message>
+    <message><source>Reprocess anyway</source><translation>Trotzdem neu verarbeiten</translation></message>
+    <message><source>Rebuilds the results from the stored rows, including late ones</source><translation>Berechnet die Ergebnisse aus den gespeicherten Zeilen neu, auch aus verspäteten</translation></message>
+    <message><source>Save</source><translation>Speichern</translation></message>
+    <message><source>Save and restart</source><translation>Speichern und neu starten</translation></message>
+    <message><source>Save and start</source><translation>Speichern und starten</translation></message>
+    <message><source>Save and resume</source><translation>Speichern und fortsetzen</translation></message>
+    <message><source>Enter the source first.</source><translation>Zuerst die Quelle angeben.</translation></message>
+    <message><source>Testing…</source><translation>Test läuft…</translation></message>
+    <message><source>✓ The source is valid, but has no rows to preview.</source><translation>✓ Die Quelle ist gültig, hat aber keine Zeilen für die Vorschau.</translation></message>
+    <message><source>✓ The source is readable. Fields: %1</source><translation>✓ Die Quelle ist lesbar. Felder: %1</translation></message>
+    <message><source>✓ The sink is reachable. Nothing was written.</source><translation>✓ Die Senke ist erreichbar. Es wurde nichts geschrieben.</translation></message>
+    <message><source>Checking the job…</source><translation>Der Job wird geprüft…</translation></message>
+    <message><source>Save the job %1</source><translation>Job %1 speichern</translation></message>
+    <message><source>Custom: join, script or several</source><translation>Eigener: Join, Skript oder mehrere</translation></message>
+    <message><source>wait for late records</source><translation>auf späte Records warten</translation></message>
+    <message><source>never</source><translation>nie</translation></message>
+    <message><source>After this long without records, as at the end of a file, past windows close and go to the sinks. Records that arrive later for those windows are late.</source><translation>Nach dieser Zeit ohne Records, etwa am Dateiende, schließen vergangene Fenster und gehen an die Senken. Spätere Records für diese Fenster sind verspätet.</translation></message>
+    <message><source>Close when idle for</source><translation>Schließen nach Leerlauf</translation></message>
+    <message><source>Operators, one per line</source><translation>Operatoren, einer pro Zeile</translation></message>
+    <message><source>rows further on may be late</source><translation>spätere Zeilen können verspätet sein</translation></message>
+    <message><source>appear when you choose a file or test the source</source><translation>erscheinen nach der Wahl einer Datei oder dem Test der Quelle</translation></message>
+    <message><source>no preview for a custom operator</source><translation>keine Vorschau für einen eigenen Operator</translation></message>
+    <message><source>Not started</source><translation>Nicht gestartet</translation></message>
+    <message><source>Stopped</source><translation>Gestoppt</translation></message>
+    <message><source>Finished</source><translation>Abgeschlossen</translation></message>
+    <message><source>Failed</source><translation>Fehlgeschlagen</translation></message>
+    <message><source>Starting</source><translation>Startet</translation></message>
+    <message><source>Reprocessing: %1 %</source><translation>Neuverarbeitung: %1 %</translation></message>
+    <message><source>Running</source><translation>Läuft</translation></message>
+    <message><source>Stopping</source><translation>Stoppt</translation></message>
+    <message><source>The data directory holds the records of a different source. Restore the source, or choose a new data directory.</source><translation>Das Datenverzeichnis enthält Records einer anderen Quelle. Die Quelle zurücksetzen oder ein neues Datenverzeichnis wählen.</translation></message>
+    <message><source>data directory</source><translation>Datenverzeichnis</translation></message>
+    <message><source>The job starts with an empty data directory.</source><translation>Der Job beginnt mit einem leeren Datenverzeichnis.</translation></message>
+    <message><source>No reprocessing is needed: the job continues from its current position.</source><translation>Keine Neuverarbeitung nötig: Der Job läuft an seiner Position weiter.</translation></message>
+    <message><source>No reprocessing is needed. A new lateness applies to later rows only, and an added sink receives the earlier results.</source><translation>Keine Neuverarbeitung nötig. Eine neue Wartezeit gilt nur für spätere Zeilen, und eine neue Senke erhält die früheren Ergebnisse.</translation></message>
+    <message><source>Reprocessing is needed: the results are rebuilt from the stored rows, the sinks are rewritten, and older checkpoints and savepoints are dropped.</source><translation>Neuverarbeitung nötig: Die Ergebnisse werden aus den gespeicherten Zeilen neu berechnet, die Senken neu geschrieben, ältere Checkpoints und Savepoints verworfen.</translation></message>
+    <message><source>Caught up</source><translation>Kein Rückstand</translation></message>
+    <message><source>Start the job %1</source><translation>Job %1 starten</translation></message>
+    <message><source>Restart the job %1</source><translation>Job %1 neu starten</translation></message>
+    <message><source>Restart</source><translation>Neu starten</translation></message>
+    <message><source>Reprocess the job %1</source><translation>Job %1 neu verarbeiten</translation></message>
+    <message><source>Reprocess</source><translation>Neu verarbeiten</translation></message>
+    <message><source>Retention has deleted the oldest rows, so the new results will not include them.</source><translation>Die ältesten Zeilen sind bereits gelöscht und fehlen in den neuen Ergebnissen.</translation></message>
+    <message><source>Stop the job %1</source><translation>Job %1 stoppen</translation></message>
+    <message><source>The job takes final checkpoints and stops reading. Its results are kept, and it can be resumed.</source><translation>Der Job schreibt letzte Checkpoints und liest nicht weiter. Die Ergebnisse bleiben, und er lässt sich fortsetzen.</translation></message>
+    <message><source>Delete the job %1</source><translation>Job %1 löschen</translation></message>
+    <message><source>Delete</source><translation>Löschen</translation></message>
+    <message><source>The job's settings are deleted. Its data directory, source and sinks are kept.</source><translation>Die Einstellungen des Jobs werden gelöscht. Datenverzeichnis, Quelle und Senken bleiben.</translation></message>
+    <message><source>Its results and stored rows in %1 are deleted permanently.</source><translation>Seine Ergebnisse und gespeicherten Zeilen in %1 werden endgültig gelöscht.</translation></message>
+    <message><source>The source and the sinks are kept.</source><translation>Quelle und Senken bleiben erhalten.</translation></message>
+    <message><source>Job</source><translation>Job</translation></message>
+    <message><source>Recent file</source><translation>Letzte Datei</translation></message>
+    <message><source>Recording</source><translation>Aufzeichnung</translation></message>
+    <message><source>No answer</source><translation>Keine Antwort</translation></message>
+    <message><source>Waiting</source><translation>Wartet</translation></message>
+    <message><source>Jobs and clusters</source><translation>Jobs und Cluster</translation></message>
+    <message><source>Details</source><translation>Details</translation></message>
+    <message><source>Connect to a cluster…</source><translation>Mit Cluster verbinden…</translation></message>
+    <message><source>Open a recording…</source><translation>Aufzeichnung öffnen…</translation></message>
+    <message><source>Type</source><translation>Art</translation></message>
+    <message><source>Source or address</source><translation>Quelle oder Adresse</translation></message>
+    <message><source>No jobs yet. A job reads a file, Kafka or NATS, and keeps its results up to date. Create one, or start the demo to see a cluster at work.</source><translation>Noch keine Jobs. Ein Job liest eine Datei, Kafka oder NATS und hält seine Ergebnisse aktuell. Einen anlegen oder die Demo starten, um einen Cluster bei der Arbeit zu sehen.</translation></message>
+    <message><source>Open</source><translation>Öffnen</translation></message>
+    <message><source>Edit the connection…</source><translation>Verbindung bearbeiten…</translation></message>
+    <message><source>Remove from the list</source><translation>Aus der Liste entfernen</translation></message>
+    <message><source>Job file: %1</source><translation>Job-Datei: %1</translation></message>
+    <message><source>Data directory: %1</source><translation>Datenverzeichnis: %1</translation></message>
+    <message><source>Quit, and stop the jobs that run in the console (%1)? They keep their results and can be resumed.</source><translation>Beenden und die Jobs in der Konsole stoppen (%1)? Ihre Ergebnisse bleiben, und sie lassen sich fortsetzen.</translation></message>
+    <message><source>Results are read from the data directory, which is not on this machine. Open the console on the engine's machine to see them.</source><translation>Ergebnisse werden aus dem Datenverzeichnis gelesen, das nicht auf dieser Maschine liegt. Dafür die Konsole auf der Maschine der Engine öffnen.</translation></message>
+    <message><source>Export all rows…</source><translation>Alle Zeilen exportieren…</translation></message>
+    <message><source>Export all rows</source><translation>Alle Zeilen exportieren</translation></message>
+    <message><source>Table (*.csv)</source><translation>Tabelle (*.csv)</translation></message>
+    <message><source>Exporting…</source><translation>Export läuft…</translation></message>
+    <message><source>%1, relative to the highest</source><translation>%1, relativ zum Höchstwert</translation></message>
     <message><source>Results of these rows</source><translation>Ergebnisse dieser Zeilen</translation></message>
-    <message><source>Equivalent command</source><translation>Dasselbe als Befehl</translation></message>
-    <message><source>Copy the command</source><translation>Befehl kopieren</translation></message>
     <message><source>Read rate</source><translation>Leserate</translation></message>
     <message><source>Set the lateness to %1</source><translation>Wartezeit auf %1 setzen</translation></message>
     <message><source>from before the error</source><translation>wie sie vor dem Fehler waren</translation></message>
@@ -1393,7 +1517,6 @@
     <message><source>%1 of %2 rows</source><translation>%1 von %2 Zeilen</translation></message>
     <message><source>%1 (new)</source><translation>%1 (neu)</translation></message>
     <message><source>△ records late</source><translation>△ Nachzügler</translation></message>
-    <message><source>%1, compared</source><translation>%1 im Vergleich</translation></message>
 </context>
 <context>
     <name>engine</name>
