@@ -81,11 +81,6 @@ const std::vector<Exception> kExceptions = {
      "twelve of its methods are Qt's events",
      "2026-11-29",
      {{"methods", 43}}},
-    {"class sizes",
-     "HeatmapWidget",
-     "ten of its methods are Qt's events",
-     "2026-12-23",
-     {{"methods", 29}}},
 };
 
 bool excuses(const Exception& exception, std::string_view rule, const Violation& violation)

@@ -1,5 +1,7 @@
 #include "ui/heatmap/heatmap_grid.h"
 
+#include "ui/bridge/outages.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -35,6 +37,11 @@ void HeatmapGrid::show(const SnapshotHistory& history, Shown shown)
     if (!columns_.empty()) columns_.resize(std::min(columns_.size(), wanted) - 1);
     while (columns_.size() < wanted)
         columns_.push_back(cut(history, first_ + static_cast<std::int64_t>(columns_.size())));
+    outages_ = history.outages();
+    float highest = shown_.forecast.empty() ? 0 : std::ranges::max(shown_.forecast);
+    for (const Column& column : columns_)
+        if (!column.empty()) highest = std::max(highest, std::ranges::max(column));
+    highest_ = highest;
 }
 
 HeatmapGrid::Column HeatmapGrid::cut(const SnapshotHistory& history, std::int64_t number) const
@@ -47,6 +54,14 @@ HeatmapGrid::Column HeatmapGrid::cut(const SnapshotHistory& history, std::int64_
         auto at = std::lower_bound(
             samples.begin(), samples.end(), begin,
             [](const LoadSample& sample, WallMillis time) { return sample.wallMs < time; });
+        // Where samples are further apart than columns, the nearest one on this side of any
+        // outage applies.
+        if (at != samples.begin() && at != samples.end() && at->wallMs >= end) {
+            if (!crossesOutage(history.outages(), std::prev(at)->wallMs, begin))
+                column[row] = static_cast<float>(metricOf(shown_.metric, *std::prev(at)));
+            else if (!crossesOutage(history.outages(), end, at->wallMs))
+                column[row] = static_cast<float>(metricOf(shown_.metric, *at));
+        }
         for (; at != samples.end() && at->wallMs < end; ++at)
             column[row] = std::max(column[row], static_cast<float>(metricOf(shown_.metric, *at)));
     }
@@ -63,15 +78,6 @@ std::optional<double> HeatmapGrid::at(std::size_t row, std::size_t column) const
     if (column >= columns_.size() || row >= columns_[column].size()) return std::nullopt;
     const float value = columns_[column][row];
     return value < 0 ? std::nullopt : std::optional<double>(value);
-}
-
-double HeatmapGrid::highest() const
-{
-    float highest = 0;
-    for (const Column& column : columns_)
-        for (const float value : column)
-            highest = std::max(highest, value);
-    return highest;
 }
 
 }  // namespace foreshard::ui

@@ -20,6 +20,7 @@ public:
         WallMillis fromMs = 0;
         WallMillis toMs = 0;
         WallMillis stepMs = 1000;  // of a column; columns begin at whole steps
+        std::vector<float> forecast = {};  // of each row, while a future moment is shown
         friend bool operator==(const Shown&, const Shown&) = default;
     };
 
@@ -31,11 +32,13 @@ public:
     WallMillis timeOf(std::size_t column) const;
     // Nothing: no sample is known.
     std::optional<double> at(std::size_t row, std::size_t column) const;
-    double highest() const;
+    double highest() const { return highest_; }
+    const std::vector<Outage>& outages() const { return outages_; }
+
+    using Column = std::vector<float>;  // below zero: unknown
+    const Column& column(std::size_t column) const { return columns_[column]; }
 
 private:
-    using Column = std::vector<float>;  // below zero: unknown
-
     Column cut(const SnapshotHistory& history, std::int64_t number) const;
 
     Shown shown_;
@@ -43,6 +46,8 @@ private:
     WallMillis oldestMs_ = 0;  // of the history, when it was read
     std::int64_t first_ = 0;   // number of the first column: its time in steps
     std::deque<Column> columns_;
+    std::vector<Outage> outages_;
+    float highest_ = 0;
 };
 
 }  // namespace foreshard::ui

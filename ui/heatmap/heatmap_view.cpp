@@ -30,11 +30,11 @@ enum Order {
     kHighestFirst
 };
 
-constexpr std::array<WallMillis, 3> kSpans = {60'000, 120'000, 600'000};
 constexpr WallMillis kSpanMin = 2000;
 // Columns are of a length that people count in.
-constexpr std::array<WallMillis, 10> kSteps = {100,  200,    500,    1000,   2000,
-                                               5000, 10'000, 15'000, 30'000, 60'000};
+constexpr std::array<WallMillis, 17> kSteps = {
+    100,    200,     500,     1000,    2000,      5000,      10'000,    15'000,    30'000,
+    60'000, 120'000, 300'000, 600'000, 1'800'000, 3'600'000, 7'200'000, 21'600'000};
 
 WallMillis stepFor(WallMillis spanMs, std::size_t columns)
 {
@@ -42,7 +42,21 @@ WallMillis stepFor(WallMillis spanMs, std::size_t columns)
         return spanMs / step <= static_cast<WallMillis>(columns);
     };
     const auto found = std::find_if(kSteps.begin(), kSteps.end(), fits);
-    return found == kSteps.end() ? kSteps.back() : *found;
+    return found == kSteps.end() ? spanMs / static_cast<WallMillis>(columns) : *found;
+}
+
+// Empty for a metric that is not forecast.
+std::vector<float> forecastColumn(const ClusterSnapshot& future, const HeatmapGrid::Shown& shown)
+{
+    if (shown.metric > ShardMetric::kBytes) return {};
+    std::vector<float> values;
+    for (const ShardId id : shown.rows) {
+        const auto shard = std::ranges::lower_bound(future.shards, id, {}, &ShardSnapshot::id);
+        const bool exists = shard != future.shards.end() && shard->id == id;
+        values.push_back(exists ? static_cast<float>(metricOf(shown.metric, sampleOf(0, *shard)))
+                                : 0);
+    }
+    return values;
 }
 
 }  // namespace
@@ -58,9 +72,13 @@ HeatmapView::HeatmapView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     column->addWidget(header_);
     column->addWidget(pages_, 1);
     setFocusProxy(map_);
-    for (const QComboBox* choice : {metric_, order_, span_})
+    for (const QComboBox* choice : {metric_, order_})
         connect(choice, &QComboBox::currentIndexChanged, this, &HeatmapView::refresh);
     connect(&bridge_, &EngineBridge::figuresChanged, this, &HeatmapView::refresh);
+    connect(&bridge_.time(), &TimeRange::changed, this, [this] {
+        order_->setProperty("sorted", 0);
+        if (order_->currentIndex() == kHighestFirst) refresh();
+    });
     connect(&bridge_, &EngineBridge::selectionChanged, this, &HeatmapView::followSelection);
     refresh();
 }
@@ -79,8 +97,6 @@ void HeatmapView::buildHeader()
         metrics.append(metricTitle(metric));
     metric_ = box(tr("Metric"), metrics);
     order_ = box(tr("Order of the shards"), {tr("By node"), tr("Highest first")});
-    span_ = box(tr("Time shown"), {tr("Last minute"), tr("Last 2 minutes"), tr("Last 10 minutes")});
-    span_->setCurrentIndex(1);
     all_ = new QToolButton(header_);
     all_->setText(tr("Reset zoom"));
     all_->setVisible(false);
@@ -99,7 +115,6 @@ void HeatmapView::buildHeader()
     row->setSpacing(space::kInCard);
     row->addWidget(metric_);
     row->addWidget(order_);
-    row->addWidget(span_);
     row->addWidget(all_);
     row->addStretch(1);
     row->addWidget(legend_);
@@ -143,11 +158,9 @@ std::vector<ShardId> HeatmapView::rowsInOrder(const ClusterSnapshot& snapshot) c
         if (order_->currentIndex() == kByNode) {
             most = -static_cast<double>(shard.node.value);
         } else {
-            // Of the last seconds: the order is to stand still.
-            constexpr std::ptrdiff_t kLooked = 100;
-            const auto last = samples.end();
-            for (auto at = last - std::min(kLooked, last - samples.begin()); at != last; ++at)
-                most = std::max(most, metricOf(metric, *at));
+            const WallRange range = bridge_.time().visible();
+            for (const LoadSample& sample : samples)
+                if (range.has(sample.wallMs)) most = std::max(most, metricOf(metric, sample));
         }
         rows.emplace_back(most, shard.id);
     }
@@ -163,19 +176,21 @@ HeatmapGrid::Shown HeatmapView::wanted(const ClusterSnapshot& snapshot) const
 {
     HeatmapGrid::Shown shown;
     shown.metric = kShardMetrics[static_cast<std::size_t>(metric_->currentIndex())];
-    const WallMillis span = kSpans[static_cast<std::size_t>(span_->currentIndex())];
-    shown.toMs = zoom_ ? zoom_->toMs : snapshot.wallMs;
+    const WallRange range = bridge_.time().visible();
+    shown.toMs = range.toMs;
     // Early in a run, what there is takes the whole width.
-    const WallMillis known = snapshot.wallMs - bridge_.history().cluster().front().wallMs;
-    shown.fromMs = zoom_ ? zoom_->fromMs : snapshot.wallMs - std::clamp(known, kSpanMin, span);
-    shown.stepMs = stepFor(zoom_ ? shown.toMs - shown.fromMs : span, map_->columnsWanted());
+    const WallMillis firstMs = bridge_.history().cluster().front().wallMs;
+    shown.fromMs = firstMs > range.toMs
+                       ? range.fromMs
+                       : std::max(range.fromMs, std::min(firstMs, range.toMs - kSpanMin));
+    shown.stepMs = stepFor(range.lengthMs(), map_->columnsWanted());
     // Sorting by what is drawn would never rest: it is done when somebody asks for something else.
     const HeatmapGrid::Shown& before = grid_.shown();
-    const bool same = !zoom_ && before.metric == shown.metric
-                      && before.rows.size() == snapshot.shards.size()
+    const bool same = before.metric == shown.metric && before.rows.size() == snapshot.shards.size()
                       && order_->currentIndex() == kHighestFirst
                       && order_->property("sorted").toInt() == metric_->currentIndex() + 1;
-    shown.rows = zoom_ ? zoom_->rows : same ? before.rows : rowsInOrder(snapshot);
+    shown.rows = !zoomedRows_.empty() ? zoomedRows_ : same ? before.rows : rowsInOrder(snapshot);
+    if (bridge_.showsFuture()) shown.forecast = forecastColumn(snapshot, shown);
     return shown;
 }
 
@@ -185,23 +200,22 @@ void HeatmapView::refresh()
     const bool waits = snapshot == nullptr;
     const bool empty = waits || bridge_.history().cluster().empty();
     empty_->setText(
-        waits
-            ? tr("No load data yet. Each shard gets a row here once an engine is connected.")
+        waits ? tr("No load data yet. Each shard gets a row here once an engine is connected.")
+        : bridge_.time().loading()
+            ? tr("Loading history\u2026")
             : tr("No samples: this data directory has no history, or its history cannot be read."));
     header_->setVisible(!empty);
     pages_->setCurrentIndex(empty ? kEmptyPage : asTable_->isChecked() ? kTablePage : kMapPage);
+    if (!bridge_.time().isAbsolute()) zoomedRows_.clear();
     if (empty || !isVisible()) return;
-    grid_.show(bridge_.history(), wanted(*snapshot));
+    // A moment within an outage has no shards.
+    grid_.show(bridge_.history(), wanted(snapshot->shards.empty() ? *bridge_.newest() : *snapshot));
     order_->setProperty("sorted",
                         order_->currentIndex() == kHighestFirst ? metric_->currentIndex() + 1 : 0);
-    QStringList names;
-    for (const ShardId id : grid_.shown().rows)
-        names.append(shardName(id));
-    map_->show(grid_, names);
+    map_->show(grid_);
     const ShardMetric metric = grid_.shown().metric;
     legend_->setEnds(metricText(metric, 0), metricText(metric, topOf(grid_)));
-    all_->setVisible(zoom_.has_value());
-    span_->setEnabled(!zoom_);
+    all_->setVisible(bridge_.time().isAbsolute());
     if (asTable_->isChecked()) fillTable();
 }
 
@@ -237,20 +251,14 @@ void HeatmapView::zoom(std::size_t firstRow, std::size_t lastRow, WallMillis fro
 {
     const std::vector<ShardId>& rows = grid_.shown().rows;
     if (lastRow >= rows.size()) return;
-    Zoom zoom;
-    zoom.rows.assign(rows.begin() + static_cast<std::ptrdiff_t>(firstRow),
-                     rows.begin() + static_cast<std::ptrdiff_t>(lastRow) + 1);
-    constexpr WallMillis kLeast = 1000;
-    zoom.fromMs = fromMs;
-    zoom.toMs = std::max(toMs, fromMs + kLeast);
-    zoom_ = std::move(zoom);
-    refresh();
+    zoomedRows_.assign(rows.begin() + static_cast<std::ptrdiff_t>(firstRow),
+                       rows.begin() + static_cast<std::ptrdiff_t>(lastRow) + 1);
+    bridge_.time().zoom({fromMs, toMs});
 }
 
 void HeatmapView::showAll()
 {
-    zoom_.reset();
-    refresh();
+    if (bridge_.time().isAbsolute()) bridge_.setPaused(false);
 }
 
 void HeatmapView::followSelection()

@@ -38,12 +38,6 @@ protected:
     void showEvent(QShowEvent* event) override;
 
 private:
-    struct Zoom {
-        std::vector<ShardId> rows;
-        WallMillis fromMs = 0;
-        WallMillis toMs = 0;
-    };
-
     void buildHeader();
     void buildPages();
     void refresh();
@@ -56,11 +50,10 @@ private:
     EngineBridge& bridge_;
     const Theme& theme_;
     HeatmapGrid grid_;
-    std::optional<Zoom> zoom_;
+    std::vector<ShardId> zoomedRows_;  // empty: all
     QWidget* header_ = nullptr;
     QComboBox* metric_ = nullptr;
     QComboBox* order_ = nullptr;
-    QComboBox* span_ = nullptr;
     QToolButton* all_ = nullptr;
     QToolButton* asTable_ = nullptr;
     HeatmapLegend* legend_ = nullptr;

@@ -1,7 +1,7 @@
 #include "ui/heatmap/heatmap_widget.h"
 
-#include "ui/heatmap/heatmap_legend.h"
 #include "ui/theme/formatting.h"
+#include "ui/widgets/time_axis.h"
 
 #include <QApplication>
 #include <QHelpEvent>
@@ -20,15 +20,8 @@ namespace {
 constexpr double kRowLeast = 5;
 constexpr double kRowMost = 64;
 constexpr double kColumnWanted = 6;
-constexpr double kLabelHeight = 15;
-constexpr double kTickWidth = 84;
 
 }  // namespace
-
-double topOf(const HeatmapGrid& grid)
-{
-    return std::max(grid.highest(), metricLeast(grid.shown().metric));
-}
 
 HeatmapWidget::HeatmapWidget(const Theme& theme, QWidget* parent)
     : QAbstractScrollArea(parent), theme_(theme)
@@ -39,9 +32,9 @@ HeatmapWidget::HeatmapWidget(const Theme& theme, QWidget* parent)
     setAccessibleName(tr("Heatmap of shards over time"));
     viewport()->setMouseTracking(true);
     connect(&theme_, &Theme::changed, this, [this] {
-        draw();
-        viewport()->update();
+        if (grid_ != nullptr) show(*grid_);
     });
+    connect(qApp, &QApplication::focusChanged, viewport(), qOverload<>(&QWidget::update));
 }
 
 std::size_t HeatmapWidget::rows() const
@@ -58,7 +51,9 @@ double HeatmapWidget::rowHeight() const
 
 double HeatmapWidget::columnWidth() const
 {
-    const double room = viewport()->width() - kLabels - space::kInCard;
+    const bool forecast = grid_ != nullptr && !grid_->shown().forecast.empty();
+    const double room = viewport()->width() - kLabels - space::kAroundPanel
+                        - (forecast ? HeatmapPainter::kForecastWidth : 0);
     return grid_ == nullptr || grid_->columns() == 0 ? room
                                                      : room / static_cast<double>(grid_->columns());
 }
@@ -69,18 +64,17 @@ std::size_t HeatmapWidget::columnsWanted() const
     return static_cast<std::size_t>(std::max(10.0, room / kColumnWanted));
 }
 
-void HeatmapWidget::show(const HeatmapGrid& grid, const QStringList& names)
+void HeatmapWidget::show(const HeatmapGrid& grid)
 {
     grid_ = &grid;
-    names_ = names;
     if (cell_ && (cell_->row >= rows() || cell_->column >= grid.columns())) cell_.reset();
     fitScrollBar();
-    draw();
+    cells_ = cellImage(grid, theme_.tokens());
     setAccessibleDescription(
         cell_ ? textOf(*cell_)
               : tr("%1 shards since %2 UTC. Use the arrow keys to select a cell.")
                     .arg(rows())
-                    .arg(formatTime(grid.shown().fromMs).left(8)));
+                    .arg(momentText(grid.shown().fromMs, grid.shown().toMs)));
     viewport()->update();
 }
 
@@ -91,28 +85,6 @@ void HeatmapWidget::fitScrollBar()
     verticalScrollBar()->setRange(0, std::max(0, static_cast<int>(std::ceil(whole)) - room));
     verticalScrollBar()->setPageStep(std::max(1, room));
     verticalScrollBar()->setSingleStep(space::kRowHeight);
-}
-
-void HeatmapWidget::draw()
-{
-    if (grid_ == nullptr || rows() == 0 || grid_->columns() == 0) {
-        cells_ = {};
-        return;
-    }
-    const double top = topOf(*grid_);
-    QRgb scale[256];
-    for (int i = 0; i < 256; ++i)
-        scale[i] = heatColour(theme_.tokens(), i / 255.0).rgb();
-    cells_ = QImage(static_cast<int>(grid_->columns()), static_cast<int>(rows()),
-                    QImage::Format_ARGB32_Premultiplied);
-    cells_.fill(Qt::transparent);
-    for (std::size_t row = 0; row < rows(); ++row) {
-        auto* line = reinterpret_cast<QRgb*>(cells_.scanLine(static_cast<int>(row)));
-        for (std::size_t column = 0; column < grid_->columns(); ++column) {
-            if (const auto value = grid_->at(row, column))
-                line[column] = scale[static_cast<int>(255 * std::min(1.0, *value / top))];
-        }
-    }
 }
 
 QRectF HeatmapWidget::rectOf(Cell cell) const
@@ -137,10 +109,13 @@ std::optional<HeatmapWidget::Cell> HeatmapWidget::cellAt(QPointF at) const
 QString HeatmapWidget::textOf(Cell cell) const
 {
     const auto value = grid_->at(cell.row, cell.column);
+    const Outage* outage = outageAt(grid_->outages(), grid_->timeOf(cell.column));
     return tr("%1 at %2 UTC: %3")
-        .arg(names_.value(static_cast<int>(cell.row)),
-             formatTime(grid_->timeOf(cell.column)).left(8),
-             value ? metricText(grid_->shown().metric, *value) : tr("unknown"));
+        .arg(shardName(grid_->shown().rows[cell.row]),
+             momentText(grid_->timeOf(cell.column), grid_->shown().toMs),
+             value               ? metricText(grid_->shown().metric, *value)
+             : outage != nullptr ? outageText(*outage)
+                                 : tr("unknown"));
 }
 
 void HeatmapWidget::selectRow(std::optional<std::size_t> row)
@@ -179,7 +154,8 @@ void HeatmapWidget::paintEvent(QPaintEvent*)
                      columnWidth() * static_cast<double>(grid_->columns()),
                      rowHeight() * static_cast<double>(rows()));
     painter.drawImage(all, cells_);
-    paintRows(painter);
+    const HeatmapPainter parts{painter, theme_, *grid_, all, all & painter.clipBoundingRect()};
+    parts.paintRows(cell_ ? std::optional(cell_->row) : std::nullopt);
     if (cell_) {
         painter.setPen(QPen(hasFocus() ? t.accent : t.textSoft, space::kFocusRing));
         painter.drawRect(rectOf(*cell_).adjusted(-1, -1, 1, 1));
@@ -195,45 +171,7 @@ void HeatmapWidget::paintEvent(QPaintEvent*)
         painter.drawRect(QRectF(*pressedAt_, pointer_).normalized());
     }
     painter.restore();
-    paintTimes(painter);
-}
-
-void HeatmapWidget::paintRows(QPainter& painter) const
-{
-    const Tokens& t = theme_.tokens();
-    painter.setFont(theme_.label());
-    // Names that would lie on each other are left out.
-    const auto every =
-        static_cast<std::size_t>(std::max(1.0, std::ceil(kLabelHeight / rowHeight())));
-    for (std::size_t row = 0; row < rows(); ++row) {
-        const QRectF place = rectOf({row, 0});
-        if (place.isEmpty()) continue;
-        const bool chosen = cell_ && cell_->row == row;
-        if (row > 0 && rowHeight() >= kLabelHeight)
-            painter.fillRect(QRectF(kLabels, place.top(), viewport()->width(), 1), t.surface0);
-        if (row % every != 0 && !chosen) continue;
-        if (chosen && every > 1)
-            painter.fillRect(QRectF(0, place.center().y() - 8, kLabels - 2, 16), t.surface3);
-        painter.setPen(chosen ? t.text : t.textSoft);
-        painter.drawText(QRectF(space::kAroundPanel, place.center().y() - 8,
-                                kLabels - space::kAroundPanel - 4, 16),
-                         Qt::AlignVCenter | Qt::AlignLeft, names_.value(static_cast<int>(row)));
-    }
-}
-
-void HeatmapWidget::paintTimes(QPainter& painter) const
-{
-    const Tokens& t = theme_.tokens();
-    painter.setFont(theme_.label());
-    painter.setPen(t.textSoft);
-    const auto every =
-        static_cast<std::size_t>(std::max(1.0, std::ceil(kTickWidth / columnWidth())));
-    for (std::size_t column = 0; column < grid_->columns(); column += every) {
-        const double x = kLabels + static_cast<double>(column) * columnWidth();
-        if (x + 52 > viewport()->width()) break;
-        painter.drawText(QRectF(x, 0, kTickWidth, kTimes), Qt::AlignVCenter | Qt::AlignLeft,
-                         formatTime(grid_->timeOf(column)).left(8));
-    }
+    parts.paintTimes();
 }
 
 void HeatmapWidget::resizeEvent(QResizeEvent* event)
@@ -329,18 +267,6 @@ bool HeatmapWidget::viewportEvent(QEvent* event)
     else
         QToolTip::hideText();
     return true;
-}
-
-void HeatmapWidget::focusInEvent(QFocusEvent* event)
-{
-    QAbstractScrollArea::focusInEvent(event);
-    viewport()->update();
-}
-
-void HeatmapWidget::focusOutEvent(QFocusEvent* event)
-{
-    QAbstractScrollArea::focusOutEvent(event);
-    viewport()->update();
 }
 
 }  // namespace foreshard::ui

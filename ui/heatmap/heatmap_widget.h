@@ -2,19 +2,15 @@
 // The heatmap as a widget: a row per shard, time to the right, the brighter the more. A press
 // chooses a cell, a drag zooms to what it covers, Esc or Backspace goes back to all; arrows move
 // the chosen cell, Enter asks for its moment. It draws a HeatmapGrid and decides nothing.
-#include "ui/heatmap/heatmap_grid.h"
+#include "ui/heatmap/heatmap_painter.h"
 #include "ui/theme/theme.h"
 
 #include <QAbstractScrollArea>
 #include <QImage>
-#include <QStringList>
 
 #include <optional>
 
 namespace foreshard::ui {
-
-// What the brightest colour stands for.
-double topOf(const HeatmapGrid& grid);
 
 class HeatmapWidget final : public QAbstractScrollArea {
     Q_OBJECT
@@ -30,8 +26,8 @@ public:
 
     explicit HeatmapWidget(const Theme& theme, QWidget* parent = nullptr);
 
-    // `names`: of the grid's rows. The grid outlives the widget.
-    void show(const HeatmapGrid& grid, const QStringList& names);
+    // The grid outlives the widget.
+    void show(const HeatmapGrid& grid);
     // The row of the shard that all views have chosen; it comes into sight.
     void selectRow(std::optional<std::size_t> row);
     // Viewport rectangle; empty when it is out of sight.
@@ -57,22 +53,16 @@ protected:
     void mouseDoubleClickEvent(QMouseEvent* event) override;
     void keyPressEvent(QKeyEvent* event) override;
     bool viewportEvent(QEvent* event) override;
-    void focusInEvent(QFocusEvent* event) override;
-    void focusOutEvent(QFocusEvent* event) override;
 
 private:
     double rowHeight() const;
     double columnWidth() const;
     std::size_t rows() const;
     void choose(Cell cell);
-    void draw();
-    void paintTimes(QPainter& painter) const;
-    void paintRows(QPainter& painter) const;
     void fitScrollBar();
 
     const Theme& theme_;
     const HeatmapGrid* grid_ = nullptr;
-    QStringList names_;
     QImage cells_;  // a pixel each
     std::optional<Cell> cell_;
     std::optional<QPointF> pressedAt_;

@@ -1,7 +1,7 @@
 # The pages that need no folder of their own.
 fs_add_module(ui_views
     SOURCES correlation_start.cpp correlation_view.cpp events_view.cpp
-        load_charts.cpp load_charts_panel.cpp load_charts_table.cpp load_charts_words.cpp
+        load_charts.cpp load_charts_overlay.cpp load_charts_panel.cpp load_charts_table.cpp load_charts_words.cpp
         operators_view.cpp pages.cpp record_life.cpp
         result_chart_panel.cpp result_texts.cpp results_view.cpp save_page.cpp streams_view.cpp
     DEPENDS fs_ui_board fs_ui_cluster

@@ -1,5 +1,6 @@
 #include "ui/views/load_charts.h"
 
+#include "ui/bridge/capacity_time.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_data.h"
 #include "ui/views/load_charts_panel.h"
@@ -19,8 +20,8 @@
 #include <QToolButton>
 
 #include <algorithm>
-#include <array>
 #include <cstdlib>
+#include <set>
 
 namespace foreshard::ui {
 
@@ -32,18 +33,40 @@ enum Page {
     kTablePage
 };
 
-// A window and the distance of its labels.
-struct Span {
-    WallMillis lengthMs;
-    WallMillis stepMs;
-};
-constexpr std::array<Span, 3> kSpans{{{60'000, 10'000}, {120'000, 20'000}, {600'000, 100'000}}};
-
 constexpr std::size_t kOthersMax = 4;  // selected shards beside the chosen one
 
 constexpr double kPercentLeast = 0.01;  // at the top of an axis
 
 double percentOf(Ppm share) { return 100.0 * share / kOneNode; }
+
+// The capacity is left off the chart if it would flatten the load.
+void showOutlook(LoadChartsPanel& panel, ChartOutlook outlook, double highest)
+{
+    constexpr double kCapacityWithin = 5;
+    if (panel.overlay()->content().scale.aheadMs == 0) outlook.load.clear();
+    for (const FuturePoint& point : outlook.load)
+        highest = std::max(highest, percentOf(point.p90));
+    if (const double capacity = highestOf(outlook.capacity); capacity <= kCapacityWithin * highest)
+        highest = std::max(highest, capacity);
+    panel.setHighest(axisEnd(highest, kPercentLeast));
+    panel.setOutlook(std::move(outlook));
+}
+
+std::vector<ChartPoint> oneNodeCapacity(const LoadChartsPanel& panel)
+{
+    const TimeScale& scale = panel.overlay()->content().scale;
+    return {{scale.past.fromMs, 100}, {scale.past.toMs + scale.aheadMs, 100}};
+}
+
+void addPlannedCapacity(const ClusterSnapshot& now, std::vector<ChartPoint>& capacity)
+{
+    const WallMillis end = forecastEnd(now);
+    std::set<WallMillis> changes{now.wallMs, end};
+    for (const PlannedAction& action : now.capacity.planned)
+        changes.insert(std::clamp(CapacityTime(now).toWall(action.readyMs), now.wallMs, end));
+    for (const WallMillis at : changes)
+        capacity.push_back({at, 100.0 * plannedNodesAt(now, at)});
+}
 
 }  // namespace
 
@@ -77,15 +100,12 @@ void LoadChartsView::buildHeader()
     choice_.shown = new QComboBox{header_};
     choice_.shown->setMinimumWidth(160);
     choice_.shown->setAccessibleName(tr("Shard or node shown"));
-    choice_.span = new QComboBox{header_};
-    choice_.span->addItems({tr("Last minute"), tr("Last 2 minutes"), tr("Last 10 minutes")});
-    choice_.span->setCurrentIndex(1);
-    choice_.span->setAccessibleName(tr("Time shown"));
     tableButton_ = new QToolButton{header_};
     tableButton_->setCheckable(true);
     tableButton_->setText(tr("Show as table"));
     choice_.figure = new QComboBox{header_};
-    choice_.figure->addItem(tr("Latency"));
+    choice_.figure->addItems(
+        {tr("Latency of the job"), tr("Throughput of the job"), tr("Lag of the job")});
     for (const ShardMetric metric : kShardMetrics)
         choice_.figure->addItem(metricTitle(metric));
     choice_.figure->setAccessibleName(tr("Metric of the bottom chart"));
@@ -102,7 +122,6 @@ void LoadChartsView::buildHeader()
                             space::kInCard);
     row->setSpacing(space::kInCard);
     row->addWidget(choice_.shown);
-    row->addWidget(choice_.span);
     row->addWidget(choice_.figure);
     row->addWidget(all_);
     row->addWidget(pinnedText_);
@@ -110,9 +129,8 @@ void LoadChartsView::buildHeader()
     row->addWidget(zone);
     row->addWidget(tableButton_);
     connect(choice_.shown, &QComboBox::activated, this, [this](int index) { choose(index); });
-    connect(choice_.span, &QComboBox::currentIndexChanged, this, [this] { refresh(); });
     connect(choice_.figure, &QComboBox::currentIndexChanged, this, [this] { refresh(); });
-    connect(all_, &QToolButton::clicked, this, [this] { zoom({}); });
+    connect(all_, &QToolButton::clicked, this, [this] { bridge_.setPaused(false); });
     connect(tableButton_, &QToolButton::toggled, this, [this](bool on) {
         tableButton_->setText(on ? tr("Show as charts") : tr("Show as table"));
         refresh();
@@ -127,8 +145,8 @@ void LoadChartsView::buildPanels()
         theme_, {}, {{Ink::kActual, false}, {Ink::kPredicted, true}}, true, page};
     panels_.interval = new LoadChartsPanel{
         theme_, tr("Checkpoint interval, ms"), {{Ink::kAccent, false}}, false, page};
-    panels_.rate =
-        new LoadChartsPanel{theme_, tr("Cluster, records/s"), {{Ink::kActual, false}}, false, page};
+    panels_.job = new LoadChartsPanel{
+        theme_, tr("Load of the job, % of a node"), {{Ink::kActual, false}}, false, page};
     panels_.chosen = new LoadChartsPanel{theme_,
                                          {},
                                          {{Ink::kActual, false},
@@ -140,17 +158,18 @@ void LoadChartsView::buildPanels()
                                          false,
                                          page};
     auto* column = new QVBoxLayout{page};
-    column->setContentsMargins(space::kAroundPanel, 0, space::kAroundPanel, space::kAroundPanel);
+    column->setContentsMargins(space::kAroundPanel, 0, space::kAroundPanel, space::kInCard);
     column->setSpacing(space::kInCard);
+    column->addWidget(panels_.job, 4);
     column->addWidget(panels_.load, 4);
-    for (LoadChartsPanel* panel : {panels_.interval, panels_.rate, panels_.chosen})
+    for (LoadChartsPanel* panel : {panels_.interval, panels_.chosen})
         column->addWidget(panel, 3);
     for (LoadChartsPanel* panel : panels()) {
         connect(panel, &LoadChartsPanel::cursorMoved, this,
                 [this](qint64 timeMs) { setCursor(timeMs); });
         connect(panel, &LoadChartsPanel::timePressed, this, [this](qint64 timeMs) { pin(timeMs); });
         connect(panel, &LoadChartsPanel::rangeDragged, this, [this](qint64 fromMs, qint64 toMs) {
-            zoom(Window{fromMs, toMs});
+            bridge_.time().zoom({fromMs, toMs});
         });
     }
     pages_->insertWidget(kChartsPage, page);
@@ -158,13 +177,12 @@ void LoadChartsView::buildPanels()
 
 std::vector<LoadChartsPanel*> LoadChartsView::panels() const
 {
-    return {panels_.load, panels_.interval, panels_.rate, panels_.chosen};
+    return {panels_.load, panels_.interval, panels_.job, panels_.chosen};
 }
 
 void LoadChartsView::buildTable()
 {
-    table_ =
-        makePlainTable(model_, tr("Load of the shard, one row per second, newest first"), this);
+    table_ = makePlainTable(model_, tr("Load of the shard, newest first"), this);
     table_->horizontalHeader()->setDefaultSectionSize(104);
     table_->setColumnWidth(LoadChartsTable::kTime, 212);
     table_->viewport()->installEventFilter(this);
@@ -228,15 +246,17 @@ void LoadChartsView::refresh()
     showPage();
     if (snapshot == nullptr || !isVisible()) return;
     refreshChooser(*snapshot);
-    model_->observe(bridge_.history(), shard_);
-    setWindow(snapshot->wallMs);
+    model_->observe(bridge_.history(), shard_, bridge_.time().chosen());
+    all_->setVisible(bridge_.time().isAbsolute());
+    for (LoadChartsPanel* panel : panels())
+        panel->setTime(bridge_, true);
     panels_.interval->setVisible(!showsNode());
+    drawJob();
     if (showsNode())
-        drawNode(snapshot->wallMs);
+        drawNode();
     else
-        drawShard(snapshot->wallMs);
-    drawRates(snapshot->wallMs);
-    drawChosen(snapshot->wallMs);
+        drawShard();
+    drawChosen();
     showWords();
 }
 
@@ -245,9 +265,10 @@ void LoadChartsView::showPage()
     const bool waits = bridge_.snapshot() == nullptr;
     const bool empty = waits || (!bridge_.live() && bridge_.history().cluster().empty());
     empty_->setText(
-        waits
-            ? tr("No load data yet. Each shard's predicted and actual load appears here once an "
-                 "engine is connected.")
+        waits ? tr("No load data yet. Each shard's predicted and actual load appears here once an "
+                   "engine is connected.")
+        : bridge_.time().loading()
+            ? tr("Loading history\u2026")
             : tr("No samples: this data directory has no history, or its history cannot be read."));
     header_->setVisible(!empty);
     const bool table = tableButton_->isChecked() && !showsNode();
@@ -255,46 +276,39 @@ void LoadChartsView::showPage()
     pages_->setCurrentIndex(empty ? kEmptyPage : table ? kTablePage : kChartsPage);
 }
 
-void LoadChartsView::setWindow(WallMillis nowMs)
+void LoadChartsView::drawJob()
 {
-    Span span = kSpans[static_cast<std::size_t>(choice_.span->currentIndex())];
-    window_.toMs = (nowMs / span.stepMs + 1) * span.stepMs;
-    window_.fromMs = window_.toMs - span.lengthMs;
-    if (zoom_) {
-        window_ = *zoom_;
-        span.stepMs = std::max<WallMillis>(1000, (window_.toMs - window_.fromMs) / 6000 * 1000);
-    }
-    for (LoadChartsPanel* panel : panels())
-        panel->setWindow(window_.fromMs, window_.toMs, span.stepMs);
+    const ClusterSnapshot& now = *bridge_.newest();
+    const auto line = [this](auto value) {
+        return lineAcross(bridge_.history().cluster(), bridge_.time().visible(), value);
+    };
+    const auto load = line([](const ClusterSample& one) { return percentOf(one.load); });
+    auto capacity = line([](const ClusterSample& one) { return 100.0 * one.nodesUp; });
+    if (panels_.job->overlay()->content().scale.aheadMs > 0) addPlannedCapacity(now, capacity);
+    showOutlook(*panels_.job, {clusterFuture(now), stepped(capacity), plannedActions(now)},
+                highestOf(load));
+    panels_.job->setLine(0, load);
 }
 
-void LoadChartsView::drawShard(WallMillis nowMs)
+void LoadChartsView::drawShard()
 {
-    const auto& samples = bridge_.history().samples(shard_);
-    const auto line = [&](auto value) {
-        return decimate(samples, window_.fromMs, nowMs, kChartPointsMax, value);
+    const auto line = [this](auto value) {
+        return lineAcross(bridge_.history().samples(shard_), bridge_.time().visible(), value);
     };
     const auto actual = line([](const LoadSample& one) { return percentOf(one.actual); });
-    const auto predicted = line([](const LoadSample& one) { return percentOf(one.predicted); });
     const auto p90 = line([](const LoadSample& one) { return percentOf(one.p90); });
+    std::vector<FutureAction> actions = plannedActions(*bridge_.newest());
+    std::erase_if(actions, [this](const FutureAction& one) {
+        return one.action.kind != CapacityActionKind::kPrepareShard || one.action.shard != shard_;
+    });
+    showOutlook(*panels_.load,
+                {shardFuture(*bridge_.newest(), shard_), oneNodeCapacity(*panels_.load), actions},
+                std::max(highestOf(actual), highestOf(p90)));
     panels_.load->setTitle(tr("Load of %1, % of a node").arg(shardName(shard_)));
-    panels_.load->setHighest(axisEnd(std::max(highestOf(actual), highestOf(p90)), kPercentLeast));
     panels_.load->setLine(0, actual);
-    panels_.load->setLine(1, predicted);
+    panels_.load->setLine(1, line([](const LoadSample& one) { return percentOf(one.predicted); }));
     panels_.load->setLimit(0);
-    // Files keep no p10 to p90 band, nor of the time before somebody watched.
-    const auto banded = std::find_if(samples.begin(), samples.end(),
-                                     [](const LoadSample& one) { return one.p90 > 0; });
-    const WallMillis bandFromMs =
-        banded == samples.end() ? nowMs : std::max(window_.fromMs, banded->wallMs);
-    const auto edge = [&](auto value) {
-        return decimate(samples, bandFromMs, nowMs, kChartPointsMax, value);
-    };
-    if (bridge_.live())
-        panels_.load->setBand(edge([](const LoadSample& one) { return percentOf(one.p10); }),
-                              edge([](const LoadSample& one) { return percentOf(one.p90); }));
-    else
-        panels_.load->setBand({}, {});
+    panels_.load->setBand(line([](const LoadSample& one) { return percentOf(one.p10); }), p90);
     const auto interval =
         line([](const LoadSample& one) { return static_cast<double>(one.intervalMs); });
     // Half a second above the longest usual one: its line is not on the edge, and the labels fit
@@ -305,57 +319,51 @@ void LoadChartsView::drawShard(WallMillis nowMs)
     panels_.interval->setLine(0, stepped(interval));
 }
 
-void LoadChartsView::drawNode(WallMillis nowMs)
+void LoadChartsView::drawNode()
 {
-    const auto& samples = bridge_.history().samples(*node_);
-    const auto actual = decimate(samples, window_.fromMs, nowMs, kChartPointsMax,
-                                 [](const NodeSample& one) { return percentOf(one.load); });
-    const auto predicted = decimate(samples, window_.fromMs, nowMs, kChartPointsMax,
-                                    [](const NodeSample& one) { return percentOf(one.predicted); });
+    const auto line = [this](auto value) {
+        return lineAcross(bridge_.history().samples(*node_), bridge_.time().visible(), value);
+    };
+    const auto actual = line([](const NodeSample& one) { return percentOf(one.load); });
+    const auto predicted = line([](const NodeSample& one) { return percentOf(one.predicted); });
     panels_.load->setTitle(tr("Load of %1, %").arg(nodeName(*node_)));
-    panels_.load->setHighest(
-        axisEnd(std::max(highestOf(actual), highestOf(predicted)), kPercentLeast));
+    showOutlook(*panels_.load,
+                {nodeFuture(*bridge_.newest(), *node_), oneNodeCapacity(*panels_.load)},
+                std::max(highestOf(actual), highestOf(predicted)));
     panels_.load->setLine(0, actual);
     panels_.load->setLine(1, predicted);
     panels_.load->setBand({}, {});
     panels_.load->setLimit(percentOf(limits_.nodeLoad));
 }
 
-void LoadChartsView::drawRates(WallMillis nowMs)
-{
-    const auto rate = decimate(bridge_.history().cluster(), window_.fromMs, nowMs, kChartPointsMax,
-                               [](const ClusterSample& one) { return one.recordsPerSecond; });
-    panels_.rate->setHighest(axisEnd(highestOf(rate), 100));
-    panels_.rate->setLine(0, rate);
-}
-
 std::optional<ShardMetric> LoadChartsView::chosenMetric() const
 {
     const int index = choice_.figure->currentIndex();
-    if (index <= 0) return std::nullopt;
-    return kShardMetrics[static_cast<std::size_t>(index - 1)];
+    if (index < kJobMetrics) return std::nullopt;
+    return kShardMetrics[static_cast<std::size_t>(index - kJobMetrics)];
 }
 
-void LoadChartsView::drawChosen(WallMillis nowMs)
+void LoadChartsView::drawChosen()
 {
     for (std::size_t line = 0; line < 2 + kOthersMax; ++line)
         panels_.chosen->setLine(line, {});
     if (const auto metric = chosenMetric())
-        drawMetric(nowMs, *metric);
+        drawMetric(*metric);
     else
-        drawLatency(*panels_.chosen, bridge_.history(), window_.fromMs, nowMs, limits_.p99Ms);
+        drawJobMetric(*panels_.chosen, bridge_,
+                      static_cast<JobMetric>(choice_.figure->currentIndex()), limits_.p99Ms);
 }
 
 // The chosen shard, and the others that are selected with it.
-void LoadChartsView::drawMetric(WallMillis nowMs, ShardMetric metric)
+void LoadChartsView::drawMetric(ShardMetric metric)
 {
     const bool percent = metric == ShardMetric::kLoad || metric == ShardMetric::kForecast;
     const auto lineOf = [&](ShardId shard) {
-        return decimate(bridge_.history().samples(shard), window_.fromMs, nowMs, kChartPointsMax,
-                        [metric, percent](const LoadSample& one) {
-                            const double value = metricOf(metric, one);
-                            return percent ? percentOf(static_cast<Ppm>(value)) : value;
-                        });
+        return lineAcross(bridge_.history().samples(shard), bridge_.time().visible(),
+                          [metric, percent](const LoadSample& one) {
+                              const double value = metricOf(metric, one);
+                              return percent ? percentOf(static_cast<Ppm>(value)) : value;
+                          });
     };
     const std::vector<ChartPoint> own = lineOf(shard_);
     double highest = highestOf(own);
@@ -367,8 +375,13 @@ void LoadChartsView::drawMetric(WallMillis nowMs, ShardMetric metric)
         highest = std::max(highest, highestOf(other));
         panels_.chosen->setLine(line++, other);
     }
+    const QString unit = percent                            ? QStringLiteral(", %")
+                         : metric == ShardMetric::kCost     ? QStringLiteral(", ns")
+                         : metric == ShardMetric::kRecovery ? QStringLiteral(", ms")
+                                                            : QString();
     const QString beside = line > 2 ? tr(", compared with %1 others").arg(line - 2) : QString();
-    panels_.chosen->setTitle(tr("%1 of %2%3").arg(metricTitle(metric), shardName(shard_), beside));
+    panels_.chosen->setTitle(
+        tr("%1 of %2%3").arg(metricTitle(metric), shardName(shard_), unit + beside));
     const double least = percent ? kPercentLeast : metricLeast(metric);
     panels_.chosen->setHighest(axisEnd(highest, least));
     panels_.chosen->setLimit(0);
@@ -377,22 +390,6 @@ void LoadChartsView::drawMetric(WallMillis nowMs, ShardMetric metric)
 void LoadChartsView::setLimits(const HealthLimits& limits)
 {
     limits_ = limits;
-    refresh();
-}
-
-std::optional<std::pair<WallMillis, WallMillis>> LoadChartsView::zoomed() const
-{
-    if (!zoom_) return std::nullopt;
-    return std::pair{zoom_->fromMs, zoom_->toMs};
-}
-
-void LoadChartsView::zoom(std::optional<Window> window)
-{
-    constexpr WallMillis kLeast = 1000;
-    zoom_ = window;
-    if (zoom_) zoom_->toMs = std::max(zoom_->toMs, zoom_->fromMs + kLeast);
-    all_->setVisible(zoom_.has_value());
-    choice_.span->setEnabled(!zoom_);
     refresh();
 }
 
@@ -418,20 +415,28 @@ void LoadChartsView::showWords()
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (snapshot == nullptr || !isVisible()) return;
     const WallMillis atMs = at_.cursorMs > 0 ? at_.cursorMs : snapshot->wallMs;
-    pinnedText_->setText(
-        at_.pinnedMs == 0
-            ? QString()
-            : tr("%1 from %2")
-                  .arg(formatMillis(static_cast<double>(std::abs(atMs - at_.pinnedMs))),
-                       formatTime(at_.pinnedMs).left(10)));
+    pinnedText_->setText(at_.pinnedMs == 0 ? QString()
+                                           : tr("%1 from %2")
+                                                 .arg(formatAge(std::abs(atMs - at_.pinnedMs)),
+                                                      formatTime(at_.pinnedMs).left(10)));
     const ChartWords say{bridge_, theme_.tokens(), atMs};
-    say.sayLoad(*panels_.load, shard_, node_);
-    say.sayFigure(*panels_.chosen, shard_, chosenMetric());
-    if (!showsNode()) say.sayInterval(*panels_.interval, shard_, at_.cursorMs == 0);
-    if (const auto* total = sampleAt(bridge_.history().cluster(), atMs); total != nullptr) {
-        const QString words = formatRate(total->recordsPerSecond);
-        panels_.rate->setWords(words, words);
+    if (const Outage* outage = outageAt(bridge_.history().outages(), atMs)) {
+        for (LoadChartsPanel* panel : panels())
+            panel->setWords(outageText(*outage), outageText(*outage));
+        return;
     }
+    if (atMs > bridge_.newest()->wallMs) {
+        for (LoadChartsPanel* panel : panels())
+            say.sayForecast(*panel);
+        return;
+    }
+    say.sayJob(*panels_.job);
+    say.sayLoad(*panels_.load, shard_, node_);
+    if (const auto metric = chosenMetric())
+        say.sayFigure(*panels_.chosen, shard_, *metric);
+    else
+        say.sayFigure(*panels_.chosen, static_cast<JobMetric>(choice_.figure->currentIndex()));
+    if (!showsNode()) say.sayInterval(*panels_.interval, shard_, at_.cursorMs == 0);
 }
 
 void LoadChartsView::showEvent(QShowEvent* event)

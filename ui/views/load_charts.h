@@ -1,8 +1,8 @@
 #pragma once
-// The Charts page: predicted against actual load of the chosen shard or node with its p10 to p90
-// band, the shard's checkpoint interval with its reason, records per second of the cluster, and one
-// figure to choose: latency, or any of the selected shards. One time axis and one cursor for all; a
-// press keeps a second one, a drag looks closer. The same numbers as a table.
+// The Charts page: the load of the job and of the chosen shard or node, continued into the
+// forecast; the shard's checkpoint interval; and one metric to choose. The charts share the time
+// range and a cursor; a press pins a second cursor, and a drag zooms all pages. The same numbers as
+// a table.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/bridge/health.h"
 #include "ui/models/shard_metric.h"
@@ -11,7 +11,6 @@
 #include <QWidget>
 
 #include <optional>
-#include <utility>
 #include <vector>
 
 class QComboBox;
@@ -32,19 +31,12 @@ public:
 
     // Drawn where they apply.
     void setLimits(const HealthLimits& limits);
-    // The moments between which is looked closer; nothing: up to now.
-    std::optional<std::pair<WallMillis, WallMillis>> zoomed() const;
 
 protected:
     void showEvent(QShowEvent* event) override;
     bool eventFilter(QObject* watched, QEvent* event) override;
 
 private:
-    struct Window {  // what the panels show
-        WallMillis fromMs = 0;
-        WallMillis toMs = 0;
-    };
-
     void buildHeader();
     void buildPanels();
     void buildTable();
@@ -52,16 +44,14 @@ private:
     void refreshChooser(const ClusterSnapshot& snapshot);
     void followSelection();
     void choose(int index);
-    void setWindow(WallMillis nowMs);
-    void drawShard(WallMillis nowMs);
-    void drawNode(WallMillis nowMs);
-    void drawRates(WallMillis nowMs);
-    void drawChosen(WallMillis nowMs);
-    void drawMetric(WallMillis nowMs, ShardMetric metric);
+    void drawJob();
+    void drawShard();
+    void drawNode();
+    void drawChosen();
+    void drawMetric(ShardMetric metric);
     std::vector<LoadChartsPanel*> panels() const;
     void pin(WallMillis timeMs);
-    void zoom(std::optional<Window> window);
-    std::optional<ShardMetric> chosenMetric() const;  // nothing: latency
+    std::optional<ShardMetric> chosenMetric() const;  // empty: a JobMetric is chosen
     void setCursor(WallMillis timeMs);
     void showWords();
     void showPage();
@@ -72,7 +62,6 @@ private:
     QWidget* header_ = nullptr;
     struct {
         QComboBox* shown = nullptr;
-        QComboBox* span = nullptr;
         QComboBox* figure = nullptr;
     } choice_;
     QToolButton* tableButton_ = nullptr;
@@ -81,7 +70,7 @@ private:
     struct {
         LoadChartsPanel* load = nullptr;
         LoadChartsPanel* interval = nullptr;
-        LoadChartsPanel* rate = nullptr;
+        LoadChartsPanel* job = nullptr;
         LoadChartsPanel* chosen = nullptr;  // choice_.figure says what it draws
     } panels_;
     QLabel* pinnedText_ = nullptr;
@@ -92,8 +81,6 @@ private:
     std::vector<NodeId> nodes_;
     ShardId shard_;
     std::optional<NodeId> node_;  // shown instead of the shard
-    Window window_;
-    std::optional<Window> zoom_;
     HealthLimits limits_;
     struct {
         WallMillis pinnedMs = 0;

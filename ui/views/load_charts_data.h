@@ -1,6 +1,6 @@
 #pragma once
 // From samples to what a chart draws: at most so many points, peaks kept. Pure.
-#include "engine/base/time.h"
+#include "engine/model/history_period.h"
 
 #include <algorithm>
 #include <cmath>
@@ -52,6 +52,21 @@ std::vector<ChartPoint> decimate(const Samples& samples, WallMillis fromMs, Wall
         points.push_back({low->wallMs, value(*low)});
         if (high != low) points.push_back({high->wallMs, value(*high)});
     }
+    return points;
+}
+
+// The same with the nearest sample on each side, so that a line through sparse samples reaches the
+// edges of the chart.
+template <class Samples, class Value>
+std::vector<ChartPoint> lineAcross(const Samples& samples, WallRange range, Value value)
+{
+    using Sample = typename Samples::value_type;
+    auto points = decimate(samples, range.fromMs, range.toMs, kChartPointsMax, value);
+    const auto first = std::ranges::lower_bound(samples, range.fromMs, {}, &Sample::wallMs);
+    const auto after = std::ranges::upper_bound(samples, range.toMs, {}, &Sample::wallMs);
+    if (first != samples.begin())
+        points.insert(points.begin(), {std::prev(first)->wallMs, value(*std::prev(first))});
+    if (after != samples.end()) points.push_back({after->wallMs, value(*after)});
     return points;
 }
 

@@ -1,11 +1,11 @@
 #include "ui/views/load_charts_panel.h"
 
+#include "ui/bridge/engine_bridge.h"
 #include "ui/theme/formatting.h"
 
 #include <QApplication>
 #include <QAreaSeries>
 #include <QBoxLayout>
-#include <QCategoryAxis>
 #include <QChart>
 #include <QChartView>
 #include <QGraphicsLayout>
@@ -23,21 +23,35 @@ namespace foreshard::ui {
 
 namespace {
 
-constexpr double kLineWidth = 1.6;
+constexpr double kLineWidth = 1;  // Qt fills a wider line as a polygon, which is far slower
 // Around the plot, for the labels of its axes.
 constexpr double kLeft = 56;
 constexpr double kTop = 16;
-constexpr double kRight = 36;
-constexpr double kBottom = 26;
-constexpr double kLabelWidth = 76;
+constexpr double kRight = 16;
+constexpr double kBottom = 18;
 
-QList<QPointF> pointsOf(const std::vector<ChartPoint>& points)
+QList<QPointF> pointsOf(const std::vector<ChartPoint>& points, const ChartOverlay::Content& content)
 {
     QList<QPointF> list;
     list.reserve(static_cast<qsizetype>(points.size()));
-    for (const ChartPoint& point : points)
+    for (const ChartPoint& point : heldAtOutages(points, content.outages))
         list.append({static_cast<double>(point.timeMs), point.value});
     return list;
+}
+
+QColor lineColour(const Tokens& tokens, LoadChartsPanel::Ink ink)
+{
+    switch (ink) {
+        case LoadChartsPanel::Ink::kActual:
+            return tokens.actual;
+        case LoadChartsPanel::Ink::kPredicted:
+            return tokens.predicted;
+        case LoadChartsPanel::Ink::kAccent:
+            return tokens.accent;
+        case LoadChartsPanel::Ink::kFaint:
+            return tokens.textFaint;
+    }
+    return {};
 }
 
 }  // namespace
@@ -51,11 +65,11 @@ LoadChartsPanel::LoadChartsPanel(const Theme& theme, const QString& title, std::
       words_(new QLabel{this}),
       chart_(new QChart),
       view_(new QChartView{chart_, this}),
-      timeAxis_(new QCategoryAxis{chart_}),
+      timeAxis_(new QValueAxis{chart_}),
       valueAxis_(new QValueAxis{chart_}),
       cursor_(new QGraphicsLineItem{chart_}),
       pinned_(new QGraphicsLineItem{chart_}),
-      limit_(new QGraphicsLineItem{chart_}),
+      overlay_(new ChartOverlay{theme, chart_}),
       range_(new QGraphicsRectItem{chart_})
 {
     setProperty("role", QStringLiteral("panel"));
@@ -85,7 +99,9 @@ void LoadChartsPanel::buildChart(bool band)
     chart_->setBackgroundVisible(false);
     chart_->addAxis(timeAxis_, Qt::AlignBottom);
     chart_->addAxis(valueAxis_, Qt::AlignLeft);
-    timeAxis_->setLabelsPosition(QCategoryAxis::AxisLabelsPositionOnValue);
+    timeAxis_->setTickCount(2);
+    timeAxis_->hide();
+    overlay_->setZValue(99);
     const auto attach = [this](QAbstractSeries* series) {
         chart_->addSeries(series);
         series->attachAxis(timeAxis_);
@@ -104,30 +120,15 @@ void LoadChartsPanel::buildChart(bool band)
     connect(chart_, &QGraphicsWidget::geometryChanged, this, [this] { placePlot(); });
     for (QGraphicsItem* item :
          {static_cast<QGraphicsItem*>(cursor_), static_cast<QGraphicsItem*>(pinned_),
-          static_cast<QGraphicsItem*>(limit_), static_cast<QGraphicsItem*>(range_)}) {
+          static_cast<QGraphicsItem*>(range_)}) {
         item->setZValue(100);
         item->hide();
     }
     view_->setFrameShape(QFrame::NoFrame);
     view_->setRenderHint(QPainter::Antialiasing);
-    view_->setMinimumHeight(84);
+    view_->setMinimumHeight(68);
     view_->viewport()->setMouseTracking(true);
     view_->viewport()->installEventFilter(this);
-}
-
-QColor LoadChartsPanel::colour(Ink ink) const
-{
-    switch (ink) {
-        case Ink::kActual:
-            return theme_.tokens().actual;
-        case Ink::kPredicted:
-            return theme_.tokens().predicted;
-        case Ink::kAccent:
-            return theme_.tokens().accent;
-        case Ink::kFaint:
-            return theme_.tokens().textFaint;
-    }
-    return {};
 }
 
 void LoadChartsPanel::applyTheme()
@@ -135,7 +136,7 @@ void LoadChartsPanel::applyTheme()
     const Tokens& tokens = theme_.tokens();
     title_->setFont(theme_.title());
     for (std::size_t i = 0; i < series_.size(); ++i) {
-        QPen pen{colour(lines_[i].ink), kLineWidth,
+        QPen pen{lineColour(tokens, lines_[i].ink), kLineWidth,
                  lines_[i].dashed ? Qt::DashLine : Qt::SolidLine};
         pen.setCosmetic(true);
         series_[i]->setPen(pen);
@@ -144,21 +145,15 @@ void LoadChartsPanel::applyTheme()
         area_->setPen(Qt::NoPen);
         area_->setBrush(tokens.band);
     }
-    for (QAbstractAxis* axis :
-         {static_cast<QAbstractAxis*>(timeAxis_), static_cast<QAbstractAxis*>(valueAxis_)}) {
-        axis->setLabelsFont(theme_.label());
-        axis->setLabelsColor(tokens.textSoft);
-        axis->setGridLinePen(QPen{tokens.grid(), 1});
-        axis->setLinePen(QPen{tokens.lineStrong, 1});
-    }
+    valueAxis_->setLabelsFont(theme_.label());
+    valueAxis_->setLabelsColor(tokens.textSoft);
+    valueAxis_->setGridLinePen(QPen{tokens.grid(), 1});
     valueAxis_->setLineVisible(false);
     QPen pen{tokens.accent, 1};
     pen.setCosmetic(true);
     cursor_->setPen(pen);
     pen.setStyle(Qt::DashLine);
     pinned_->setPen(pen);
-    pen.setColor(tokens.failed);
-    limit_->setPen(pen);
     QColor veil = tokens.accent;
     veil.setAlphaF(0.2F);
     range_->setPen(Qt::NoPen);
@@ -178,46 +173,38 @@ void LoadChartsPanel::setWords(const QString& words, const QString& spoken)
     view_->setAccessibleDescription(spoken);
 }
 
-void LoadChartsPanel::setWindow(WallMillis fromMs, WallMillis toMs, WallMillis stepMs)
+void LoadChartsPanel::setTime(const EngineBridge& bridge, bool withFuture)
 {
-    // A narrow chart names every second or fourth step, so that its labels fit.
-    const double room = chart_->plotArea().width() / kLabelWidth;
-    while (stepMs<toMs - fromMs&& static_cast<double>((toMs - fromMs) / stepMs)> room)
-        stepMs *= 2;
-    if (fromMs == window_.fromMs && toMs == window_.toMs && stepMs == window_.stepMs) return;
-    window_.fromMs = fromMs;
-    window_.toMs = toMs;
-    window_.stepMs = stepMs;
-    const QStringList old = timeAxis_->categoriesLabels();
-    for (const QString& label : old)
-        timeAxis_->remove(label);
-    timeAxis_->setRange(static_cast<double>(fromMs), static_cast<double>(toMs));
-    timeAxis_->setStartValue(static_cast<double>(fromMs));
-    for (WallMillis at = fromMs; at <= toMs; at += stepMs)
-        timeAxis_->append(formatTime(at).left(8), static_cast<double>(at));
+    ChartOverlay::Content& content = overlay_->edit();
+    content.scale.past = bridge.time().visible();
+    const bool present = !bridge.time().isAbsolute() && (!bridge.paused() || bridge.showsFuture());
+    content.scale.aheadMs = withFuture && present ? forecastAheadMs(bridge) : 0;
+    content.outages = bridge.history().outages();
+    content.shownMs = bridge.rewound() || bridge.showsFuture() ? bridge.snapshot()->wallMs : 0;
+    placeLines();
 }
 
 void LoadChartsPanel::setLine(std::size_t line, const std::vector<ChartPoint>& points)
 {
-    series_[line]->replace(pointsOf(points));
+    series_[line]->replace(pointsOf(points, overlay_->content()));
 }
 
 void LoadChartsPanel::setBand(const std::vector<ChartPoint>& low,
                               const std::vector<ChartPoint>& high)
 {
-    low_->replace(pointsOf(low));
-    high_->replace(pointsOf(high));
+    low_->replace(pointsOf(low, overlay_->content()));
+    high_->replace(pointsOf(high, overlay_->content()));
     area_->setVisible(!low.empty());
 }
 
 void LoadChartsPanel::setHighest(double value, int steps)
 {
-    if (value == upright_.highest) return;
-    upright_.highest = value;
+    if (value == overlay_->content().highest) return;
+    overlay_->edit().highest = value;
     // "%g" would write a million as 1e+06. Without a precision a localized label is empty.
     valueAxis_->setLabelFormat(value >= 10 ? QStringLiteral("%.0f") : QStringLiteral("%.3g"));
     chart_->setLocalizeNumbers(value < 10);  // for the decimal mark: groups are parted otherwise
-    upright_.steps = steps;
+    valueSteps_ = steps;
     fitTicks();
     valueAxis_->setRange(0, value);
     placeLines();
@@ -227,9 +214,9 @@ void LoadChartsPanel::setHighest(double value, int steps)
 void LoadChartsPanel::fitTicks()
 {
     const double room = chart_->plotArea().height() / (1.3 * QFontMetrics(theme_.label()).height());
-    const int steps = upright_.steps <= room                                  ? upright_.steps
-                      : upright_.steps % 2 == 0 && upright_.steps / 2 <= room ? 2
-                                                                              : 1;
+    const int steps = valueSteps_ <= room                               ? valueSteps_
+                      : valueSteps_ % 2 == 0 && valueSteps_ / 2 <= room ? 2
+                                                                        : 1;
     if (valueAxis_->tickCount() != steps + 1) valueAxis_->setTickCount(steps + 1);
 }
 
@@ -245,34 +232,27 @@ void LoadChartsPanel::setPinned(WallMillis timeMs)
     placeUpright(*pinned_, timeMs);
 }
 
-void LoadChartsPanel::setLimit(double value)
-{
-    upright_.limit = value;
-    placeLines();
-}
+void LoadChartsPanel::setLimit(double value) { overlay_->edit().limit = value; }
 
 void LoadChartsPanel::placeUpright(QGraphicsLineItem& line, WallMillis timeMs) const
 {
-    const QRectF area = chart_->plotArea();
-    const bool shown =
-        timeMs >= window_.fromMs && timeMs <= window_.toMs && window_.toMs > window_.fromMs;
-    line.setVisible(shown);
-    if (!shown) return;
-    const double share = static_cast<double>(timeMs - window_.fromMs)
-                         / static_cast<double>(window_.toMs - window_.fromMs);
-    const double x = area.left() + share * area.width();
-    line.setLine(x, area.top(), x, area.bottom());
+    const TimeScale& scale = overlay_->content().scale;
+    line.setVisible(timeMs > 0 && timeMs >= scale.past.fromMs
+                    && timeMs <= scale.past.toMs + scale.aheadMs);
+    const double x = scale.xOf(timeMs);
+    if (line.isVisible()) line.setLine(x, scale.plot.top(), x, scale.plot.bottom());
 }
 
 void LoadChartsPanel::placeLines()
 {
     placeUpright(*cursor_, hand_.cursorMs);
     placeUpright(*pinned_, hand_.pinnedMs);
-    const QRectF area = chart_->plotArea();
-    limit_->setVisible(upright_.limit > 0 && upright_.limit <= upright_.highest);
-    const double y =
-        area.bottom() - upright_.limit / std::max(upright_.highest, 1e-9) * area.height();
-    if (limit_->isVisible()) limit_->setLine(area.left(), y, area.right(), y);
+    // The series cover the past zone, so their axis continues at that scale behind the future.
+    const TimeScale& scale = overlay_->content().scale;
+    const double stretch =
+        std::max(1.0, scale.plot.width() / std::max(1.0, scale.pastZone().width()));
+    const auto from = static_cast<double>(scale.past.fromMs);
+    timeAxis_->setRange(from, from + stretch * static_cast<double>(scale.past.lengthMs()));
 }
 
 void LoadChartsPanel::placePlot()
@@ -280,6 +260,8 @@ void LoadChartsPanel::placePlot()
     // The same room for labels in every chart, so that one moment is at one place in all of them.
     const QRectF whole{QPointF{}, chart_->size()};
     chart_->setPlotArea(whole.adjusted(kLeft, kTop, -kRight, -kBottom));
+    overlay_->edit().bounds = whole;
+    overlay_->edit().scale.plot = whole.adjusted(kLeft, kTop, -kRight, -kBottom);
     // Lines move at once, axes only with the layout: without this they part for a frame.
     chart_->layout()->invalidate();
     chart_->layout()->activate();
@@ -289,16 +271,13 @@ void LoadChartsPanel::placePlot()
 
 WallMillis LoadChartsPanel::timeAt(double x) const
 {
-    const QRectF area = chart_->plotArea();
-    const double share = area.width() > 0 ? (x - area.left()) / area.width() : -1;
-    if (share < 0 || share > 1) return 0;
-    return window_.fromMs
-           + static_cast<WallMillis>(share * static_cast<double>(window_.toMs - window_.fromMs));
+    const TimeScale& scale = overlay_->content().scale;
+    return x < scale.plot.left() || x > scale.plot.right() ? 0 : scale.timeAt(x);
 }
 
 void LoadChartsPanel::drag(double x)
 {
-    const QRectF area = chart_->plotArea();
+    const QRectF area = overlay_->content().scale.pastZone();
     const double from = std::clamp(*hand_.pressedX, area.left(), area.right());
     const double to = std::clamp(x, area.left(), area.right());
     range_->setVisible(std::abs(to - from) >= QApplication::startDragDistance());

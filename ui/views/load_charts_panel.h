@@ -2,7 +2,7 @@
 // One chart of the Charts page: title, values in words, lines over time, a shared cursor. The only
 // place that knows Qt Charts; lines are replaced whole, never appended to.
 #include "ui/theme/theme.h"
-#include "ui/views/load_charts_data.h"
+#include "ui/views/load_charts_overlay.h"
 
 #include <QFrame>
 
@@ -11,7 +11,6 @@
 
 class QChart;
 class QChartView;
-class QCategoryAxis;
 class QGraphicsLineItem;
 class QGraphicsRectItem;
 class QLabel;
@@ -42,8 +41,11 @@ public:
     void setTitle(const QString& title);
     // Values in words; our own text, may be markup.
     void setWords(const QString& words, const QString& spoken);
-    // The axis ends on whole steps, so that its labels stand still while data come in.
-    void setWindow(WallMillis fromMs, WallMillis toMs, WallMillis stepMs);
+    // Takes the time range and the outages; call before setLine(). `withFuture` extends the axis
+    // to the right of "now" while the range ends at the present.
+    void setTime(const EngineBridge& bridge, bool withFuture = false);
+    void setOutlook(ChartOutlook outlook) { overlay_->edit().outlook = std::move(outlook); }
+    const ChartOverlay* overlay() const { return overlay_; }
     void setLine(std::size_t line, const std::vector<ChartPoint>& points);
     void setBand(const std::vector<ChartPoint>& low, const std::vector<ChartPoint>& high);
     // Of the upright axis, which starts at zero and is cut in `steps`.
@@ -72,7 +74,6 @@ private:
     void release(double x);
     void fitTicks();
     void applyTheme();
-    QColor colour(Ink ink) const;
 
     const Theme& theme_;
     std::vector<Line> lines_;
@@ -80,7 +81,7 @@ private:
     QLabel* words_;
     QChart* chart_;  // owned by view_
     QChartView* view_;
-    QCategoryAxis* timeAxis_;
+    QValueAxis* timeAxis_;
     QValueAxis* valueAxis_;
     std::vector<QLineSeries*> series_;
     QLineSeries* low_ = nullptr;
@@ -88,23 +89,14 @@ private:
     QAreaSeries* area_ = nullptr;
     QGraphicsLineItem* cursor_;
     QGraphicsLineItem* pinned_;
-    QGraphicsLineItem* limit_;
+    ChartOverlay* overlay_;
     QGraphicsRectItem* range_;
     struct {
         WallMillis cursorMs = 0;
         WallMillis pinnedMs = 0;
         std::optional<double> pressedX;
     } hand_;
-    struct {
-        WallMillis fromMs = 0;
-        WallMillis toMs = 0;
-        WallMillis stepMs = 0;
-    } window_;
-    struct {
-        double highest = 0;
-        int steps = 4;
-        double limit = 0;
-    } upright_;
+    int valueSteps_ = 4;
 };
 
 }  // namespace foreshard::ui

@@ -16,21 +16,25 @@ LoadChartsTable::LoadChartsTable(QObject* parent)
 {
 }
 
-void LoadChartsTable::observe(const SnapshotHistory& history, ShardId shard)
+void LoadChartsTable::observe(const SnapshotHistory& history, ShardId shard, WallRange range)
 {
-    if (shard != shard_ || history.generation() != generation_) {
+    const bool slides = range.lengthMs() == range_.lengthMs() && range_.has(range.fromMs);
+    range_ = range;
+    if (!slides || shard != shard_ || history.generation() != generation_) {
         clear();
         shard_ = shard;
         generation_ = history.generation();
         lastMs_ = 0;
     }
+    const WallMillis stepMs =
+        std::max<WallMillis>(kRowEveryMs, range.lengthMs() / static_cast<WallMillis>(kRowsMax));
     const auto& samples = history.samples(shard);
     auto at = std::lower_bound(
-        samples.begin(), samples.end(), lastMs_ + kRowEveryMs,
+        samples.begin(), samples.end(), std::max(range.fromMs, lastMs_ + stepMs),
         [](const LoadSample& sample, WallMillis time) { return sample.wallMs < time; });
     std::vector<LoadSample> fresh;
-    for (; at != samples.end(); ++at) {
-        if (at->wallMs < lastMs_ + kRowEveryMs) continue;
+    for (; at != samples.end() && at->wallMs <= range.toMs; ++at) {
+        if (at->wallMs < lastMs_ + stepMs) continue;
         lastMs_ = at->wallMs;
         fresh.push_back(*at);
     }

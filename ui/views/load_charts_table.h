@@ -22,8 +22,8 @@ public:
     };
 
     explicit LoadChartsTable(QObject* parent = nullptr);
-    // Takes what is new of `shard`; another shard starts over.
-    void observe(const SnapshotHistory& history, ShardId shard);
+    // Takes what is new of `shard`; another shard or range starts over.
+    void observe(const SnapshotHistory& history, ShardId shard, WallRange range);
 
 protected:
     QString cell(const LoadSample& row, int column) const override;
@@ -31,6 +31,7 @@ protected:
 private:
     ShardId shard_;
     std::uint64_t generation_ = 0;
+    WallRange range_;
     WallMillis lastMs_ = 0;
 };
 

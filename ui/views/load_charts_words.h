@@ -1,5 +1,5 @@
 #pragma once
-// What the charts say in words about a moment, and the chart of all records' latency.
+// What the charts say in words about a moment, and the chart of a job metric.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/models/shard_metric.h"
 #include "ui/theme/tokens.h"
@@ -22,6 +22,13 @@ inline double highestOf(const std::vector<ChartPoint>& points)
     return highest;
 }
 
+enum class JobMetric : std::uint8_t {
+    kLatency,
+    kThroughput,
+    kLag
+};
+inline constexpr int kJobMetrics = 3;
+
 struct ChartWords {
     const EngineBridge& bridge;
     const Tokens& tokens;
@@ -31,11 +38,14 @@ struct ChartWords {
     void sayLoad(LoadChartsPanel& panel, ShardId chosen, std::optional<NodeId> chosenNode) const;
     // `newest`: the reason is known for no other moment.
     void sayInterval(LoadChartsPanel& panel, ShardId chosen, bool newest) const;
-    // Without a metric: the latency of all records.
-    void sayFigure(LoadChartsPanel& panel, ShardId chosen, std::optional<ShardMetric> metric) const;
+    void sayFigure(LoadChartsPanel& panel, ShardId chosen, ShardMetric metric) const;
+    void sayFigure(LoadChartsPanel& panel, JobMetric metric) const;
+    void sayJob(LoadChartsPanel& panel) const;
+    // Of the panel's outlook. REQUIRES: `atMs` is in the future.
+    void sayForecast(LoadChartsPanel& panel) const;
 };
 
-void drawLatency(LoadChartsPanel& panel, const SnapshotHistory& history, WallMillis fromMs,
-                 WallMillis nowMs, std::int64_t limitMs);
+void drawJobMetric(LoadChartsPanel& panel, const EngineBridge& bridge, JobMetric metric,
+                   std::int64_t latencyLimitMs);
 
 }  // namespace foreshard::ui

@@ -22,7 +22,6 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kRowsSeen = 5;
-constexpr WallMillis kStepMs = 20'000;
 // Reading a large directory again must not keep a processor busy.
 constexpr int kRestShare = 10;
 
@@ -319,11 +318,9 @@ void OperatorsView::showChosen(const ClusterSnapshot& snapshot)
 void OperatorsView::drawCharts()
 {
     const WallMillis nowMs = bridge_.snapshot()->wallMs;
-    const WallMillis toMs = (nowMs / kStepMs + 1) * kStepMs;
     const auto& samples = bridge_.history().cluster();
     const WallMillis knownMs = samples.empty() ? nowMs : samples.front().wallMs;
-    const WallMillis fromMs =
-        std::clamp(floorTo(knownMs, kStepMs), toMs - 6 * kStepMs, toMs - kStepMs);
+    std::clamp(floorTo(knownMs, kStepMs), toMs - 6 * kStepMs, toMs - kStepMs);
     const auto knows = [this](const ClusterSample& one) { return chosen_ < one.operators.size(); };
     const ClusterSample* pointed =
         sampleAt(samples, cursorMs_ > 0 ? std::min(cursorMs_, nowMs) : nowMs);
@@ -333,12 +330,11 @@ void OperatorsView::drawCharts()
         LoadChartsPanel& chart = *charts_[i];
         const Course& course = all[i];
         chart.setVisible(timed || i < 2);
-        auto points =
-            decimate(samples, fromMs, nowMs, kChartPointsMax / 2, [&](const ClusterSample& one) {
-                return knows(one) ? static_cast<double>(course.figure(one.operators[chosen_])) : -1;
-            });
+        auto points = lineAcross(samples, bridge_.time().visible(), [&](const ClusterSample& one) {
+            return knows(one) ? static_cast<double>(course.figure(one.operators[chosen_])) : -1;
+        });
         std::erase_if(points, [](const ChartPoint& point) { return point.value < 0; });
-        chart.setWindow(fromMs, toMs, kStepMs);
+        chart.setTime(bridge_);
         draw(chart, course, std::move(points));
         chart.setCursor(cursorMs_);
         const QString words = pointed != nullptr && knows(*pointed)

@@ -144,15 +144,12 @@ void StreamsView::refresh()
 
 void StreamsView::drawRate(const ClusterSnapshot& snapshot)
 {
-    constexpr WallMillis kStepMs = 20'000;
-    const WallMillis toMs = (snapshot.wallMs / kStepMs + 1) * kStepMs;
-    const WallMillis fromMs = toMs - 6 * kStepMs;
-    const auto rate = decimate(bridge_.history().cluster(), fromMs, snapshot.wallMs, 600,
-                               [](const ClusterSample& one) { return one.recordsPerSecond; });
+    const auto rate = lineAcross(bridge_.history().cluster(), bridge_.time().visible(),
+                                 [](const ClusterSample& one) { return one.recordsPerSecond; });
     double most = 0;
     for (const ChartPoint& point : rate)
         most = std::max(most, point.value);
-    rate_->setWindow(fromMs, toMs, kStepMs);
+    rate_->setTime(bridge_);
     rate_->setHighest(axisEnd(most, 100));
     rate_->setLine(0, rate);
     const QString now = bridge_.live() ? formatRate(snapshot.recordsPerSecond) : unknownText();

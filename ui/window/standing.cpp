@@ -1,15 +1,47 @@
 #include "ui/window/standing.h"
 
+#include "ui/bridge/future_picture.h"
 #include "ui/theme/formatting.h"
+#include "ui/widgets/time_axis.h"
 
 #include <algorithm>
 
 namespace foreshard::ui {
 namespace {
 
-QString pastText(WallMillis at, const std::vector<Happening>& marks)
+QString futureText(const ClusterSnapshot& now, WallMillis at)
 {
-    const QString time = formatTime(at).left(8);
+    QString text = QObject::tr(
+                       "Forecast for %1 UTC, %2 from now. All loads are predicted; moves that you "
+                       "stage apply now.")
+                       .arg(momentText(at, now.wallMs), roundedSpanText(at - now.wallMs));
+    if (const auto nodes = plannedNodesAt(now, at); nodes != plannedNodesAt(now, now.wallMs))
+        text += u' ' + QObject::tr("Nodes planned by then: %1.").arg(nodes);
+    return text;
+}
+
+// A restart causes events of its own, such as an election, which must not hide it.
+QString restartText(const SnapshotHistory& history, const EventSnapshot* newest)
+{
+    constexpr WallMillis kStartingMs = 30'000;
+    if (history.outages().empty()) return {};
+    const Outage& outage = history.outages().back();
+    const bool superseded =
+        newest != nullptr && newest->wallMs > outage.toMs
+        && (newest->wallMs > outage.toMs + kStartingMs || newest->severity == EventSeverity::kError
+            || newest->kind == EventKind::kMove || newest->kind == EventKind::kDrill
+            || newest->code == EventCode::kEngineFinished);
+    if (outage.kind != OutageKind::kEngineDown || superseded) return {};
+    return QObject::tr("%1 UTC  The engine restarted after %2 of downtime.")
+        .arg(formatTime(outage.toMs).left(8), formatAge(outage.toMs - outage.fromMs));
+}
+
+QString pastText(const EngineBridge& bridge, const std::vector<Happening>& marks)
+{
+    const WallMillis at = bridge.snapshot()->wallMs;
+    const QString time = momentText(at, bridge.newest()->wallMs);
+    if (const Outage* outage = outageAt(bridge.history().outages(), at))
+        return QObject::tr("There is no data for %1 UTC. %2.").arg(time, outageText(*outage));
     for (const Happening& mark : marks) {
         const bool during = at >= mark.wallMs && at <= std::max(mark.wallMs, mark.target.atMs);
         if (during && mark.kind == HappeningKind::kFailure)
@@ -61,12 +93,10 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
                             "commands are disabled; the console keeps retrying.")
                     .arg(formatDateTime(bridge.newest()->wallMs), bridge.linkDescription()),
                 true};
-    if (bridge.rewound() && bridge.snapshot()->shards.empty())
-        return {QObject::tr("No engine was running at %1 UTC.")
-                    .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
-                false, QObject::tr("Back to live")};
-    if (bridge.rewound())
-        return {pastText(bridge.snapshot()->wallMs, marks), false, QObject::tr("Back to live")};
+    if (bridge.showsFuture())
+        return {futureText(*bridge.newest(), bridge.snapshot()->wallMs), false,
+                QObject::tr("Back to live")};
+    if (bridge.rewound()) return {pastText(bridge, marks), false, QObject::tr("Back to live")};
     if (bridge.paused())
         return {QObject::tr(
                     "View paused at %1 UTC. The engine keeps running, and its history is recorded.")
@@ -109,6 +139,9 @@ QString quietTextOf(const SnapshotHistory& history)
         return one.code != EventCode::kProposalOpened;
     });
     if (history.cluster().empty() && events.empty()) return {};
+    if (QString text = restartText(history, newest == events.rend() ? nullptr : &*newest);
+        !text.isEmpty())
+        return text;
     if (newest == events.rend()) return QObject::tr("No moves, failures or warnings so far.");
     return QObject::tr("%1 UTC  %2")
         .arg(formatTime(newest->wallMs).left(8), engineText(newest->text));

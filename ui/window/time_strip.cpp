@@ -2,6 +2,7 @@
 
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/widgets/time_picker.h"
 
 #include <QHelpEvent>
 #include <QKeyEvent>
@@ -18,11 +19,10 @@
 namespace foreshard::ui {
 namespace {
 
-constexpr WallMillis kShownMax = 10 * 60'000;
-constexpr WallMillis kShownLeast = 60'000;
+constexpr int kPickerWidth = 176;
 constexpr double kReach = 5;
-constexpr int kTimesHeight = 14;
-constexpr int kMarksHeight = 13;
+constexpr int kTimesHeight = 16;
+constexpr int kMarksHeight = 14;
 constexpr double kGlyphWidth = 14;
 constexpr std::array kWeightiestFirst = {HappeningKind::kNote, HappeningKind::kFailure,
                                          HappeningKind::kElection, HappeningKind::kPlan,
@@ -44,26 +44,55 @@ QColor inkOf(HappeningKind kind, const Tokens& t)
     return t.textSoft;
 }
 
-// So that about one label stands on a hundred pixels.
-WallMillis labelStep(double msPerPixel)
+// The highest load on each pixel, as (x, load), in one piece between each two outages.
+std::vector<QPolygonF> loadPieces(const SnapshotHistory& history, const TimeScale& scale)
 {
-    for (const WallMillis seconds : {5, 10, 15, 30, 60, 120, 300}) {
-        if (static_cast<double>(seconds) * 1000 / msPerPixel >= 90) return seconds * 1000;
+    std::vector<QPolygonF> pieces;
+    const auto& samples = history.cluster();
+    auto one = std::ranges::upper_bound(samples, scale.past.fromMs, {}, &ClusterSample::wallMs);
+    if (one != samples.begin()) --one;
+    for (WallMillis beforeMs = 0; one != samples.end() && beforeMs < scale.past.toMs; ++one) {
+        if (pieces.empty() || crossesOutage(history.outages(), beforeMs, one->wallMs))
+            pieces.emplace_back();
+        beforeMs = one->wallMs;
+        QPolygonF& piece = pieces.back();
+        const double x =
+            std::round(scale.xOf(std::clamp(one->wallMs, scale.past.fromMs, scale.past.toMs)));
+        if (piece.isEmpty() || piece.back().x() != x) piece.append({x, 0});
+        piece.back().setY(std::max<double>(piece.back().y(), one->load));
     }
-    return 600'000;
+    return pieces;
+}
+
+// Ignores the highest samples: the burst after a stall must not flatten everything else.
+double stripTop(const std::vector<QPolygonF>& pieces, const FutureCurve& future)
+{
+    std::vector<double> loads{1};
+    for (const QPolygonF& piece : pieces)
+        for (const QPointF& point : piece)
+            loads.push_back(point.y());
+    const auto nearTop = loads.begin() + std::ssize(loads) * 98 / 100;
+    std::nth_element(loads.begin(), nearTop, loads.end());
+    double top = std::max(1.0, *nearTop);
+    for (const FuturePoint& point : future)
+        top = std::max<double>(top, point.p50);
+    return 1.2 * top;
 }
 
 }  // namespace
 
 TimeStrip::TimeStrip(EngineBridge& bridge, const Theme& theme, QWidget* parent)
-    : QWidget(parent), bridge_(bridge), theme_(theme)
+    : QWidget(parent), bridge_(bridge), theme_(theme), picker_(new TimePicker(bridge, theme, this))
 {
+    picker_->setGeometry(space::kInCard, space::kUnit + 2, kPickerWidth,
+                         sizeHint().height() - space::kInCard);
     setFocusPolicy(Qt::StrongFocus);
     setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Fixed);
     setAccessibleName(tr("Time"));
-    setToolTip(tr("Click or drag to rewind"));
+    setToolTip(tr("Click or drag to show the past or the forecast"));
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
     connect(&bridge_, &EngineBridge::pausedChanged, this, &TimeStrip::refresh);
+    connect(&bridge_.time(), &TimeRange::changed, this, &TimeStrip::refresh);
 }
 
 void TimeStrip::setNotes(std::vector<Note> notes)
@@ -74,36 +103,39 @@ void TimeStrip::setNotes(std::vector<Note> notes)
 
 WallMillis TimeStrip::shownMs() const
 {
-    return bridge_.snapshot() ? bridge_.snapshot()->wallMs : toMs_;
+    return bridge_.snapshot() ? bridge_.snapshot()->wallMs : past_.toMs;
 }
 
 void TimeStrip::refresh()
 {
-    const auto& samples = bridge_.history().cluster();
-    if (samples.empty() || !bridge_.snapshot()) return;
-    toMs_ = std::max(samples.back().wallMs, bridge_.newest()->wallMs);
-    fromMs_ = std::min(std::max(samples.front().wallMs, toMs_ - kShownMax), toMs_ - kShownLeast);
-    marks_ = happeningsOf(bridge_.history(), *bridge_.newest(), notes_);
-    std::erase_if(marks_, [this](const Happening& one) { return one.wallMs < fromMs_; });
-    const QString time = formatTime(shownMs()).left(8);
-    setAccessibleDescription(bridge_.rewound()  ? tr("State as of %1 UTC").arg(time)
-                             : bridge_.paused() ? tr("Paused at %1 UTC").arg(time)
-                                                : tr("Live"));
+    picker_->refresh();
+    if (bridge_.history().cluster().empty() || !bridge_.snapshot()) return;
+    const ClusterSnapshot& newest = *bridge_.newest();
+    // A range that stands still is extended to the present, to offer the way back.
+    past_ = bridge_.time().visible();
+    reachesNow_ =
+        !bridge_.time().isAbsolute() && newest.wallMs - past_.toMs <= SnapshotHistory::kRecentMs;
+    if (reachesNow_) past_.toMs = newest.wallMs;
+    aheadMs_ = reachesNow_ ? forecastAheadMs(bridge_) : 0;
+    future_ = aheadMs_ > 0 ? clusterFuture(newest) : FutureCurve{};
+    actions_ = aheadMs_ > 0 ? plannedActions(newest) : std::vector<FutureAction>{};
+    marks_ = happeningsOf(bridge_.history(), newest, notes_);
+    std::erase_if(marks_, [this](const Happening& one) {
+        return one.wallMs < past_.fromMs || (!reachesNow_ && one.wallMs > past_.toMs);
+    });
+    const QString time = momentText(shownMs(), newest.wallMs);
+    setAccessibleDescription(bridge_.rewound()       ? tr("State as of %1 UTC").arg(time)
+                             : bridge_.showsFuture() ? tr("Forecast for %1 UTC").arg(time)
+                             : bridge_.paused()      ? tr("Paused at %1 UTC").arg(time)
+                                                     : tr("Live"));
     update();
 }
 
-double TimeStrip::xOf(WallMillis at) const
+TimeScale TimeStrip::scale() const
 {
-    const double span = std::max(1.0, static_cast<double>(toMs_ - fromMs_));
-    return space::kAroundPanel
-           + static_cast<double>(at - fromMs_) / span * (width() - 2.0 * space::kAroundPanel);
-}
-
-WallMillis TimeStrip::timeAt(double x) const
-{
-    const double room = std::max(1.0, width() - 2.0 * space::kAroundPanel);
-    const double share = std::clamp((x - space::kAroundPanel) / room, 0.0, 1.0);
-    return fromMs_ + std::llround(share * static_cast<double>(toMs_ - fromMs_));
+    const int left = picker_->geometry().right() + space::kAroundPanel;
+    return {past_, aheadMs_,
+            QRectF(rect()).adjusted(left, 2 + kMarksHeight, -space::kAroundPanel, -kTimesHeight)};
 }
 
 const Happening* TimeStrip::markAt(double x) const
@@ -125,16 +157,27 @@ const Happening* TimeStrip::markAt(double x) const
 
 void TimeStrip::scrubTo(double x)
 {
-    if (toMs_ == 0) return;
-    // The last pixels are now.
-    if (x >= xOf(toMs_) - kReach) return bridge_.setPaused(false);
-    bridge_.rewind(timeAt(x));
+    if (past_.toMs == 0) return;
+    if (reachesNow_ && x >= xOf(past_.toMs) - kReach) {
+        if (aheadMs_ == 0 || x <= xOf(past_.toMs) + kReach) return bridge_.setPaused(false);
+        // The strip may be a few snapshots behind.
+        return bridge_.time().showFuture(bridge_.newest()->wallMs + scale().timeAt(x) - past_.toMs);
+    }
+    bridge_.rewind(scale().timeAt(x));
 }
 
-void TimeStrip::stepBy(WallMillis ms)
+void TimeStrip::stepBy(int steps)
 {
-    if (toMs_ == 0 || (ms > 0 && !bridge_.paused())) return;
-    bridge_.rewind(std::max(fromMs_, shownMs() + ms));
+    constexpr WallMillis kPastSteps = 300;
+    constexpr WallMillis kFutureSteps = 48;
+    if (past_.toMs == 0) return;
+    const auto stepped = [&](WallMillis stepMs) {
+        return shownMs() + steps * std::max<WallMillis>(1000, stepMs);
+    };
+    if (bridge_.showsFuture() || (steps > 0 && !bridge_.paused()))
+        return aheadMs_ > 0 ? bridge_.time().showFuture(stepped(aheadMs_ / kFutureSteps))
+                            : bridge_.setPaused(false);
+    bridge_.rewind(std::max(past_.fromMs, stepped(past_.lengthMs() / kPastSteps)));
 }
 
 void TimeStrip::stepToMark(bool later)
@@ -154,15 +197,16 @@ void TimeStrip::stepToMark(bool later)
 void TimeStrip::toOldest()
 {
     const auto& known = bridge_.history().cluster();
-    if (!known.empty()) bridge_.rewind(std::max(fromMs_, known.front().wallMs));
+    if (!known.empty()) bridge_.rewind(std::max(past_.fromMs, known.front().wallMs));
 }
 
 void TimeStrip::mousePressEvent(QMouseEvent* event)
 {
     if (event->button() != Qt::LeftButton) return;
     const double x = event->position().x();
+    if (x <= picker_->geometry().right()) return;
     const Happening* mark = markAt(x);
-    if (mark == nullptr || x >= xOf(toMs_) - kReach) return scrubTo(x);
+    if (mark == nullptr || x >= xOf(past_.toMs) - kReach) return scrubTo(x);
     bridge_.rewind(std::max(mark->wallMs, mark->target.atMs));
 }
 
@@ -180,9 +224,9 @@ void TimeStrip::keyPressEvent(QKeyEvent* event)
     const bool far = event->modifiers().testFlag(Qt::ShiftModifier);
     switch (event->key()) {
         case Qt::Key_Left:
-            return stepBy(far ? -10'000 : -1000);
+            return stepBy(far ? -10 : -1);
         case Qt::Key_Right:
-            return stepBy(far ? 10'000 : 1000);
+            return stepBy(far ? 10 : 1);
         case Qt::Key_Home:
             return toOldest();
         case Qt::Key_End:
@@ -200,15 +244,33 @@ void TimeStrip::keyPressEvent(QKeyEvent* event)
 
 bool TimeStrip::event(QEvent* event)
 {
-    if (event->type() != QEvent::ToolTip || toMs_ == 0) return QWidget::event(event);
+    if (event->type() != QEvent::ToolTip || past_.toMs == 0) return QWidget::event(event);
     const auto* help = static_cast<QHelpEvent*>(event);
-    const Happening* mark = markAt(help->pos().x());
-    const WallMillis at = mark != nullptr ? mark->wallMs : timeAt(help->pos().x());
-    const QString time = tr("%1 UTC").arg(formatTime(at).left(8));
-    QToolTip::showText(help->globalPos(),
-                       mark == nullptr ? time : tipCell(time + QStringLiteral("  ") + mark->text),
-                       this);
+    if (help->pos().x() > picker_->geometry().right())
+        QToolTip::showText(help->globalPos(), tipCell(tipAt(help->pos().x())), this);
     return true;
+}
+
+QString TimeStrip::tipAt(double x) const
+{
+    const auto tip = [this](WallMillis at, const QString& text) {
+        return tr("%1 UTC: %2").arg(momentText(at, bridge_.newest()->wallMs), text);
+    };
+    if (const Happening* mark = markAt(x)) return tip(mark->wallMs, mark->text);
+    if (const FutureAction* action = actionNear(scale(), actions_, x))
+        return tip(action->wallMs, action->text);
+    const WallMillis at = scale().timeAt(x);
+    if (at > past_.toMs)
+        return tip(at, tr("forecast load %1").arg(nodeLoadText(futureAt(future_, at).p50)));
+    if (const Outage* outage = outageAt(bridge_.history().outages(), at))
+        return tip(at, outageText(*outage));
+    const auto& samples = bridge_.history().cluster();
+    const auto after = std::ranges::upper_bound(samples, at, {}, &ClusterSample::wallMs);
+    if (after == samples.begin()) return tip(at, tr("no history"));
+    const ClusterSample& sample = *std::prev(after);
+    return tip(
+        sample.wallMs,
+        tr("load %1, %2").arg(nodeLoadText(sample.load), formatRate(sample.recordsPerSecond)));
 }
 
 void TimeStrip::paintEvent(QPaintEvent*)
@@ -217,59 +279,53 @@ void TimeStrip::paintEvent(QPaintEvent*)
     const Tokens& t = theme_.tokens();
     painter.fillRect(rect(), t.surface1);
     painter.fillRect(QRect(0, 0, width(), 1), t.line);
-    if (toMs_ == 0) return;
-    const QRectF box =
-        QRectF(rect()).adjusted(space::kAroundPanel, 2, -space::kAroundPanel, -kTimesHeight);
-    paintRate(painter, box.adjusted(0, kMarksHeight, 0, 0));
-    paintTimes(painter, QRectF(box.left(), box.bottom(), box.width(), kTimesHeight));
+    if (past_.toMs == 0) return;
+    const TimeScale axis = scale();
+    const QRectF box = axis.plot.adjusted(0, -kMarksHeight, 0, 0);
+    if (aheadMs_ > 0)
+        paintFutureZone(painter, theme_, axis.futureZone().adjusted(0, -kMarksHeight, 0, 0));
+    paintLoad(painter);
     paintMarks(painter, box);
-    const double x = std::round(xOf(shownMs()));
-    if (bridge_.paused()) {
-        QColor veil = t.surface0;
-        veil.setAlphaF(0.55F);
-        painter.fillRect(QRectF(x, box.top(), box.right() - x, box.height()), veil);
+    paintOutages(painter, theme_, axis.pastZone(), past_, bridge_.history().outages());
+    paintPlannedActions(painter, theme_, axis, actions_);
+    if (aheadMs_ > 0 && actions_.empty()) {
+        painter.setPen(t.predicted);
+        painter.drawText(box, Qt::AlignRight | Qt::AlignTop, tr("Load forecast") + u' ');
     }
-    painter.fillRect(QRectF(x - 1, box.top(), 2, box.height()), t.accent);
+    const bool live = reachesNow_ && bridge_.newestSight() == EngineSight::kLive
+                      && bridge_.linkState() == LinkState::kConnected;
+    paintTimeLabels(painter, theme_, axis,
+                    live ? tr("now") : momentText(past_.toMs, bridge_.newest()->wallMs));
+    const WallMillis at = bridge_.showsFuture() ? past_.toMs + shownMs() - bridge_.newest()->wallMs
+                                                : std::min(shownMs(), past_.toMs);
+    painter.fillRect(QRectF(std::round(axis.xOf(at)) - 1, box.top(), 2, box.height()),
+                     bridge_.showsFuture() ? t.predicted : t.accent);
     if (!hasFocus()) return;
     painter.setPen(QPen(t.accent, space::kFocusRing));
     painter.drawRect(QRectF(rect()).adjusted(1, 1, -1, -1));
 }
 
-// The greatest of what falls on a pixel: a short burst is seen.
-void TimeStrip::paintRate(QPainter& painter, const QRectF& box) const
+void TimeStrip::paintLoad(QPainter& painter) const
 {
-    const auto& samples = bridge_.history().cluster();
-    std::vector<double> most(static_cast<std::size_t>(std::max(1.0, box.width())) + 1, -1);
-    for (const ClusterSample& sample : samples) {
-        if (sample.wallMs < fromMs_) continue;
-        const double x = xOf(sample.wallMs) - box.left();
-        const auto pixel = std::min(most.size() - 1, static_cast<std::size_t>(std::max(0.0, x)));
-        most[pixel] = std::max(most[pixel], sample.recordsPerSecond);
-    }
-    // What waited while a machine stood still comes all at once: one such moment must not flatten
-    // the others.
-    std::vector<double> sorted = most;
-    const auto nearTop = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() * 98 / 100);
-    std::nth_element(sorted.begin(), nearTop, sorted.end());
-    const double top = std::max(1.0, 1.2 * *nearTop);
-    const Tokens& t = theme_.tokens();
-    QPolygonF line;
-    for (std::size_t i = 0; i < most.size(); ++i) {
-        if (most[i] < 0) continue;
-        line << QPointF(box.left() + static_cast<double>(i),
-                        box.bottom() - std::min(1.0, most[i] / top) * (box.height() - 2));
-    }
-    if (line.size() < 2) return;
-    QPolygonF area = line;
-    area << QPointF(line.back().x(), box.bottom()) << QPointF(line.front().x(), box.bottom());
-    QColor fill = t.textFaint;
+    const TimeScale axis = scale();
+    std::vector<QPolygonF> pieces = loadPieces(bridge_.history(), axis);
+    const double top = stripTop(pieces, future_);
+    const double bottom = axis.plot.bottom();
+    QColor fill = theme_.tokens().textFaint;
     fill.setAlphaF(0.20F);
-    painter.setPen(Qt::NoPen);
-    painter.setBrush(fill);
-    painter.drawPolygon(area);
-    painter.setBrush(Qt::NoBrush);
-    painter.setPen(QPen(t.textSoft, 1));
-    painter.drawPolyline(line);
+    for (QPolygonF& line : pieces) {
+        for (QPointF& point : line)
+            point.setY(bottom - std::min(1.0, point.y() / top) * axis.plot.height());
+        QPolygonF area = line;
+        area << QPointF(line.back().x(), bottom) << QPointF(line.front().x(), bottom);
+        painter.setPen(Qt::NoPen);
+        painter.setBrush(fill);
+        painter.drawPolygon(area);
+        painter.setBrush(Qt::NoBrush);
+        painter.setPen(QPen(theme_.tokens().textSoft, 1));
+        painter.drawPolyline(line);
+    }
+    paintFutureCurve(painter, theme_, axis, future_, top);
 }
 
 void TimeStrip::paintMarks(QPainter& painter, const QRectF& box) const
@@ -288,36 +344,16 @@ void TimeStrip::paintMarks(QPainter& painter, const QRectF& box) const
     for (const HappeningKind kind : kWeightiestFirst) {
         painter.setPen(inkOf(kind, t));
         for (const Happening& mark : marks_) {
+            if (mark.kind != kind) continue;
             const double x = std::round(xOf(mark.wallMs));
             const bool free = std::none_of(taken.begin(), taken.end(), [x](double other) {
                 return std::abs(other - x) < kGlyphWidth;
             });
-            if (mark.kind != kind || !free) continue;
+            if (!free) continue;
             painter.drawText(QRectF(x - kGlyphWidth / 2, box.top(), kGlyphWidth, kMarksHeight),
                              Qt::AlignCenter, glyphOf(kind));
             taken.push_back(x);
         }
-    }
-}
-
-void TimeStrip::paintTimes(QPainter& painter, const QRectF& box) const
-{
-    const Tokens& t = theme_.tokens();
-    painter.setFont(theme_.label());
-    painter.setPen(t.textFaint);
-    const QFontMetricsF metrics(theme_.label());
-    const bool live =
-        bridge_.live() && !bridge_.paused() && bridge_.linkState() == LinkState::kConnected;
-    const QString end = live ? tr("live", "the latest moment") : formatTime(toMs_).left(8);
-    const double endWidth = metrics.horizontalAdvance(end);
-    painter.drawText(box, Qt::AlignRight | Qt::AlignVCenter, end);
-    const WallMillis step = labelStep(static_cast<double>(toMs_ - fromMs_) / box.width());
-    for (WallMillis at = (fromMs_ / step + 1) * step; at < toMs_; at += step) {
-        const QString text = formatTime(at).left(8);
-        const double width = metrics.horizontalAdvance(text);
-        const double x = xOf(at) - width / 2;
-        if (x < box.left() || x + width + 12 > box.right() - endWidth) continue;
-        painter.drawText(QRectF(x, box.top(), width + 1, box.height()), Qt::AlignVCenter, text);
     }
 }
 

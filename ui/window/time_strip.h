@@ -1,15 +1,19 @@
 #pragma once
-// The one line of time under every view: the rate of records, and what has happened as marks. A
-// press or the arrows go back to a moment, and all views with it; its right end is live.
+// The time strip under every page: the time picker, the job's load with marks and outages, and
+// right of "now" the forecast and planned actions. A press or the arrow keys show a past or future
+// moment in all pages.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/bridge/happenings.h"
 #include "ui/theme/theme.h"
+#include "ui/widgets/time_scale.h"
 
 #include <QWidget>
 
 #include <vector>
 
 namespace foreshard::ui {
+
+class TimePicker;
 
 class TimeStrip final : public QWidget {
     Q_OBJECT
@@ -21,14 +25,13 @@ public:
     void refresh();
     // What somebody has written down, drawn as marks.
     void setNotes(std::vector<Note> notes);
-    // What is drawn: from the oldest moment remembered to the newest.
-    WallMillis fromMs() const { return fromMs_; }
-    WallMillis toMs() const { return toMs_; }
+    // The past that is drawn.
+    WallMillis fromMs() const { return past_.fromMs; }
+    WallMillis toMs() const { return past_.toMs; }
     const std::vector<Happening>& marks() const { return marks_; }
-    double xOf(WallMillis at) const;
-    WallMillis timeAt(double x) const;
+    double xOf(WallMillis at) const { return scale().xOf(at); }
 
-    QSize sizeHint() const override { return {400, 52}; }
+    QSize sizeHint() const override { return {400, 56}; }
 
 protected:
     void paintEvent(QPaintEvent* event) override;
@@ -39,21 +42,26 @@ protected:
 
 private:
     void scrubTo(double x);
-    void stepBy(WallMillis ms);
+    TimeScale scale() const;
+    void stepBy(int steps);
+    QString tipAt(double x) const;
     void stepToMark(bool later);
     void toOldest();
     WallMillis shownMs() const;
-    void paintRate(QPainter& painter, const QRectF& box) const;
+    void paintLoad(QPainter& painter) const;
     void paintMarks(QPainter& painter, const QRectF& box) const;
-    void paintTimes(QPainter& painter, const QRectF& box) const;
     const Happening* markAt(double x) const;
 
     EngineBridge& bridge_;
     const Theme& theme_;
     std::vector<Note> notes_;
     std::vector<Happening> marks_;
-    WallMillis fromMs_ = 0;
-    WallMillis toMs_ = 0;
+    TimePicker* picker_;
+    WallRange past_;
+    bool reachesNow_ = true;
+    WallMillis aheadMs_ = 0;
+    FutureCurve future_;
+    std::vector<FutureAction> actions_;
 };
 
 }  // namespace foreshard::ui

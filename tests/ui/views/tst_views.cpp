@@ -292,10 +292,10 @@ void ViewsTest::charts_showTheShardTimeAndTableThatAreChosen()
     QCOMPARE(bench.bridge.selectedShard(), std::optional(ShardId{7}));
     const WallMillis now = bench.bridge.snapshot()->wallMs;
     Q_EMIT view.findChild<LoadChartsPanel*>()->rangeDragged(now - 6'000, now - 2'000);
-    QCOMPARE(view.zoomed(), std::optional(std::pair(now - 6'000, now - 2'000)));
+    QCOMPARE(bench.bridge.time().visible(), (WallRange{now - 6'000, now - 2'000}));
     for (auto* button : view.findChildren<QToolButton*>())
         if (button->isVisible()) button->click();  // "Show all again" and "Show as table"
-    QVERIFY(!view.zoomed());
+    QVERIFY(!bench.bridge.time().isAbsolute());
     QVERIFY(view.findChild<QTableView*>()->isVisible());
 }
 

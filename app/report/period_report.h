@@ -1,0 +1,12 @@
+#pragma once
+// The samples and outages of a period of history, as a table or as JSON.
+#include "engine/model/history_period.h"
+
+#include <string>
+
+namespace foreshard {
+
+std::string periodText(const HistoryPeriod& period, WallRange range);
+std::string periodJson(const HistoryPeriod& period, WallRange range);
+
+}  // namespace foreshard
