@@ -1,13 +1,16 @@
 // `foreshard ctl`: asks and tells a running engine.
 #include "app/cli/commands.h"
 #include "app/cli/ctl_client.h"
+#include "app/cli/moment.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/run_settings.h"
 #include "app/host/load_transfer.h"
 #include "app/host/run_options.h"
+#include "app/report/period_report.h"
 #include "app/report/plan_report.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
+#include "engine/history/period_codec.h"
 #include "engine/model/event_time.h"
 #include "engine/model/policy_text.h"
 
@@ -327,11 +330,28 @@ void addMachines(CLI::App& ctl, const Flags& flags, int& exitCode)
         [flags, &exitCode] { exitCode = tell(*flags, RemoveMachineCommand{flags->word}); });
 }
 
+Result<std::string> samplesText(const CtlFlags& flags)
+{
+    FS_TRY(const auto since, parseMoment("--since", flags.word.empty() ? "1h" : flags.word));
+    const WallRange range{since, INT64_MAX};
+    FS_TRY(const Message answer, ask(flags, HistoryCommand{range.fromMs, range.toMs, 120}));
+    const auto& reply = std::get<CommandReply>(answer);
+    if (!reply.ok) return Error{reply.code, reply.message};
+    FS_TRY(const HistoryPeriod period, decodePeriod(reply.history));
+    return flags.json ? periodJson(period, range) : periodText(period, range);
+}
+
 void addLoadHistory(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     const EngineRequest request = [flags](CommandBody body) {
         return ask(*flags, std::move(body));
     };
+    CLI::App* samples = ctl.add_subcommand("samples", "list past throughput, lag and outages");
+    addOption(*samples, "--since TIME", flags->word, "start of the period, such as 7d (1h)");
+    samples->callback([flags, &exitCode] {
+        const Result<std::string> text = samplesText(*flags);
+        exitCode = text.ok() ? printOut(*text) : reportError(text.error());
+    });
     CLI::App* history =
         ctl.add_subcommand("load-history", "import or export the load of the last five weeks");
     history->require_subcommand(1);

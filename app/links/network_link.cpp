@@ -182,7 +182,7 @@ std::string NetworkLink::directoryHere() const
 bool NetworkLink::requestHistory(const HistoryCommand& request)
 {
     const auto newest = latest();
-    if (newest && newest->servesHistory && state() == ui::LinkState::kConnected) {
+    if (newest && newest->servesHistory) {
         history_.request([this, request] { return fetchHistory(request); });
         return true;
     }

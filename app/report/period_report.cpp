@@ -43,7 +43,7 @@ std::string periodText(const HistoryPeriod& period, WallRange range)
     }
     if (lines.empty()) return "no samples in this period\n";
     std::string text = "time";
-    text.resize(timeText(range.toMs).size(), ' ');
+    text.resize(timeText(0).size(), ' ');
     text += "  records/s      lag s     p99 ms     load %      nodes\n";
     for (const auto& [at, line] : lines)
         text.append(timeText(at)).append(line).append("\n");

@@ -6,6 +6,7 @@
 #include "tests/e2e/late_socket.h"
 #include "tests/e2e/program.h"
 #include "ui/bridge/engine_bridge.h"
+#include "ui/bridge/outages.h"
 #include "ui/window/main_window.h"
 
 #include <QElapsedTimer>
@@ -98,6 +99,30 @@ private Q_SLOTS:
             std::make_unique<RunningProgram>(this->engine("killed", u"synth:mixed?rate=5000"_s));
         QTRY_COMPARE_WITH_TIMEOUT(seen.condition(), ui::Condition::kRunning, 20'000);
         QVERIFY2(seen.longestPause() < kNoticed, "the window stood still");
+    }
+
+    void outage_isKnownToAConsoleThatConnectsLater_andToCtl()
+    {
+        const auto stored = [this](const QString& list) {
+            const Outcome told =
+                runProgram({u"ctl"_s, u"--connect"_s, endpoint("e"), u"--json"_s, u"samples"_s});
+            return QJsonDocument::fromJson(told.out)[list].toArray().size();
+        };
+        RunningProgram first(engine("outage", u"synth:mixed?rate=200"_s));
+        QTRY_VERIFY_WITH_TIMEOUT(stored(u"samples"_s) > 0, 60'000);
+        first.kill();
+        QVERIFY(first.waitForEnd(30'000));
+        const WallMillis deadMs = QDateTime::currentMSecsSinceEpoch();
+        const RunningProgram second(engine("outage", u"synth:mixed?rate=200"_s));
+        QTRY_VERIFY_WITH_TIMEOUT(stored(u"outages"_s) > 0, 60'000);
+        Watched seen(endpoint("e"));
+        const ui::SnapshotHistory& history = seen.bridge().history();
+        QTRY_VERIFY_WITH_TIMEOUT(ui::outageAt(history.outages(), deadMs) != nullptr, 60'000);
+        QCOMPARE(ui::outageAt(history.outages(), deadMs)->kind, OutageKind::kEngineDown);
+        QVERIFY(history.samples(ShardId{0}).front().wallMs < deadMs);
+        QTRY_COMPARE_WITH_TIMEOUT(
+            std::ranges::count(history.events(), EventCode::kEngineRestarted, &EventSnapshot::code),
+            1, 60'000);
     }
 
     void stoppedEngine_isStopped_alsoWhenItIsGone()

@@ -3,6 +3,7 @@
 if(TARGET fs_ui)
     fs_add_module(scripted_link SOURCES scripted_link.cpp
         DEPENDS fs_ui_bridge)
+    fs_add_module(history_week SOURCES history_week.cpp DEPENDS fs_app_links Qt6::Test)
     foreach(source ui_gallery.cpp ui_bench.cpp)
         get_filename_component(program ${source} NAME_WE)
         add_executable(${program} ${source})

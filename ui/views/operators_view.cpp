@@ -319,8 +319,6 @@ void OperatorsView::drawCharts()
 {
     const WallMillis nowMs = bridge_.snapshot()->wallMs;
     const auto& samples = bridge_.history().cluster();
-    const WallMillis knownMs = samples.empty() ? nowMs : samples.front().wallMs;
-    std::clamp(floorTo(knownMs, kStepMs), toMs - 6 * kStepMs, toMs - kStepMs);
     const auto knows = [this](const ClusterSample& one) { return chosen_ < one.operators.size(); };
     const ClusterSample* pointed =
         sampleAt(samples, cursorMs_ > 0 ? std::min(cursorMs_, nowMs) : nowMs);
