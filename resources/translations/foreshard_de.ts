@@ -21,8 +21,6 @@
     <message><source>%1 events</source><translation>%1 Ereignisse</translation></message>
     <message><source>%1   (currently unavailable)</source><translation>%1   (jetzt nicht möglich)</translation></message>
     <message><source>%1 failed; its shards recovered in %2</source><translation>%1 fiel aus; seine Shards waren nach %2 wiederhergestellt</translation></message>
-    <message><source>no engine ran for %1</source><translation>%1 lang lief keine Engine</translation></message>
-    <message><source>no contact with the engine for %1</source><translation>%1 lang kein Kontakt zur Engine</translation></message>
     <message><source>%1 failed</source><translation>%1 fiel aus</translation></message>
     <message><source>%1 frames LOST</source><translation>%1 Frames VERLOREN</translation></message>
     <message><source>%1 from %2</source><translation>%1 ab %2</translation></message>
@@ -210,7 +208,6 @@
     <message><source>Control log</source><translation>Control-Log</translation></message>
     <message><source>Control log, %1 new (paused while hovering)</source><translation>Control-Log, %1 neu (angehalten, solange der Zeiger darauf steht)</translation></message>
     <message><source>Control log, newest first</source><translation>Control-Log, neueste zuerst</translation></message>
-    <message><source>At %1 UTC actual load %2, predicted %3. %4</source><translation>Um %1 UTC Last %2, Prognose %3. %4</translation></message>
     <message><source>At (UTC)</source><translation>Um (UTC)</translation></message>
     <message><source>stopped</source><translation>gestoppt</translation></message>
     <message><source>Audit</source><translation>Audit</translation></message>
@@ -276,7 +273,6 @@
     <message><source>Class</source><translation>Klasse</translation></message>
     <message><source>Close</source><translation>Schließen</translation></message>
     <message><source>Cluster</source><translation>Cluster</translation></message>
-    <message><source>Cluster, records/s</source><translation>Cluster, Records/s</translation></message>
     <message><source>Input</source><translation>Eingabe</translation></message>
     <message><source>Comma-separated values (*.csv)</source><translation>Kommagetrennte Werte (*.csv)</translation></message>
     <message><source>Committed index</source><translation>Commit-Index</translation></message>
@@ -616,14 +612,12 @@
     <message><source>System language</source><translation>Systemsprache</translation></message>
     <message><source>Last</source><translation>Zuletzt</translation></message>
     <message><source>Last 10 minutes</source><translation>Letzte 10 min</translation></message>
-    <message><source>Last 2 minutes</source><translation>Letzte 2 min</translation></message>
     <message><source>writing final checkpoints</source><translation>letzte Checkpoints werden geschrieben</translation></message>
     <message><source>Last frame n</source><translation>Letzter Frame n</translation></message>
     <message><source>Last contact</source><translation>Letzter Kontakt</translation></message>
     <message><source>last known</source><translation>zuletzt bekannt</translation></message>
     <message><source>Last minute</source><translation>Letzte Minute</translation></message>
     <message><source>◌ delayed</source><translation>◌ verzögert</translation></message>
-    <message><source>Latency</source><translation>Latenz</translation></message>
     <message><source>Latency of records, ms</source><translation>Latenz der Records, ms</translation></message>
     <message><source>, target missed</source><translation>, Ziel verfehlt</translation></message>
     <message><source>Layout</source><translation>Anordnung</translation></message>
@@ -641,14 +635,12 @@
     <message><source>✕ disconnected</source><translation>✕ getrennt</translation></message>
     <message><source>✕ Disconnected since %1: %2. The last known state is shown and commands are disabled; the console keeps retrying.</source><translation>✕ Verbindung weg seit %1: %2. Gezeigt ist der letzte Stand, Befehle gehen nicht; die Konsole versucht es weiter.</translation></message>
     <message><source>Live</source><translation>Live</translation></message>
-    <message><source>live</source><comment>the latest moment</comment><translation>live</translation></message>
     <message><source>Load</source><translation>Last</translation></message>
     <message><source>Load</source><comment>a phase of a recovery</comment><translation>Laden</translation></message>
     <message><source>current load</source><translation>Last jetzt</translation></message>
     <message><source>Load of %1</source><translation>Last von %1</translation></message>
     <message><source>Load of %1, %</source><translation>Last von %1, %</translation></message>
     <message><source>Load of %1, % of a node</source><translation>Last von %1, % eines Knotens</translation></message>
-    <message><source>Load of the shard, one row per second, newest first</source><translation>Last des Shards, eine Zeile je Sekunde, neueste zuerst</translation></message>
     <message><source>Loaded</source><translation>Geladen</translation></message>
     <message><source>Locate key %1</source><translation>Schlüssel %1 suchen</translation></message>
     <message><source>Locate offset %1</source><translation>Offset %1 suchen</translation></message>
@@ -753,7 +745,6 @@
     <message><source>Order of the shards</source><translation>Reihenfolge der Shards</translation></message>
     <message><source>owner</source><translation>Besitzer</translation></message>
     <message><source>p10</source><translation>p10</translation></message>
-    <message><source>p10 to p90 %1 to %2</source><translation>p10 bis p90 %1 bis %2</translation></message>
     <message><source>— p50 %1   ╌ p99 %2</source><translation>— p50 %1   ╌ p99 %2</translation></message>
     <message><source>p50 %1, p99 %2</source><translation>p50 %1, p99 %2</translation></message>
     <message><source>p90</source><translation>p90</translation></message>
@@ -777,11 +768,49 @@
     <message><source>Simulates the steps on the last minute's load (R)</source><translation>Spielt die Schritte mit der Last der letzten Minute durch (R)</translation></message>
     <message><source>policy</source><translation>Strategie</translation></message>
     <message><source>Predicted</source><translation>Prognose</translation></message>
-    <message><source>╌ predicted %1</source><translation>╌ Prognose %1</translation></message>
     <message><source>Predicted load</source><translation>Lastprognose</translation></message>
     <message><source>predictor: %1</source><translation>Prognose: %1</translation></message>
     <message><source>Click a node to see its shards, or drop shards on it</source><translation>Ein Klick zeigt die Shards des Knotens; Shards lassen sich darauf ablegen</translation></message>
-    <message><source>Click or drag to rewind</source><translation>Klicken oder ziehen, um zu einem Moment zurückzugehen</translation></message>
+    <message><source>%1 UTC  The engine restarted after %2 of downtime.</source><translation>%1 UTC  Die Engine wurde nach %2 Ausfallzeit neu gestartet.</translation></message>
+    <message><source>%1 UTC: %2</source><translation>%1 UTC: %2</translation></message>
+    <message><source>(p10 %1, p90 %2)</source><translation>(p10 %1, p90 %2)</translation></message>
+    <message><source>Alert limit</source><translation>Alarmgrenze</translation></message>
+    <message><source>Click or drag to show the past or the forecast</source><translation>Klicken oder ziehen, um die Vergangenheit oder die Prognose zu zeigen</translation></message>
+    <message><source>Custom range…</source><translation>Eigener Zeitraum…</translation></message>
+    <message><source>Data since %1</source><translation>Daten seit %1</translation></message>
+    <message><source>Engine down for %1</source><translation>Engine aus für %1</translation></message>
+    <message><source>Forecast for %1 UTC</source><translation>Prognose für %1 UTC</translation></message>
+    <message><source>Forecast for %1 UTC, %2 from now. All loads are predicted; moves that you stage apply now.</source><translation>Prognose für %1 UTC, in %2. Alle Lasten sind vorhergesagt; vorgemerkte Umzüge gelten für jetzt.</translation></message>
+    <message><source>From %1 UTC</source><translation>Ab %1 UTC</translation></message>
+    <message><source>History unavailable</source><translation>Verlauf nicht verfügbar</translation></message>
+    <message><source>Lag of the job</source><translation>Rückstand des Jobs</translation></message>
+    <message><source>Lag of the job, records</source><translation>Rückstand des Jobs, Records</translation></message>
+    <message><source>Last %1 days</source><translation>Letzte %1 Tage</translation></message>
+    <message><source>Last %1 hours</source><translation>Letzte %1 Stunden</translation></message>
+    <message><source>Last %1 minutes</source><translation>Letzte %1 Minuten</translation></message>
+    <message><source>Latency of the job</source><translation>Latenz des Jobs</translation></message>
+    <message><source>Length: %1</source><translation>Dauer: %1</translation></message>
+    <message><source>Load forecast</source><translation>Lastprognose</translation></message>
+    <message><source>Load of the job, % of a node</source><translation>Last des Jobs, % eines Knotens</translation></message>
+    <message><source>Load of the shard, newest first</source><translation>Last des Shards, neueste zuerst</translation></message>
+    <message><source>Loading history…</source><translation>Verlauf wird geladen…</translation></message>
+    <message><source>No contact for %1</source><translation>Kein Kontakt für %1</translation></message>
+    <message><source>No history in this range</source><translation>Kein Verlauf im Zeitraum</translation></message>
+    <message><source>Nodes planned by then: %1.</source><translation>Bis dahin geplante Knoten: %1.</translation></message>
+    <message><source>Not forecast</source><translation>Keine Prognose</translation></message>
+    <message><source>Not recorded for %1</source><translation>Nicht aufgezeichnet für %1</translation></message>
+    <message><source>Show range</source><translation>Zeitraum zeigen</translation></message>
+    <message><source>The end must be after the start.</source><translation>Das Ende muss nach dem Beginn liegen.</translation></message>
+    <message><source>The start must be before the latest data.</source><translation>Der Beginn muss vor den neuesten Daten liegen.</translation></message>
+    <message><source>There is no data for %1 UTC. %2.</source><translation>Für %1 UTC gibt es keine Daten. %2.</translation></message>
+    <message><source>Throughput of the job</source><translation>Durchsatz des Jobs</translation></message>
+    <message><source>Throughput of the job, records/s</source><translation>Durchsatz des Jobs, Records/s</translation></message>
+    <message><source>Time range of all pages</source><translation>Zeitraum aller Seiten</translation></message>
+    <message><source>forecast load %1</source><translation>prognostizierte Last %1</translation></message>
+    <message><source>load %1, %2</source><translation>Last %1, %2</translation></message>
+    <message><source>no history</source><translation>kein Verlauf</translation></message>
+    <message><source>— capacity %1</source><translation>— Kapazität %1</translation></message>
+    <message><source>╌ forecast %1</source><translation>╌ Prognose %1</translation></message>
     <message><source>CPU</source><translation>CPU</translation></message>
     <message><source>Production</source><translation>Produktion</translation></message>
     <message><source>Target</source><translation>Ziel</translation></message>
@@ -1254,7 +1283,6 @@
     <message><source>Another cluster is now at this address: its data directory is %1.</source><translation>Hier antwortet jetzt ein anderer Cluster: Sein Datenverzeichnis ist %1.</translation></message>
     <message><source>No results have been read for this cluster yet.</source><translation>Für diesen Cluster wurden noch keine Ergebnisse gelesen.</translation></message>
     <message><source>The engine shut down cleanly at %1. The console reconnects when it restarts.</source><translation>Die Engine endete ordentlich um %1. Die Konsole macht weiter, sobald sie wieder gestartet wird.</translation></message>
-    <message><source>No engine was running at %1 UTC.</source><translation>Um %1 UTC lief keine Engine.</translation></message>
     <message><source>This is the log of member 0. Other members' logs are not read.</source><translation>Dies ist das Log von Mitglied 0. Die anderer Mitglieder werden nicht gelesen.</translation></message>
     <message><source>no data</source><translation>keine Daten</translation></message>
     <message><source>By class</source><translation>Nach Klasse</translation></message>
@@ -1689,6 +1717,7 @@
     <message><source>dry run: %1: restore to %2, replays %3 frames</source><translation>Vorschau: %1: zurück auf %2, Replay von %3 Frames</translation></message>
     <message><source>embedded engine</source><translation>eingebettete Engine</translation></message>
     <message><source>error</source><translation>Fehler</translation></message>
+    <message><source>the engine restarted after about %1 of downtime</source><translation>die Engine wurde nach etwa %1 Ausfallzeit neu gestartet</translation></message>
     <message><source>every record is applied and every shard is checkpointed</source><translation>jeder Record ist angewendet und jeder Shard gesichert</translation></message>
     <message><source>every shard meets the recovery target again</source><translation>jeder Shard hält das Wiederherstellungsziel wieder ein</translation></message>
     <message><source>export to %1 failed: %2: choose another folder or free some space</source><translation>Export nach %1 gescheitert: %2: anderen Ordner wählen oder Platz schaffen</translation></message>
@@ -1764,7 +1793,6 @@
     <message><source>line contains NUL bytes</source><translation>die Zeile enthält NUL-Bytes</translation></message>
     <message><source>line is a comment</source><translation>die Zeile ist ein Kommentar</translation></message>
     <message><source>line is blank</source><translation>die Zeile ist leer</translation></message>
-    <message><source>live</source><translation>aktiv</translation></message>
     <message><source>  load: %1 % of a node, forecast for the next second %2 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %</translation></message>
     <message><source>  load: %1 % of a node, forecast for the next second %2 %; actual %3 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %; es waren %3 %</translation></message>
     <message><source>load estimates come from: %1</source><translation>Lastschätzungen kommen von: %1</translation></message>
