@@ -4,6 +4,7 @@
 #include "engine/archive/locate.h"
 #include "engine/archive/stored_tail.h"
 #include "engine/directory/data_format.h"
+#include "engine/directory/sink_binding.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/write_times.h"
 #include "engine/history/history_store.h"
@@ -52,6 +53,10 @@ Status ArchiveLink::readAgain()
     if (!history.ok())
         snapshot.events.push_back({1, snapshot.wallMs, EventSeverity::kWarning, EventKind::kHistory,
                                    history.error().message, EventCode::kHistoryProblem});
+    if (const auto sinks = boundSinks(disk_, dataDirectory_); sinks.ok()) {
+        for (const auto& [slot, sink] : *sinks)
+            snapshot.sink.uri += (snapshot.sink.uri.empty() ? "" : ", ") + sink.uri;
+    }
     snapshot.seq = ++seq_;
     const std::lock_guard<std::mutex> lock(mutex_);
     snapshot_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));

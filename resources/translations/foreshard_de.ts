@@ -27,7 +27,6 @@
     <message><source>%1 in size, %2 in time</source><translation>Größe %1, Dauer %2</translation></message>
     <message><source>%1 into %2</source><translation>%1 in %2</translation></message>
     <message><source>%1 is %2</source><translation>%1 %2</translation></message>
-    <message><source>%1 is at %2</source><translation>%1 bei %2</translation></message>
     <message><source>%1 is down</source><translation>%1 ist ausgefallen</translation></message>
     <message><source>%1 is down: choose another node</source><translation>%1 ist ausgefallen: einen anderen Knoten wählen</translation></message>
     <message><source>%1 lines were rejected. First: %2. Latest: %3.</source><translation>%1 Zeilen wurden abgewiesen. Die erste: %2. Die neueste: %3.</translation></message>
@@ -65,7 +64,6 @@
     <message><source>%1 high-load shards</source><translation>%1 Shards mit hoher Last</translation></message>
     <message><source>%1 shards on %2 nodes, intervals %3</source><translation>%1 Shards auf %2 Knoten, Intervalle %3</translation></message>
     <message><source>%1 shards on %2 nodes; data directory: %3</source><translation>%1 Shards auf %2 Knoten; Datenverzeichnis: %3</translation></message>
-    <message><source>%1 shards would miss the recovery target</source><translation>%1 Shards würden das Wiederherstellungsziel verfehlen</translation></message>
     <message><source>%1 shards, %2 checkpoints from %3 to %4 UTC. Show as table lists them.</source><translation>%1 Shards, %2 Checkpoints von %3 bis %4 UTC. „Als Tabelle“ listet sie auf.</translation></message>
     <message><source>%1 since start-up</source><translation>%1 seit diesem Start</translation></message>
     <message><source>1 slot</source><translation>1 Slot</translation></message>
@@ -77,7 +75,6 @@
     <message><source>%1 UTC</source><translation>%1 UTC</translation></message>
     <message><source>%1 UTC  %2</source><translation>%1 UTC  %2</translation></message>
     <message><source>%1 was not found: %2. It may be older than the retained records.</source><translation>%1 nicht gefunden: %2. Vielleicht ist es älter als die aufbewahrten Records.</translation></message>
-    <message><source>%1 would miss the recovery target</source><translation>%1 würde das Wiederherstellungsziel verfehlen</translation></message>
     <message><source>%1, %2 checkpoint %3&#xa;%4, %5 keys&#xa;snapshot %6, store %7&#xa;%8</source><translation>%1, Checkpoint %3 (%2)&#xa;%4, %5 Schlüssel&#xa;Snapshot %6, Speichern %7&#xa;%8</translation></message>
     <message><source>%1, %2 of them full</source><translation>%1, davon %2 volle</translation></message>
     <message><source>%1, all its shards</source><translation>%1, alle seine Shards</translation></message>
@@ -96,7 +93,6 @@
     <message><source>%1: standby %2</source><translation>%1: Standby %2</translation></message>
     <message><source>%1: the connection to the engine was lost: search again once it reconnects.</source><translation>%1: die Verbindung zur Engine ging verloren: danach noch einmal suchen.</translation></message>
     <message><source>Wait, p99</source><translation>Wartezeit, p99</translation></message>
-    <message><source>Checkpoint every %1: %2.</source><translation>Checkpoint alle %1: %2.</translation></message>
     <message><source>Click to open or close the list</source><translation>Ein Klick öffnet die Liste, ein zweiter schließt sie</translation></message>
     <message><source>An embedded cluster on a synthetic stream. Its data is deleted when you quit.</source><translation>Ein eingebetteter Cluster mit einem synthetischen Stream. Seine Daten werden beim Beenden gelöscht.</translation></message>
     <message><source>Comment</source><translation>Kommentar</translation></message>
@@ -176,14 +172,12 @@
     <message><source>caught up</source><translation>kein Rückstand</translation></message>
     <message><source>Rewinds all pages to the time of this checkpoint</source><translation>Setzt alle Seiten auf den Zeitpunkt dieses Checkpoints</translation></message>
     <message><source>already on %1</source><translation>schon auf %1</translation></message>
-    <message><source>An engine is running on this directory without --listen, so the console cannot connect. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine ohne --listen, daher kann sich die Konsole nicht verbinden. Dies sind ihre Dateien um %1.</translation></message>
     <message><source>An engine is running on this directory. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine. Dies sind ihre Dateien um %1.</translation></message>
     <message><source>an engine is running, not connected</source><translation>eine Engine läuft, nicht verbunden</translation></message>
     <message><source>An offset is a whole number, starting at 0</source><translation>Ein Offset ist eine ganze Zahl ab 0</translation></message>
     <message><source>Delivery</source><translation>Zustellung</translation></message>
     <message><source>and %1 more</source><translation>und %1 weitere</translation></message>
     <message><source>and %1 more shards, see the table</source><translation>und %1 weitere Shards, siehe Tabelle</translation></message>
-    <message><source>Open a cluster or file…</source><translation>Cluster oder Datei öffnen…</translation></message>
     <message><source>Alternative to proposal %1</source><translation>Alternative zu Vorschlag %1</translation></message>
     <message><source>no limit</source><translation>keine Grenze</translation></message>
     <message><source>Applied</source><translation>Angewendet</translation></message>
@@ -226,7 +220,6 @@
     <message><source>Board of shards</source><translation>Board der Shards</translation></message>
     <message><source>bootstrap</source><translation>Anfang</translation></message>
     <message><source>Box</source><translation>Box</translation></message>
-    <message><source>Buffer boxes and checkpoints need disk space; the engine pauses before the disk is full. Free some space, or retain less with --retain.</source><translation>Pufferboxen und Checkpoints brauchen Platz; bevor die Platte voll ist, stoppt die Engine. Platz schaffen oder mit --retain weniger behalten.</translation></message>
     <message><source>Buffered</source><translation>Gepuffert</translation></message>
     <message><source>Buffered bytes</source><translation>Gepufferte Bytes</translation></message>
     <message><source>Busiest node</source><translation>Vollster Knoten</translation></message>
@@ -238,7 +231,6 @@
     <message><source>By number</source><translation>Nach Nummer</translation></message>
     <message><source>by recovery target: %1</source><translation>nach Wiederherstellungsziel: %1</translation></message>
     <message><source>By shard</source><translation>Nach Shard</translation></message>
-    <message><source>Bytes</source><translation>Bytes</translation></message>
     <message><source>Bytes written</source><translation>Bytes geschrieben</translation></message>
     <message><source>Bytes/s</source><translation>Bytes/s</translation></message>
     <message><source>Can be undone</source><translation>Lässt sich rückgängig machen</translation></message>
@@ -261,7 +253,6 @@
     <message><source>Checkpoint %1</source><translation>Checkpoint %1</translation></message>
     <message><source>Checkpoint %1 now</source><translation>Jetzt Checkpoint von %1</translation></message>
     <message><source>Checkpoint (UTC)</source><translation>Checkpoint (UTC)</translation></message>
-    <message><source>Change the interval policy of all %1 shards to %2? The current policy is %3.</source><translation>Die Intervallstrategie aller %1 Shards ändern: %2? Derzeit gilt: %3.</translation></message>
     <message><source>Checkpoint interval, ms</source><translation>Checkpoint-Intervall, ms</translation></message>
     <message><source>Checkpoint intervals</source><translation>Checkpoint-Intervalle</translation></message>
     <message><source>Checkpoint now</source><translation>Jetzt Checkpoint</translation></message>
@@ -491,7 +482,6 @@
     <message><source>Enter or double-click explains the shard's state at that time</source><translation>Enter oder Doppelklick erklärt den damaligen Zustand des Shards</translation></message>
     <message><source>Epoch</source><translation>Epoche</translation></message>
     <message><source>✖ error</source><translation>✖ Fehler</translation></message>
-    <message><source>, error %1 times a moving average's</source><translation>, Fehler %1-mal der eines gleitenden Mittels</translation></message>
     <message><source>Errors only</source><translation>Nur Fehler</translation></message>
     <message><source>Esc</source><translation>Esc</translation></message>
     <message><source>Events</source><translation>Ereignisse</translation></message>
@@ -526,7 +516,6 @@
     <message><source>○ follower</source><translation>○ Follower</translation></message>
     <message><source>Forecast</source><translation>Prognose</translation></message>
     <message><source>forecast %1, actual %2</source><translation>Prognose %1, Ist %2</translation></message>
-    <message><source>&#xa;forecast by %1</source><translation>&#xa;Prognose von %1</translation></message>
     <message><source>Forecast load</source><translation>Lastprognose</translation></message>
     <message><source>Foreshard</source><translation>Foreshard</translation></message>
     <message><source>Foreshard %1: dynamic data sharding with predictive checkpointing. GPL-3.0-or-later.</source><translation>Foreshard %1: dynamisches Sharding mit vorausschauenden Checkpoints. GPL-3.0-or-later.</translation></message>
@@ -567,11 +556,92 @@
     <message><source>in checkpoint %1 and all later ones</source><translation>in Checkpoint %1 und allen späteren</translation></message>
     <message><source>not in a checkpoint yet: it would be replayed</source><translation>noch in keinem Checkpoint: er käme beim Replay wieder</translation></message>
     <message><source>▲ unhealthy</source><translation>▲ gestört</translation></message>
-    <message><source>Incarnation</source><translation>Inkarnation</translation></message>
     <message><source>Incident</source><translation>Vorfall</translation></message>
     <message><source>Index</source><translation>Index</translation></message>
     <message><source>○ info</source><translation>○ Info</translation></message>
     <message><source>Inspector</source><translation>Inspektor</translation></message>
+    <message><source>Alert summary</source><translation>Zusammenfassung der Alarme</translation></message>
+    <message><source>Alert</source><translation>Alarm</translation></message>
+    <message><source>Show</source><translation>Anzeigen</translation></message>
+    <message><source>Alerts are checked while connected to a running job.</source><translation>Alarme werden bei Verbindung zu einem laufenden Job geprüft.</translation></message>
+    <message><source>%1 more in the Alerts list below</source><translation>%1 weitere in der Alarmliste unten</translation></message>
+    <message><source>✓ No active alerts</source><translation>✓ Keine aktiven Alarme</translation></message>
+    <message><source>%1 acknowledged or silenced</source><translation>%1 bestätigt oder stummgeschaltet</translation></message>
+    <message><source>paused under the pointer</source><translation>unter dem Zeiger angehalten</translation></message>
+    <message><source>newest first</source><translation>neueste zuerst</translation></message>
+    <message><source>Details</source><translation>Details</translation></message>
+    <message><source>Saved by prediction</source><translation>Durch Prognose eingespart</translation></message>
+    <message><source>Shown for a running job, in the live view.</source><translation>Nur für einen laufenden Job in der Live-Ansicht.</translation></message>
+    <message><source>Backpressure</source><translation>Rückstau</translation></message>
+    <message><source>Sources</source><translation>Quellen</translation></message>
+    <message><source>not reading</source><translation>liest nicht</translation></message>
+    <message><source>%1 records unread</source><translation>%1 Records ungelesen</translation></message>
+    <message><source>Rows read</source><translation>Gelesen</translation></message>
+    <message><source>Operator %1</source><translation>Operator %1</translation></message>
+    <message><source>Late rows</source><translation>Verspätet</translation></message>
+    <message><source>%1 more operators</source><translation>%1 weitere Operatoren</translation></message>
+    <message><source>Details are on the Operators tab</source><translation>Details im Reiter Operatoren</translation></message>
+    <message><source>Kept in the data directory</source><translation>Im Datenverzeichnis gespeichert</translation></message>
+    <message><source>no sink</source><translation>keine Senke</translation></message>
+    <message><source>Sinks</source><translation>Senken</translation></message>
+    <message><source>not writing</source><translation>schreibt nicht</translation></message>
+    <message><source>Pending</source><translation>Ausstehend</translation></message>
+    <message><source>lag %1</source><translation>Rückstand %1</translation></message>
+    <message><source>%1 rows/s</source><translation>%1 Zeilen/s</translation></message>
+    <message><source>latency %1</source><translation>Latenz %1</translation></message>
+    <message><source>Recent input</source><translation>Letzte Eingaben</translation></message>
+    <message><source>Recent output</source><translation>Letzte Ausgaben</translation></message>
+    <message><source>A recording contains no records.</source><translation>Eine Aufzeichnung enthält keine Records.</translation></message>
+    <message><source>Records are shown only for the present. Go live to see them.</source><translation>Records werden nur in der Live-Ansicht gezeigt.</translation></message>
+    <message><source>No records yet.</source><translation>Noch keine Records.</translation></message>
+    <message><source>This engine does not provide recent records. Upgrade the engine to see them.</source><translation>Diese Engine liefert keine aktuellen Records. Dafür ist eine neuere Version nötig.</translation></message>
+    <message><source>No records have arrived since the job started.</source><translation>Seit dem Start des Jobs sind keine Records eingetroffen.</translation></message>
+    <message><source>Output is shown while connected to a running job. All results are on the Results page.</source><translation>Ausgaben erscheinen bei Verbindung zu einem laufenden Job. Alle Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
+    <message><source>This job has no sink. Its results are on the Results page.</source><translation>Dieser Job hat keine Senke. Seine Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
+    <message><source>No rows have been sent to the sink since the job started.</source><translation>Seit dem Start des Jobs wurden keine Zeilen an die Senke gesendet.</translation></message>
+    <message><source>Job graph</source><translation>Job-Graph</translation></message>
+    <message><source>Record</source><translation>Record</translation></message>
+    <message><source>△ rejected: %1</source><translation>△ abgelehnt: %1</translation></message>
+    <message><source>Overview</source><translation>Übersicht</translation></message>
+    <message><source>Event lag</source><translation>Rückstand</translation></message>
+    <message><source>Show results</source><translation>Ergebnisse anzeigen</translation></message>
+    <message><source>Allowed lateness</source><translation>Erlaubte Verspätung</translation></message>
+    <message><source>Filtered out</source><translation>Herausgefiltert</translation></message>
+    <message><source>Bytes read</source><translation>Gelesene Bytes</translation></message>
+    <message><source>Lag, s</source><translation>Rückstand, s</translation></message>
+    <message><source>How long the oldest unprocessed record has waited</source><translation>Wartezeit des ältesten unverarbeiteten Records</translation></message>
+    <message><source>All events</source><translation>Alle Ereignisse</translation></message>
+    <message><source>frozen at %1 UTC</source><translation>eingefroren %1 UTC</translation></message>
+    <message><source>△ rows rejected</source><translation>△ Zeilen abgelehnt</translation></message>
+    <message><source>Forecast model unavailable, using recent load</source><translation>Prognosemodell nicht verfügbar, die jüngste Last gilt</translation></message>
+    <message><source>Forecast model inaccurate, using recent load</source><translation>Prognosemodell ungenau, die jüngste Last gilt</translation></message>
+    <message><source>Forecast error not measured yet</source><translation>Prognosefehler noch nicht gemessen</translation></message>
+    <message><source>Forecast error equal to a moving average</source><translation>Prognosefehler wie beim gleitenden Mittel</translation></message>
+    <message><source>Forecast error %1 % below a moving average</source><translation>Prognosefehler %1 % unter dem gleitenden Mittel</translation></message>
+    <message><source>Forecast error %1 % above a moving average</source><translation>Prognosefehler %1 % über dem gleitenden Mittel</translation></message>
+    <message><source>Raft term %1</source><translation>Raft-Term %1</translation></message>
+    <message><source>Raft leader: member %1, term %2</source><translation>Raft-Leader: Mitglied %1, Term %2</translation></message>
+    <message><source>Jobs and clusters…</source><translation>Jobs und Cluster…</translation></message>
+    <message><source>Go to tab</source><translation>Zum Reiter</translation></message>
+    <message><source>Freeze view</source><translation>Ansicht einfrieren</translation></message>
+    <message><source>Earlier error</source><translation>Früherer Fehler</translation></message>
+    <message><source>View frozen at %1 UTC. The engine keeps running, and its history is recorded.</source><translation>Ansicht um %1 UTC eingefroren. Die Engine läuft weiter, und ihr Verlauf wird aufgezeichnet.</translation></message>
+    <message><source>The last engine did not shut down cleanly: it recovers at the next start. This is the state at %1.</source><translation>Die letzte Engine wurde nicht sauber beendet: Der nächste Start stellt sie wieder her. Dies ist der Stand von %1.</translation></message>
+    <message><source>An engine is running on this directory without an address, so the console cannot connect. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine ohne Adresse, daher kann sich die Konsole nicht verbinden. Dies sind ihre Dateien von %1.</translation></message>
+    <message><source>Data rate</source><translation>Datenrate</translation></message>
+    <message><source>Taken (UTC)</source><translation>Erstellt (UTC)</translation></message>
+    <message><source>Records applied</source><translation>Verarbeitet</translation></message>
+    <message><source>Key slots</source><translation>Schlüssel-Slots</translation></message>
+    <message><source>Starts</source><translation>Starts</translation></message>
+    <message><source>Checkpoint every %1.</source><translation>Checkpoint alle %1.</translation></message>
+    <message><source>Buffer boxes and checkpoints need disk space; the engine pauses before the disk is full. Free some space, or shorten the retention.</source><translation>Pufferboxen und Checkpoints brauchen Speicherplatz; die Engine pausiert, bevor die Platte voll ist. Platz freigeben oder die Aufbewahrung verkürzen.</translation></message>
+    <message><source>%1 is at %2 load</source><translation>%1 hat %2 Last</translation></message>
+    <message><source>%1 would miss the %2 recovery target</source><translation>%1 würde das Wiederherstellungsziel von %2 verfehlen</translation></message>
+    <message><source>%1 shards would miss the %2 recovery target</source><translation>%1 Shards würden das Wiederherstellungsziel von %2 verfehlen</translation></message>
+    <message><source>p99 latency %1</source><translation>p99-Latenz %1</translation></message>
+    <message><source>These records are missing from results that had already closed. Increase the operator's allowed lateness.</source><translation>Diese Records fehlen in bereits abgeschlossenen Ergebnissen. Die erlaubte Verspätung des Operators erhöhen.</translation></message>
+    <message><source>%1 rows rejected</source><translation>%1 Zeilen abgelehnt</translation></message>
+    <message><source>These rows could not be parsed and are missing from the results. The Streams tab shows the reasons.</source><translation>Diese Zeilen waren nicht lesbar und fehlen in den Ergebnissen. Der Reiter Streams nennt die Gründe.</translation></message>
     <message><source>Interval</source><translation>Intervall</translation></message>
     <message><source>interval</source><translation>Intervall</translation></message>
     <message><source>interval %1 ms</source><translation>Intervall %1 ms</translation></message>
@@ -604,7 +674,6 @@
     <message><source>Keys</source><translation>Schlüssel</translation></message>
     <message><source>Kill %1</source><translation>%1 hart beenden</translation></message>
     <message><source>Kill %1 (drill)…</source><translation>%1 hart beenden (Übung)…</translation></message>
-    <message><source>Kill %1 as a drill? The node stops immediately and is restarted; its %2 shards are being restored and replay about %3 records. No records are lost.</source><translation>%1 zur Übung hart beenden? Er stoppt sofort und startet neu; seine %2 Shards werden geladen, mit Replay von etwa %3 Records. Kein Record geht verloren.</translation></message>
     <message><source>Kill node (drill)…</source><translation>Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kill the selected node (drill)…</source><translation>Gewählten Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kind</source><translation>Art</translation></message>
@@ -623,7 +692,6 @@
     <message><source>Layout</source><translation>Anordnung</translation></message>
     <message><source>Leader</source><translation>Leader</translation></message>
     <message><source>★ leader</source><translation>★ Leader</translation></message>
-    <message><source>leader %1   </source><translation>Leader %1   </translation></message>
     <message><source>□ learner</source><translation>□ Lernend</translation></message>
     <message><source>Minimum severity</source><translation>Geringste gezeigte Schwere</translation></message>
     <message><source>Remove: %1</source><translation>Entfernen: %1</translation></message>
@@ -710,7 +778,6 @@
     <message><source>none (full checkpoint)</source><translation>keine (voller Checkpoint)</translation></message>
     <message><source>not applied yet: %1 is at frame %2</source><translation>noch nicht angewendet: %1 ist bei Frame %2</translation></message>
     <message><source>not queried</source><translation>nicht abgefragt</translation></message>
-    <message><source>Not confirmed</source><translation>Unbestätigt</translation></message>
     <message><source>failed; the shard was not moved</source><translation>gescheitert; der Shard wurde nicht verschoben</translation></message>
     <message><source>unknown</source><translation>unbekannt</translation></message>
     <message><source>outcome unknown: check before trying again</source><translation>unklar, ob angewendet: erst nachsehen, dann wiederholen</translation></message>
@@ -723,9 +790,7 @@
     <message><source>No moves, failures or warnings so far.</source><translation>Bisher kein Umzug, Ausfall oder Warnhinweis.</translation></message>
     <message><source>No entries.</source><translation>Keine Einträge.</translation></message>
     <message><source>nothing lost</source><translation>nichts verloren</translation></message>
-    <message><source>Nothing selected.&#xa;&#xa;Click a card or a node header on the board to see its load, interval and recovery time.</source><translation>Nichts gewählt.&#xa;&#xa;Ein Klick auf eine Karte oder den Kopf eines Knotens auf dem Board zeigt hier Last, Intervall und Wiederherstellung.</translation></message>
     <message><source>now</source><translation>jetzt</translation></message>
-    <message><source>none: set a destination with `run --sink`</source><translation>keines: mit `run --sink` ein Ziel angeben</translation></message>
     <message><source>Number of shards</source><translation>Anzahl der Shards</translation></message>
     <message><source>of a node, predicted</source><translation>eines Knotens, laut Prognose</translation></message>
     <message><source>of a node, in total</source><translation>eines Knotens, zusammen</translation></message>
@@ -748,13 +813,9 @@
     <message><source>— p50 %1   ╌ p99 %2</source><translation>— p50 %1   ╌ p99 %2</translation></message>
     <message><source>p50 %1, p99 %2</source><translation>p50 %1, p99 %2</translation></message>
     <message><source>p90</source><translation>p90</translation></message>
-    <message><source>p99 %1</source><translation>p99 %1</translation></message>
     <message><source>Pages</source><translation>Seiten</translation></message>
-    <message><source>Pause</source><translation>Pause</translation></message>
     <message><source>Pause, live</source><translation>Pause, live</translation></message>
     <message><source>Paused at %1 UTC</source><translation>Pause um %1 UTC</translation></message>
-    <message><source>paused at %1 UTC</source><translation>Pause um %1 UTC</translation></message>
-    <message><source>View paused at %1 UTC. The engine keeps running, and its history is recorded.</source><translation>Ansicht um %1 UTC angehalten. Die Engine läuft weiter, und ihr Verlauf wird aufgezeichnet.</translation></message>
     <message><source>Picture (*.png);;Drawing (*.svg);;Table (*.csv)</source><translation>Bild (*.png);;Zeichnung (*.svg);;Tabelle (*.csv)</translation></message>
     <message><source>pinned</source><translation>fixiert</translation></message>
     <message><source>Plan</source><translation>Plan</translation></message>
@@ -949,9 +1010,10 @@
     <message><source>Raft</source><translation>Raft</translation></message>
     <message><source>Rate</source><translation>Rate</translation></message>
     <message><source>Read</source><translation>Gelesen</translation></message>
+    <message><source>Read a file as a stream</source><translation>Datei als Stream lesen</translation></message>
+    <message><source>Read a file…</source><translation>Eine Datei lesen…</translation></message>
     <message><source>read from the source as offset %1</source><translation>aus der Quelle gelesen als Offset %1</translation></message>
     <message><source>Read results</source><translation>Ergebnisse lesen</translation></message>
-    <message><source>Read, records/s</source><translation>Gelesen, Records/s</translation></message>
     <message><source>Read-only</source><translation>Nur lesen</translation></message>
     <message><source>read-only</source><translation>nur lesen</translation></message>
     <message><source>Read-only. Arrows: select   T: table</source><translation>Nur lesen. Pfeile: auswählen   T: Tabelle</translation></message>
@@ -1003,7 +1065,6 @@
     <message><source>Select a shard first: click its card, or use the arrow keys.</source><translation>Erst einen Shard wählen: mit einem Klick auf seine Karte oder den Pfeilen.</translation></message>
     <message><source>Select several shards</source><translation>Mehrere Shards auswählen</translation></message>
     <message><source>Restore %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
-    <message><source>Restore %1 to checkpoint %2? Processing pauses until the records after it are replayed. No records are lost; newer checkpoints are discarded.</source><translation>%1 auf Checkpoint %2 zurücksetzen? Er steht still, bis die Records danach wieder angewendet sind. Kein Record geht verloren; neuere Checkpoints werden aufgegeben.</translation></message>
     <message><source>Set for all shards</source><translation>Für alle Shards setzen</translation></message>
     <message><source>Set interval…</source><translation>Intervall setzen…</translation></message>
     <message><source>Restore</source><translation>Zurücksetzen</translation></message>
@@ -1039,7 +1100,6 @@
     <message><source>Sink</source><translation>Senke</translation></message>
     <message><source>Size</source><translation>Größe</translation></message>
     <message><source>Size of the cards</source><translation>Größe der Karten</translation></message>
-    <message><source>Slots</source><translation>Slots</translation></message>
     <message><source>slots</source><translation>Slots</translation></message>
     <message><source>Slowest recovery</source><translation>Längste Wiederherstellung</translation></message>
     <message><source>Slowest first</source><translation>Langsamste zuerst</translation></message>
@@ -1074,7 +1134,6 @@
     <message><source>Term</source><translation>Term</translation></message>
     <message><source>term %1</source><translation>Term %1</translation></message>
     <message><source>⚑ term %1</source><translation>⚑ Term %1</translation></message>
-    <message><source>term %1   commit %2</source><translation>Term %1   Commit %2</translation></message>
     <message><source>Terms over time</source><translation>Terms über die Zeit</translation></message>
     <message><source>Autoscaling is off: the number of nodes stays as it is.</source><translation>Autoscaling ist aus: Die Zahl der Knoten bleibt unverändert.</translation></message>
     <message><source>The autoscaler is still measuring the load.</source><translation>Der Autoscaler misst noch die Last.</translation></message>
@@ -1202,7 +1261,6 @@
     <message><source>The highest value of each shard</source><translation>Der höchste Wert jedes Shards</translation></message>
     <message><source>The inspector on the right shows why the shard is busy and how long it would take to recover. Press Y for a full explanation.</source><translation>Der Inspektor rechts zeigt, warum der Shard ausgelastet ist und wie lange seine Wiederherstellung dauern würde. Die Taste Y erklärt es ausführlich.</translation></message>
     <message><source>The language changes at the next start.</source><translation>Die Sprache wechselt beim nächsten Start.</translation></message>
-    <message><source>The last engine did not shut down cleanly: the next `foreshard run` recovers. This is the state at %1.</source><translation>Die letzte Engine wurde nicht ordentlich beendet: das nächste `foreshard run` stellt wieder her. Stand von %1.</translation></message>
     <message><source>Set the thresholds that raise alerts</source><translation>Die Grenzwerte für Alarme festlegen</translation></message>
     <message><source>Fits the selected time range to the timeline (F)</source><translation>Die markierte Zeit füllt die Breite (F)</translation></message>
     <message><source>The operating system refused a read or a write. See the engine's log.</source><translation>Das Betriebssystem hat Lesen oder Schreiben verweigert. Mehr im Log der Engine.</translation></message>
@@ -1231,7 +1289,6 @@
     <message><source>Duration, p50</source><translation>Dauer, p50</translation></message>
     <message><source>Duration, p95</source><translation>Dauer, p95</translation></message>
     <message><source>Tour in five steps</source><translation>Rundgang in fünf Schritten</translation></message>
-    <message><source>UI %1 Hz</source><translation>UI %1 Hz</translation></message>
     <message><source>in progress</source><translation>läuft noch</translation></message>
     <message><source>Undo</source><translation>Rückgängig</translation></message>
     <message><source>Undo plan %1</source><translation>Plan %1 rückgängig machen</translation></message>
@@ -1312,7 +1369,6 @@
     <message><source>Rehearsing on a virtual cluster: %1 %</source><translation>Probe auf einem virtuellen Cluster: %1 %</translation></message>
     <message><source>1 record late</source><translation>1 Record verspätet</translation></message>
     <message><source>%1 records late</source><translation>%1 Records verspätet</translation></message>
-    <message><source>These records are missing from results that had already closed. Increase the operator's lateness, with a new data directory.</source><translation>Sie fehlen in Ergebnissen, die bei ihrer Ankunft schon geschlossen waren. Dem Operator eine längere Wartezeit (lateness) geben, in einem neuen Datenverzeichnis.</translation></message>
     <message><source>Results over event time</source><translation>Ergebnisse über der Ereigniszeit</translation></message>
     <message><source>%1 to %2 UTC, one bar per %3</source><translation>%1 bis %2 UTC, ein Balken je %3</translation></message>
     <message><source>%1; hollow: still open</source><translation>%1; hohl: noch offen</translation></message>
@@ -1344,13 +1400,11 @@
     <message><source>Closed</source><translation>Geschlossen</translation></message>
     <message><source>Late</source><translation>Verspätet</translation></message>
     <message><source>Duplicates</source><translation>Duplikate</translation></message>
-    <message><source>Show its results</source><translation>Seine Ergebnisse zeigen</translation></message>
     <message><source>Definition</source><translation>Definition</translation></message>
     <message><source>Lateness</source><translation>Wartezeit</translation></message>
     <message><source>Open state</source><translation>Offene Einträge</translation></message>
     <message><source>Stream</source><translation>Stream</translation></message>
     <message><source>Event time (UTC)</source><translation>Ereigniszeit (UTC)</translation></message>
-    <message><source>Filtered out by --where</source><translation>Von --where entfernt</translation></message>
     <message><source>Closing windows</source><translation>Fensterschluss</translation></message>
     <message><source>These values are computed from the data directory. Charts appear while the console is connected to an engine.</source><translation>Diese Zahlen sind aus dem Datenverzeichnis berechnet. Ihr Verlauf steht hier, solange die Konsole mit einer Engine verbunden ist.</translation></message>
     <message><source>No operator metrics are stored for this moment. Select a later time on the time slider.</source><translation>Von diesem Moment sind keine Zahlen der Operatoren aufbewahrt. Auf der Zeitleiste einen späteren wählen.</translation></message>

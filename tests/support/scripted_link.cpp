@@ -463,7 +463,8 @@ std::uint64_t ScriptedLink::send(Command command)
         sent_.push_back(std::move(command));
         return sent_.back().id;
     }
-    CommandReply reply = refuseNext_ ? refusal_ : command.dryRun ? forecast() : answer(command);
+    const bool plans = command.dryRun && !std::holds_alternative<TailCommand>(command.body);
+    CommandReply reply = refuseNext_ ? refusal_ : plans ? forecast() : answer(command);
     refuseNext_ = false;
     reply.id = command.id;
     reply.version = entries_.back().index;
@@ -510,6 +511,10 @@ CommandReply ScriptedLink::answer(const Command& command)
                        proposal_ = decided.accept ? ProposalState::kMade : ProposalState::kRejected;
                    },
                    [&](const DrillCommand& drill) { reply = answerKill(drill); },
+                   [&](const TailCommand&) {
+                       reply.tail.input = {{records_, ShardId{0}, "ann", "ann,5"}};
+                       reply.tail.output = {{records_, ShardId{0}, "ann", "count=3"}};
+                   },
                    [&](const LocateCommand& locate) { reply = answerLocate(locate); }},
         command.body);
     return reply;

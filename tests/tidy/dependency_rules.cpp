@@ -129,13 +129,13 @@ const FolderTable& allowedFolders()
 }
 
 // The same for the folders of the console.
-const FolderTable& allowedConsoleFolders()
-{
+const FolderTable& allowedConsoleFolders(){
     static const FolderTable kTable = {
         {"theme", {}},
         {"bridge", {"theme"}},
         {"models", {"theme", "bridge"}},
         {"widgets", {"theme", "bridge"}},
+        {"overview", {"theme", "bridge", "models", "widgets"}},
         {"inspector", {"theme", "bridge", "widgets"}},
         {"board", {"theme", "bridge", "models", "widgets"}},
         {"timeline", {"theme", "bridge", "models", "widgets"}},
@@ -143,14 +143,19 @@ const FolderTable& allowedConsoleFolders()
         {"forecast", {"theme", "bridge", "models", "widgets"}},
         {"heatmap", {"theme", "bridge", "models", "widgets"}},
         {"views",
+<<<<<<< HEAD
          {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap", "forecast",
           "cluster"}},
+=======
+         {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap", "cluster",
+          "overview"}},
+>>>>>>> e6f9eb0c (Add the Overview page)
         {"start", {"theme", "bridge", "models", "widgets", "views"}},
         {"window",
          {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "forecast",
           "views"}},
     };
-    return kTable;
+return kTable;
 }
 
 // The same for the folders of the programs.

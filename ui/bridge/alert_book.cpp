@@ -16,6 +16,7 @@ std::vector<Alert> AlertBook::observe(const std::vector<HealthPart>& parts, Wall
         entry.alert.id = part.id;
         entry.alert.text = part.text;
         entry.alert.why = part.why;
+        entry.alert.tone = part.tone;
         entry.alert.target = part.target;
         const auto silent = silent_.find(part.id);
         entry.alert.silentUntilMs = silent == silent_.end() ? 0 : silent->second;

@@ -18,6 +18,7 @@ struct Alert {
     WallMillis sinceMs = 0;
     bool acknowledged = false;     // until it is over
     WallMillis silentUntilMs = 0;  // also when it comes again
+    HealthTone tone = HealthTone::kFailed;
     bool isLoud(WallMillis nowMs) const { return !acknowledged && silentUntilMs <= nowMs; }
 };
 

@@ -51,7 +51,7 @@ void addFailures(const ClusterSnapshot& snapshot, const HealthLimits& limits,
             tr("%1 of disk space left").arg(formatBytes(snapshot.diskFreeBytes)),
             {.page = eventsPage()},
             {"disk", tr("Buffer boxes and checkpoints need disk space; the engine pauses before "
-                        "the disk is full. Free some space, or retain less with --retain.")}));
+                        "the disk is full. Free some space, or shorten the retention.")}));
 }
 
 void addMachines(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
@@ -67,7 +67,7 @@ void addMachines(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts
     parts.push_back(failure(
         count == 1 ? tr("machine %1 is unreachable").arg(first)
                    : tr("%1 machines are unreachable").arg(count),
-        {.page = QStringLiteral("raft")},
+        {.page = QStringLiteral("machines")},
         {"machine", tr("The machine is down or cut off from the leader. The cluster continues "
                        "while its control log has a quorum. Check the machine and its network.")}));
 }
@@ -92,13 +92,14 @@ void addNodes(const ClusterSnapshot& snapshot, const HealthLimits& limits,
                                             "and the node is restarted.")}));
     }
     if (busiest != nullptr && busiest->load >= limits.nodeLoad)
-        parts.push_back({tr("%1 is at %2").arg(nodeName(busiest->id), formatPercent(busiest->load)),
-                         HealthTone::kHigh,
-                         true,
-                         {.node = busiest->id, .page = boardPage()},
-                         QStringLiteral("full"),
-                         tr("The next burst will overload this node and delay records. Move or "
-                            "split one of its shards.")});
+        parts.push_back(
+            {tr("%1 is at %2 load").arg(nodeName(busiest->id), formatPercent(busiest->load)),
+             HealthTone::kHigh,
+             true,
+             {.node = busiest->id, .page = boardPage()},
+             QStringLiteral("full"),
+             tr("The next burst will overload this node and delay records. Move or "
+                "split one of its shards.")});
     const QString count = up == snapshot.nodes.size()
                               ? QString::number(up)
                               : tr("%1 of %2").arg(up).arg(snapshot.nodes.size());
@@ -134,8 +135,12 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
                           "restored. Nothing is lost.")}));
     if (broken != nullptr)
         parts.push_back(failure(
-            brokens == 1 ? tr("%1 would miss the recovery target").arg(shardName(broken->id))
-                         : tr("%1 shards would miss the recovery target").arg(brokens),
+            brokens == 1
+                ? tr("%1 would miss the %2 recovery target")
+                      .arg(shardName(broken->id), formatInterval(snapshot.policy.backWithinMs))
+                : tr("%1 shards would miss the %2 recovery target")
+                      .arg(brokens)
+                      .arg(formatInterval(snapshot.policy.backWithinMs)),
             {.shard = broken->id, .page = boardPage()},
             {"promise", tr("If its node failed now, recovery would take longer than the target. "
                            "Split or move the shard, or add a standby.")}));
@@ -148,7 +153,7 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
     const QString high =
         highs == 1 ? tr("1 high-load shard") : tr("%1 high-load shards").arg(highs);
     parts.push_back({calm ? tr("low but uneven load") : high,
-                     calm ? HealthTone::kPlain : HealthTone::kHigh,
+                     HealthTone::kPlain,
                      false,
                      {.shard = hottest->id, .page = boardPage()}});
 }
@@ -158,7 +163,7 @@ void addLatency(const ClusterSnapshot& snapshot, const HealthLimits& limits,
 {
     if (snapshot.latency.max == 0) return;
     const bool slow = snapshot.latency.p99 >= limits.p99Ms * 1000;
-    parts.push_back({tr("p99 %1").arg(formatP99(snapshot.latency)),
+    parts.push_back({tr("p99 latency %1").arg(formatP99(snapshot.latency)),
                      slow ? HealthTone::kFailed : HealthTone::kPlain,
                      slow,
                      {.page = QStringLiteral("charts")},
@@ -182,7 +187,19 @@ void addLate(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
                      {.page = QStringLiteral("operators")},
                      QStringLiteral("late"),
                      tr("These records are missing from results that had already closed. Increase "
-                        "the operator's lateness, with a new data directory.")});
+                        "the operator's allowed lateness.")});
+}
+
+void addRejected(const SourceSnapshot& source, std::vector<HealthPart>& parts)
+{
+    if (source.recordsRejected <= std::max<std::uint64_t>(1, source.recordsIn / 100)) return;
+    parts.push_back({tr("%1 rows rejected").arg(formatCount(source.recordsRejected)),
+                     HealthTone::kHigh,
+                     true,
+                     {.page = streamsPage()},
+                     QStringLiteral("rejected"),
+                     tr("These rows could not be parsed and are missing from the results. The "
+                        "Streams tab shows the reasons.")});
 }
 
 // Its shards restore beside each other: the slowest one counts.
@@ -214,6 +231,7 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     addNodes(snapshot, limits, parts);
     addShards(snapshot, parts);
     addLate(snapshot, parts);
+    addRejected(snapshot.source, parts);
     addLatency(snapshot, limits, parts);
     addWorstDeath(snapshot, limits, parts);
     std::stable_sort(parts.begin(), parts.end(), [](const HealthPart& a, const HealthPart& b) {

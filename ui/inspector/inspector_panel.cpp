@@ -188,10 +188,10 @@ QPushButton* InspectorPanel::addButton(Page& page, const QString& text)
 
 void InspectorPanel::buildShardPage()
 {
-    shardPage_ =
-        makePage({tr("Actual load"), tr("Expected range"), tr("Closing windows"), tr("Records"),
-                  tr("Bytes"), tr("Cost per record"), tr("Node"), tr("State"), tr("Checkpoint"),
-                  tr("At (UTC)"), tr("Buffered"), tr("Applied"), tr("Slots"), tr("Epoch")});
+    shardPage_ = makePage({tr("Actual load"), tr("Expected range"), tr("Closing windows"),
+                           tr("Input rate"), tr("Data rate"), tr("Cost per record"), tr("Node"),
+                           tr("State"), tr("Checkpoint"), tr("Taken (UTC)"), tr("Buffered"),
+                           tr("Records applied"), tr("Key slots"), tr("Epoch")});
     band_ = addBand(shardPage_);
     auto* why = addButton(shardPage_, tr("Explain (Y)"));
     connect(why, &QPushButton::clicked, this, &InspectorPanel::whyRequested);
@@ -231,7 +231,7 @@ void InspectorPanel::addActs(Page& page)
 void InspectorPanel::buildNodePage()
 {
     nodePage_ = makePage({tr("Predicted load"), tr("CPU"), tr("Memory"), tr("Received"),
-                          tr("Shards"), tr("To replay"), tr("Incarnation"), tr("Last contact")});
+                          tr("Shards"), tr("To replay"), tr("Starts"), tr("Last contact")});
     nodeBand_ = addBand(nodePage_);
     if (bridge_.readOnly()) return;
     const auto add = [this](const QString& text, auto asked) {
@@ -299,7 +299,7 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
     const Tokens& t = theme_.tokens();
     setText(shardPage_.title, shardName(shard.id));
     setLead(shardPage_, live ? loadClassText(shard.loadClass) : sightShardText(bridge_.sight()),
-            live ? t.load(shard.loadClass) : t.textSoft);
+            t.textSoft);
     setText(shardPage_.big, live ? formatPercent(shard.predicted) : unknownText());
     setText(shardPage_.bigNote, tr("of a node, predicted"));
     const auto& last = shard.lastCheckpoint;
@@ -389,7 +389,7 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
             ? tr("%1 records if it failed now").arg(formatCount(records))
             : tr("%1 records at the next start").arg(formatCount(records)),
         ofNow(formatCount(node.incarnation)),
-        ofNow(formatMillis(static_cast<double>(node.lastHeardMs))),
+        ofNow(tr("%1 ago").arg(formatMillis(static_cast<double>(node.lastHeardMs)))),
     };
     for (qsizetype i = 0; i < values.size(); ++i)
         setText(nodePage_.values[i], values[i]);

@@ -8,11 +8,26 @@
 #include <set>
 
 namespace foreshard::ui {
+namespace {
+
+// The engine chains its reasons with colons; each becomes a sentence.
+QString intervalSentences(const ShardSnapshot& shard)
+{
+    QString text = QObject::tr("Checkpoint every %1.").arg(formatInterval(shard.intervalMs));
+    const bool target = shard.intervalCode == IntervalCode::kRecoveryTarget
+                        || shard.intervalCode == IntervalCode::kRecoveryTargetMissed;
+    const QString reason = engineText(shard.intervalReason);
+    for (const QString& part : target ? reason.split(QStringLiteral(": ")) : QStringList{reason}) {
+        if (!part.isEmpty()) text += u' ' + part.left(1).toUpper() + part.mid(1) + u'.';
+    }
+    return text;
+}
+
+}  // namespace
 
 QString answerOf(const ShardSnapshot& shard, const ClusterSnapshot& snapshot)
 {
-    QString text = QObject::tr("Checkpoint every %1: %2.")
-                       .arg(formatInterval(shard.intervalMs), engineText(shard.intervalReason));
+    QString text = intervalSentences(shard);
     const QString node = nodeName(shard.node);
     const bool dead = std::ranges::any_of(snapshot.nodes, [&shard](const NodeSnapshot& one) {
         return one.id == shard.node && one.state == NodeState::kDead;

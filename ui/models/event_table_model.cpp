@@ -35,6 +35,7 @@ void EventTableModel::observe(const SnapshotHistory& history)
 
 QString EventTableModel::cell(const EventSnapshot& row, int column) const
 {
+    constexpr int kWholeMessage = 4000;
     switch (column) {
         case kTime:
             return utcCell(row.wallMs);
@@ -43,7 +44,7 @@ QString EventTableModel::cell(const EventSnapshot& row, int column) const
         case kKind:
             return engineText(nameOf(row.kind));
         case kText:
-            return engineText(row.text);
+            return engineText(row.text, kWholeMessage);
         default:
             return {};
     }

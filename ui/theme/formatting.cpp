@@ -280,7 +280,11 @@ QString engineText(const std::string& text, int lengthMax)
 {
     constexpr int kWhole = 4000;  // a translation needs the end, too
     const QByteArray plain = plainText(text, kWhole).toUtf8();
-    return shortened(QCoreApplication::translate("engine", plain.constData()), lengthMax);
+    // A last clause that only names a `ctl` command does not help in the console.
+    static const QRegularExpression kHint(
+        QStringLiteral("[:;] [^:;]*`(balance auto|plans|proposals|shards)`[^:;]*$"));
+    return shortened(QCoreApplication::translate("engine", plain.constData()).remove(kHint),
+                     lengthMax);
 }
 
 QString withPoint(const QString& cell)

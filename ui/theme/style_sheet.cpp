@@ -31,10 +31,12 @@ QToolButton:focus { border: 2px solid @accent; padding: 3px 7px; }
 QToolButton:disabled { color: @textFaint; }
 QToolButton[role="part"], QToolButton[role="part-high"], QToolButton[role="part-failed"] {
     padding: 2px 7px; }
-QToolButton[role="part-high"] { color: @loadHigh; }
+QToolButton[role="part-high"] { color: @loadMedium; }
 QToolButton[role="part-failed"] { color: @failed; font-weight: 600; }
 QToolButton[role="part"]:disabled, QToolButton[role="part-high"]:disabled,
 QToolButton[role="part-failed"]:disabled { color: @textFaint; }
+QToolButton[role="link"] { color: @accent; padding: 0 2px; border: 2px solid transparent; }
+QToolButton[role="link"]:focus { border-color: @accent; }
 QStatusBar { background: @surface0; border-top: 1px solid @line; }
 QStatusBar::item { border: 0; }
 QStatusBar QLabel { color: @textSoft; padding: 2px 8px; }
@@ -104,7 +106,7 @@ QSplitter::handle:vertical { height: 1px; }
 QLabel[role="soft"] { color: @textSoft; }
 QLabel[role="faint"] { color: @textFaint; }
 QLabel[role="failed"] { color: @failed; }
-QLabel[role="high"] { color: @loadHigh; }
+QLabel[role="high"] { color: @loadMedium; }
 QLabel[role="accent"] { color: @accent; }
 QLabel[role="mark"], QLabel[role="mark-production"], QLabel[role="mark-staging"],
 QLabel[role="mark-test"] { border: 2px solid @lineStrong; border-radius: 4px; padding: 2px 8px;
@@ -144,7 +146,7 @@ QString styleSheetOf(const Tokens& t)
         {QStringLiteral("@onAccent"), t.onAccent.name()},
         {QStringLiteral("@accent"), t.accent.name()},
         {QStringLiteral("@failed"), t.failed.name()},
-        {QStringLiteral("@loadHigh"), t.loadHigh.name()},
+        {QStringLiteral("@loadMedium"), t.loadMedium.name()},
     };
     QString sheet = QString::fromLatin1(kSheet);
     for (const auto& [word, value] : words)

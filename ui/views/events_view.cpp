@@ -7,6 +7,7 @@
 #include "ui/views/save_page.h"
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/plain_table.h"
+#include "ui/widgets/wrapped_column.h"
 
 #include <QAction>
 #include <QBoxLayout>
@@ -42,7 +43,7 @@ EventsView::EventsView(EngineBridge& bridge, const Theme& theme, QWidget* parent
 {
     filter_->setSourceModel(events_);
     tabs_->setDocumentMode(true);
-    tabs_->addTab(buildEvents(), tr("Events"));
+    tabs_->addTab(buildEvents(), tr("All events"));
     tabs_->addTab(buildRecoveries(), tr("Recoveries"));
     auto* save = new QToolButton{this};
     save->setText(tr("Export rows as CSV\u2026"));
@@ -115,6 +116,7 @@ QWidget* EventsView::buildEvents()
     eventTable_->setColumnWidth(EventTableModel::kSeverity, 120);
     eventTable_->setColumnWidth(EventTableModel::kKind, 128);
     eventTable_->horizontalHeader()->setStretchLastSection(true);
+    wrapColumns(*eventTable_, {EventTableModel::kText});
     eventEmpty_ = makeEmptyLabel({}, page);
     eventPages_ = new QStackedWidget{page};
     eventPages_->addWidget(eventTable_);

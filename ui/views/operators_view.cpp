@@ -131,10 +131,10 @@ OperatorsView::OperatorsView(EngineBridge& bridge, const Theme& theme, QWidget* 
 QWidget* OperatorsView::buildPage(const Theme& theme)
 {
     auto* page = new QWidget(this);
-    rows_ =
-        new TextRowsModel({tr("Operator"), tr("Watermark (UTC)"), tr("Lag"), tr("Open", "windows"),
-                           tr("Closed"), tr("Late"), tr("Duplicates"), tr("State size")},
-                          this);
+    rows_ = new TextRowsModel(
+        {tr("Operator"), tr("Watermark (UTC)"), tr("Event lag"), tr("Open", "windows"),
+         tr("Closed"), tr("Late"), tr("Duplicates"), tr("State size")},
+        this);
     rows_->setNumberColumns({2, 3, 4, 5, 6, 7});
     table_ = makePlainTable(rows_, tr("Operators"), page);
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
@@ -144,7 +144,7 @@ QWidget* OperatorsView::buildPage(const Theme& theme)
         table_->horizontalHeader()->setSectionResizeMode(column, QHeaderView::ResizeToContents);
     connect(table_->selectionModel(), &QItemSelectionModel::currentRowChanged, this,
             [this](const QModelIndex& row) { choose(row.row()); });
-    auto* results = new QPushButton(tr("Show its results"), page);
+    auto* results = new QPushButton(tr("Show results"), page);
     connect(table_, &QTableView::activated, results, &QPushButton::click);
     connect(results, &QPushButton::clicked, this, [this] {
         if (!operators_.empty()) Q_EMIT resultsWanted(operators_[chosen_].name);
@@ -156,10 +156,10 @@ QWidget* OperatorsView::buildPage(const Theme& theme)
     verdict->addWidget(late_, 1);
     verdict->addWidget(results);
     operator_ = new FigureList(theme, tr("Operator"),
-                               {tr("Definition"), tr("Lateness"), tr("Open state")}, page);
-    stream_ = new FigureList(
-        theme, tr("Stream"),
-        {tr("Event time (UTC)"), tr("Filtered out by --where"), tr("Closing windows")}, page);
+                               {tr("Definition"), tr("Allowed lateness"), tr("Open state")}, page);
+    stream_ =
+        new FigureList(theme, tr("Stream"),
+                       {tr("Event time (UTC)"), tr("Filtered out"), tr("Closing windows")}, page);
     auto* lists = new QHBoxLayout;
     for (FigureList* list : {operator_, stream_}) {
         list->setMinimumWidth(space::kCardWidth);  // however long a word in it is

@@ -11,6 +11,7 @@
 #include "ui/views/events_view.h"
 #include "ui/views/load_charts.h"
 #include "ui/views/operators_view.h"
+#include "ui/views/overview_view.h"
 #include "ui/views/results_view.h"
 #include "ui/views/streams_view.h"
 
@@ -31,6 +32,7 @@ std::vector<Page> pages()
         {QStringLiteral("overview"),
          QObject::tr("Overview"),
          {
+             {QStringLiteral("overview"), QObject::tr("Overview"), make<OverviewView>},
              {QStringLiteral("operators"), QObject::tr("Operators"), make<OperatorsView>},
              {QStringLiteral("streams"), QObject::tr("Streams"), make<StreamsView>},
              {QStringLiteral("events"), QObject::tr("Events"), make<EventsView>},

@@ -72,12 +72,12 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
 {
     auto* page = new QWidget(this);
     source_ = new FigureList(theme, tr("Source"),
-                             {tr("Input"), tr("State"), tr("Unread"), tr("Records/s"), tr("Read"),
+                             {tr("Input"), tr("State"), tr("Unread"), tr("Rate"), tr("Bytes read"),
                               tr("Records"), tr("Offsets"), tr("Note"), tr("Dead letters")},
                              page);
     sink_ = new FigureList(theme, tr("Sink"),
                            {tr("Destination"), tr("State"), tr("Rows written"), tr("Bytes written"),
-                            tr("Not confirmed"), tr("Delivery"), tr("Delivery latency")},
+                            tr("Pending"), tr("Delivery"), tr("Delivery latency")},
                            page);
     auto* streams = new QHBoxLayout;
     streams->setSpacing(space::kBetweenCards);
@@ -98,7 +98,7 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     partsTable_ = makePlainTable(parts_, tr("Files, partitions or producers of the source"), page);
     partsTable_->setTextElideMode(Qt::ElideMiddle);
     partsTable_->horizontalHeader()->setStretchLastSection(true);
-    rate_ = new LoadChartsPanel(theme, tr("Read, records/s"), {{}}, false, page);
+    rate_ = new LoadChartsPanel(theme, tr("Records/s"), {{}}, false, page);
     auto* column = new QVBoxLayout(page);
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kAroundPanel);
@@ -177,8 +177,9 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
 void StreamsView::showSink(const ClusterSnapshot& snapshot)
 {
     const SinkSnapshot& sink = snapshot.sink;
-    if (sink.uri.empty()) {
-        sink_->setFigures({tr("none: set a destination with `run --sink`"), unknownText(),
+    const bool stored = !bridge_.live() && bridge_.sight() != EngineSight::kRecorded;
+    if (sink.uri.empty() || stored) {
+        sink_->setFigures({sink.uri.empty() ? tr("no sink") : plainText(sink.uri), unknownText(),
                            unknownText(), unknownText(), unknownText(), unknownText(),
                            unknownText()});
         return;

@@ -4,6 +4,7 @@
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
+#include "ui/widgets/wrapped_column.h"
 
 #include <QHeaderView>
 #include <QKeyEvent>
@@ -42,6 +43,7 @@ Drawer::Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWi
     table_->horizontalHeader()->hide();
     table_->horizontalHeader()->setSectionResizeMode(1, QHeaderView::Stretch);
     table_->setColumnWidth(0, kTimeWidth);
+    wrapColumns(*table_, {1, 2});
     table_->setFixedHeight(kRowsShown * space::kRowHeight + 4);
     table_->setToolTip(tr("Enter or click jumps to that time and object"));
     auto* bar = new QHBoxLayout;
@@ -207,7 +209,7 @@ void Drawer::showRows()
     int state = 0;
     for (const DrawerRow& row : rows_)
         state = std::max(state, table_->fontMetrics().horizontalAdvance(row.state));
-    table_->setColumnWidth(2, std::min(state + 4 * space::kInCard, (width() - kTimeWidth) / 2));
+    table_->setColumnWidth(2, std::min(state + 4 * space::kInCard, (width() - kTimeWidth) / 3));
 }
 
 }  // namespace foreshard::ui

@@ -117,7 +117,7 @@ void HealthHeader::applyTheme()
         QFontMetrics(theme_.title()).horizontalAdvance(conditionText(Condition::kSourceEnded)));
     time_->setMinimumWidth(
         QFontMetrics(theme_.label())
-            .horizontalAdvance(tr("paused at %1 UTC").arg(QStringLiteral("00:00:00"))));
+            .horizontalAdvance(tr("frozen at %1 UTC").arg(QStringLiteral("00:00:00"))));
     line_->setFixedHeight(QFontMetrics(theme_.body()).height() + 8);
     fit();
 }
@@ -171,13 +171,15 @@ void HealthHeader::showState()
     const bool runs = !stood && (condition == Condition::kRunning || past);
     const bool burns = runs && any(HealthTone::kFailed);
     const bool full = runs && !burns && any(HealthTone::kHigh);
-    // Late records come last of what is wrong, and say nothing of load.
+    // Late and rejected records come last of what is wrong, and say nothing of load.
     const bool late = full && parts_.front().id == QStringLiteral("late");
-    state_->setText(burns   ? tr("\u25B2 unhealthy")
-                    : late  ? tr("\u25B3 records late")
-                    : full  ? tr("\u25B3 near capacity")
-                    : stood ? conditionText(Condition::kStopped)
-                            : conditionText(past ? Condition::kRunning : condition));
+    const bool rejects = full && parts_.front().id == QStringLiteral("rejected");
+    state_->setText(burns     ? tr("\u25B2 unhealthy")
+                    : late    ? tr("\u25B3 records late")
+                    : rejects ? tr("\u25B3 rows rejected")
+                    : full    ? tr("\u25B3 near capacity")
+                    : stood   ? conditionText(Condition::kStopped)
+                              : conditionText(past ? Condition::kRunning : condition));
     setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")
                     : full                                   ? QStringLiteral("high")
                                                              : QString());
@@ -191,7 +193,7 @@ QString HealthHeader::timeText() const
     if (!snapshot) return tr("no data yet");
     const QString time = formatTime(snapshot->wallMs).left(8);
     if (bridge_.rewound()) return tr("as of %1 UTC").arg(time);
-    if (bridge_.paused()) return tr("paused at %1 UTC").arg(time);
+    if (bridge_.paused()) return tr("frozen at %1 UTC").arg(time);
     return bridge_.live() ? tr("%1 UTC").arg(time)
                           : formatDateTime(snapshot->wallMs).section(u'.', 0, 0) + tr(" UTC");
 }

@@ -10,6 +10,7 @@
 #include "ui/views/events_view.h"
 #include "ui/views/load_charts.h"
 #include "ui/views/operators_view.h"
+#include "ui/views/overview_view.h"
 #include "ui/views/results_view.h"
 #include "ui/window/main_window.h"
 #include "ui/window/page_stack.h"
@@ -40,6 +41,9 @@ void linkInspector(const WindowParts& parts)
 void linkOverview(const WindowParts& parts)
 {
     MainWindow* window = &parts.window;
+    auto* overview = parts.pages->view<OverviewView>();
+    overview->watch(*parts.alerts);
+    QObject::connect(overview, &OverviewView::jumpWanted, window, &MainWindow::jump);
     QObject::connect(parts.pages->view<EventsView>(), &EventsView::whyRequested, window,
                      &MainWindow::askWhy);
     QObject::connect(parts.pages->view<OperatorsView>(), &OperatorsView::resultsWanted, window,

@@ -61,7 +61,10 @@ StatusMessageBar::Standing proposalOf(const ClusterSnapshot& snapshot)
                               : formatMillis(static_cast<double>(newest.awayAfterMs));
     return {QObject::tr("Proposal %1: %2; a plan would reduce it to %3.")
                 .arg(QString::number(newest.id), engineText(newest.need), after),
-            false, QObject::tr("Show the proposal")};
+            false,
+            QObject::tr("Show the proposal"),
+            {},
+            newest.id};
 }
 
 QString skewSentence(std::uint32_t engine)
@@ -99,7 +102,7 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
     if (bridge.rewound()) return {pastText(bridge, marks), false, QObject::tr("Back to live")};
     if (bridge.paused())
         return {QObject::tr(
-                    "View paused at %1 UTC. The engine keeps running, and its history is recorded.")
+                    "View frozen at %1 UTC. The engine keeps running, and its history is recorded.")
                     .arg(formatTime(bridge.snapshot()->wallMs).left(8)),
                 false, QObject::tr("Back to live")};
     const QString shown =
@@ -116,14 +119,14 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
         case EngineSight::kRecorded:
             return {};
         case EngineSight::kKilled:
-            return {QObject::tr("The last engine did not shut down cleanly: the next `foreshard "
-                                "run` recovers. This is the state at %1.")
+            return {QObject::tr("The last engine did not shut down cleanly: it recovers at "
+                                "the next start. This is the state at %1.")
                         .arg(shown)};
         case EngineSight::kElsewhere:
             break;
     }
     if (bridge.liveEndpoint().isEmpty())
-        return {QObject::tr("An engine is running on this directory without --listen, so the "
+        return {QObject::tr("An engine is running on this directory without an address, so the "
                             "console cannot connect. These are its files at %1.")
                     .arg(shown)};
     return {QObject::tr("An engine is running on this directory. These are its files at %1.")

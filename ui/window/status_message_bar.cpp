@@ -14,6 +14,7 @@
 #include <QStyle>
 #include <QToolButton>
 
+#include <algorithm>
 #include <chrono>
 
 namespace foreshard::ui {
@@ -39,6 +40,12 @@ StatusMessageBar::StatusMessageBar(const Theme& theme, QWidget* parent)
     text_->setWordWrap(true);
     text_->setMinimumWidth(1);
     row->addWidget(text_, 1);
+    earlier_ = new QPushButton(tr("Earlier error"), this);
+    row->addWidget(earlier_, 0, Qt::AlignVCenter);
+    connect(earlier_, &QPushButton::clicked, this, [this] {
+        if (errorWaits()) messages_.front().beforeProposal = false;
+        showNext();
+    });
     verb_ = new QPushButton(this);
     keep_ = new QPushButton(tr("Cancel"), this);
     keep_->setToolTip(tr("Esc"));
@@ -66,7 +73,7 @@ StatusMessageBar::StatusMessageBar(const Theme& theme, QWidget* parent)
 void StatusMessageBar::applyTheme()
 {
     close_->setIcon(icon(QStringLiteral("close"), theme_));
-    setFixedHeight(kLines * QFontMetrics(theme_.body()).lineSpacing() + 2 * kAround);
+    fitText();
 }
 
 QString StatusMessageBar::text() const
@@ -80,6 +87,7 @@ void StatusMessageBar::show(const QString& text, const QString& role)
     if (whole_ != text) {
         whole_ = text;
         setAccessibleName(text);
+        layout()->activate();  // the buttons may have changed
         fitText();
     }
     if (property("role").toString() == role) return;
@@ -94,7 +102,7 @@ void StatusMessageBar::show(const QString& text, const QString& role)
     }
 }
 
-// Two lines of it; the rest is in the tool tip.
+// A question is shown whole. Other texts get two lines, and the rest is in the tool tip.
 void StatusMessageBar::fitText()
 {
     const QFontMetrics metrics(text_->font());
@@ -104,7 +112,10 @@ void StatusMessageBar::fitText()
                < (kLines + 1) * metrics.height();
     };
     QString shown = whole_;
-    if (!fits(shown)) {
+    const int needed = asking() ? metrics.boundingRect(room, Qt::TextWordWrap, shown).height() : 0;
+    setFixedHeight(std::max(needed, kLines * QFontMetrics(theme_.body()).lineSpacing())
+                   + 2 * kAround);
+    if (!asking() && !fits(shown)) {
         qsizetype low = 0;
         qsizetype high = shown.size();
         while (low + 1 < high) {
@@ -161,6 +172,10 @@ void StatusMessageBar::ask(std::function<QString()> question, const QString& ver
 
 void StatusMessageBar::setStanding(Standing standing)
 {
+    if (standing.proposal != 0 && standing.proposal != standing_.proposal) {
+        for (Message& message : messages_)
+            message.beforeProposal = !message.details.isEmpty();
+    }
     standing_ = std::move(standing);
     showNext();
 }
@@ -176,10 +191,15 @@ void StatusMessageBar::refresh()
     if (asking()) showNext();
 }
 
+bool StatusMessageBar::errorWaits() const
+{
+    return standing_.proposal != 0 && !messages_.empty() && messages_.front().beforeProposal;
+}
+
 void StatusMessageBar::showNext()
 {
     const bool ask = asking();
-    const bool message = !ask && !messages_.empty();
+    const bool message = !ask && !messages_.empty() && !errorWaits();
     const bool error = message && !messages_.front().details.isEmpty();
     const bool stands = !ask && !message && !standing_.text.isEmpty();
     if (!ask && !message && !standing_.verb.isEmpty()) verb_->setText(standing_.verb);
@@ -191,6 +211,7 @@ void StatusMessageBar::showNext()
     }
     verb_->setToolTip(ask ? tr("Enter") : QString());
     verb_->setVisible(ask || (stands && !standing_.verb.isEmpty()));
+    earlier_->setVisible(!ask && errorWaits());
     keep_->setVisible(ask);
     copy_->setVisible(error);
     close_->setVisible(message);

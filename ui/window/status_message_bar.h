@@ -1,7 +1,7 @@
 #pragma once
 // The line above the views for errors, news, questions and what holds for a while; never a dialog.
-// It is always there and always as high, so that nothing below it moves. A question goes before all
-// else and stays until it is answered; what comes meanwhile waits. Remote text is plain text.
+// Its height is fixed unless a question needs more lines, so views stay put. A question goes before
+// all else and stays until it is answered; what comes meanwhile waits. Remote text is plain text.
 #include <QElapsedTimer>
 #include <QFrame>
 #include <QPointer>
@@ -29,6 +29,7 @@ public:
         bool failed = false;
         QString verb = {};  // of the button; empty: none
         std::function<void()> act = {};
+        std::uint64_t proposal = 0;  // a new one goes before the errors that are already there
     };
 
     explicit StatusMessageBar(const Theme& theme, QWidget* parent = nullptr);
@@ -61,9 +62,11 @@ private:
     struct Message {
         QString text;
         QString details;  // of an error; empty: news
+        bool beforeProposal = false;
     };
 
     void say(Message message);
+    bool errorWaits() const;
     void showNext();
     void show(const QString& text, const QString& role);
     void fitText();
@@ -73,6 +76,7 @@ private:
     const Theme& theme_;
     QLabel* text_ = nullptr;
     QPushButton* copy_ = nullptr;
+    QPushButton* earlier_ = nullptr;
     QPushButton* verb_ = nullptr;
     QPushButton* keep_ = nullptr;
     QToolButton* close_ = nullptr;

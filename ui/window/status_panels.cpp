@@ -52,18 +52,24 @@ QString ageText(const EngineBridge& bridge)
 // A picture of files is as old as it says; that is no alarm.
 bool old(const EngineBridge& bridge) { return bridge.live() && bridge.dataAgeMs() > kLateAfterMs; }
 
-// What the forecasts are worth beside the mean of the last ticks.
-QString scoreText(const PredictorStatus& predictor)
+QString forecastQualityText(const PredictorStatus& predictor)
 {
-    if (predictor.errorRatio <= 0 || predictor.gateCode == GateCode::kInaccurate) return {};
-    return QObject::tr(", error %1 times a moving average's")
-        .arg(formatRatio(predictor.errorRatio));
+    const GateCode code = predictor.gateCode;
+    if (code == GateCode::kNoAnswer || code == GateCode::kFailed
+        || code == GateCode::kInvalidForecast)
+        return QObject::tr("Forecast model unavailable, using recent load");
+    if (code == GateCode::kInaccurate)
+        return QObject::tr("Forecast model inaccurate, using recent load");
+    if (!(predictor.errorRatio > 0)) return QObject::tr("Forecast error not measured yet");
+    const long percent = std::lround(100 * (predictor.errorRatio - 1));
+    if (percent == 0) return QObject::tr("Forecast error equal to a moving average");
+    return percent < 0 ? QObject::tr("Forecast error %1 % below a moving average").arg(-percent)
+                       : QObject::tr("Forecast error %1 % above a moving average").arg(percent);
 }
 
 QString gateText(const EngineBridge& bridge, const PredictorStatus& predictor)
 {
-    if (bridge.live())
-        return QObject::tr("predictor: %1").arg(engineText(predictor.gate)) + scoreText(predictor);
+    if (bridge.live()) return forecastQualityText(predictor);
     return bridge.sight() == EngineSight::kElsewhere
                ? QObject::tr("an engine is running, not connected")
                : QObject::tr("no engine is running");
@@ -72,9 +78,8 @@ QString gateText(const EngineBridge& bridge, const PredictorStatus& predictor)
 QString raftText(const EngineBridge& bridge, const RaftSnapshot& raft)
 {
     if (raft.term == 0) return {};  // files do not keep it of a past moment
-    const QString log =
-        QObject::tr("term %1   commit %2").arg(raft.term).arg(formatCount(raft.commit));
-    return bridge.live() ? QObject::tr("leader %1   ").arg(raft.leader) + log : log;
+    if (!bridge.live()) return QObject::tr("Raft term %1").arg(raft.term);
+    return QObject::tr("Raft leader: member %1, term %2").arg(raft.leader).arg(raft.term);
 }
 
 // The whole text as a tip, and of it what fits; a label alone cuts letters in half.
@@ -95,7 +100,6 @@ StatusStrip::StatusStrip(EngineBridge& bridge, const Theme& theme, QStatusBar* b
     raft_ = plainLabel(bar);
     gate_ = plainLabel(bar);
     gate_->setMinimumWidth(60);  // its tip has the whole of it
-    rate_ = plainLabel(bar);
     age_ = plainLabel(bar);
     link_->setAccessibleName(tr("Connection"));
     raft_->setAccessibleName(tr("Control log"));
@@ -104,16 +108,12 @@ StatusStrip::StatusStrip(EngineBridge& bridge, const Theme& theme, QStatusBar* b
     bar->addWidget(link_);
     bar->addWidget(raft_);
     bar->addWidget(gate_, 1);
-    for (QLabel* label : {rate_, age_}) {
-        label->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
-        bar->addPermanentWidget(label);
-    }
+    age_->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
+    bar->addPermanentWidget(age_);
     gate_->setMinimumWidth(1);
     const QFontMetrics metrics(theme_.body());
-    rate_->setMinimumWidth(metrics.horizontalAdvance(QStringLiteral("UI 10 Hz")) + 24);
     age_->setMinimumWidth(
         metrics.horizontalAdvance(QObject::tr("data age %1").arg(formatAge(9'999'900))) + 24);
-    sinceCount_.start();
     refresh();
 }
 
@@ -138,19 +138,10 @@ void StatusStrip::refresh()
     if (const auto snapshot = bridge_.snapshot()) {
         raft_->setText(raftText(bridge_, snapshot->raft));
         setElided(gate_, gateText(bridge_, snapshot->predictor));
-        const QString experts = engineText(snapshot->predictor.experts);
-        if (bridge_.live() && !experts.isEmpty())
-            gate_->setToolTip(gate_->toolTip() + tr("\nforecast by %1").arg(experts));
+        if (bridge_.live())
+            gate_->setToolTip(
+                tipCell(tr("predictor: %1").arg(engineText(snapshot->predictor.gate))));
     }
-    if (sinceCount_.elapsed() >= 1000) {
-        const auto seen = bridge_.snapshotsSeen();
-        hertz_ = static_cast<double>(seen - counted_) * 1000
-                 / static_cast<double>(sinceCount_.restart());
-        counted_ = seen;
-    }
-    // More than the engine sends is a clock that was set.
-    hertz_ = std::min(hertz_, 1000.0 / kSnapshotPeriodMs);
-    rate_->setText(bridge_.live() ? tr("UI %1 Hz").arg(std::lround(hertz_)) : QString());
     age_->setText(ageText(bridge_));
     setRole(age_, old(bridge_) ? QStringLiteral("failed") : QString());
 }

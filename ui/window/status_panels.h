@@ -26,11 +26,7 @@ private:
     QLabel* link_ = nullptr;
     QLabel* raft_ = nullptr;
     QLabel* gate_ = nullptr;
-    QLabel* rate_ = nullptr;
     QLabel* age_ = nullptr;
-    QElapsedTimer sinceCount_;
-    std::uint64_t counted_ = 0;
-    double hertz_ = 0;
 };
 
 // What would be here and the one thing that brings it.

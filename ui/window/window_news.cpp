@@ -83,7 +83,11 @@ void WindowNews::handleReply(const CommandReply& reply)
     }
     // The answers of a search belong to the correlation view.
     if (reply.segmentsAsked > 0 || asked.isEmpty()) return;
-    parts_.messages->showNews(tr("%1: %2").arg(asked, outcome));
+    // The log index is in the audit list. Some answers repeat the command's name.
+    const QString answer = reply.message.empty() ? tr("done") : engineText(reply.message);
+    const bool repeats = answer.startsWith(asked, Qt::CaseInsensitive);
+    parts_.messages->showNews(repeats ? asked + answer.mid(asked.size())
+                                      : tr("%1: %2").arg(asked, answer));
 }
 
 }  // namespace foreshard::ui

@@ -37,11 +37,11 @@ private Q_SLOTS:
         QSet<QString> names;
         for (const Page& page : pages()) {
             QVERIFY(!page.title.isEmpty());
-            QVERIFY2(!icon(page.name, theme).isNull(), qPrintable(page.name));
+            QVERIFY2(!icon(page.iconName(), theme).isNull(), qPrintable(page.name));
             names.insert(page.name);
         }
         QCOMPARE(names.size(), static_cast<qsizetype>(pages().size()));
-        QCOMPARE(MainWindow::viewNames().front(), QStringLiteral("board"));
+        QCOMPARE(MainWindow::viewNames().front(), QStringLiteral("overview"));
     }
 
     void eachPage_hasAButton_aMenuEntry_andAShortcut_thatLeadToIt()
@@ -55,9 +55,9 @@ private Q_SLOTS:
             QAbstractButton* button = buttons->button(index++);
             QVERIFY(button != nullptr);
             QCOMPARE(button->text(), page.title);
-            QVERIFY(window.showView(MainWindow::viewNames().back()));
+            QVERIFY(window.showView(pages().back().name));
             button->click();
-            QCOMPARE(window.currentView(), page.name);
+            QCOMPARE(window.currentView(), page.views.front().name);
             QVERIFY(button->isChecked());
             const QKeySequence keys = keyOfPage(static_cast<std::size_t>(index) - 1);
             const QList<QAction*> actions = window.allActions();
@@ -68,7 +68,7 @@ private Q_SLOTS:
             QCOMPARE((*found)->text(), page.title);
             QVERIFY(window.showView(MainWindow::viewNames().front()));
             (*found)->trigger();
-            QCOMPARE(window.currentView(), page.name);
+            QCOMPARE(window.currentView(), page.views.front().name);
         }
         QVERIFY(buttons->button(index) == nullptr);
     }

@@ -1,0 +1,3 @@
+if(TARGET fs_scripted_link)
+    fs_add_test(tst_overview SOURCES tst_overview.cpp DEPENDS fs_scripted_link fs_ui)
+endif()

@@ -1,0 +1,177 @@
+#include "ui/overview/job_stages.h"
+
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+#include <QRegularExpression>
+
+#include <algorithm>
+#include <cmath>
+
+namespace foreshard::ui {
+namespace {
+
+constexpr Ppm kNotableBackpressure = kOneNode / 10;
+constexpr int kUrisLengthMax = 4000;
+
+bool measuresFlow(const ClusterSnapshot& snapshot, StageMoment moment)
+{
+    return moment != StageMoment::kStored && snapshot.flow.measured;
+}
+
+// Most streams have a few bad rows; more than one in a hundred needs attention.
+bool isMany(std::uint64_t rows, std::uint64_t total) { return rows > total / 100; }
+
+StageFigure backpressureFigure(bool known, Ppm share)
+{
+    return {QObject::tr("Backpressure"), known ? formatPercent(share) : unknownText(),
+            known && share >= kNotableBackpressure};
+}
+
+JobStage sourceStage(const ClusterSnapshot& snapshot, StageMoment moment)
+{
+    static const QRegularExpression kBetween(QStringLiteral(" and (?=\\w+=)"));
+    const SourceSnapshot& source = snapshot.source;
+    JobStage stage;
+    stage.details = plainText(source.uri, kUrisLengthMax).split(kBetween);
+    stage.title = stage.details.size() > 1 ? QObject::tr("Sources") : QObject::tr("Source");
+    stage.view = QStringLiteral("streams");
+    stage.failed = !source.problem.empty() && !source.end;
+    if (stage.failed)
+        stage.state = QObject::tr("not reading");
+    else if (source.end)
+        stage.state = QObject::tr("ended");
+    else if (moment == StageMoment::kNow && snapshot.flow.unreadRecords > 0)
+        stage.state =
+            QObject::tr("%1 records unread").arg(formatCount(snapshot.flow.unreadRecords));
+    const bool now = moment == StageMoment::kNow;
+    stage.figures = {
+        {QObject::tr("Rows read"), formatCount(source.nextOffset)},
+        {QObject::tr("Rejected"), now ? formatCount(source.recordsRejected) : unknownText(),
+         now && isMany(source.recordsRejected, source.recordsIn)},
+        backpressureFigure(measuresFlow(snapshot, moment), snapshot.flow.sourceBlocked)};
+    return stage;
+}
+
+JobStage operatorStage(const OperatorSnapshot& one, const ClusterSnapshot& snapshot)
+{
+    JobStage stage;
+    stage.title = QObject::tr("Operator %1").arg(plainText(one.name, 24));
+    stage.details = QStringList{plainText(one.text)};
+    if (!one.timed) {
+        stage.figures = {{QObject::tr("Keys"), formatCount(one.figures.open)},
+                         {QObject::tr("State size"), formatBytes(one.figures.bytes)}};
+        return stage;
+    }
+    constexpr int kToSeconds = 19;
+    const QString watermark = one.watermarkMs == kNoTime
+                                  ? QObject::tr("none yet")
+                                  : formatEventTime(one.watermarkMs).left(kToSeconds);
+    stage.figures = {{QObject::tr("Watermark (UTC)"), watermark},
+                     {QObject::tr("Late rows"), formatCount(one.figures.late),
+                      isMany(one.figures.late, snapshot.source.nextOffset)}};
+    return stage;
+}
+
+// One stage for the operators from `first` on.
+JobStage remainingStage(const ClusterSnapshot& snapshot, std::size_t first)
+{
+    QStringList names;
+    std::uint64_t late = 0;
+    for (std::size_t i = first; i < snapshot.operators.size(); ++i) {
+        names.append(plainText(snapshot.operators[i].name, 24));
+        late = std::max(late, snapshot.operators[i].figures.late);
+    }
+    JobStage stage;
+    stage.title = QObject::tr("%1 more operators").arg(names.size());
+    stage.details = QStringList{names.join(QStringLiteral(", "))};
+    stage.figures = {
+        {QObject::tr("Late rows"), formatCount(late), isMany(late, snapshot.source.nextOffset)}};
+    return stage;
+}
+
+std::vector<JobStage> operatorStages(const ClusterSnapshot& snapshot, StageMoment moment)
+{
+    const std::size_t count = snapshot.operators.size();
+    const std::size_t named =
+        count > JobStages::kOperatorsMax ? JobStages::kOperatorsMax - 1 : count;
+    std::vector<JobStage> stages;
+    for (std::size_t i = 0; i < named; ++i)
+        stages.push_back(operatorStage(snapshot.operators[i], snapshot));
+    if (named < count) stages.push_back(remainingStage(snapshot, named));
+    if (stages.empty()) {
+        stages.emplace_back().title = QObject::tr("Operators");
+        stages.back().details = QStringList{QObject::tr("Details are on the Operators tab")};
+    }
+    const auto shards = static_cast<double>(std::max<std::size_t>(1, snapshot.shards.size()));
+    const Ppm blocked = clampPpm(snapshot.flow.shardsBlocked / shards * kOneNode);
+    for (JobStage& stage : stages) {
+        stage.view = QStringLiteral("operators");
+        stage.state = snapshot.shards.size() == 1
+                          ? QObject::tr("1 shard")
+                          : QObject::tr("%1 shards").arg(snapshot.shards.size());
+        stage.figures.push_back(backpressureFigure(measuresFlow(snapshot, moment), blocked));
+    }
+    return stages;
+}
+
+JobStage sinkStage(const SinkSnapshot& sink, StageMoment moment)
+{
+    static const QRegularExpression kBetween(QStringLiteral(", (?=\\w+:)"));
+    JobStage stage;
+    if (sink.uri.empty()) {
+        stage.title = QObject::tr("Results");
+        stage.details = QStringList{QObject::tr("Kept in the data directory")};
+        stage.state = moment == StageMoment::kNow ? QObject::tr("no sink") : QString();
+        stage.view = QStringLiteral("results");
+        return stage;
+    }
+    stage.details = plainText(sink.uri, kUrisLengthMax).split(kBetween);
+    stage.title = stage.details.size() > 1 ? QObject::tr("Sinks") : QObject::tr("Sink");
+    stage.view = QStringLiteral("streams");
+    const bool now = moment == StageMoment::kNow;
+    stage.failed = now && !sink.problem.empty();
+    if (stage.failed) stage.state = QObject::tr("not writing");
+    stage.figures = {
+        {QObject::tr("Rows written"), now ? formatCount(sink.rows) : unknownText()},
+        {QObject::tr("Pending"), now ? formatBytes(sink.pendingBytes) : unknownText()}};
+    return stage;
+}
+
+}  // namespace
+
+JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment)
+{
+    JobStages stages{sourceStage(snapshot, moment),
+                     {},
+                     operatorStages(snapshot, moment),
+                     {},
+                     sinkStage(snapshot.sink, moment)};
+    if (moment == StageMoment::kStored) return stages;
+    stages.input.rate = formatRate(snapshot.recordsPerSecond);
+    stages.input.flowing = snapshot.recordsPerSecond > 0;
+    const FlowSnapshot& flow = snapshot.flow;
+    if (!flow.measured) return stages;
+    stages.input.lag = QObject::tr("lag %1").arg(formatAge(flow.lagMs));
+    stages.input.blocked = flow.sourceBlocked >= kNotableBackpressure;
+    if (snapshot.sink.uri.empty()) return stages;
+    stages.output.rate =
+        QObject::tr("%1 rows/s").arg(formatNumber(std::ceil(flow.writtenPerSecond)));
+    stages.output.flowing = flow.writtenPerSecond > 0;
+    stages.output.blocked = flow.shardsBlocked > 0;
+    if (moment == StageMoment::kNow && snapshot.outputLatency.max > 0)
+        stages.output.lag =
+            QObject::tr("latency %1").arg(formatAge(snapshot.outputLatency.p50 / 1000));
+    return stages;
+}
+
+QString stageText(const JobStage& stage)
+{
+    QStringList lines = stage.details;
+    if (!stage.state.isEmpty()) lines.append(stage.state);
+    for (const StageFigure& figure : stage.figures)
+        lines.append(figure.label + QStringLiteral(": ") + figure.value);
+    return lines.join(u'\n');
+}
+
+}  // namespace foreshard::ui

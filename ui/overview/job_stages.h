@@ -1,0 +1,57 @@
+#pragma once
+// The stages of a job and the links between them, as texts for the job graph. Pure.
+#include "engine/model/snapshot.h"
+
+#include <QStringList>
+
+#include <cstdint>
+#include <vector>
+
+namespace foreshard::ui {
+
+struct StageFigure {
+    QString label;
+    QString value;
+    bool warning = false;
+    friend bool operator==(const StageFigure&, const StageFigure&) = default;
+};
+
+struct JobStage {
+    QString title;
+    QStringList details;  // one line each
+    QString state;
+    bool failed = false;
+    std::vector<StageFigure> figures;
+    QString view;  // that has more on this stage
+    friend bool operator==(const JobStage&, const JobStage&) = default;
+};
+
+struct StageLink {
+    QString rate;
+    QString lag;
+    bool flowing = false;
+    bool blocked = false;
+};
+
+struct JobStages {
+    static constexpr std::size_t kOperatorsMax = 3;  // the last stage sums up any further ones
+
+    JobStage source;
+    StageLink input;
+    std::vector<JobStage> operators;  // never empty
+    StageLink output;
+    JobStage sink;
+};
+
+// Determines which figures a snapshot really contains.
+enum class StageMoment : std::uint8_t {
+    kNow,
+    kPast,
+    kStored  // read from a data directory
+};
+
+JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment);
+// Everything that a stage shows, for screen readers and tool tips.
+QString stageText(const JobStage& stage);
+
+}  // namespace foreshard::ui

@@ -1,0 +1,35 @@
+#pragma once
+// StageCard draws one stage of the job graph. It is a button that leads to the details.
+#include "ui/overview/job_stages.h"
+#include "ui/theme/theme.h"
+
+#include <QAbstractButton>
+
+#include <vector>
+
+namespace foreshard::ui {
+
+class StageCard final : public QAbstractButton {
+    Q_OBJECT
+
+public:
+    StageCard(const Theme& theme, QWidget* parent);
+
+    void setStage(const JobStage& stage);
+    const JobStage& stage() const { return stage_; }
+    // Figures wrap into further rows instead of being cut.
+    int heightForWidth(int width) const override;
+
+protected:
+    void paintEvent(QPaintEvent* event) override;
+
+private:
+    int headHeight() const;
+    std::vector<QRect> figureRects(int width) const;
+    void paintHead(QPainter& painter) const;
+
+    const Theme& theme_;
+    JobStage stage_;
+};
+
+}  // namespace foreshard::ui

@@ -1,0 +1,20 @@
+#pragma once
+// The rows of a Tail as table cells, newest first. Pure.
+#include "engine/model/command.h"
+
+#include <QStringList>
+
+#include <vector>
+
+namespace foreshard::ui {
+
+struct TailTable {
+    QStringList headers;
+    std::vector<QStringList> rows;
+};
+
+TailTable inputTable(const std::vector<TailRow>& rows);
+// Has a column for each cell name that occurs. Long fractions are rounded.
+TailTable outputTable(const std::vector<TailRow>& rows);
+
+}  // namespace foreshard::ui

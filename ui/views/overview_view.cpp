@@ -1,0 +1,160 @@
+#include "ui/views/overview_view.h"
+
+#include "ui/bridge/outages.h"
+#include "ui/bridge/work_aside.h"
+#include "ui/overview/alerts_panel.h"
+#include "ui/overview/forecast_summary.h"
+#include "ui/overview/job_graph.h"
+#include "ui/overview/live_tail.h"
+#include "ui/theme/formatting.h"
+#include "ui/views/load_charts_panel.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace foreshard::ui {
+namespace {
+
+void drawFlowLine(LoadChartsPanel& chart, std::vector<ChartPoint> points, double leastAxis)
+{
+    std::erase_if(points, [](const ChartPoint& point) { return point.value < 0; });
+    double most = 0;
+    for (const ChartPoint& point : points)
+        most = std::max(most, point.value);
+    chart.setHighest(axisEnd(most, leastAxis), 2);
+    chart.setLine(0, points);
+}
+
+}  // namespace
+
+OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
+    : QScrollArea(parent), bridge_(bridge)
+{
+    constexpr int kWidthMin = 800;
+    setAccessibleName(tr("Overview"));
+    setWidgetResizable(true);
+    auto* page = new QWidget(this);
+    page->setMinimumWidth(kWidthMin);
+    setWidget(page);
+    graph_ = new JobGraph(theme, page);
+    rate_ = addChart(theme, tr("Records/s"));
+    lag_ = addChart(theme, tr("Lag, s"));
+    lag_->setToolTip(tr("How long the oldest unprocessed record has waited"));
+    forecast_ = new ForecastSummary(theme, page);
+    alerts_ = new AlertsPanel(bridge_, theme, page);
+    auto* row = new QHBoxLayout;
+    for (QWidget* panel : std::initializer_list<QWidget*>{rate_, lag_, forecast_, alerts_})
+        row->addWidget(panel, 1);
+    auto* column = new QVBoxLayout(page);
+    column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
+                               space::kUnit);
+    column->setSpacing(space::kBetweenCards);
+    column->addWidget(graph_);
+    column->addLayout(row, 4);
+    column->addWidget(new LiveTail(bridge_, theme, page), 5);
+    connect(graph_, &JobGraph::viewWanted, this,
+            [this](const QString& name) { Q_EMIT jumpWanted({.page = name}); });
+    connect(forecast_, &ForecastSummary::detailsWanted, this,
+            [this] { Q_EMIT jumpWanted({.page = QStringLiteral("forecast")}); });
+    connect(alerts_, &AlertsPanel::jumpWanted, this, &OverviewView::jumpWanted);
+    connect(&bridge_, &EngineBridge::figuresChanged, this, &OverviewView::refresh);
+    connect(&bridge_, &EngineBridge::linkChanged, this, &OverviewView::refresh);
+    connect(&theme, &Theme::changed, this, &OverviewView::refresh);
+}
+
+LoadChartsPanel* OverviewView::addChart(const Theme& theme, const QString& title)
+{
+    auto* chart =
+        new LoadChartsPanel(theme, title, {{LoadChartsPanel::Ink::kActual}}, false, widget());
+    chart->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
+    chart->setMinimumHeight(6 * space::kRowHeight);
+    connect(chart, &LoadChartsPanel::cursorMoved, this, [this](qint64 timeMs) {
+        cursorMs_ = timeMs;
+        if (bridge_.snapshot()) drawCharts();
+    });
+    connect(chart, &LoadChartsPanel::rangeDragged, this, [this](qint64 fromMs, qint64 toMs) {
+        bridge_.time().zoom({fromMs, toMs});
+    });
+    return chart;
+}
+
+void OverviewView::watch(const AlertWatch& alerts)
+{
+    watch_ = &alerts;
+    connect(watch_, &AlertWatch::raised, this, &OverviewView::refresh);
+}
+
+void OverviewView::showEvent(QShowEvent* event)
+{
+    QScrollArea::showEvent(event);
+    refresh();
+}
+
+void OverviewView::refresh()
+{
+    if (!isVisible() || !bridge_.snapshot()) return;
+    showGraph();
+    forecast_->refresh(bridge_);
+    if (watch_ != nullptr) alerts_->refresh(*watch_);
+    drawCharts();
+}
+
+void OverviewView::showGraph()
+{
+    const ClusterSnapshot& shown = *bridge_.snapshot();
+    if (bridge_.rewound()) return graph_->setStages(stagesOf(shown, StageMoment::kPast));
+    // Rates and lag are not forecast, so a future moment shows no such figures.
+    if (bridge_.showsFuture()) return graph_->setStages(stagesOf(shown, StageMoment::kStored));
+    if (bridge_.live() || bridge_.sight() == EngineSight::kRecorded)
+        return graph_->setStages(stagesOf(shown, StageMoment::kNow));
+    readStoredOperators();
+    ClusterSnapshot stored = shown;
+    stored.operators = storedOperators_;
+    graph_->setStages(stagesOf(stored, StageMoment::kStored));
+}
+
+void OverviewView::readStoredOperators()
+{
+    // Larger states are read only on request, on the Operators tab.
+    constexpr std::uint64_t kStateBytesMax = 256U << 20U;
+    const ClusterSnapshot& shown = *bridge_.snapshot();
+    const bool changing = bridge_.sight() == EngineSight::kElsewhere;
+    if (changing) storedOperators_.clear();
+    if (changing || !bridge_.insight().results || shown.checkpointBytes > kStateBytesMax) return;
+    if (std::exchange(storedMs_, shown.wallMs) == shown.wallMs) return;
+    workAside(this, bridge_.insight().results(ResultQuestion{.most = 0}),
+              [this](const Result<ResultRows>& answer) {
+                  storedOperators_ =
+                      answer.ok() ? answer->operators : std::vector<OperatorSnapshot>{};
+                  refresh();
+              });
+}
+
+void OverviewView::drawCharts()
+{
+    constexpr std::size_t kPoints = kChartPointsMax / 3;
+    const auto& samples = bridge_.history().cluster();
+    const WallRange range = bridge_.time().visible();
+    for (LoadChartsPanel* chart : {rate_, lag_}) {
+        chart->setTime(bridge_);
+        chart->setCursor(cursorMs_);
+    }
+    const auto rateOf = [](const ClusterSample& one) { return one.recordsPerSecond; };
+    const auto secondsOf = [](const ClusterSample& one) {
+        return one.flow.measured ? static_cast<double>(one.flow.lagMs) / 1000 : -1;
+    };
+    drawFlowLine(*rate_, decimate(samples, range.fromMs, range.toMs, kPoints, rateOf), 10);
+    drawFlowLine(*lag_, decimate(samples, range.fromMs, range.toMs, kPoints, secondsOf), 2);
+    const WallMillis at = cursorMs_ > 0 ? cursorMs_ : bridge_.snapshot()->wallMs;
+    const bool known = cursorMs_ > 0 || (bridge_.live() && !bridge_.showsFuture());
+    const ClusterSample* sample = known && outageAt(bridge_.history().outages(), at) == nullptr
+                                      ? sampleAt(samples, at)
+                                      : nullptr;
+    const QString rate = sample != nullptr ? formatRate(sample->recordsPerSecond) : unknownText();
+    const QString lag =
+        sample != nullptr && sample->flow.measured ? formatAge(sample->flow.lagMs) : unknownText();
+    rate_->setWords(rate, rate);
+    lag_->setWords(lag, lag);
+}
+
+}  // namespace foreshard::ui

@@ -1,0 +1,52 @@
+#pragma once
+// The first page: the job as a graph, its throughput and lag, the forecast, alerts and recent
+// records. Qt thread only.
+#include "ui/bridge/alert_watch.h"
+#include "ui/bridge/engine_bridge.h"
+#include "ui/theme/theme.h"
+
+#include <QScrollArea>
+
+namespace foreshard::ui {
+
+class AlertsPanel;
+class ForecastSummary;
+class JobGraph;
+class LoadChartsPanel;
+
+class OverviewView final : public QScrollArea {
+    Q_OBJECT
+
+public:
+    OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* parent = nullptr);
+
+    // Borrows the window's alerts.
+    void watch(const AlertWatch& alerts);
+
+Q_SIGNALS:
+    void jumpWanted(const foreshard::ui::Target& target);
+
+protected:
+    void showEvent(QShowEvent* event) override;
+
+private:
+    LoadChartsPanel* addChart(const Theme& theme, const QString& title);
+    void refresh();
+    void showGraph();
+    void readStoredOperators();
+    void drawCharts();
+
+    EngineBridge& bridge_;
+    const AlertWatch* watch_ = nullptr;
+    JobGraph* graph_ = nullptr;
+    LoadChartsPanel* rate_ = nullptr;
+    LoadChartsPanel* lag_ = nullptr;
+    ForecastSummary* forecast_ = nullptr;
+    AlertsPanel* alerts_ = nullptr;
+    WallMillis cursorMs_ = 0;
+    // The snapshot of a stopped job has no operators: they are read from its checkpoints.
+    std::vector<OperatorSnapshot> storedOperators_;
+    WallMillis storedMs_ = 0;
+};
+
+}  // namespace foreshard::ui
