@@ -377,6 +377,27 @@ void addLoadHistory(CLI::App& ctl, const Flags& flags, int& exitCode)
     });
 }
 
+void addSavepoints(CLI::App& ctl, const Flags& flags, int& exitCode)
+{
+    ctl.add_subcommand("savepoints", "list the savepoints and the disk space that they keep")
+        ->callback([flags, &exitCode] { exitCode = show(*flags, "savepoints"); });
+    CLI::App* group = ctl.add_subcommand("savepoint", "create, restore or release a savepoint");
+    group->require_subcommand(1);
+    const auto add = [&](SavepointAction action, const char* help) {
+        return group->add_subcommand(nameOf(action), help)->callback([flags, action, &exitCode] {
+            exitCode = tell(*flags, SavepointCommand{action, flags->word, ShardId{flags->shard},
+                                                     CheckpointId{flags->checkpoint}});
+        });
+    };
+    CLI::App* create = add(SavepointAction::kCreate, "keep a shard's checkpoint until released");
+    create->add_option("shard", flags->shard)->required();
+    addOption(*create, "name NAME", flags->word, "name of the savepoint (savepoint-N)");
+    create->add_option("--checkpoint", flags->checkpoint, "checkpoint id (the newest)");
+    for (CLI::App* command : {add(SavepointAction::kRestore, "restore a shard to its savepoint"),
+                              add(SavepointAction::kRelease, "stop keeping a savepoint")})
+        addOption(*command, "name NAME", flags->word, "name from `savepoints`")->required();
+}
+
 void addIsolate(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     CLI::App* command = ctl.add_subcommand("isolate", "give a key's slot a shard of its own");
@@ -539,6 +560,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addChanges(*ctl, flags, exitCode);
     addAutoscaling(*ctl, flags, exitCode);
     addMachines(*ctl, flags, exitCode);
+    addSavepoints(*ctl, flags, exitCode);
     addLoadHistory(*ctl, flags, exitCode);
     ctl->add_subcommand("tail", "show recent input records and output rows")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, TailCommand{}); });

@@ -216,6 +216,9 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     FS_TRY_STATUS(storeStreamNumbers(disk, folder, numbers));
     for (const auto& [slot, sink] : change.sinks.omitted)
         say("sink " + sink.uri + " is detached and keeps the old job's outputs", Tone::kWarning);
+    FS_TRY(const ControlState old, SingleControlLog::read(disk, data));
+    for (const Savepoint& savepoint : old.savepoints)
+        say("savepoint '" + savepoint.name + "' is released with the old job", Tone::kWarning);
     return switchToBuiltJob(disk, data);
 }
 
@@ -266,10 +269,12 @@ Result<std::string> describeJobChange(const EngineHostOptions& options, bool rep
     if (!change->needsReprocessing() && !reprocess) return describeImmediate(*change);
     FS_TRY_STATUS(checkReprocessable(disk, *change, options));
     FS_TRY(const Archive archive, Archive::open(disk, options.control.dataDirectory));
+    FS_TRY(const ControlState old, SingleControlLog::read(disk, options.control.dataDirectory));
     return std::string(change->ofJob                 ? "reprocess: the job has changed"
                        : change->needsReprocessing() ? "reprocess: the sink has changed"
                                                      : "reprocess: as requested")
            + (reprocess ? "" : "; this needs --reprocess")
+           + (old.savepoints.empty() ? "" : "; all savepoints are released")
            + (archive.begin() > 0 ? "; " + partialNote(archive) : "");
 }
 

@@ -4,6 +4,7 @@
 #include "app/report/machine_report.h"
 #include "app/report/operator_report.h"
 #include "app/report/plan_report.h"
+#include "app/report/savepoint_report.h"
 #include "app/report/source_report.h"
 #include "app/report/text_line.h"
 #include "engine/model/plain_text.h"
@@ -299,6 +300,7 @@ Json fullJson(const ClusterSnapshot& s)
     json["proposals"] = proposalsJson(s);
     json["operators"] = operatorsJson(s);
     json["drills"] = drillsJson(s);
+    json["savepoints"] = savepointsJson(s);
     json["policy"] = textOf(s.policy);
     json["checkpoints"] = {{"count", s.checkpointCount},
                            {"bytes", s.checkpointBytes},
@@ -548,6 +550,7 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
     if (part == "nodes") return nodeLines(s);
     if (part == "raft") return raftLines(s);
     if (part == "checkpoints") return checkpointLines(s);
+    if (part == "savepoints") return savepointLines(s);
     if (part == "events") return eventLines(s);
     if (part == "plans") return planLines(s);
     if (part == "proposals") return proposalLines(s);

@@ -1,7 +1,9 @@
 #include "engine/archive/directory_picture.h"
 
 #include "engine/archive/archive.h"
+#include "engine/box/box_opening.h"
 #include "engine/control/log/leader_history.h"
+#include "engine/control/log/savepoints.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/wire/codec.h"
@@ -120,6 +122,37 @@ Status addShards(const Archive& archive, const ManifestCore& manifest,
     return {};
 }
 
+// The segments with records after the checkpoint, if its shard has any.
+std::uint64_t boxBytesAfter(const BoxCatalog& catalog, const CheckpointInfo& checkpoint)
+{
+    std::uint64_t bytes = 0;
+    bool needed = false;
+    for (const CatalogSegment& segment : catalog.segments()) {
+        if (segment.summary.endOffset > checkpoint.offset) bytes += segment.file.bytes;
+        for (const FrameRun& run : segment.summary.runs)
+            needed = needed || (run.shard == checkpoint.shard && run.last > checkpoint.n);
+    }
+    return needed ? bytes : 0;
+}
+
+void addRestorePoints(const BoxCatalog& catalog, const ControlState& known,
+                      ClusterSnapshot& snapshot)
+{
+    std::map<ShardId, FrameNo> deleted = deletedFrames(catalog);
+    for (ShardSnapshot& shard : snapshot.shards) {
+        deleted.try_emplace(shard.id, shard.applied);  // none of its frames is stored
+        shard.restorable =
+            restorableCheckpoints(known, known.assignment.shards.at(shard.id), deleted[shard.id]);
+    }
+    for (const Savepoint& savepoint : known.savepoints) {
+        SavepointSnapshot shown = snapshotOf(known, savepoint, deleted[savepoint.checkpoint.shard]);
+        if (shown.state != SavepointState::kResharded)
+            shown.boxBytes = boxBytesAfter(catalog, savepoint.checkpoint);
+        snapshot.savepoints.push_back(std::move(shown));
+    }
+    snapshot.listsRestorable = true;
+}
+
 void addFromFiles(Disk& disk, const Archive& archive, const AssignmentState& assignment,
                   ClusterSnapshot& snapshot)
 {
@@ -179,6 +212,7 @@ Result<DirectoryPicture> readPicture(Disk& disk, const DataDirectory& dataDirect
     snapshot.source.end = sight == EngineSight::kEnded && sourceEnded(snapshot.events);
     snapshot.wallMs = lastTrace(snapshot, told.samplesUntilMs);
     FS_TRY_STATUS(addShards(archive, manifest, assignment, snapshot));
+    addRestorePoints(archive.catalog(), known, snapshot);
     return picture;
 }
 

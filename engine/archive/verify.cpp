@@ -7,6 +7,7 @@
 #include "engine/box/indexed_segment.h"
 #include "engine/checkpoint/checkpoint_store.h"
 #include "engine/control/log/control_reader.h"
+#include "engine/control/log/savepoints.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/journal/journal.h"
@@ -220,7 +221,10 @@ private:
             return {};
         }
         report_.shards = known->assignment.shards.size();
-        for (const CheckpointInfo& info : known->checkpoints.all()) {
+        std::vector<CheckpointInfo> kept = known->checkpoints.all();
+        for (const CheckpointInfo& info : pinnedCheckpoints(*known))
+            if (std::ranges::count(kept, info.id, &CheckpointInfo::id) == 0) kept.push_back(info);
+        for (const CheckpointInfo& info : kept) {
             ++report_.checkpoints;
             const Status status = CheckpointStore::readKept(
                 disk_, data_, info, [](const CheckpointData&) { return Status{}; });

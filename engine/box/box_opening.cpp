@@ -136,6 +136,7 @@ Result<FoundBoxes> Opening::run(const BoxStore::Truncated& truncated)
         FS_TRY_STATUS(openBox(BoxId{i}).during("open buffer box " + std::to_string(i)));
     FS_TRY_STATUS(cutTornBatches());
     FS_TRY_STATUS(adopt(truncated));
+    result_.deleted = deletedFrames(catalog_);
     return std::move(result_);
 }
 
@@ -307,6 +308,11 @@ Status Opening::sealIndex(BoxId id, std::uint64_t segment, const SegmentIndex& i
 }
 
 }  // namespace
+
+std::map<ShardId, FrameNo> deletedFrames(const BoxCatalog& catalog)
+{
+    return floorsOf(catalog, {});
+}
 
 Result<FoundBoxes> openBoxes(Env& env, const BoxStore::Options& options,
                              const BoxStore::Truncated& truncated, BoxCore& core, Boxes& boxes)

@@ -11,6 +11,19 @@ namespace {
 
 std::uint64_t oldestOf(const Box& box) { return box.journal->segmentBytes().begin()->first; }
 
+// Empty if the segment is unreadable; a restore then finds out which frames are missing.
+std::vector<FrameRun> runsOfOldest(Disk& disk, BoxId id, const Box& box)
+{
+    const auto [segment, bytes] = *box.journal->segmentBytes().begin();
+    if (const auto recent = box.unindexed.find(segment); recent != box.unindexed.end())
+        return summarize(recent->second).runs;
+    const IndexedSegment files(disk, box.journal->directory(), id, {segment, bytes, {}});
+    if (const Result<SegmentSummary> summary = files.readSummary(); summary.ok())
+        return summary->runs;
+    const Result<FrameList> frames = files.frames();
+    return frames.ok() ? summarize(*frames).runs : std::vector<FrameRun>{};
+}
+
 }  // namespace
 
 bool BoxRetention::mayGo(BoxId id, std::uint64_t segment) const
@@ -19,7 +32,8 @@ bool BoxRetention::mayGo(BoxId id, std::uint64_t segment) const
     if (segment == box.journal->currentSegment() || core_.retainedFrames(id, segment) > 0)
         return false;
     const auto last = box.lastBatchOf.find(segment);
-    return last == box.lastBatchOf.end() || last->second + kBatchesKept <= durableBatch_;
+    if (last == box.lastBatchOf.end()) return true;
+    return last->second + kBatchesKept <= durableBatch_ && last->second < heldBatch_;
 }
 
 WallMillis BoxRetention::newestFrameOf(BoxId id, std::uint64_t segment) const
@@ -50,16 +64,17 @@ void BoxRetention::apply(std::uint64_t durableBatch)
 {
     durableBatch_ = durableBatch;
     if (limits_.bytes == 0 && limits_.age.count() == 0) return;
+    heldBatch_ = holds_.oldestBatch();
     const WallMillis now = env_.strand.wallNow();
     for (auto& [id, box] : boxes_) {
         while (mayGo(id, oldestOf(box)) && isTooOld(id, oldestOf(box), now)) {
-            if (!removeOldest(box)) return;  // the next call of apply() tries again
+            if (!expireOldest(id)) return;  // the next call of apply() tries again
         }
     }
     if (limits_.bytes == 0) return;
     for (std::uint64_t total = diskBytes(); total > limits_.bytes; total = diskBytes()) {
         const std::optional<BoxId> next = nextToGo(total > 2 * limits_.bytes);
-        if (!next || !removeOldest(boxes_.at(*next))) return;
+        if (!next || !expireOldest(*next)) return;
     }
 }
 
@@ -72,6 +87,27 @@ void BoxRetention::dropBefore(std::uint64_t batch)
             if (!removeOldest(box)) return;
         }
     }
+}
+
+FrameNo BoxRetention::deletedN(ShardId shard) const
+{
+    const auto found = deleted_.find(shard);
+    return found == deleted_.end() ? 0 : found->second;
+}
+
+void BoxRetention::noteDeleted(ShardId shard, FrameNo n)
+{
+    if (n > deletedN(shard)) deleted_[shard] = n;
+}
+
+bool BoxRetention::expireOldest(BoxId id)
+{
+    Box& box = boxes_.at(id);
+    const std::vector<FrameRun> runs = runsOfOldest(env_.disk, id, box);
+    if (!removeOldest(box)) return false;
+    for (const FrameRun& run : runs)
+        noteDeleted(run.shard, run.last);
+    return true;
 }
 
 bool BoxRetention::removeOldest(Box& box)

@@ -3,6 +3,7 @@
 // segments, the oldest of all boxes first, once a limit is passed. A segment that recovery still
 // needs, and one with a batch of the newest few, is never removed. Lives on the edge's strand.
 #include "engine/box/box.h"
+#include "engine/box/box_holds.h"
 
 #include <chrono>
 #include <cstdint>
@@ -30,6 +31,10 @@ public:
     // No batch from this one on has lost a part.
     std::uint64_t wholeFrom() const { return wholeFrom_; }
     void beginAt(std::uint64_t batch) { wholeFrom_ = batch; }
+    BoxHolds& holds() { return holds_; }
+    // The shard's newest frame that is no longer stored; 0: none.
+    FrameNo deletedN(ShardId shard) const;
+    void noteDeleted(ShardId shard, FrameNo n);
 
 private:
     bool mayGo(BoxId id, std::uint64_t segment) const;
@@ -39,6 +44,8 @@ private:
     bool isTooOld(BoxId id, std::uint64_t segment, WallMillis now);
     WallMillis newestFrameOf(BoxId id, std::uint64_t segment) const;
     bool removeOldest(Box& box);
+    // Also notes which frames the segment had.
+    bool expireOldest(BoxId id);
     std::uint64_t diskBytes() const;
 
     Env& env_;
@@ -47,6 +54,9 @@ private:
     Limits limits_;
     std::uint64_t durableBatch_ = 0;
     std::uint64_t wholeFrom_ = 1;
+    BoxHolds holds_{env_.disk, core_, boxes_};
+    std::uint64_t heldBatch_ = BoxHolds::kNoBatch;
+    std::map<ShardId, FrameNo> deleted_;
 };
 
 }  // namespace foreshard

@@ -2,7 +2,6 @@
 
 #include "engine/base/crash_point.h"
 #include "engine/box/box_opening.h"
-#include "engine/box/frame_search.h"
 #include "engine/box/indexed_segment.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -101,6 +100,8 @@ Result<std::unique_ptr<BoxStore>> BoxStore::open(Env& env, Options options,
     store->lastBatchFound_ = std::move(found.lastFrames);
     store->lastBatch_ = store->durableBatch_ = found.lastBatch;
     store->retention_.beginAt(found.wholeFrom);
+    for (const auto& [shard, n] : found.deleted)
+        store->retention_.noteDeleted(shard, n);
     if (store->options_.compress) shrinkSealed(env.disk, store->boxes_);
     return store;
 }
@@ -322,21 +323,31 @@ void BoxStore::truncate(ShardId shard, FrameNo n)
     applyRetention();
 }
 
-void BoxStore::startBehind(ShardId shard, FrameNo n) { core_.startBehind(shard, n); }
-
-Result<BoxStore::Missing> BoxStore::retainFrom(ShardId shard, FrameNo fromN, bool dryRun)
+void BoxStore::startBehind(ShardId shard, FrameNo n)
 {
+    core_.startBehind(shard, n);
+    retention_.noteDeleted(shard, n);
+}
+
+Result<BoxStore::Missing> BoxStore::retainFrom(ShardId shard, FrameNo fromN, bool dryRun,
+                                               FoundFrames found)
+{
+    // Truncation and retention may have advanced since `found` was made.
     const FrameNo first = core_.firstRetained(shard);
-    FS_TRY(const auto found, findStoredFrames(env_.disk, boxes_, shard, fromN, first));
+    const FrameNo rest = found.empty() ? fromN : found.rbegin()->first + 1;
+    FS_TRY(FoundFrames later, findStoredFrames(env_.disk, boxes_, shard, rest, first));
+    found.merge(later);
     std::vector<FrameEntry> frames;
-    for (FrameNo n = fromN; n < first; ++n) {
-        const auto frame = found.find(n);
-        if (frame == found.end()) {
-            const auto next = found.upper_bound(n);
-            return Missing{n, next == found.end() ? first - 1 : next->first - 1};
-        }
-        frames.push_back(frame->second);
+    frames.reserve(found.size());
+    FrameNo next = fromN;
+    for (const auto& [n, frame] : found) {
+        if (n >= first) break;
+        if (!boxes_.at(frame.place.box).lastBatchOf.contains(frame.place.segment)) continue;
+        if (n != next) return Missing{next, n - 1};
+        frames.push_back(frame);
+        ++next;
     }
+    if (next < first) return Missing{next, first - 1};
     if (dryRun) return Missing{};
     core_.retainAgain(shard, frames);
     core_.savedOnly(shard, fromN - 1);

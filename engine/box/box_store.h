@@ -8,6 +8,7 @@
 #include "engine/box/box_frame.h"
 #include "engine/box/box_retention.h"
 #include "engine/box/frame_cache.h"
+#include "engine/box/frame_search.h"
 #include "engine/box/whole_batches.h"
 #include "engine/correlation/segment_index.h"
 #include "engine/env/env.h"
@@ -100,8 +101,10 @@ public:
     // Retains the shard's frames from `fromN` on again, truncated or not, for a shard that is set
     // back to a checkpoint at `fromN - 1`. When frames of them are gone, their first run is
     // returned and nothing is retained. With `dryRun` nothing is retained either way. kCorrupt
-    // names file and offset.
-    Result<Missing> retainFrom(ShardId shard, FrameNo fromN, bool dryRun);
+    // names file and offset. `found`: what a FrameSearch from `fromN` on has found already.
+    Result<Missing> retainFrom(ShardId shard, FrameNo fromN, bool dryRun, FoundFrames found = {});
+    const Boxes& boxes() const { return boxes_; }
+    BoxRetention& retention() { return retention_; }
     // See BoxCore: a shard whose frames are all gone starts behind its checkpoint.
     void startBehind(ShardId shard, FrameNo n);
     std::uint64_t diskBytes() const;

@@ -7,37 +7,48 @@
 
 namespace foreshard {
 
-Result<std::map<FrameNo, FrameEntry>> findStoredFrames(Disk& disk, const Boxes& boxes,
-                                                       ShardId shard, FrameNo from, FrameNo to)
+FrameSearch::FrameSearch(Disk& disk, const Boxes& boxes, ShardId shard, FrameNo from, FrameNo to)
+    : disk_(disk), boxes_(boxes), shard_(shard), from_(from), to_(to)
 {
-    std::vector<std::tuple<std::uint64_t, BoxId, std::uint64_t>> newestFirst;
     for (const auto& [id, box] : boxes)
         for (const auto& [segment, batch] : box.lastBatchOf)
-            newestFirst.emplace_back(batch, id, segment);
-    std::sort(newestFirst.rbegin(), newestFirst.rend());
-    std::map<FrameNo, FrameEntry> found;
-    const auto take = [&](const FrameEntry& frame) {
-        if (frame.shard == shard && frame.n >= from && frame.n < to) found[frame.n] = frame;
+            segments_.emplace_back(batch, id, segment);
+    std::ranges::sort(segments_);
+}
+
+Status FrameSearch::step()
+{
+    const auto keep = [this](const FrameEntry& frame) {
+        if (frame.shard == shard_ && frame.n >= from_ && frame.n < to_) found_[frame.n] = frame;
     };
-    const auto overlaps = [&](const FrameRun& run) {
-        return run.shard == shard && run.last >= from && run.first < to;
+    const auto overlaps = [this](const FrameRun& run) {
+        return run.shard == shard_ && run.last >= from_ && run.first < to_;
     };
-    for (const auto& [batch, id, segment] : newestFirst) {
-        if (from + found.size() >= to) break;
-        const Box& box = boxes.at(id);
-        if (const auto recent = box.unindexed.find(segment); recent != box.unindexed.end()) {
-            recent->second.forEach(take);
-            continue;
-        }
-        const IndexedSegment files(disk, box.journal->directory(), id,
-                                   {segment, box.journal->segmentBytes().at(segment), {}});
-        const Result<SegmentSummary> summary = files.readSummary();
-        if (summary.ok() && std::ranges::none_of(summary->runs, overlaps)) continue;
-        const Result<FrameList> frames = files.frames();
-        if (frames.ok()) frames->forEach(take);
-        if (!frames.ok() && frames.error().code != Errc::kNotFound) return frames.error();
+    const auto [batch, id, segment] = segments_.back();
+    segments_.pop_back();
+    const Box& box = boxes_.at(id);
+    const auto bytes = box.journal->segmentBytes().find(segment);
+    if (bytes == box.journal->segmentBytes().end()) return {};  // retention has deleted it
+    if (const auto recent = box.unindexed.find(segment); recent != box.unindexed.end()) {
+        recent->second.forEach(keep);
+        return {};
     }
-    return found;
+    const IndexedSegment files(disk_, box.journal->directory(), id, {segment, bytes->second, {}});
+    const Result<SegmentSummary> summary = files.readSummary();
+    if (summary.ok() && std::ranges::none_of(summary->runs, overlaps)) return {};
+    const Result<FrameList> frames = files.frames();
+    if (frames.ok()) frames->forEach(keep);
+    if (!frames.ok() && frames.error().code != Errc::kNotFound) return frames.error();
+    return {};
+}
+
+Result<FoundFrames> findStoredFrames(Disk& disk, const Boxes& boxes, ShardId shard, FrameNo from,
+                                     FrameNo to)
+{
+    FrameSearch search(disk, boxes, shard, from, to);
+    while (!search.done())
+        FS_TRY_STATUS(search.step());
+    return search.take();
 }
 
 }  // namespace foreshard

@@ -25,6 +25,14 @@ std::string autoscaleText(const AutoscaleCommand& command)
     return std::string("autoscale ") + (command.setsMode ? nameOf(command.mode) : "settings");
 }
 
+std::string savepointText(const SavepointCommand& command)
+{
+    std::string text = std::string(nameOf(command.action)) + " savepoint";
+    if (!command.name.empty()) text += " '" + printable(command.name) + "'";
+    return command.action == SavepointAction::kCreate ? text + " of " + nameOf(command.shard)
+                                                      : text;
+}
+
 std::string expectText(const ExpectCommand& command)
 {
     if (command.cancel != 0) return "cancel expectation " + std::to_string(command.cancel);
@@ -82,6 +90,7 @@ std::string textOf(const CommandBody& body)
                    },
                    [](const AutoscaleCommand& m) { return autoscaleText(m); },
                    [](const ExpectCommand& m) { return expectText(m); },
+                   [](const SavepointCommand& m) { return savepointText(m); },
                    [](const StopCommand&) { return std::string("stop"); },
                    [](const SplitCommand& m) {
                        return "split " + nameOf(m.shard) + ", with the new shard on "

@@ -1,6 +1,7 @@
 #include "engine/control/repository_keeper.h"
 
 #include "engine/checkpoint/checkpoint_object.h"
+#include "engine/control/log/savepoints.h"
 
 #include <algorithm>
 #include <tuple>
@@ -15,7 +16,7 @@ constexpr Nanos kTroubleLasts = 1s;  // or its end does, before it is said
 constexpr std::size_t kRemovedAtOnce = 256;
 
 // The reverse of CheckpointCore::mayList(), as far as that can never change again. A shard is set
-// back only to what is listed.
+// back only to what is listed or pinned.
 bool isGarbage(const ControlState& state, const CheckpointObject& object)
 {
     const StoredAt& at = object.at;
@@ -84,9 +85,13 @@ void RepositoryKeeper::listed(const Result<std::vector<std::string>>& names)
     if (!names.ok()) return;  // that is its trouble
     const std::map<std::string, Instant> before = std::exchange(garbageSince_, {});
     std::vector<std::string> due;
+    std::map<ShardId, std::vector<StoredAt>> pinned;
+    for (const CheckpointInfo& info : pinnedCheckpoints(state_))
+        pinned[info.shard].push_back(storedAt(info));
     for (const std::string& name : *names) {
         const std::optional<CheckpointObject> object = objectNamed(name);
         if (!object || !isGarbage(state_, *object)) continue;
+        if (std::ranges::count(pinned[object->at.shard], object->at) > 0) continue;
         const auto known = before.find(name);
         const Instant since = known == before.end() ? now : known->second;
         garbageSince_.emplace_hint(garbageSince_.end(), name, since);

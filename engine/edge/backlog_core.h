@@ -25,16 +25,30 @@ public:
     void add(const BoxCore& boxes, ShardId shard, FrameNo n, double nanos,
              std::uint64_t plainBytes = 0)
     {
+        Work& work = work_[shard];
+        work.nanos += nanos;
+        if (replays_.contains(shard)) {
+            settled_[shard] = n;
+            return work.frames.push_back({n, nanos, 0});
+        }
         const std::uint64_t stored = boxes.find(shard, n)->place.size;
         const std::uint64_t counted = std::max(stored, plainBytes);
         bytes_ += counted;
-        Work& work = work_[shard];
-        work.nanos += nanos;
         work.frames.push_back({n, nanos, counted - stored});
+    }
+    // The shard was restored to frame `n`. Its bytes do not count for as long as it gains on the
+    // input: a long replay would otherwise fill the backlog and stop reading for all shards.
+    void beginReplay(const BoxCore& boxes, ShardId shard, FrameNo n)
+    {
+        const FrameNo last = boxes.lastAppended(shard);
+        if (n >= last) return;
+        settle(boxes, shard, last);
+        replays_[shard] = {n, last};
     }
     // The shard's frames up to `upTo` are applied. To be called before they leave the box.
     void settle(const BoxCore& boxes, ShardId shard, FrameNo upTo)
     {
+        advanceReplay(boxes, shard, upTo);
         FrameNo& settled = settled_[shard];
         for (FrameNo n = settled + 1; n <= upTo; ++n) {
             const FrameEntry* frame = boxes.find(shard, n);
@@ -63,6 +77,22 @@ public:
     std::uint64_t bytesAtStart() const { return atStart_; }
 
 private:
+    // The frames (from, to] that were waiting when the round began.
+    struct ReplayRound {
+        FrameNo from = 0;
+        FrameNo to = 0;
+    };
+    void advanceReplay(const BoxCore& boxes, ShardId shard, FrameNo applied)
+    {
+        const auto replay = replays_.find(shard);
+        if (replay == replays_.end() || applied < replay->second.to) return;
+        const FrameNo last = boxes.lastAppended(shard);
+        if (applied < last && last - applied < replay->second.to - replay->second.from)
+            replay->second = {applied, last};
+        else
+            replays_.erase(replay);
+    }
+
     struct Work {
         struct Part {
             FrameNo n = 0;
@@ -74,6 +104,7 @@ private:
     };
 
     std::map<ShardId, FrameNo> settled_;
+    std::map<ShardId, ReplayRound> replays_;
     std::map<ShardId, Work> work_;
     std::uint64_t bytes_ = 0;
     std::uint64_t atStart_ = 0;

@@ -1,5 +1,6 @@
 #include "engine/edge/box_start.h"
 
+#include "engine/control/log/savepoints.h"
 #include "engine/control/log/single_control_log.h"
 
 namespace foreshard {
@@ -41,6 +42,7 @@ Result<StartedBoxes> startBoxes(Env& env, const DataDirectory& dataDirectory,
     };
     FS_TRY(started.boxes, BoxStore::open(env, options, truncated));
     BoxStore& boxes = *started.boxes;
+    boxes.retention().holds().set(frameHolds(known));
     FS_TRY_STATUS(checkNothingIsMissing(manifest, boxes, options.directory));
     for (const CheckpointInfo& info : manifest.all()) {
         if (info.state == CheckpointState::kInvalidated) continue;

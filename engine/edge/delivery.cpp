@@ -39,6 +39,8 @@ void Delivery::onSubscribe(const Subscribe& subscribe)
             return fail_(status.error());
         // The frames before `fromN` are applied, even when every Applied for them was lost.
         backlog_.settle(boxes_.core(), shard, subscribe.fromN - 1);
+        if (restored_.erase(shard) > 0)
+            backlog_.beginReplay(boxes_.core(), shard, subscribe.fromN - 1);
         core_.begin(subscribe);
     }
     env_.network.send("edge", nodeAddress(subscribe.node),
@@ -109,6 +111,28 @@ void Delivery::onApplied(const Applied& applied)
 
 void Delivery::onRetain(const Retain& retain)
 {
+    const ShardId shard = retain.shard;
+    if (fences_.judgeRetain(shard, retain.fence) != FenceGate::Retaining::kNew)
+        return answerRetain(retain, FoundFrames{});
+    if (searches_.contains(shard)) return;  // control repeats its request
+    searches_.try_emplace(shard, retain,
+                          FrameSearch(env_.disk, boxes_.boxes(), shard, retain.fromN,
+                                      boxes_.core().firstRetained(shard)));
+    continueSearch(shard);
+}
+
+void Delivery::continueSearch(ShardId shard)
+{
+    auto& [retain, search] = searches_.at(shard);
+    const Status status = search.done() ? Status{} : search.step();
+    if (status.ok() && !search.done())
+        return env_.strand.post(lifetime_.guard([this, shard] { continueSearch(shard); }));
+    answerRetain(retain, status.ok() ? Result<FoundFrames>(search.take()) : status.error());
+    searches_.erase(shard);
+}
+
+void Delivery::answerRetain(const Retain& retain, Result<FoundFrames> found)
+{
     const FenceGate::Retaining judged = fences_.judgeRetain(retain.shard, retain.fence);
     if (judged == FenceGate::Retaining::kLate) return;
     Retained retained;
@@ -117,12 +141,16 @@ void Delivery::onRetain(const Retain& retain)
     retained.lastN = boxes_.core().lastDurable(retain.shard);
     if (judged == FenceGate::Retaining::kNew) {
         const Result<BoxStore::Missing> missing =
-            boxes_.retainFrom(retain.shard, retain.fromN, retain.dryRun);
+            found.ok()
+                ? boxes_.retainFrom(retain.shard, retain.fromN, retain.dryRun, std::move(*found))
+                : found.error();
         if (missing.ok()) {
             retained.missingFirst = missing->first;
             retained.missingLast = missing->last;
-            if (missing->first == 0 && !retain.dryRun)
+            if (missing->first == 0 && !retain.dryRun) {
                 fences_.noteRetained(retain.shard, retain.fence);
+                restored_.insert(retain.shard);
+            }
         } else {
             retained.failure = missing.error();
         }

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -43,6 +44,9 @@ public:
 
 private:
     void onFollower(const Subscribe& subscribe);
+    // One segment per turn of the strand, so that the other shards are served in between.
+    void continueSearch(ShardId shard);
+    void answerRetain(const Retain& retain, Result<FoundFrames> found);
     // Retains truncated frames again for a subscriber that restores an older checkpoint.
     Status retainAgain(const Subscribe& subscribe);
     void deliver(ShardId shard);
@@ -59,6 +63,9 @@ private:
     FenceGate fences_;
     std::size_t turns_ = 0;
     std::map<ShardId, Instant> held_;  // back, until then
+    std::map<ShardId, std::pair<Retain, FrameSearch>> searches_;
+    std::set<ShardId> restored_;  // their next subscriber replays from an older checkpoint
+    Lifetime lifetime_;
 };
 
 }  // namespace foreshard

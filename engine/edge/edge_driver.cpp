@@ -104,6 +104,7 @@ void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
                    },
                    [this](const Truncate& m) { delivery_->onTruncate(m); },
                    [this](const Retain& m) { delivery_->onRetain(m); },
+                   [this](const HoldFrames& m) { boxes_->retention().holds().set(m); },
                    [this](const RecordCosts& m) { ingest_->price(m.costs); },
                    [this](const Stop&) { ingest_->stop(); },
                    [](const auto&) {},  // meant for other receivers
@@ -159,6 +160,8 @@ void EdgeDriver::sendReport(Instant now)
     report.source = ingest_->report();
     if (replica_) replica_->describe(report.source);
     report.boxBytes = boxes_->diskBytes();
+    report.holdsVersion = boxes_->retention().holds().version();
+    report.held = boxes_->retention().holds().report();
     const Result<std::uint64_t> free = env_.disk.freeBytes(options_.dataDirectory);
     if (free.ok()) report.diskFreeBytes = *free;
     report.drained = saidDrained_ = drained();
@@ -170,6 +173,7 @@ void EdgeDriver::sendReport(Instant now)
         const ShardId shard = entry.tick.shard;
         entry.tick.backlog = clampPpm(backlog_.workOf(shard) / 1000);
         entry.lastN = core.lastDurable(shard);
+        entry.deletedN = boxes_->retention().deletedN(shard);
         entry.nextOffset = core.nextOffset(shard);
         const BoxCore::Buffered buffered = core.buffered(shard);
         entry.bufferedBytes = buffered.bytes;

@@ -69,7 +69,9 @@ void ReplicaLink::passRetentionOn()
 {
     const std::uint64_t whole = boxes_.span().wholeFrom;
     // One box may have lost a part of a batch whose part in another one recovery still needs.
-    if (whole > 1) options_.replica->retain({std::min(whole, boxes_.core().oldestBatch()), whole});
+    if (whole <= 1) return;
+    const std::uint64_t held = boxes_.retention().holds().oldestBatch();
+    options_.replica->retain({std::min({whole, held, boxes_.core().oldestBatch()}), whole});
 }
 
 void ReplicaLink::describe(SourceSnapshot& source) const

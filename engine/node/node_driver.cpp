@@ -31,6 +31,9 @@ constexpr Nanos kIdleCostMax = 50us;
 constexpr Nanos kCostsEvery = 1s;
 constexpr std::size_t kAppliedAtOnce = 8;
 
+// A restored shard is still catching up while its frames are older than this.
+constexpr WallMillis kReplayedAfterMs = 250;
+
 }  // namespace
 
 NodeDriver::NodeDriver(Env& env, NodeOptions options)
@@ -113,7 +116,7 @@ void NodeDriver::onMessage(const std::string& from, SharedBytes message)
     if (!head.ok()) return;  // damaged or foreign: a sender repeats what is not answered
     if (!maySay(from, address_, static_cast<WireType>(head->type))) return;
     if (isFrameType(head->type)) {
-        inbox_.push_back(std::move(message));
+        inbox_.push(std::move(message));
         if (inbox_.size() == 1) env_.strand.post(lifetime_.guard([this] { applyNextFrame(); }));
         return;
     }
@@ -174,16 +177,18 @@ void NodeDriver::onCommand(const Command& command)
 void NodeDriver::applyNextFrame()
 {
     Result<SharedFrame> frame =
-        (options_.sharesEdgeMemory ? openOwnFrame : openFrame)(inbox_.front());
+        (options_.sharesEdgeMemory ? openOwnFrame : openFrame)(inbox_.next(env_.strand.now()));
     if (frame.ok()) {  // a frame that was damaged on its way is sent again by the edge
         if (options_.edgeAhead != nullptr) frame->header.dueAt.nanos -= *options_.edgeAhead;
         const auto it = shards_.find(frame->header.shard);
         const bool wanted = it != shards_.end() && !it->second->fenced() && !it->second->gaveUp();
-        if (wanted) it->second->onFrame(*frame);
+        const bool replayed = wanted && it->second->assigned().cause == RestoreCause::kRestore
+                              && frame->header.wallMs < env_.strand.wallNow() - kReplayedAfterMs;
+        if (wanted && !inbox_.defer(it->first, replayed)) it->second->onFrame(*frame);
         if (wanted && it->second->gone()) return;
         if (frame->header.records > 0) applying_.recent.addFrame(std::move(inbox_.front()));
     }
-    inbox_.pop_front();
+    inbox_.pop(env_.strand.now());
     if (inbox_.empty()) sayApplied();
     packIfDue();
     if (!inbox_.empty()) env_.strand.post(lifetime_.guard([this] { applyNextFrame(); }));

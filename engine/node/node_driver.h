@@ -2,12 +2,12 @@
 // NodeDriver is one downstream node: it listens at "node/<id>", runs the shards that control gives
 // it, and reports every 50 ms. Destroying it is what a crash of the node looks like to everybody
 // else: nothing is said and nothing is saved. Lives on its own strand.
+#include "engine/node/frame_inbox.h"
 #include "engine/node/pack_queue.h"
 #include "engine/node/recent_messages.h"
 #include "engine/node/shard_runner.h"
 
 #include <atomic>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -93,7 +93,7 @@ private:
     std::map<ShardId, Loading> loading_;
     // Frames wait here and are applied one a task, so that a tick (checkpoints, heartbeat) never
     // has to wait for more than one. Bounded by the windows of the subscriptions.
-    std::deque<SharedBytes> inbox_;
+    FrameInbox inbox_;
     struct Packing {
         PackQueue queue;
         bool isPosted = false;  // packNext()

@@ -122,4 +122,25 @@ std::vector<PlannedCommand> drawElections(std::uint64_t seed, Nanos span, const 
     return drawn;
 }
 
+std::vector<PlannedCommand> drawPins(std::uint64_t seed, Nanos length, const ClusterShape& shape)
+{
+    SplitMix64 random(seed ^ 0x70696E73ULL);
+    const auto after = [&](Nanos from) {
+        const auto left = static_cast<std::uint64_t>((length - from).count());
+        return from + Nanos{static_cast<std::int64_t>(random.below(left))};
+    };
+    std::vector<PlannedCommand> commands;
+    for (const char* name : {"a", "b", "c", "d", "e", "f"}) {
+        // Few shards, so that one of them goes back and forth between its savepoints.
+        const ShardId shard{static_cast<std::uint32_t>(random.below(std::min(shape.shards, 3U)))};
+        const Nanos created = after(Nanos{0}) / 2;
+        commands.push_back({created, SavepointCommand{SavepointAction::kCreate, name, shard}});
+        for (int i = 0; i < 2; ++i)
+            commands.push_back({after(created), SavepointCommand{SavepointAction::kRestore, name}});
+        if (random.chance(400))
+            commands.push_back({after(created), SavepointCommand{SavepointAction::kRelease, name}});
+    }
+    return commands;
+}
+
 }  // namespace foreshard::sim

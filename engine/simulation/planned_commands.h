@@ -27,4 +27,7 @@ std::vector<PlannedCommand> drawScalings(std::uint64_t seed, Nanos span, const C
 std::vector<PlannedCommand> drawElections(std::uint64_t seed, Nanos span,
                                           const ClusterShape& shape);
 
+// Savepoints that are created, restored several times, and sometimes released.
+std::vector<PlannedCommand> drawPins(std::uint64_t seed, Nanos length, const ClusterShape& shape);
+
 }  // namespace foreshard::sim

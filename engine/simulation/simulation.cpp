@@ -151,6 +151,7 @@ public:
         if (faults_.contains("plans")) plan(drawPlans(options_.seed, plan_.duration, shape_));
         if (faults_.contains("standby")) plan(drawStandbys(options_.seed, plan_.duration, shape_));
         if (faults_.contains("members")) plan(drawElections(options_.seed, plan_.duration, shape_));
+        if (faults_.contains("savepoints")) plan(drawPins(options_.seed, plan_.duration, shape_));
         if (faults_.contains("scale")) plan(drawScalings(options_.seed, plan_.duration, shape_));
         if (shape_.watched) subscribeAgain();
         if (faults_.contains("all") || faults_.contains("hostile")) letHostileIn();
@@ -567,11 +568,26 @@ SimulationReport reprocess(SimulationReport all, const SimulationOptions& option
 
 Status checkFaultSet(const std::string& faultSet)
 {
-    std::set<std::string> known = {
-        "all",        "none",    "network",        "disk",           "commands",        "poison",
-        "reshard",    "plans",   "standby",        "members",        "pieces",          "scale",
-        "crash-sink", "hostile", "remove-segment", "replace-source", "replace-control", "operators",
-        "machines"};
+    std::set<std::string> known = {"all",
+                                   "none",
+                                   "network",
+                                   "disk",
+                                   "commands",
+                                   "poison",
+                                   "reshard",
+                                   "plans",
+                                   "standby",
+                                   "members",
+                                   "pieces",
+                                   "scale",
+                                   "crash-sink",
+                                   "hostile",
+                                   "remove-segment",
+                                   "replace-source",
+                                   "replace-control",
+                                   "operators",
+                                   "machines",
+                                   "savepoints"};
     for (const FaultKind kind : kFaultKinds)
         known.insert(faultName(kind));
     for (const std::string& word : words(faultSet)) {

@@ -89,6 +89,21 @@ SavepointSnapshot snapshotOf(const ControlState& state, const Savepoint& savepoi
     return shown;
 }
 
+std::vector<CheckpointId> restorableCheckpoints(const ControlState& state,
+                                                const ShardAssignment& owner, FrameNo deletedN)
+{
+    const std::vector<CheckpointInfo>& listed = state.checkpoints.of(owner.shard);
+    std::vector<CheckpointId> ids;
+    if (owner.into.there()) return ids;
+    ids.reserve(listed.size());
+    for (const CheckpointInfo& info : listed) {
+        if (info.state != CheckpointState::kInvalidated && info.slotsSince == owner.slotsSince
+            && info.n >= deletedN)
+            ids.push_back(info.id);
+    }
+    return ids;
+}
+
 std::vector<CheckpointInfo> pinnedCheckpoints(const ControlState& state)
 {
     std::vector<CheckpointInfo> pinned;

@@ -18,6 +18,9 @@ SavepointState stateOf(const ControlState& state, const Savepoint& savepoint, Fr
 // Without SavepointSnapshot::boxBytes, which only the edge knows.
 SavepointSnapshot snapshotOf(const ControlState& state, const Savepoint& savepoint,
                              FrameNo deletedN = 0);
+// The listed checkpoints of a shard that can be restored or pinned, ascending.
+std::vector<CheckpointId> restorableCheckpoints(const ControlState& state,
+                                                const ShardAssignment& owner, FrameNo deletedN);
 // The checkpoints that savepoints keep on disk. A resharded savepoint keeps nothing.
 std::vector<CheckpointInfo> pinnedCheckpoints(const ControlState& state);
 // The frames that savepoints keep.

@@ -3,12 +3,14 @@
 #include "engine/base/crash_point.h"
 #include "engine/base/mutant.h"
 #include "engine/control/log/control_reader.h"
+#include "engine/control/log/savepoints.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 
 #include <algorithm>
 #include <charconv>
 #include <iterator>
+#include <set>
 #include <utility>
 
 namespace foreshard {
@@ -44,6 +46,14 @@ std::uint64_t segmentOf(const std::string& path)
     if (slash != std::string::npos)
         std::from_chars(path.data() + slash + 1, path.data() + path.size(), number);
     return number;
+}
+
+std::set<std::string> pinnedFiles(const ControlState& state)
+{
+    std::set<std::string> files;
+    for (const CheckpointInfo& info : pinnedCheckpoints(state))
+        files.insert(info.file);
+    return files;
 }
 
 // Where the dead letters of a batch of proposals lie within its bytes.
@@ -488,11 +498,13 @@ Status SingleControlLog::collectGarbage()
             firstWanted.emplace(info.file.substr(0, info.file.rfind('/')), number);
         if (!fresh) it->second = std::min(it->second, number);
     }
+    const std::set<std::string> pinned = pinnedFiles(state_);
     for (const auto& [directory, first] : firstWanted) {
         const std::string path = dataDirectory_.at(directory);
         FS_TRY(const std::vector<SegmentFile> segments, listSegments(env_.disk, path));
         for (const SegmentFile& segment : segments) {
             if (segment.number >= first) break;
+            if (pinned.contains(segmentPath(directory, segment.number))) continue;
             FS_TRY_STATUS(env_.disk.remove(segmentPath(path, segment.number)));
         }
     }

@@ -1,6 +1,8 @@
 #include "engine/control/shards/checkpoint_core.h"
 
 #include "engine/base/mutant.h"
+#include "engine/control/log/savepoints.h"
+#include "engine/control/shards/restore_points.h"
 #include "engine/model/addresses.h"
 
 #include <algorithm>
@@ -173,7 +175,8 @@ void CheckpointCore::sendTruncate(ShardId shard, Effects& effects) const
     // A shard on its way back needs what is behind the older checkpoint.
     const FrameNo n = view_.settingBack.contains(shard)
                           ? 0
-                          : std::min(view_.checkpoints.truncatable(shard), neededFrom(shard));
+                          : std::min({view_.checkpoints.truncatable(shard), neededFrom(shard),
+                                      truncationLimit(view_, shard)});
     const FrameNo saved = newest == nullptr ? 0 : newest->n;
     effects.send("edge", Truncate{shard, n, saved, view_.fence(shard)}, "truncate.sent");
 }
@@ -193,11 +196,17 @@ void CheckpointCore::invalidate(ShardId shard, CheckpointId id, const std::strin
                                 Effects& effects)
 {
     const CheckpointInfo* info = view_.checkpoints.find(shard, id);
-    if (info == nullptr || info->state == CheckpointState::kInvalidated) return;
-    effects.say(EventSeverity::kError, EventCode::kCheckpointInvalid,
-                nameOf(*info) + " is invalid, so the previous one is used: " + text);
-    unsound_.insert(shard);
-    problem_ = "checkpoints are failing verification and are retried with backoff: " + text;
+    if (info != nullptr && info->state != CheckpointState::kInvalidated) {
+        effects.say(EventSeverity::kError, EventCode::kCheckpointInvalid,
+                    nameOf(*info) + " is invalid, so the previous one is used: " + text);
+        unsound_.insert(shard);
+        problem_ = "checkpoints are failing verification and are retried with backoff: " + text;
+    } else if (supportsSavepoint(view_.state, shard, id)) {
+        effects.say(EventSeverity::kError, EventCode::kCheckpointInvalid,
+                    "a savepoint of " + nameOf(shard) + " is damaged: " + text);
+    } else {
+        return;
+    }
     effects.add(JudgeCheckpoints{
         shard, {id}, CheckpointState::kInvalidated, ticketFor({shard, Judgement::kInvalidated})});
 }
@@ -306,7 +315,8 @@ void CheckpointCore::scrub(Instant now, Effects& effects)
     if (scrub_.waiting && now - scrub_.sent < scrub_.patience) return;
     scrub_.waiting = false;
     ScrubRequest request;
-    request.chain = unverified();
+    if (now >= scrub_.nextPinned) request.chain = nextPinned(now);
+    if (request.chain.empty()) request.chain = unverified();
     if (request.chain.empty() && now >= scrub_.nextRound) request.chain = nextOfRound(now);
     if (request.chain.empty()) return;
     request.id = ++scrub_.id;
@@ -359,6 +369,17 @@ std::vector<CheckpointInfo> CheckpointCore::nextOfRound(Instant now)
     const CheckpointInfo& next = *first;
     scrub_.lastOfRound = next.id;
     scrub_.nextRound = now + roundPause(next.bytes);
+    return {next};
+}
+
+std::vector<CheckpointInfo> CheckpointCore::nextPinned(Instant now)
+{
+    const std::vector<CheckpointInfo> pinned = pinnedCheckpoints(view_.state);
+    if (pinned.empty()) return {};
+    CheckpointInfo next = pinned[scrub_.pinnedRead++ % pinned.size()];
+    scrub_.nextPinned = now + 4 * roundPause(next.bytes);
+    if (!supportsSavepoint(view_.state, next.shard, next.id)) return {};
+    next.state = CheckpointState::kVerified;  // only damage is written to the log
     return {next};
 }
 

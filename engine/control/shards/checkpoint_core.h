@@ -27,7 +27,7 @@ public:
     // A node says again and again that it has stored one, until it is answered.
     void announced(const CheckpointDone& done, Effects& effects);
     void restoreFailed(const RestoreFailed& failed, Effects& effects);
-    // Does nothing when it is not listed, or invalidated already.
+    // Does nothing when it is neither listed nor pinned, or invalidated already.
     void invalidate(ShardId shard, CheckpointId id, const std::string& text, Effects& effects);
     // At a start: the chains that end in what was invalidated since the newest checkpoint that
     // holds, newest first. A shard may go back to the first of them whose files were repaired.
@@ -74,6 +74,8 @@ private:
         ShardId shard;             // whose newest was read last
         CheckpointId lastOfRound;
         Instant nextRound;
+        Instant nextPinned;
+        std::size_t pinnedRead = 0;
     };
     enum class Verdict : std::uint8_t {
         kList,
@@ -94,6 +96,8 @@ private:
     void scrub(Instant now, Effects& effects);
     std::vector<CheckpointInfo> unverified();
     std::vector<CheckpointInfo> nextOfRound(Instant now);
+    // Savepoints have their own turns: a round never ends while new checkpoints keep coming.
+    std::vector<CheckpointInfo> nextPinned(Instant now);
     Ticket ticketFor(Judging judging);
     void noteSound(ShardId shard, Effects& effects);
 

@@ -16,6 +16,8 @@ constexpr Nanos kPatience = 10s;
 constexpr Nanos kReadAgain = 2s;
 constexpr std::uint64_t kReadBytesPerSecond = 4U << 20U;
 constexpr int kReads = 5;
+// The edge may have to search the indexes of all segments.
+constexpr std::uint64_t kSearchBytesPerSecond = 256U << 20U;
 
 Error hasLeftTheList(const CheckpointInfo& info)
 {
@@ -76,7 +78,8 @@ void RestoreCore::step(Instant now, Effects& effects)
         if (!asks || view_.pending.any(id)) continue;
         const bool reads = restore.phase == Phase::kReading;
         const Nanos again = reads ? readAgainAfter(restore.chain) : kAskAgain;
-        const Nanos patience = reads ? kReads * again : kPatience;
+        const std::chrono::seconds search(view_.edge.report().boxBytes / kSearchBytesPerSecond);
+        const Nanos patience = reads ? kReads * again : kPatience + search;
         if (now - restore.began > patience) late.push_back(id);
         if (restore.lastAsked.nanos != 0 && now - restore.lastAsked < again) continue;
         restore.lastAsked = now;

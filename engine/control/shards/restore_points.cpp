@@ -32,17 +32,7 @@ Error notRetained(const ControlView& view, const ShardAssignment& owner, Checkpo
 std::vector<CheckpointId> restorableCheckpoints(const ControlView& view,
                                                 const ShardAssignment& owner)
 {
-    const FrameNo deletedN = view.edge.of(owner.shard).deletedN;
-    const std::vector<CheckpointInfo>& listed = view.checkpoints.of(owner.shard);
-    std::vector<CheckpointId> ids;
-    if (owner.into.there()) return ids;
-    ids.reserve(listed.size());
-    for (const CheckpointInfo& info : listed) {
-        if (info.state != CheckpointState::kInvalidated && info.slotsSince == owner.slotsSince
-            && info.n >= deletedN)
-            ids.push_back(info.id);
-    }
-    return ids;
+    return restorableCheckpoints(view.state, owner, view.edge.of(owner.shard).deletedN);
 }
 
 Result<std::vector<CheckpointInfo>> restorableChain(const ControlView& view, ShardId shard,

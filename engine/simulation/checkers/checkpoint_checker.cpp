@@ -1,6 +1,7 @@
 #include "engine/simulation/checkers/checkpoint_checker.h"
 
 #include "engine/checkpoint/checkpoint_store.h"
+#include "engine/control/log/savepoints.h"
 #include "engine/control/log/single_control_log.h"
 
 #include <algorithm>
@@ -108,6 +109,15 @@ void CheckpointChecker::checkDisk(const Archive& archive)
     const std::vector<FrameEntry> frames = archive.allFrames().value();
     for (const FrameEntry& frame : frames)
         retained[frame.shard].insert(frame.n);
+    for (const Savepoint& savepoint : known->savepoints) {
+        if (stateOf(*known, savepoint) != SavepointState::kRestorable) continue;
+        checkRestorable(savepoint.chain());
+        const ShardId shard = savepoint.checkpoint.shard;
+        for (FrameNo n = savepoint.checkpoint.n + 1; n <= ledger_.newest(shard); ++n) {
+            if (retained[shard].contains(n)) continue;
+            return report(shard, "has lost frame " + std::to_string(n) + " of a savepoint");
+        }
+    }
     std::set<ShardId> seen;
     for (const CheckpointInfo& info : manifest.all()) {
         if (!seen.insert(info.shard).second) continue;

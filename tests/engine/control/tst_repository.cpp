@@ -277,6 +277,19 @@ private Q_SLOTS:
         QVERIFY(rig.kept.objects == before);
     }
 
+    void objectOfASavepoint_staysUntilItIsReleased()
+    {
+        KeeperRig rig;
+        rig.put(listing(0, 2).info);
+        rig.state.savepoints.push_back({"a", 0, listing(0, 2).info, {}});
+        rig.state.assignment.shards.at(ShardId{0}).epoch = Epoch{9};
+        rig.pass(4 * RepositoryKeeper::kGrace);
+        QCOMPARE(rig.kept.objects.size(), std::size_t{1});
+        rig.state.savepoints.clear();
+        rig.pass(4 * RepositoryKeeper::kGrace);
+        QVERIFY(rig.kept.objects.empty());
+    }
+
     void trouble_isSaidWhenItLasts_andWhenItEnds()
     {
         KeeperRig rig;

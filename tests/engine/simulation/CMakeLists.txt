@@ -11,6 +11,9 @@ add_test(NAME seeds_machines COMMAND foreshard simulate --seed 1..40 --faults al
 add_test(NAME seeds_machines_members
     COMMAND foreshard simulate --seed 122..131 --faults all,machines,plans,standby,members,operators,pieces)
 set_tests_properties(seeds_machines seeds_machines_members PROPERTIES TIMEOUT 600 COST 400 LABELS seeds)
+add_test(NAME seeds_savepoints
+    COMMAND foreshard simulate --seed 1..20 --faults all,savepoints,members,standby,operators)
+set_tests_properties(seeds_savepoints PROPERTIES TIMEOUT 600 LABELS seeds)
 add_test(NAME seed_as_of_between_a_split_and_the_end_of_its_parent
     COMMAND foreshard simulate --seed 711248 --faults all,operators)
 add_test(NAME seed_kill_with_a_slow_append_to_a_file_that_was_opened_again
