@@ -249,6 +249,8 @@ void ScriptedLink::checkpoint(Shard& shard, CheckpointReason reason)
     checkpointBytes_ += info.bytes;
     now.hasCheckpoint = true;
     now.lastCheckpoint = info;
+    if (now.restorable.size() == 6) now.restorable.erase(now.restorable.begin());
+    now.restorable.push_back(info.id);
     now.bufferedBytes = 0;
     now.bufferedRecords = 0;
     shard.sinceCheckpointMs = 0;
@@ -396,6 +398,7 @@ void ScriptedLink::publish()
     if (options_.windows) addWindows(*snapshot, nowMs_);
     addNodes(*snapshot);
     addRaft(*snapshot);
+    snapshot->listsRestorable = true;
     snapshot->checkpointCount = checkpointCount_;
     snapshot->checkpointBytes = checkpointBytes_;
     snapshot->checkpointOverhead = 0.021;

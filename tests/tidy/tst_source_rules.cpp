@@ -76,11 +76,6 @@ const std::vector<Exception> kExceptions = {
      "the one entry of tests into a simulated world",
      "2026-11-29",
      {{"methods", 34}}},
-    {"class sizes",
-     "TimelineWidget",
-     "twelve of its methods are Qt's events",
-     "2026-11-29",
-     {{"methods", 43}}},
 };
 
 bool excuses(const Exception& exception, std::string_view rule, const Violation& violation)

@@ -1,5 +1,6 @@
 #include "ui/models/checkpoint_table_model.h"
 
+#include "ui/models/checkpoint_status.h"
 #include "ui/theme/formatting.h"
 
 namespace foreshard::ui {
@@ -27,7 +28,7 @@ QVector<std::pair<QString, QString>> checkpointFacts(const CheckpointInfo& info)
         {QObject::tr("Shard"), number(info.shard.value)},
         {QObject::tr("Node"), number(info.node.value)},
         {QObject::tr("Epoch"), number(info.epoch.value)},
-        {QObject::tr("Last frame n"), formatCount(info.n)},
+        {QObject::tr("Last frame"), formatCount(info.n)},
         {QObject::tr("Stream offset"), formatCount(info.offset)},
         {QObject::tr("Kind"), checkpointKindText(info.kind)},
         {QObject::tr("Base"),
@@ -47,7 +48,8 @@ CheckpointTableModel::CheckpointTableModel(QObject* parent)
                       {tr("Id"), true, true},
                       {tr("Shard"), true, true},
                       {tr("Kind")},
-                      {tr("Frame n"), true, true},
+                      {tr("Status")},
+                      {tr("Frame"), true, true},
                       {tr("Offset"), true, true},
                       {tr("Keys"), true},
                       {tr("Size"), true},
@@ -65,6 +67,12 @@ void CheckpointTableModel::observe(const SnapshotHistory& history)
               [](const CheckpointInfo& info) { return info; });
 }
 
+void CheckpointTableModel::setNewest(std::shared_ptr<const ClusterSnapshot> newest)
+{
+    newest_ = std::move(newest);
+    if (rowCount() > 0) Q_EMIT dataChanged(index(0, kStatus), index(rowCount() - 1, kStatus));
+}
+
 QString CheckpointTableModel::cell(const CheckpointInfo& row, int column) const
 {
     switch (column) {
@@ -76,6 +84,8 @@ QString CheckpointTableModel::cell(const CheckpointInfo& row, int column) const
             return QString::number(row.shard.value);
         case kKind:
             return checkpointKindText(row.kind);
+        case kStatus:
+            return newest_ ? checkpointStatusText(checkpointStatus(row, *newest_)) : unknownText();
         case kN:
             return formatCount(row.n);
         case kOffset:

@@ -25,6 +25,7 @@ public:
         kId,
         kShard,
         kKind,
+        kStatus,
         kN,
         kOffset,
         kKeys,
@@ -38,9 +39,14 @@ public:
 
     explicit CheckpointTableModel(QObject* parent = nullptr);
     void observe(const SnapshotHistory& history);
+    // For the status column.
+    void setNewest(std::shared_ptr<const ClusterSnapshot> newest);
 
 protected:
     QString cell(const CheckpointInfo& row, int column) const override;
+
+private:
+    std::shared_ptr<const ClusterSnapshot> newest_;
 };
 
 }  // namespace foreshard::ui

@@ -48,9 +48,7 @@ QString cell(const LocateHit& hit, int column)
         case LocateHitsModel::kRecords:
             return hit.verified ? formatCount(hit.records) : unknownText();
         case LocateHitsModel::kCheckpoint:
-            if (!hit.verified && hit.checkpoint.value == 0) return unknownText();
-            return hit.checkpoint.value == 0 ? QObject::tr("none yet")
-                                             : QString::number(hit.checkpoint.value);
+            return hit.checkpoint.value == 0 ? unknownText() : QObject::tr("yes");
         case LocateHitsModel::kLine:
             return linesText(hit);
         case LocateHitsModel::kFile:
@@ -111,7 +109,7 @@ QVariant LocateHitsModel::headerData(int section, Qt::Orientation orientation, i
         case kRecords:
             return tr("Records");
         case kCheckpoint:
-            return tr("Checkpoint");
+            return tr("Checkpointed");
         case kLine:
             return tr("Line");
         case kFile:

@@ -14,7 +14,7 @@ namespace foreshard::ui {
 class TimelineCoordinates {
 public:
     static constexpr double kSpanMinMs = 20;
-    static constexpr double kSpanMaxMs = 24.0 * 3600 * 1000;
+    static constexpr double kSpanMaxMs = 400 * 24.0 * 3600 * 1000;
     // Room kept free right of the newest moment while following it, as a share of the span.
     static constexpr double kFollowMargin = 0.02;
 
@@ -74,7 +74,6 @@ public:
         spanMs_ = clampSpan((lastMs_ - firstMs_) / (1 - kFollowMargin));
         startMs_ = lastMs_ - spanMs_ * (1 - kFollowMargin);
     }
-    void follow(double newestMs) { startMs_ = newestMs - spanMs_ * (1 - kFollowMargin); }
 
     // The smallest round step (a person's: 1, 2, 5, 10, 20, 50... ms, then 15 s, 1 min...) that
     // puts ticks at least `pixels` apart.

@@ -31,6 +31,21 @@ double tookMicros(const CheckpointInfo& info)
     return static_cast<double>(info.snapshotMicros + info.storeMicros);
 }
 
+QString statusAdvice(CheckpointStatus status)
+{
+    switch (status) {
+        case CheckpointStatus::kUnknown:
+            return QObject::tr("This engine version does not report which checkpoints it retains.");
+        case CheckpointStatus::kDeleted:
+            return QObject::tr("Deleted. Use “Create savepoint” to keep the newest checkpoint.");
+        case CheckpointStatus::kRestorable:
+            return QObject::tr("Restorable until newer checkpoints replace it. Pin it to keep it.");
+        case CheckpointStatus::kSavepoint:
+            return QObject::tr("Pinned as a savepoint, and kept until you release it.");
+    }
+    return {};
+}
+
 }  // namespace
 
 TimelineDetails::TimelineDetails(const Theme& theme, QWidget* parent)
@@ -47,10 +62,21 @@ TimelineDetails::TimelineDetails(const Theme& theme, QWidget* parent)
                                space::kAroundPanel);
     column->setSpacing(space::kInCard);
     column->addWidget(title_);
-    column->addWidget(facts_);
     auto* acts = new QVBoxLayout{acts_};
     acts->setContentsMargins(0, 0, 0, 0);
     acts->setSpacing(space::kUnit);
+    status_ = new QLabel{acts_};
+    status_->setWordWrap(true);
+    acts->addWidget(status_);
+    pin_ = addAct(tr("Pin as savepoint"),
+                  tr("Keeps this checkpoint until you release it, under the name entered below the "
+                     "timeline or an automatic one"),
+                  &TimelineDetails::pinWanted);
+    acts->addWidget(pin_);
+    restore_ =
+        addAct(tr("Restore\u2026"), tr("Loads this checkpoint and replays the records after it"),
+               &TimelineDetails::restoreWanted);
+    acts->addWidget(restore_);
     acts->addWidget(addAct(tr("Show this moment"),
                            tr("Rewinds all pages to the time of this checkpoint"),
                            &TimelineDetails::momentWanted));
@@ -58,11 +84,8 @@ TimelineDetails::TimelineDetails(const Theme& theme, QWidget* parent)
         addAct(tr("Find its last record"),
                tr("Shows the buffer box, segment and checkpoints that contain the record"),
                &TimelineDetails::recordsWanted));
-    restore_ =
-        addAct(tr("Restore\u2026"), tr("Loads this checkpoint and replays the records after it"),
-               &TimelineDetails::restoreWanted);
-    acts->addWidget(restore_);
     column->addWidget(acts_);
+    column->addWidget(facts_);
     zoom_ = addAct(tr("Zoom to selection"), tr("Fits the selected time range to the timeline (F)"),
                    &TimelineDetails::areaWanted);
     column->addWidget(zoom_);
@@ -89,7 +112,12 @@ QPushButton* TimelineDetails::addAct(const QString& text, const QString& tip,
 
 void TimelineDetails::applyTheme() { title_->setFont(theme_.title()); }
 
-void TimelineDetails::setCanRestore(bool can) { restore_->setEnabled(can); }
+void TimelineDetails::setStatus(CheckpointStatus status, bool takesCommands)
+{
+    status_->setText(statusAdvice(status));
+    pin_->setEnabled(takesCommands && status == CheckpointStatus::kRestorable);
+    restore_->setEnabled(takesCommands && status != CheckpointStatus::kDeleted);
+}
 
 void TimelineDetails::show(const CheckpointInfo& info, const CheckpointInfo* before)
 {

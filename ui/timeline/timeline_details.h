@@ -2,6 +2,7 @@
 // Everything known of the chosen checkpoint, or of a marked area: names left, values right,
 // copyable as text, and what can be done with a checkpoint.
 #include "engine/model/checkpoint.h"
+#include "ui/models/checkpoint_status.h"
 #include "ui/theme/theme.h"
 #include "ui/timeline/timeline_rows.h"
 
@@ -24,13 +25,14 @@ public:
     // `before`: the one of the same kind before it, which it is compared with, if there is one.
     void show(const CheckpointInfo& info, const CheckpointInfo* before);
     void show(const TimelineArea& area, const AreaSummary& sum);
-    // Nobody hears a command now, or none is wanted.
-    void setCanRestore(bool can);
+    // Offers only what the engine would accept for the checkpoint.
+    void setStatus(CheckpointStatus status, bool takesCommands);
 
 Q_SIGNALS:
     void momentWanted();   // all views at the moment of the checkpoint
     void recordsWanted();  // where its newest record is
     void restoreWanted();
+    void pinWanted();
     void areaWanted();  // the marked time alone
 
 private:
@@ -47,6 +49,8 @@ private:
     QWidget* acts_;      // with a checkpoint
     QPushButton* zoom_;  // with an area
     QPushButton* restore_ = nullptr;
+    QPushButton* pin_ = nullptr;
+    QLabel* status_ = nullptr;
     QString text_;
 };
 

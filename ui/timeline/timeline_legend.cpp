@@ -1,11 +1,13 @@
 #include "ui/timeline/timeline_legend.h"
 
-#include "ui/theme/formatting.h"
+#include "ui/models/checkpoint_status.h"
+#include "ui/timeline/timeline_glyphs.h"
 
 #include <QPainter>
 #include <QPainterPath>
 
 #include <functional>
+#include <utility>
 #include <vector>
 
 namespace foreshard::ui {
@@ -37,23 +39,34 @@ Item barItem(const QString& word, double height)
         }};
 }
 
-std::vector<Item> items()
+std::vector<Item> statusItems()
+{
+    return {{checkpointStatusText(CheckpointStatus::kRestorable),
+             [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
+                 paintRestorableMark(painter, {left + 9, bottom}, 10, tokens);
+             }},
+            {checkpointStatusText(CheckpointStatus::kSavepoint),
+             [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
+                 paintSavepointMark(painter, {left + 3, bottom}, 14, tokens);
+             }},
+            {checkpointStatusText(CheckpointStatus::kDeleted),
+             [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
+                 for (const double x : {4, 8, 12})
+                     painter.fillRect(QRectF{left + x, bottom - 10, 1, 10}, deletedBarInk(tokens));
+             }}};
+}
+
+std::vector<Item> items(bool statusKnown)
 {
     std::vector<Item> all;
-    for (const LoadClass loadClass : {LoadClass::kHigh, LoadClass::kMedium, LoadClass::kLow}) {
-        all.push_back(
-            {loadClassText(loadClass),
-             [loadClass](QPainter& painter, double left, double bottom, const Tokens& tokens) {
-                 painter.fillRect(QRectF{left + 2, bottom - 12, 10, 12}, tokens.load(loadClass));
-             }});
-    }
-    all.push_back(barItem(QObject::tr("full: snapshot, store"), 14));
-    all.push_back(barItem(QObject::tr("delta"), 8));
-    all.push_back({QObject::tr("interval, 0 to 1 s"),
+    if (statusKnown) all = statusItems();
+    all.push_back(barItem(QObject::tr("tall: full"), 14));
+    all.push_back(barItem(QObject::tr("short: delta"), 8));
+    all.push_back({QObject::tr("interval (50 ms to 10 s)"),
                    [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
-                       painter.fillRect(QRectF{left, bottom - 4, 7, 1}, tokens.textFaint);
-                       painter.fillRect(QRectF{left + 7, bottom - 11, 1, 8}, tokens.textFaint);
-                       painter.fillRect(QRectF{left + 7, bottom - 11, 7, 1}, tokens.textFaint);
+                       painter.fillRect(QRectF{left, bottom - 4, 7, 1}, tokens.loadLow);
+                       painter.fillRect(QRectF{left + 7, bottom - 11, 1, 8}, tokens.loadLow);
+                       painter.fillRect(QRectF{left + 7, bottom - 11, 7, 1}, tokens.loadLow);
                    }});
     all.push_back({QObject::tr("move"),
                    [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
@@ -69,7 +82,7 @@ std::vector<Item> items()
     all.push_back(
         {QObject::tr("recovery: detect, load, replay"),
          [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
-             painter.fillRect(QRectF{left, bottom - 14, 4, 14}, pale(tokens.failed));
+             painter.fillRect(QRectF{left, bottom - 14, 4, 14}, tokens.textSoft);
              painter.fillRect(QRectF{left + 4, bottom - 14, 4, 14}, pale(tokens.predicted));
              painter.fillRect(QRectF{left + 8, bottom - 14, 6, 14}, tokens.predicted);
          }});
@@ -83,15 +96,21 @@ TimelineLegend::TimelineLegend(const Theme& theme, QWidget* parent) : QWidget(pa
     setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Fixed);
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
     setAccessibleName(
-        tr("Legend: colour is the shard's load class, tall bars are full checkpoints, short bars "
-           "are deltas, the dark part is the snapshot time and the pale part is the store time"));
+        tr("Legend: a round head marks a restorable checkpoint, a flag a savepoint, and a plain "
+           "bar a deleted checkpoint. The line is the interval, coloured by load class."));
+    setToolTip(accessibleName());
+}
+
+void TimelineLegend::setStatusKnown(bool known)
+{
+    if (std::exchange(statusKnown_, known) != known) update();
 }
 
 QSize TimelineLegend::sizeHint() const
 {
     const QFontMetrics metrics{theme_.label()};
     double width = 0;
-    for (const Item& item : items())
+    for (const Item& item : items(statusKnown_))
         width += kGlyph + kGap + metrics.horizontalAdvance(item.word) + kBetween;
     return {static_cast<int>(width), 2 * kLine};
 }
@@ -103,7 +122,7 @@ void TimelineLegend::paintEvent(QPaintEvent*)
     const QFontMetrics metrics{theme_.label()};
     double left = 0;
     double top = sizeHint().width() - kBetween < width() ? kLine / 2 : 0;
-    for (const Item& item : items()) {
+    for (const Item& item : items(statusKnown_)) {
         const double wide = metrics.horizontalAdvance(item.word);
         if (left + kGlyph + kGap + wide > width()) {
             if (top > 0) break;  // what does not fit is left out whole, not cut

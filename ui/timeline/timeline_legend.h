@@ -11,6 +11,8 @@ class TimelineLegend final : public QWidget {
     Q_OBJECT
 public:
     explicit TimelineLegend(const Theme& theme, QWidget* parent = nullptr);
+    // False for an older engine, whose plain bars may or may not be deleted.
+    void setStatusKnown(bool known);
     QSize sizeHint() const override;
     QSize minimumSizeHint() const override { return {0, sizeHint().height()}; }
 
@@ -19,6 +21,7 @@ protected:
 
 private:
     const Theme& theme_;
+    bool statusKnown_ = true;
 };
 
 }  // namespace foreshard::ui

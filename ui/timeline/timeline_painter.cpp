@@ -1,6 +1,8 @@
 #include "ui/timeline/timeline_painter.h"
 
+#include "ui/models/checkpoint_status.h"
 #include "ui/theme/formatting.h"
+#include "ui/timeline/timeline_glyphs.h"
 
 #include <QPainter>
 #include <QPainterPath>
@@ -14,10 +16,12 @@ namespace {
 constexpr double kFullShare = 0.66;  // of a lane's height
 constexpr double kDeltaShare = 0.36;
 constexpr double kTickPixels = 110;
-constexpr double kIntervalTopMs = 1'000;
+constexpr double kIntervalBottomMs = 50;
+constexpr double kIntervalTopMs = 10'000;
 constexpr double kMarkRow = 14;  // lower part of the ruler
 constexpr double kLaneGap = 4;
 constexpr double kRecoveryPixels = 3;  // at least
+constexpr double kStepPixels = 3;      // shorter steps of the interval line are merged
 
 QColor faded(QColor colour, float alpha)
 {
@@ -25,23 +29,41 @@ QColor faded(QColor colour, float alpha)
     return colour;
 }
 
-// Ticks need no more digits than they are apart.
-QString tickText(double timeMs, double stepMs)
+WallRange shownRange(const TimelineCoordinates& time)
 {
-    const QString whole = formatTime(static_cast<WallMillis>(timeMs));  // 10:31:04.210
-    return stepMs < 1'000 ? whole : whole.left(8);
+    return {std::llround(time.startMs()), std::llround(time.endMs())};
+}
+
+// The shared axis ends at seconds; the timeline zooms in further.
+std::vector<TimeTick> rulerTicks(const TimelineCoordinates& time)
+{
+    const double step = time.tickStepMs(kTickPixels);
+    const WallRange range = shownRange(time);
+    if (step >= 1'000) return timeTicks(range, time.width());
+    std::vector<TimeTick> ticks;
+    for (WallMillis at = std::llround(time.firstTickMs(step)); at < range.toMs;
+         at += std::llround(step))
+        ticks.push_back({at, formatTime(at)});
+    return ticks;
+}
+
+double barHeight(bool full, const QRectF& lane)
+{
+    return std::round(lane.height() * (full ? kFullShare : kDeltaShare));
 }
 
 }  // namespace
 
 TimelinePainter::TimelinePainter(const Theme& theme, const TimelineScene& scene,
                                  const TimelineCoordinates& time, const TimelineState& state)
-    : tokens_(theme.tokens()),
+    : theme_(theme),
+      tokens_(theme.tokens()),
       scene_(scene),
       time_(time),
       state_(state),
       labelFont_(theme.label()),
-      monoFont_(theme.mono())
+      monoFont_(theme.mono()),
+      ticks_(rulerTicks(time))
 {
 }
 
@@ -65,6 +87,7 @@ void TimelinePainter::paint(QPainter& painter)
     paintGrid(painter);
     paintLanes(painter);
     painter.setClipRect(strip());
+    paintOutages(painter, theme_, strip(), shownRange(time_), state_.outages);
     paintArea(painter);
     painter.restore();
     paintMarks(painter);
@@ -75,11 +98,11 @@ void TimelinePainter::paint(QPainter& painter)
 void TimelinePainter::paintGrid(QPainter& painter)
 {
     const QRectF area = strip();
-    const double step = time_.tickStepMs(kTickPixels);
-    for (double at = time_.firstTickMs(step); at < time_.endMs(); at += step)
-        painter.fillRect(
-            QRectF{area.left() + std::round(time_.toX(at)), area.top(), 1, area.height()},
-            tokens_.grid());
+    for (const TimeTick& tick : ticks_) {
+        const double x = std::round(time_.toX(static_cast<double>(tick.atMs)));
+        if (x < 0) continue;
+        painter.fillRect(QRectF{area.left() + x, area.top(), 1, area.height()}, tokens_.grid());
+    }
 }
 
 void TimelinePainter::paintLanes(QPainter& painter)
@@ -108,10 +131,14 @@ void TimelinePainter::paintLane(QPainter& painter, const TimelineLane& lane, con
     const QRectF box{strip().left(), row.top(), strip().width(), row.height() - 1};
     painter.save();
     painter.setClipRect(box, Qt::IntersectClip);
-    paintSteps(painter, lane, box);
     paintBars(painter, lane, box);
+    paintSteps(painter, lane, box);
     paintRecoveries(painter, lane, box);
     paintMoves(painter, lane, box);
+    paintSavepoints(painter, lane, box);
+    paintRestorable(painter, lane, box);
+    paintIdleNote(painter, lane, box);
+    paintSelection(painter, lane, box);
     painter.restore();
     paintLabel(painter, lane, {0, row.top(), strip().left(), row.height() - 1});
 }
@@ -181,17 +208,24 @@ void TimelinePainter::paintSteps(QPainter& painter, const TimelineLane& lane, co
     if (at != steps.begin()) --at;
     const double lastX = time_.toX(std::min(scene_.lastMs(), time_.endMs()));
     const auto yOf = [&](std::uint32_t intervalMs) {
-        const double share = std::min(1.0, intervalMs / kIntervalTopMs);
+        const double share =
+            std::log(std::clamp<double>(intervalMs, kIntervalBottomMs, kIntervalTopMs)
+                     / kIntervalBottomMs)
+            / std::log(kIntervalTopMs / kIntervalBottomMs);
         return std::round(box.bottom() - kLaneGap - share * (box.height() - 2 * kLaneGap));
     };
-    const QColor ink = faded(tokens_.textFaint, 0.75F);
+    double drawnX = -1;
     double previousY = -1;
     for (; at != steps.end() && at->timeMs <= time_.endMs(); ++at) {
-        const double x0 = std::max(0.0, time_.toX(at->timeMs));
-        const double x1 = std::next(at) == steps.end() ? lastX : time_.toX(std::next(at)->timeMs);
+        const bool last = std::next(at) == steps.end();
+        const double x0 = drawnX >= 0 ? drawnX : std::max(0.0, time_.toX(at->timeMs));
+        const double x1 = last ? lastX : std::min(lastX, time_.toX(std::next(at)->timeMs));
+        if (!last && x1 - x0 < kStepPixels && drawnX >= 0) continue;
+        drawnX = x1;
+        const QColor& ink = at->loadClass ? tokens_.load(*at->loadClass) : tokens_.textSoft;
         const double y = yOf(at->intervalMs);
         painter.fillRect(QRectF{box.left() + x0, y, std::max(1.0, x1 - x0), 1}, ink);
-        if (previousY >= 0)
+        if (previousY >= 0 && previousY != y)
             painter.fillRect(QRectF{box.left() + std::round(x0), std::min(y, previousY), 1,
                                     std::abs(y - previousY) + 1},
                              ink);
@@ -204,9 +238,9 @@ void TimelinePainter::paintBars(QPainter& painter, const TimelineLane& lane, con
     boxes_.clear();
     visibleBoxes(lane, time_, boxes_);
     const double bottom = box.bottom() - kLaneGap;
+    const QColor ink = deletedBarInk(tokens_);
     for (const TimelineBox& bar : boxes_) {
-        const QColor& ink = bar.loadClass ? tokens_.load(*bar.loadClass) : tokens_.textSoft;
-        const double height = std::round(box.height() * (bar.full ? kFullShare : kDeltaShare));
+        const double height = barHeight(bar.full, box);
         const double x0 = box.left() + bar.x0;
         if (bar.xMid <= bar.x0 && bar.x1 - bar.x0 <= 1) {  // too narrow for phases
             painter.fillRect(QRectF{x0, bottom - height, 1, height}, ink);
@@ -218,6 +252,71 @@ void TimelinePainter::paintBars(QPainter& painter, const TimelineLane& lane, con
                                 std::max(0.0, bar.x1 - bar.x0 - snapshot), height},
                          faded(ink, 0.45F));
     }
+}
+
+void TimelinePainter::paintRestorable(QPainter& painter, const TimelineLane& lane,
+                                      const QRectF& box)
+{
+    constexpr double kMarkPixels = 4;
+    const std::vector<CheckpointId>& ids = restorableOf(lane.shard, *state_.newest);
+    double freeUntil = time_.width() + kMarkPixels;
+    std::size_t left = ids.size();
+    for (auto bar = lane.bars.rbegin(); bar != lane.bars.rend() && left > 0; ++bar) {
+        if (!std::ranges::binary_search(ids, bar->id)) continue;
+        --left;
+        const double x = std::round(time_.toX(barStartMs(*bar)));
+        if (x > freeUntil || x < -kMarkPixels) continue;
+        freeUntil = x - kMarkPixels;
+        paintRestorableMark(painter, {box.left() + x, box.bottom() - kLaneGap},
+                            barHeight(bar->kind == CheckpointKind::kFull, box), tokens_);
+    }
+}
+
+void TimelinePainter::paintSavepoints(QPainter& painter, const TimelineLane& lane,
+                                      const QRectF& box)
+{
+    const QFontMetricsF metrics{labelFont_};
+    const std::vector<SavepointSnapshot>& all = state_.newest->savepoints;
+    double freeUntil = box.right();
+    for (auto one = all.rbegin(); one != all.rend(); ++one) {
+        if (one->checkpoint.shard != lane.shard || one->state != SavepointState::kRestorable)
+            continue;
+        const double x = box.left() + std::round(time_.toX(barStartMs(one->checkpoint)));
+        if (x < box.left() || x > box.right()) continue;
+        const QString name = plainText(one->name, 24);
+        const QRectF label{x + kSavepointFlagWidth, box.top(), metrics.horizontalAdvance(name) + 6,
+                           metrics.height()};
+        if (label.right() < freeUntil) {
+            painter.fillRect(label, tokens_.surface2);
+            painter.setFont(labelFont_);
+            painter.setPen(tokens_.text);
+            painter.drawText(label, Qt::AlignCenter, name);
+        }
+        paintSavepointMark(painter, {x, box.bottom() - kLaneGap}, box.height() - kLaneGap - 1,
+                           tokens_);
+        freeUntil = std::min(freeUntil, x);
+    }
+}
+
+void TimelinePainter::paintIdleNote(QPainter& painter, const TimelineLane& lane, const QRectF& box)
+{
+    const CheckpointInfo* bar = barBeforeView(lane, time_);
+    if (bar == nullptr) return;
+    const QString text = QStringLiteral("\u25C2 ")
+                         + QObject::tr("Latest checkpoint: %1, %2")
+                               .arg(momentText(bar->wallMs, state_.newest->wallMs),
+                                    checkpointStatusText(checkpointStatus(*bar, *state_.newest)));
+    const QRectF label{box.left() + 4, box.top() + 5,
+                       QFontMetricsF{labelFont_}.horizontalAdvance(text) + 12, box.height() - 8};
+    painter.fillRect(label, tokens_.surface2);
+    painter.setFont(labelFont_);
+    painter.setPen(state_.selected == bar->id ? tokens_.accent : tokens_.textSoft);
+    painter.drawText(label, Qt::AlignCenter, text);
+}
+
+void TimelinePainter::paintSelection(QPainter& painter, const TimelineLane& lane, const QRectF& box)
+{
+    const double bottom = box.bottom() - kLaneGap;
     if (state_.selected.value == 0 || state_.lane != lane.shard) return;
     const auto* chosen = neighbour(lane, state_.selected, 0);
     if (chosen == nullptr || chosen->id != state_.selected) return;
@@ -237,6 +336,7 @@ void TimelinePainter::paintRecoveries(QPainter& painter, const TimelineLane& lan
     // stands in it, or beside it when it is too short.
     painter.setFont(labelFont_);
     const QFontMetricsF metrics{labelFont_};
+    double labelledUntil = 0;
     for (const RecoverySnapshot& recovery : lane.recoveries) {
         const auto endMs = static_cast<double>(recovery.wallMs);
         const QString total = formatMillis(static_cast<double>(recovery.totalMs));
@@ -254,14 +354,17 @@ void TimelinePainter::paintRecoveries(QPainter& painter, const TimelineLane& lan
         const QRectF label = within ? bar
                                     : QRectF{room ? bar.right() : bar.left() - words, bar.top(),
                                              words, bar.height()};
-        painter.fillRect(bar.united(label), tokens_.surface2);
+        const bool labelled = label.left() >= labelledUntil;
+        painter.fillRect(labelled ? bar.united(label) : bar, tokens_.surface2);
         painter.fillRect(QRectF{bar.left(), bar.top(), load, bar.height()},
-                         faded(tokens_.failed, within ? 0.35F : 0.8F));
+                         faded(tokens_.textSoft, within ? 0.35F : 0.8F));
         painter.fillRect(
             QRectF{bar.left() + load, bar.top(), std::max(0.0, replay - load), bar.height()},
             faded(tokens_.predicted, within ? 0.25F : 0.6F));
         painter.fillRect(QRectF{bar.left() + replay, bar.top(), width - replay, bar.height()},
                          faded(tokens_.predicted, within ? 0.5F : 1.0F));
+        if (!labelled) continue;
+        labelledUntil = label.right();
         painter.setPen(tokens_.text);
         painter.drawText(label, Qt::AlignCenter, total);
     }
@@ -303,13 +406,13 @@ void TimelinePainter::paintMarks(QPainter& painter)
         const double x = time_.toX(mark.timeMs);
         if (x < -80 || x > time_.width() + 1) continue;
         const bool lost = mark.kind == TimelineMarkKind::kNodeLost;
-        const QColor& ink = lost ? tokens_.failed : tokens_.accent;
+        const QColor& ink = lost ? tokens_.text : tokens_.accent;
         painter.setPen(QPen{ink, 1, Qt::DashLine});
         const double line = area.left() + std::round(x) + 0.5;
         painter.drawLine(QPointF{line, area.top() - kMarkRow}, QPointF{line, area.bottom()});
         if (x < freeFrom) continue;
         const QString word = lost ? QObject::tr("\u2716 node %1 lost").arg(mark.number)
-                                  : QObject::tr("\u2691 term %1").arg(mark.number);
+                                  : QObject::tr("term %1").arg(mark.number);
         painter.setPen(ink);
         painter.drawText(QPointF{line + 4, area.top() - 4}, word);
         freeFrom = x + metrics.horizontalAdvance(word) + 12;
@@ -325,17 +428,15 @@ void TimelinePainter::paintRuler(QPainter& painter)
     painter.drawText(QRectF{0, 0, 40, area.top() - kMarkRow}, Qt::AlignRight | Qt::AlignVCenter,
                      QObject::tr("Shard"));
     painter.drawText(QRectF{58, 0, area.left() - 66, area.top() - kMarkRow},
-                     Qt::AlignLeft | Qt::AlignVCenter, QObject::tr("Class"));
+                     Qt::AlignLeft | Qt::AlignVCenter, QObject::tr("Load"));
     painter.drawText(QRectF{58, 0, area.left() - 66, area.top() - kMarkRow},
                      Qt::AlignRight | Qt::AlignVCenter, QObject::tr("Interval"));
     painter.save();
     painter.setClipRect(QRectF{area.left(), 0, area.width(), area.top()});
     const QFontMetricsF metrics{labelFont_};
-    const double step = time_.tickStepMs(kTickPixels);
-    for (double at = time_.firstTickMs(step); at < time_.endMs(); at += step) {
-        const double x = area.left() + std::round(time_.toX(at));
+    for (const auto& [atMs, word] : ticks_) {
+        const double x = area.left() + std::round(time_.toX(static_cast<double>(atMs)));
         painter.fillRect(QRectF{x, area.top() - kMarkRow - 8, 1, 8}, tokens_.lineStrong);
-        const QString word = tickText(at, step);
         const QRectF taken{x + 4, 0, metrics.horizontalAdvance(word), area.top()};
         if (taken.right() > area.right() || taken.intersects(cursorFlag())) continue;
         painter.drawText(QRectF{x + 4, 0, kTickPixels, area.top() - kMarkRow},

@@ -6,11 +6,13 @@
 #include "ui/timeline/timeline_coordinates.h"
 #include "ui/timeline/timeline_rows.h"
 #include "ui/timeline/timeline_scene.h"
+#include "ui/widgets/time_axis.h"
 
 #include <QFont>
 #include <QRectF>
 #include <QSize>
 
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -19,7 +21,7 @@ class QPainter;
 namespace foreshard::ui {
 
 namespace timeline_size {
-inline constexpr int kLabels = 192;
+inline constexpr int kLabels = 200;
 inline constexpr int kRuler = 44;
 inline constexpr int kLaneMin = 28;
 inline constexpr int kLaneMax = 44;
@@ -39,6 +41,11 @@ struct TimelineState {
     double shownMs = 0;  // the past moment that all views show; 0: none
     EngineSight sight = EngineSight::kLive;
     bool focused = false;
+    bool followsRange = true;  // false after a zoom or pan of this page alone
+    std::set<NodeId> folded;
+    std::vector<Outage> outages;
+    // Decides which checkpoints are restorable; never null.
+    std::shared_ptr<const ClusterSnapshot> newest = std::make_shared<ClusterSnapshot>();
 };
 
 class TimelinePainter {
@@ -58,6 +65,10 @@ private:
     void paintLabel(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintSteps(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintBars(QPainter& painter, const TimelineLane& lane, const QRectF& box);
+    void paintRestorable(QPainter& painter, const TimelineLane& lane, const QRectF& box);
+    void paintSavepoints(QPainter& painter, const TimelineLane& lane, const QRectF& box);
+    void paintIdleNote(QPainter& painter, const TimelineLane& lane, const QRectF& box);
+    void paintSelection(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintRecoveries(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintMoves(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintGrid(QPainter& painter);
@@ -66,12 +77,14 @@ private:
     QRectF cursorFlag() const;  // where its time is written; empty without a cursor
     void paintCursor(QPainter& painter);
 
+    const Theme& theme_;
     const Tokens& tokens_;
     const TimelineScene& scene_;
     const TimelineCoordinates& time_;
     const TimelineState& state_;
     QFont labelFont_;
     QFont monoFont_;
+    std::vector<TimeTick> ticks_;
     std::vector<TimelineBox> boxes_;  // kept between lanes to save allocations
 };
 

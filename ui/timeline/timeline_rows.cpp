@@ -67,6 +67,15 @@ std::vector<TimelineRow> timelineRows(const TimelineScene& scene, TimelineOrder 
     return rows;
 }
 
+std::optional<std::size_t> rowOf(const TimelineScene& scene, const std::vector<TimelineRow>& rows,
+                                 ShardId shard)
+{
+    const auto lane = scene.laneOf(shard);
+    const auto row = std::ranges::find(rows, lane, &TimelineRow::lane);
+    if (!lane || row == rows.end()) return std::nullopt;
+    return static_cast<std::size_t>(row - rows.begin());
+}
+
 AreaSummary summaryOf(const TimelineScene& scene, const std::vector<TimelineRow>& rows,
                       const TimelineArea& area)
 {

@@ -27,6 +27,9 @@ struct TimelineRow {
 std::vector<TimelineRow> timelineRows(const TimelineScene& scene, TimelineOrder order,
                                       const std::set<NodeId>& folded);
 
+std::optional<std::size_t> rowOf(const TimelineScene& scene, const std::vector<TimelineRow>& rows,
+                                 ShardId shard);
+
 // What one of a shard's last checkpoints took at most, snapshot and store together.
 double slowestLatelyMs(const TimelineLane& lane);
 

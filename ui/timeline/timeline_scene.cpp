@@ -60,7 +60,8 @@ void TimelineScene::touch(double timeMs)
     lastMs_ = std::max(lastMs_, timeMs);
 }
 
-void TimelineScene::observe(const SnapshotHistory& history, const ClusterSnapshot& snapshot)
+void TimelineScene::observe(const SnapshotHistory& history, const ClusterSnapshot& snapshot,
+                            WallMillis untilMs)
 {
     if (history.generation() != generation_) {
         *this = TimelineScene{};
@@ -71,7 +72,7 @@ void TimelineScene::observe(const SnapshotHistory& history, const ClusterSnapsho
     for (auto info = std::upper_bound(
              checkpoints.begin(), checkpoints.end(), newest_,
              [](CheckpointId id, const CheckpointInfo&known) { return id < known.id; });
-         info != checkpoints.end(); ++info)
+         info != checkpoints.end() && info->wallMs <= untilMs; ++info)
         addCheckpoint(*info);
     observeNodes(history, snapshot);
     observeLog(history);
@@ -94,7 +95,10 @@ void TimelineScene::observeShards(const SnapshotHistory& history, const ClusterS
         own.state = shard.state;
         own.intervalMs = shard.intervalMs;
         const auto& samples = history.samples(shard.id);
-        for (auto sample = firstAfter(samples, samplesUntilMs_); sample != samples.end(); ++sample)
+        // The history thins its samples, so starting over bounds the steps at any time range.
+        if (own.steps.size() > samples.size() + samples.size() / 2) own.steps.clear();
+        const WallMillis knownMs = own.steps.empty() ? 0 : samplesUntilMs_;
+        for (auto sample = firstAfter(samples, knownMs); sample != samples.end(); ++sample)
             addStep(own,
                     {static_cast<double>(sample->wallMs), sample->intervalMs, sample->loadClass});
     }
@@ -179,7 +183,6 @@ void TimelineScene::addStep(TimelineLane& own, const IntervalStep& step)
                       && steps.back().loadClass == step.loadClass;
     if (same || (!steps.empty() && step.timeMs < steps.back().timeMs)) return;
     steps.push_back(step);
-    trimFront(steps, kStepsPerLaneMax);
     touch(step.timeMs);
 }
 
@@ -187,11 +190,25 @@ void TimelineScene::addCheckpoint(const CheckpointInfo& info)
 {
     if (info.id <= newest_) return;
     newest_ = info.id;
+    insertBar(info);
+}
+
+void TimelineScene::addRetained(const ClusterSnapshot& newest)
+{
+    for (const ShardSnapshot& shard : newest.shards)
+        if (shard.hasCheckpoint) insertBar(shard.lastCheckpoint);
+    for (const SavepointSnapshot& savepoint : newest.savepoints)
+        if (savepoint.state == SavepointState::kRestorable) insertBar(savepoint.checkpoint);
+}
+
+void TimelineScene::insertBar(const CheckpointInfo& info)
+{
     TimelineLane& own = lane(info.shard);
+    if (!own.bars.empty() && own.bars.back().id == info.id) return;
     // Nodes have their own clocks: a bar may come out of order by a little.
-    const auto at =
-        std::upper_bound(own.bars.begin(), own.bars.end(), info.wallMs,
-                         [](WallMillis time, const CheckpointInfo& b) { return time < b.wallMs; });
+    auto at = firstBarFrom(own, barStartMs(info));
+    for (; at != own.bars.end() && at->wallMs == info.wallMs; ++at)
+        if (at->id == info.id) return;
     own.bars.insert(at, info);
     own.longestBarMs = std::max(own.longestBarMs, barEndMs(info) - barStartMs(info));
     touch(barStartMs(info));
@@ -200,10 +217,17 @@ void TimelineScene::addCheckpoint(const CheckpointInfo& info)
 
 void TimelineScene::dropOldest()
 {
+    // One cut for all lanes, so that a quiet shard does not lose its recent bars to a busy one.
+    std::vector<WallMillis> times;
+    times.reserve(barCount_);
+    for (const TimelineLane& own : lanes_)
+        for (const CheckpointInfo& bar : own.bars)
+            times.push_back(bar.wallMs);
+    const auto cut = times.begin() + static_cast<std::ptrdiff_t>(times.size() / 5);
+    std::nth_element(times.begin(), cut, times.end());
     barCount_ = 0;
     for (TimelineLane& own : lanes_) {
-        const auto drop = static_cast<std::ptrdiff_t>((own.bars.size() + 9) / 10);
-        own.bars.erase(own.bars.begin(), own.bars.begin() + drop);
+        own.bars.erase(own.bars.begin(), firstBarFrom(own, static_cast<double>(*cut) + 1));
         barCount_ += own.bars.size();
     }
 }
@@ -213,12 +237,8 @@ void visibleBoxes(const TimelineLane& lane, const TimelineCoordinates& time,
 {
     const double endMs = time.endMs();
     const std::size_t firstBox = boxes.size();
-    auto step = lane.steps.begin();
-    std::optional<LoadClass> loadClass;
     for (auto bar = firstBarFrom(lane, time.startMs() - lane.longestBarMs);
          bar != lane.bars.end() && barStartMs(*bar) <= endMs; ++bar) {
-        for (; step != lane.steps.end() && step->timeMs <= barEndMs(*bar); ++step)
-            loadClass = step->loadClass;
         const double x0 = time.toX(barStartMs(*bar));
         const double x1 = time.toX(barEndMs(*bar));
         if (x1 < 0) continue;
@@ -227,7 +247,6 @@ void visibleBoxes(const TimelineLane& lane, const TimelineCoordinates& time,
             boxes.push_back({.x0 = x0,
                              .xMid = time.toX(barSnapshotEndMs(*bar)),
                              .x1 = x1,
-                             .loadClass = loadClass,
                              .full = full,
                              .bars = 1,
                              .first = bar->id});
@@ -236,7 +255,6 @@ void visibleBoxes(const TimelineLane& lane, const TimelineCoordinates& time,
         const double pixel = std::floor(x0);
         TimelineBox* last = boxes.size() > firstBox ? &boxes.back() : nullptr;
         if (last != nullptr && last->xMid == last->x0 && last->x0 == pixel) {
-            last->loadClass = std::max(last->loadClass, loadClass);
             last->full = last->full || full;
             ++last->bars;
             continue;
@@ -244,11 +262,36 @@ void visibleBoxes(const TimelineLane& lane, const TimelineCoordinates& time,
         boxes.push_back({.x0 = pixel,
                          .xMid = pixel,
                          .x1 = pixel + 1,
-                         .loadClass = loadClass,
                          .full = full,
                          .bars = 1,
                          .first = bar->id});
     }
+}
+
+std::size_t barsWithin(const TimelineLane& lane, const TimelineCoordinates& time)
+{
+    return static_cast<std::size_t>(firstBarFrom(lane, time.endMs())
+                                    - firstBarFrom(lane, time.startMs()));
+}
+
+std::uint64_t checkpointsTaken(const SnapshotHistory& history, const TimelineCoordinates& time)
+{
+    const auto& samples = history.cluster();
+    const auto end = firstAfter(samples, static_cast<WallMillis>(time.endMs()));
+    std::uint64_t taken = 0;
+    std::uint64_t before = 0;  // the counter restarts with the engine; 0: not recorded
+    for (auto one = firstAfter(samples, static_cast<WallMillis>(time.startMs())); one < end;
+         ++one) {
+        if (before > 0 && one->checkpoints > before) taken += one->checkpoints - before;
+        before = one->checkpoints;
+    }
+    return taken;
+}
+
+const CheckpointInfo* barBeforeView(const TimelineLane& lane, const TimelineCoordinates& time)
+{
+    if (lane.bars.empty() || barEndMs(lane.bars.back()) >= time.startMs()) return nullptr;
+    return &lane.bars.back();
 }
 
 const CheckpointInfo* barAt(const TimelineLane& lane, const TimelineCoordinates& time, double x,

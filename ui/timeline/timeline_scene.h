@@ -60,8 +60,7 @@ struct TimelineBox {
     double x0 = 0;
     double xMid = 0;  // end of the snapshot phase; x0 when the box stands for several bars
     double x1 = 0;
-    std::optional<LoadClass> loadClass = {};  // the highest of those it stands for, where known
-    bool full = false;                        // one of them is full
+    bool full = false;  // one of them is full
     std::uint32_t bars = 0;
     CheckpointId first;
 };
@@ -69,13 +68,16 @@ struct TimelineBox {
 class TimelineScene {
 public:
     static constexpr std::size_t kBarsMax = 50'000;
-    static constexpr std::size_t kStepsPerLaneMax = 2'000;
     static constexpr std::size_t kMarksMax = 500;
     static constexpr std::size_t kMovesPerLaneMax = 200;
 
     // Takes what is new in `history` since the last call, and the present state from `snapshot`. A
-    // history that was cleared (another engine) clears the scene.
-    void observe(const SnapshotHistory& history, const ClusterSnapshot& snapshot);
+    // history that was cleared (another engine) clears the scene. Checkpoints after `untilMs` are
+    // skipped, so that they cannot displace those of a past range.
+    void observe(const SnapshotHistory& history, const ClusterSnapshot& snapshot,
+                 WallMillis untilMs = INT64_MAX);
+    // Adds each shard's newest checkpoint and the savepoints, which may predate the history.
+    void addRetained(const ClusterSnapshot& newest);
     // One checkpoint; repeated and older ids are ignored.
     void addCheckpoint(const CheckpointInfo& info);
 
@@ -96,6 +98,7 @@ private:
     void observeMoves(const SnapshotHistory& history);
     void addMark(TimelineMark mark);
     void addStep(TimelineLane& own, const IntervalStep& step);
+    void insertBar(const CheckpointInfo& info);
     void dropOldest();
     void touch(double timeMs);
 
@@ -117,6 +120,12 @@ private:
 // one lane never gives more than one narrow box per pixel. Appends to `boxes`.
 void visibleBoxes(const TimelineLane& lane, const TimelineCoordinates& time,
                   std::vector<TimelineBox>& boxes);
+
+std::size_t barsWithin(const TimelineLane& lane, const TimelineCoordinates& time);
+// How many checkpoints the engine took in that time, whether or not they are loaded.
+std::uint64_t checkpointsTaken(const SnapshotHistory& history, const TimelineCoordinates& time);
+// The newest bar of an idle shard, if it lies before the visible time; otherwise null.
+const CheckpointInfo* barBeforeView(const TimelineLane& lane, const TimelineCoordinates& time);
 
 // The bar nearest to `x` and at most `reachPixels` away; null when there is none.
 const CheckpointInfo* barAt(const TimelineLane& lane, const TimelineCoordinates& time, double x,

@@ -1,7 +1,9 @@
 #include "ui/timeline/timeline_view.h"
 
+#include "ui/bridge/shard_commands.h"
 #include "ui/models/checkpoint_table_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/timeline/savepoint_panel.h"
 #include "ui/timeline/timeline_details.h"
 #include "ui/timeline/timeline_legend.h"
 #include "ui/timeline/timeline_widget.h"
@@ -24,6 +26,8 @@ namespace foreshard::ui {
 
 namespace {
 
+constexpr int kRetainedEveryMs = 250;
+
 enum Page {
     kTimelinePage,
     kTablePage,
@@ -39,6 +43,19 @@ const CheckpointInfo* beforeOfSameKind(const TimelineScene& scene, const Checkpo
         return bar.id < info.id && bar.kind == info.kind;
     });
     return found == bars.rend() ? nullptr : &*found;
+}
+
+// Empty unless clearly more checkpoints were taken in the visible time than are drawn.
+QString incompleteText(const TimelineWidget& timeline, const SnapshotHistory& history)
+{
+    std::uint64_t drawn = 0;
+    for (const TimelineLane& lane : timeline.scene().lanes())
+        drawn += barsWithin(lane, timeline.time());
+    const std::uint64_t taken = checkpointsTaken(history, timeline.time());
+    if (taken <= drawn + drawn / 10 + timeline.scene().lanes().size()) return {};
+    return QObject::tr(
+               "Showing %1 of %2 checkpoints. Choose a shorter time range to see the others.")
+        .arg(formatCount(drawn), formatCount(taken));
 }
 
 QToolButton* headerButton(const QString& text, const QString& tip, QWidget* parent)
@@ -57,7 +74,9 @@ TimelineView::TimelineView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       theme_(theme),
       timeline_(new TimelineWidget{theme, this}),
       details_(new TimelineDetails{theme, this}),
-      model_(new CheckpointTableModel{this})
+      model_(new CheckpointTableModel{this}),
+      savepoints_(new SavepointPanel{bridge, this}),
+      incomplete_(new QLabel{this})
 {
     auto* column = new QVBoxLayout{this};
     column->setContentsMargins(0, 0, 0, 0);
@@ -66,21 +85,33 @@ TimelineView::TimelineView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     buildPages();
     column->addWidget(header_);
     column->addWidget(pages_, 1);
+    column->addWidget(incomplete_);
+    column->addWidget(savepoints_);
+    incomplete_->setProperty("role", QStringLiteral("soft"));
+    incomplete_->setContentsMargins(space::kAroundPanel, space::kUnit, space::kAroundPanel, 0);
+    incomplete_->setWordWrap(true);
+    incomplete_->hide();
     details_->hide();
     connectBridge();
     connectDetails();
-    timeline_->setLive(!bridge_.paused());
-    refresh();
 }
 
 QWidget* TimelineView::details() const { return details_; }
+
+const QAbstractItemModel& TimelineView::checkpointRows()
+{
+    model_->observe(bridge_.history());
+    model_->setNewest(bridge_.newest());
+    return *model_;
+}
 
 void TimelineView::buildHeader()
 {
     header_ = new QWidget{this};
     auto* row = new QHBoxLayout{header_};
     row->setContentsMargins(space::kAroundPanel, space::kUnit, space::kAroundPanel, space::kUnit);
-    row->addWidget(new TimelineLegend{theme_, header_}, 1);
+    legend_ = new TimelineLegend{theme_, header_};
+    row->addWidget(legend_, 1);
     order_ = new QComboBox{header_};
     order_->addItems({tr("By shard"), tr("By node"), tr("Slowest first")});
     order_->setAccessibleName(tr("Order of the shards"));
@@ -90,10 +121,11 @@ void TimelineView::buildHeader()
     connect(order_, &QComboBox::currentIndexChanged, timeline_,
             [this](int order) { timeline_->setOrder(static_cast<TimelineOrder>(order)); });
     row->addWidget(order_);
-    auto* fit = headerButton(tr("Fit"),
-                             tr("Fit all data (F). Comma and period step through a lane, W and S "
-                                "zoom, A and D pan. Shift-drag selects an area to summarise."),
-                             header_);
+    auto* fit =
+        headerButton(tr("Fit"),
+                     tr("Fit the time range (F). Comma and period step through a lane, W and S "
+                        "zoom, A and D pan. Shift-drag selects an area to summarise."),
+                     header_);
     connect(fit, &QToolButton::clicked, timeline_, [this] { timeline_->fit(); });
     row->addWidget(fit);
     tableButton_ =
@@ -113,6 +145,7 @@ void TimelineView::buildPages()
                                         {CheckpointTableModel::kId, 80},
                                         {CheckpointTableModel::kShard, 76},
                                         {CheckpointTableModel::kKind, 88},
+                                        {CheckpointTableModel::kStatus, 100},
                                         {CheckpointTableModel::kN, 88},
                                         {CheckpointTableModel::kOffset, 116},
                                         {CheckpointTableModel::kKeys, 80},
@@ -143,8 +176,13 @@ void TimelineView::connectBridge()
     connect(&bridge_, &EngineBridge::snapshotChanged, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::pausedChanged, this,
             [this](bool paused) { timeline_->setLive(!paused); });
-    connect(&bridge_, &EngineBridge::selectionChanged, this,
-            [this] { timeline_->selectLane(bridge_.selectedShard()); });
+    connect(&bridge_, &EngineBridge::selectionChanged, this, [this] {
+        if (!isVisible()) return;
+        timeline_->selectLane(bridge_.selectedShard());
+        savepoints_->refresh();
+    });
+    connect(&bridge_.time(), &TimeRange::changed, this, &TimelineView::changeRange);
+    connect(&retainedTimer_, &QTimer::timeout, this, &TimelineView::refreshRetained);
     connect(timeline_, &TimelineWidget::laneChosen, this,
             [this](ShardId shard) { bridge_.selectShard(shard); });
     connect(timeline_, &TimelineWidget::checkpointChosen, this, [this] { showSelected(); });
@@ -155,7 +193,11 @@ void TimelineView::connectBridge()
 void TimelineView::connectDetails()
 {
     connect(timeline_, &TimelineWidget::areaMarked, this, [this] { showSelected(); });
-    connect(details_, &TimelineDetails::areaWanted, timeline_, &TimelineWidget::fit);
+    connect(details_, &TimelineDetails::areaWanted, this, [this] {
+        const std::optional<TimelineArea> area = timeline_->area();
+        if (!area) return;
+        bridge_.time().zoom({std::llround(area->fromMs), std::llround(area->toMs)});
+    });
     connect(details_, &TimelineDetails::momentWanted, this, [this] {
         if (const auto* info = timeline_->selected()) bridge_.rewind(info->wallMs);
     });
@@ -164,24 +206,62 @@ void TimelineView::connectDetails()
         // `offset` is the one behind the newest record that the checkpoint contains.
         if (info != nullptr) Q_EMIT recordWanted(info->offset == 0 ? 0 : info->offset - 1);
     });
-    connect(details_, &TimelineDetails::restoreWanted, this, [this] {
-        if (const auto* info = timeline_->selected()) Q_EMIT restoreWanted(info->shard, info->id);
+    connect(details_, &TimelineDetails::restoreWanted, this, &TimelineView::restoreSelected);
+    connect(details_, &TimelineDetails::pinWanted, this, [this] {
+        if (const auto* info = timeline_->selected()) savepoints_->pin(info->shard, info->id);
     });
+}
+
+void TimelineView::restoreSelected()
+{
+    const CheckpointInfo* info = timeline_->selected();
+    if (info == nullptr || !bridge_.newest()) return;
+    if (const SavepointSnapshot* savepoint = savepointOf(info->id, *bridge_.newest()))
+        bridge_.send(SavepointCommand{SavepointAction::kRestore, savepoint->name}, {});
+    else
+        restoreShard(bridge_, info->shard, info->id);
+}
+
+void TimelineView::changeRange()
+{
+    // The history of a stopped directory is reloaded regularly, which must not undo a zoom.
+    const TimeRange& time = bridge_.time();
+    const WallRange chosen = time.isAbsolute() ? time.chosen() : WallRange{0, time.spanMs()};
+    if (std::exchange(chosen_, chosen) != chosen) timeline_->restart();
+    refresh();
+}
+
+void TimelineView::refreshRetained()
+{
+    savepoints_->refresh();
+    const SnapshotPtr& newest = bridge_.newest();
+    if (!newest) return;
+    timeline_->setNewest(newest);
+    if (tableButton_->isChecked()) model_->setNewest(newest);
+    legend_->setStatusKnown(newest->listsRestorable);
+    const CheckpointInfo* info = timeline_->selected();
+    details_->setStatus(
+        info == nullptr ? CheckpointStatus::kDeleted : checkpointStatus(*info, *newest),
+        bridge_.takesCommands());
+    incomplete_->setText(incompleteText(*timeline_, bridge_.history()));
+    incomplete_->setVisible(!incomplete_->text().isEmpty() && !tableButton_->isChecked());
 }
 
 void TimelineView::refresh()
 {
-    const SnapshotPtr& snapshot = bridge_.snapshot();
     // The history keeps everything, so a hidden page may wait until it is shown.
-    if (snapshot != nullptr && (isVisible() || timeline_->scene().empty())) {
+    if (!isVisible()) return;
+    const SnapshotPtr& snapshot = bridge_.showsFuture() ? bridge_.newest() : bridge_.snapshot();
+    if (snapshot != nullptr) {
         timeline_->setSight(bridge_.sight());
-        timeline_->observe(bridge_.history(), *snapshot);
+        timeline_->setLive(!bridge_.paused());
+        timeline_->setNewest(bridge_.newest());
+        timeline_->observe(bridge_.history(), *snapshot, bridge_.time().visible());
         timeline_->setShownMoment(bridge_.rewound() ? std::optional(snapshot->wallMs)
                                                     : std::nullopt);
-        model_->observe(bridge_.history());
+        if (tableButton_->isChecked()) model_->observe(bridge_.history());
     }
     const bool empty = timeline_->scene().empty();
-    details_->setCanRestore(bridge_.takesCommands());
     header_->setVisible(!empty);
     if (empty)
         pages_->setCurrentIndex(kEmptyPage);
@@ -192,6 +272,7 @@ void TimelineView::refresh()
 void TimelineView::showEvent(QShowEvent* event)
 {
     QWidget::showEvent(event);
+    retainedTimer_.start(kRetainedEveryMs);
     refresh();
     timeline_->selectLane(bridge_.selectedShard());
     showSelected();
@@ -200,6 +281,7 @@ void TimelineView::showEvent(QShowEvent* event)
 void TimelineView::hideEvent(QHideEvent* event)
 {
     QWidget::hideEvent(event);
+    retainedTimer_.stop();
     Q_EMIT detailsShown(false);
 }
 
@@ -220,6 +302,7 @@ void TimelineView::showSelected()
         details_->show(*timeline_->area(), *sum);
     else if (info != nullptr)
         details_->show(*info, beforeOfSameKind(timeline_->scene(), *info));
+    refreshRetained();
     Q_EMIT detailsShown(sum || info != nullptr);
 }
 
@@ -227,6 +310,7 @@ void TimelineView::showTable(bool table)
 {
     tableButton_->setText(table ? tr("Show as timeline") : tr("Show as table"));
     refresh();
+    refreshRetained();
     (table ? static_cast<QWidget*>(table_) : timeline_)->setFocus();
 }
 

@@ -1,11 +1,12 @@
 #pragma once
-// The Timeline page: the timeline with its key, the details of the chosen
+// The Checkpoints page: the timeline with its key, the savepoints, the details of the chosen
 // checkpoint, and the same checkpoints as a table. Shares selection and pause with the other views.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 
 #include <QWidget>
 
+class QAbstractItemModel;
 class QComboBox;
 class QFrame;
 class QLabel;
@@ -16,7 +17,9 @@ class QToolButton;
 namespace foreshard::ui {
 
 class CheckpointTableModel;
+class SavepointPanel;
 class TimelineDetails;
+class TimelineLegend;
 class TimelineWidget;
 
 class TimelineView final : public QWidget {
@@ -27,11 +30,12 @@ public:
     TimelineWidget& timeline() { return *timeline_; }
     // Belongs into the inspector, while detailsShown() says so.
     QWidget* details() const;
+    // Brought up to date, for an export.
+    const QAbstractItemModel& checkpointRows();
 
 Q_SIGNALS:
     void detailsShown(bool shown);
     void recordWanted(foreshard::Offset offset);  // where is it?
-    void restoreWanted(foreshard::ShardId shard, foreshard::CheckpointId checkpoint);
 
 protected:
     void showEvent(QShowEvent* event) override;
@@ -43,6 +47,9 @@ private:
     void buildPages();
     void connectBridge();
     void refresh();
+    void refreshRetained();
+    void changeRange();
+    void restoreSelected();
     void connectDetails();
     void showSelected();
     void showTable(bool table);
@@ -52,12 +59,17 @@ private:
     TimelineWidget* timeline_;
     TimelineDetails* details_;
     CheckpointTableModel* model_;
+    SavepointPanel* savepoints_;
+    QLabel* incomplete_;
+    TimelineLegend* legend_ = nullptr;
     QTableView* table_ = nullptr;
     QWidget* header_ = nullptr;
     QLabel* empty_ = nullptr;
     QStackedWidget* pages_ = nullptr;
     QToolButton* tableButton_ = nullptr;
     QComboBox* order_ = nullptr;
+    WallRange chosen_;      // in the time picker; a sliding range begins at 0
+    QTimer retainedTimer_;  // checkpoints also expire while the picture is paused
 };
 
 }  // namespace foreshard::ui

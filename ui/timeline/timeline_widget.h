@@ -1,9 +1,6 @@
 #pragma once
-// The timeline as a widget: gestures and keys over TimelineScene, drawn by TimelinePainter. Says
+// The timeline as a widget: a TimelineScene with a TimelinePainter and a TimelineInput. Says
 // what was chosen and when the person left the newest moment; decides nothing about the engine.
-// Ctrl+wheel zooms at the pointer, wheel scrolls lanes, Shift+wheel and drag pan, Shift+drag marks
-// an area; W S zoom, A D pan, F fits (the marked area, if there is one), Esc unmarks it, comma and
-// dot step through a lane's checkpoints, Space pauses, L goes live.
 #include "ui/theme/theme.h"
 #include "ui/timeline/timeline_coordinates.h"
 #include "ui/timeline/timeline_painter.h"
@@ -12,7 +9,6 @@
 #include <QAbstractScrollArea>
 
 #include <optional>
-#include <set>
 #include <vector>
 
 namespace foreshard::ui {
@@ -22,8 +18,13 @@ class TimelineWidget final : public QAbstractScrollArea {
 public:
     explicit TimelineWidget(const Theme& theme, QWidget* parent = nullptr);
 
-    // Takes what is new; while live the newest moment stays in view.
-    void observe(const SnapshotHistory& history, const ClusterSnapshot& snapshot);
+    // Takes what is new. `range` is the shared time range; without one, everything is shown.
+    void observe(const SnapshotHistory& history, const ClusterSnapshot& snapshot,
+                 std::optional<WallRange> range = {});
+    // Decides which checkpoints are restorable, also while the picture is paused.
+    void setNewest(std::shared_ptr<const ClusterSnapshot> newest);
+    // For another time range: the next observe() reads the whole history again.
+    void restart();
     void setLive(bool live);
     // The past moment that all views show, or nothing; it comes into sight.
     void setShownMoment(std::optional<WallMillis> at);
@@ -34,8 +35,9 @@ public:
     void selectLane(std::optional<ShardId> shard);
     void selectCheckpoint(const CheckpointInfo& info);
     const CheckpointInfo* selected() const;
-    // The marked area, or everything.
+    // The marked area, or the whole time range.
     void fit();
+    void unmark();
     void setOrder(TimelineOrder order);
     TimelineOrder order() const { return order_; }
     const std::vector<TimelineRow>& rows() const { return state_.rows; }
@@ -55,35 +57,14 @@ Q_SIGNALS:
     void liveWanted();
 
 protected:
-    bool event(QEvent* event) override;
-    bool viewportEvent(QEvent* event) override;
     void paintEvent(QPaintEvent* event) override;
     void resizeEvent(QResizeEvent* event) override;
-    void wheelEvent(QWheelEvent* event) override;
-    void mousePressEvent(QMouseEvent* event) override;
-    void mouseMoveEvent(QMouseEvent* event) override;
-    void mouseReleaseEvent(QMouseEvent* event) override;
-    void keyPressEvent(QKeyEvent* event) override;
-    void focusInEvent(QFocusEvent* event) override;
-    void focusOutEvent(QFocusEvent* event) override;
     void scrollContentsBy(int dx, int dy) override;
 
 private:
-    double stripX(QPointF at) const { return at.x() - timeline_size::kLabels; }
-    std::optional<std::size_t> rowAt(QPointF at) const;
-    std::optional<std::size_t> rowOf(ShardId shard) const;
-    const TimelineLane* laneAt(QPointF at) const;
     void arrange();
-    void markTo(QPointF at);
-    void unmark();
-    void choose(QPointF at);
-    void zoom(double factor);  // at the cursor when it is inside, else at the middle
-    void pan(double pixels);
-    void stepLane(int lanes);
-    void stepCheckpoint(int steps);
-    bool pressKey(int key);
+    void followRange();
     void updateScrollBar();
-    void showTip(const QPoint& at, const QPoint& globalAt);
     void describe();
 
     const Theme& theme_;
@@ -91,15 +72,10 @@ private:
     TimelineCoordinates time_;
     TimelineState state_;
     TimelineOrder order_ = TimelineOrder::kShard;
-    std::set<NodeId> folded_;
+    std::optional<WallRange> range_;
     double arrangedMs_ = 0;  // the newest moment then
-    QPointF pressedAt_;
-    QPointF draggedFrom_;
-    bool pressed_ = false;
-    bool dragging_ = false;
-    bool marking_ = false;
-    bool placed_ = false;  // a first span was chosen
     double describedMs_ = 0;
+    std::unique_ptr<QObject> input_;
 };
 
 }  // namespace foreshard::ui

@@ -171,7 +171,7 @@ QWidget* CorrelationView::buildResult()
     table_->setColumnWidth(LocateHitsModel::kCertainty, 104);
     table_->setColumnWidth(LocateHitsModel::kShard, 72);
     table_->setColumnWidth(LocateHitsModel::kOffsets, 156);
-    table_->setColumnWidth(LocateHitsModel::kCheckpoint, 104);
+    table_->setColumnWidth(LocateHitsModel::kCheckpoint, 124);
     // The sentence above has them for the chosen row.
     for (const int column :
          {LocateHitsModel::kFrame, LocateHitsModel::kBox, LocateHitsModel::kFile})

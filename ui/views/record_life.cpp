@@ -25,12 +25,20 @@ QString lifeOf(const LocateHit& hit, const ClusterSnapshot& now)
                       : QObject::tr("not applied yet: %1 is at frame %2")
                             .arg(nodeName(shard->node), formatCount(shard->applied)));
     }
-    const bool safe = hit.checkpoint.value != 0;
-    steps << (safe ? QObject::tr("in checkpoint %1 and all later ones").arg(hit.checkpoint.value)
-                   : QObject::tr("not in a checkpoint yet: it would be replayed"));
-    if (!now.sink.uri.empty() && now.sink.mode == SinkMode::kCommitted)
-        steps << (safe ? QObject::tr("its result was sent to the sink with that checkpoint")
-                       : QObject::tr("its result is waiting for a checkpoint"));
+    // The search knows only the checkpoints that are still retained, not the first one.
+    const bool known = shard != now.shards.end();
+    if (hit.checkpoint.value != 0
+        || (known && shard->hasCheckpoint && shard->lastCheckpoint.n >= hit.n))
+        steps << QObject::tr("covered by the shard's latest checkpoint");
+    else if (known)
+        steps << QObject::tr("not in a checkpoint yet: it would be replayed");
+    else
+        steps << QObject::tr("its shard was merged into another one");
+    // A record in an open window has no output yet, so only its frame's outputs are known.
+    if (!now.sink.uri.empty())
+        steps << (known && shard->delivered >= hit.n
+                      ? QObject::tr("the sink has confirmed the shard's outputs up to this frame")
+                      : QObject::tr("delivery to the sink is not known"));
     return steps.join(QStringLiteral(" \u2192 "));
 }
 

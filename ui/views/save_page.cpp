@@ -3,6 +3,7 @@
 #include "engine/model/spreadsheet_text.h"
 #include "ui/heatmap/heatmap_view.h"
 #include "ui/theme/formatting.h"
+#include "ui/timeline/timeline_view.h"
 
 #include <QAbstractItemModel>
 #include <QBuffer>
@@ -92,6 +93,8 @@ Status savePage(QWidget& page, const QString& path)
         return Error{Errc::kInvalid, "save " + path.toStdString()
                                          + ": unknown file extension: use .png, .svg or .csv"};
     if (auto* heatmap = qobject_cast<HeatmapView*>(&page)) heatmap->fillTable();
+    if (auto* timeline = qobject_cast<TimelineView*>(&page))
+        return write(path, csvOf(timeline->checkpointRows()));
     const QTableView* table = tableOf(page);
     if (table == nullptr)
         return Error{Errc::kInvalid,

@@ -86,10 +86,6 @@ void linkCheckpoints(const WindowParts& parts)
         parts.pages->showView(QStringLiteral("correlation"));
         parts.pages->view<CorrelationView>()->searchOffset(offset);
     });
-    QObject::connect(timeline, &TimelineView::restoreWanted, &parts.window,
-                     [&parts](ShardId shard, CheckpointId checkpoint) {
-                         restoreShard(parts.bridge, shard, checkpoint);
-                     });
 }
 
 void linkResults(const WindowParts& parts)

@@ -217,7 +217,7 @@ void RestoreCore::listed(Instant now, std::uint64_t number, const Result<Checkpo
     const Restore& restore = restores_.at(id);
     effects.add(NoteCheckpoint{*info});
     const std::string text = nameOf(id) + " is restored to " + describeCheckpoint(restore.to)
-                             + " at epoch " + std::to_string(info->epoch.value) + ", asked by "
+                             + " at epoch " + std::to_string(info->epoch.value) + ", requested by "
                              + restore.command.actor;
     effects.say(EventSeverity::kWarning, EventCode::kShardRestored, text);
     ownership_.routes().send(now, effects);

@@ -125,7 +125,7 @@ private Q_SLOTS:
     void zoomAndPan_withoutEnd_stayInsideTheirClamps();
     void tickStep_atAnyScale_isRoundAndFarEnough();
     void scene_fedTwiceWithTheSameSnapshot_keepsOneBar();
-    void bar_hasTheColourOfTheClass_notOfTheInterval();
+    void intervalLine_followsTheClass_evenAtTheSameInterval();
     void scene_overItsBound_dropsTheOldest();
     void scene_ofAnotherEngine_startsEmpty();
     void scene_nodeLostAndTermChanged_marksThem();
@@ -210,7 +210,7 @@ void TimelineTest::scene_fedTwiceWithTheSameSnapshot_keepsOneBar()
     QCOMPARE(scene.lanes()[0].steps.size(), std::size_t{1});
 }
 
-void TimelineTest::bar_hasTheColourOfTheClass_notOfTheInterval()
+void TimelineTest::intervalLine_followsTheClass_evenAtTheSameInterval()
 {
     TimelineScene scene;
     SnapshotHistory history;
@@ -223,11 +223,10 @@ void TimelineTest::bar_hasTheColourOfTheClass_notOfTheInterval()
         history.add(snapshot);
         scene.observe(history, snapshot);
     }
-    std::vector<TimelineBox> boxes;
-    visibleBoxes(scene.lanes()[0], strip(1000, 4000), boxes);
-    QCOMPARE(boxes.size(), classes.size());
+    const std::vector<IntervalStep>& steps = scene.lanes()[0].steps;
+    QCOMPARE(steps.size(), classes.size());
     for (std::size_t i = 0; i < classes.size(); ++i)
-        QCOMPARE(boxes[i].loadClass, std::optional(classes[i]));
+        QCOMPARE(steps[i].loadClass, std::optional(classes[i]));
 }
 
 void TimelineTest::scene_overItsBound_dropsTheOldest()

@@ -265,8 +265,9 @@ private Q_SLOTS:
         now.sink.uri = "file:out.csv";
         const QString safe = lifeOf(hit(7), now);
         QVERIFY2(safe.contains(QStringLiteral("applied; current owner: node")), qPrintable(safe));
-        QVERIFY(safe.contains(QStringLiteral("in checkpoint 7")));
-        QVERIFY(safe.endsWith(QStringLiteral("sent to the sink with that checkpoint")));
+        QVERIFY(safe.contains(QStringLiteral("covered by the shard's latest checkpoint")));
+        QVERIFY(safe.endsWith(QStringLiteral("delivery to the sink is not known")));
+        now.shards[3].lastCheckpoint.n = 4;
         now.shards[3].applied = 4;
         const QString fresh = lifeOf(hit(0), now);
         QVERIFY2(fresh.contains(QStringLiteral("not applied yet")), qPrintable(fresh));
