@@ -125,14 +125,14 @@ struct PinStage : test::ControlStage {
     {
         Roster roster;
         roster.dataFormat = dataFormat;
-        state.roster = encodeRoster(roster);
+        known.roster = encodeRoster(roster);
         list(kPinned, 5, 1);
         core.take(test::kNow, "ctl", {.body = SavepointCommand{{}, "a", kPinned}}, false, effects);
     }
     void commit()
     {
         const ChangeSavepoint append = test::all<ChangeSavepoint>(effects).back();
-        foreshard::apply(state, {.index = state.index + 1, .change = append.change});
+        foreshard::apply(known, {.index = known.index + 1, .change = append.change});
         core.committed(append.ticket.number, {}, effects);
     }
 };
@@ -295,14 +295,14 @@ private Q_SLOTS:
         stage.commit();
         EdgeReport report;
         report.tick = 100;
-        report.holdsVersion = stage.state.index;
+        report.holdsVersion = stage.known.index;
         report.shards.emplace_back().deletedN = 6;
         stage.edge.heard(report, stage.effects);
 
         stage.core.edgeHeard(stage.effects);
         stage.commit();
 
-        QVERIFY(stage.state.savepoints.empty());
+        QVERIFY(stage.known.savepoints.empty());
         QCOMPARE(test::sent<CommandReply>(stage.effects).at(0).code, Errc::kGap);
     }
 
