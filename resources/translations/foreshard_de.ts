@@ -256,6 +256,61 @@
     <message><source>Checkpoint interval, ms</source><translation>Checkpoint-Intervall, ms</translation></message>
     <message><source>Checkpoint intervals</source><translation>Checkpoint-Intervalle</translation></message>
     <message><source>Checkpoint now</source><translation>Jetzt Checkpoint</translation></message>
+    <message><source>Checkpointed</source><translation>Im Checkpoint</translation></message>
+    <message><source>Create a savepoint of %1</source><translation>Savepoint von %1 anlegen</translation></message>
+    <message><source>Create savepoint</source><translation>Savepoint anlegen</translation></message>
+    <message><source>Created (UTC)</source><translation>Angelegt (UTC)</translation></message>
+    <message><source>Deleted. Use “Create savepoint” to keep the newest checkpoint.</source><translation>Gelöscht. „Savepoint anlegen“ behält den neuesten Checkpoint.</translation></message>
+    <message><source>Fit the time range (F). Comma and period step through a lane, W and S zoom, A and D pan. Shift-drag selects an area to summarise.</source><translation>Den ganzen Zeitraum zeigen (F). Komma und Punkt gehen durch eine Bahn, W und S zoomen, A und D verschieben. Umschalt und Ziehen fasst einen Bereich zusammen.</translation></message>
+    <message><source>Frame</source><translation>Frame</translation></message>
+    <message><source>Input kept</source><translation>Behaltene Eingabe</translation></message>
+    <message><source>Keeps this checkpoint until you release it, under the name entered below the timeline or an automatic one</source><translation>Behält diesen Checkpoint bis zur Freigabe, unter dem Namen aus dem Feld unter der Zeitachse oder einem automatischen</translation></message>
+    <message><source>Last frame</source><translation>Letzter Frame</translation></message>
+    <message><source>Latest checkpoint: %1, %2</source><translation>Letzter Checkpoint: %1, %2</translation></message>
+    <message><source>Legend: a round head marks a restorable checkpoint, a flag a savepoint, and a plain bar a deleted checkpoint. The line is the interval, coloured by load class.</source><translation>Legende: Ein runder Kopf markiert einen wiederherstellbaren Checkpoint, eine Fahne einen Savepoint, ein einfacher Balken einen gelöschten Checkpoint. Die Linie ist das Intervall, gefärbt nach Lastklasse.</translation></message>
+    <message><source>Name (optional)</source><translation>Name (optional)</translation></message>
+    <message><source>Name of the new savepoint</source><translation>Name des neuen Savepoints</translation></message>
+    <message><source>No savepoints. A savepoint keeps a checkpoint until you release it.</source><translation>Keine Savepoints. Ein Savepoint behält einen Checkpoint bis zur Freigabe.</translation></message>
+    <message><source>Other shards keep running; those on the same node may slow down. No result is lost or repeated. Newer checkpoints are discarded, but savepoints are kept.</source><translation>Andere Shards laufen weiter; die auf demselben Knoten können langsamer werden. Kein Ergebnis geht verloren oder kommt doppelt. Neuere Checkpoints werden verworfen, Savepoints bleiben.</translation></message>
+    <message><source>Pin as savepoint</source><translation>Als Savepoint behalten</translation></message>
+    <message><source>Pinned as a savepoint, and kept until you release it.</source><translation>Wird als Savepoint bis zur Freigabe behalten.</translation></message>
+    <message><source>Pins the shard's newest checkpoint</source><translation>Behält den neuesten Checkpoint des Shards</translation></message>
+    <message><source>Records to replay</source><translation>Zu wiederholen</translation></message>
+    <message><source>Records to replay: %1. Estimated pause of this shard: %2.</source><translation>Zu wiederholende Records: %1. Geschätzte Pause dieses Shards: %2.</translation></message>
+    <message><source>Release</source><translation>Freigeben</translation></message>
+    <message><source>Release savepoint “%1”</source><translation>Savepoint „%1“ freigeben</translation></message>
+    <message><source>Release…</source><translation>Freigeben…</translation></message>
+    <message><source>Restorable until newer checkpoints replace it. Pin it to keep it.</source><translation>Wiederherstellbar, bis neuere Checkpoints ihn ersetzen. Als Savepoint bleibt er erhalten.</translation></message>
+    <message><source>Restore %1 to savepoint “%2”</source><translation>%1 aus Savepoint „%2“ wiederherstellen</translation></message>
+    <message><source>Savepoint</source><translation>Savepoint</translation></message>
+    <message><source>Savepoints keep %1 on disk</source><translation>Savepoints belegen %1</translation></message>
+    <message><source>Savepoints, newest first</source><translation>Savepoints, neueste zuerst</translation></message>
+    <message><source>Shard of the new savepoint</source><translation>Shard des neuen Savepoints</translation></message>
+    <message><source>Showing %1 of %2 checkpoints. Choose a shorter time range to see the others.</source><translation>%1 von %2 Checkpoints werden gezeigt. Ein kürzerer Zeitraum zeigt die übrigen.</translation></message>
+    <message><source>Status</source><translation>Status</translation></message>
+    <message><source>The checkpoint and all later records stay on disk until the savepoint is released, even beyond the retention limits.</source><translation>Der Checkpoint und alle späteren Records bleiben bis zur Freigabe des Savepoints auf der Platte, auch über die Aufbewahrungsgrenzen hinaus.</translation></message>
+    <message><source>The shard replays every record after that checkpoint.</source><translation>Der Shard wendet jeden Record nach diesem Checkpoint erneut an.</translation></message>
+    <message><source>These savepoints cannot be restored afterwards: %1.</source><translation>Diese Savepoints sind danach nicht mehr wiederherstellbar: %1.</translation></message>
+    <message><source>This cannot be undone. Retention can then delete up to %1.</source><translation>Das lässt sich nicht rückgängig machen. Danach können bis zu %1 gelöscht werden.</translation></message>
+    <message><source>This checkpoint has just expired, so the restore will be refused. Create a savepoint to keep a checkpoint.</source><translation>Dieser Checkpoint ist gerade verfallen; die Wiederherstellung wird abgelehnt. Ein Savepoint behält einen Checkpoint.</translation></message>
+    <message><source>This engine version does not report which checkpoints it retains.</source><translation>Diese Version der Engine meldet nicht, welche Checkpoints sie aufbewahrt.</translation></message>
+    <message><source>This shard has no checkpoint yet.</source><translation>Dieser Shard hat noch keinen Checkpoint.</translation></message>
+    <message><source>covered by the shard's latest checkpoint</source><translation>im neuesten Checkpoint des Shards enthalten</translation></message>
+    <message><source>deleted</source><translation>gelöscht</translation></message>
+    <message><source>delivery to the sink is not known</source><translation>Zustellung an die Senke ist nicht bekannt</translation></message>
+    <message><source>interval (50 ms to 10 s)</source><translation>Intervall (50 ms bis 10 s)</translation></message>
+    <message><source>its shard was merged into another one</source><translation>sein Shard wurde mit einem anderen zusammengelegt</translation></message>
+    <message><source>restorable</source><translation>wiederherstellbar</translation></message>
+    <message><source>savepoint</source><translation>Savepoint</translation></message>
+    <message><source>short: delta</source><translation>niedrig: Delta</translation></message>
+    <message><source>status unknown</source><translation>Status unbekannt</translation></message>
+    <message><source>tall: full</source><translation>hoch: voll</translation></message>
+    <message><source>the sink has confirmed the shard's outputs up to this frame</source><translation>die Senke hat die Ausgaben des Shards bis zu diesem Frame bestätigt</translation></message>
+    <message><source>under 1 s</source><translation>unter 1 s</translation></message>
+    <message><source>unusable: damaged</source><translation>unbrauchbar: beschädigt</translation></message>
+    <message><source>unusable: records deleted</source><translation>unbrauchbar: Records gelöscht</translation></message>
+    <message><source>unusable: split or merged</source><translation>unbrauchbar: geteilt oder zusammengelegt</translation></message>
+    <message><source>yes</source><translation>ja</translation></message>
     <message><source>Checkpoint timeline</source><translation>Zeitachse der Checkpoints</translation></message>
     <message><source>Checkpoints</source><translation>Checkpoints</translation></message>
     <message><source>Checkpoints, newest first</source><translation>Checkpoints, neueste zuerst</translation></message>
@@ -528,7 +583,6 @@
     <message><source>From %1. Nodes, shards and their loads appear here once it responds.</source><translation>Von %1. Knoten, Shards und ihre Last erscheinen, sobald sie antwortet.</translation></message>
     <message><source>full</source><translation>voll</translation></message>
     <message><source>█ full</source><translation>█ voll</translation></message>
-    <message><source>full: snapshot, store</source><translation>voll: Snapshot, Speichern</translation></message>
     <message><source>Rewind</source><translation>Zurückspulen</translation></message>
     <message><source>Rewind to %1 UTC</source><translation>Zurück zu %1 UTC</translation></message>
     <message><source>Go live</source><translation>Live</translation></message>
@@ -553,7 +607,6 @@
     <message><source>If its node failed now, recovery would take longer than the target. Split or move the shard, or add a standby.</source><translation>Fiele sein Knoten jetzt aus, würde das Wiederherstellungsziel verfehlt. Den Shard teilen oder verschieben oder einen Standby hinzufügen.</translation></message>
     <message><source>worst-case recovery: %1</source><translation>längste Wiederherstellung: %1</translation></message>
     <message><source>Total</source><translation>Gesamt</translation></message>
-    <message><source>in checkpoint %1 and all later ones</source><translation>in Checkpoint %1 und allen späteren</translation></message>
     <message><source>not in a checkpoint yet: it would be replayed</source><translation>noch in keinem Checkpoint: er käme beim Replay wieder</translation></message>
     <message><source>▲ unhealthy</source><translation>▲ gestört</translation></message>
     <message><source>Incident</source><translation>Vorfall</translation></message>
@@ -649,7 +702,6 @@
     <message><source>Interval at the time</source><translation>Damaliges Intervall</translation></message>
     <message><source>Interval policy</source><translation>Intervallstrategie</translation></message>
     <message><source>interval policy: %1</source><translation>Intervallstrategie: %1</translation></message>
-    <message><source>interval, 0 to 1 s</source><translation>Intervall, 0 bis 1 s</translation></message>
     <message><source>Intervals %1</source><translation>Intervalle %1</translation></message>
     <message><source>ipc:///tmp/orders.sock or tcp://127.0.0.1:7000</source><translation>ipc:///tmp/orders.sock oder tcp://127.0.0.1:7000</translation></message>
     <message><source>it has not finished yet</source><translation>noch nicht fertig</translation></message>
@@ -657,8 +709,6 @@
     <message><source>accepting rows</source><translation>nimmt Zeilen an</translation></message>
     <message><source>Its hottest key is %1, with %2 of its records.</source><translation>Sein häufigster Schlüssel ist %1, mit %2 seiner Records.</translation></message>
     <message><source>Name (replaces a layout with the same name):</source><translation>Name (ersetzt eine gleichnamige Anordnung):</translation></message>
-    <message><source>its result is waiting for a checkpoint</source><translation>sein Ergebnis wartet auf einen Checkpoint</translation></message>
-    <message><source>its result was sent to the sink with that checkpoint</source><translation>sein Ergebnis ging mit diesem Checkpoint an die Senke</translation></message>
     <message><source>Its shards are being restored from their checkpoints, and the node is restarted.</source><translation>Seine Shards werden aus ihren Checkpoints wiederhergestellt, und er startet neu.</translation></message>
     <message><source>Loads this checkpoint and replays the records after it</source><translation>Sein Zustand wird geladen, und die Records danach werden erneut angewendet</translation></message>
     <message><source>Add a standby for %1</source><translation>Standby für %1 hinzufügen</translation></message>
@@ -670,7 +720,6 @@
     <message><source>Key %1</source><translation>Schlüssel %1</translation></message>
     <message><source>Key to find</source><translation>Gesuchter Schlüssel</translation></message>
     <message><source>Key, exactly as in the stream</source><translation>Schlüssel, genau wie im Stream</translation></message>
-    <message><source>Legend: colour is the shard's load class, tall bars are full checkpoints, short bars are deltas, the dark part is the snapshot time and the pale part is the store time</source><translation>Legende: die Farbe ist die damalige Klasse des Shards, hohe Balken sind volle Checkpoints, niedrige Deltas, der dunkle Teil ist der Snapshot, der helle das Speichern</translation></message>
     <message><source>Keys</source><translation>Schlüssel</translation></message>
     <message><source>Kill %1</source><translation>%1 hart beenden</translation></message>
     <message><source>Kill %1 (drill)…</source><translation>%1 hart beenden (Übung)…</translation></message>
@@ -682,7 +731,6 @@
     <message><source>Last</source><translation>Zuletzt</translation></message>
     <message><source>Last 10 minutes</source><translation>Letzte 10 min</translation></message>
     <message><source>writing final checkpoints</source><translation>letzte Checkpoints werden geschrieben</translation></message>
-    <message><source>Last frame n</source><translation>Letzter Frame n</translation></message>
     <message><source>Last contact</source><translation>Letzter Kontakt</translation></message>
     <message><source>last known</source><translation>zuletzt bekannt</translation></message>
     <message><source>Last minute</source><translation>Letzte Minute</translation></message>
@@ -1091,7 +1139,6 @@
     <message><source>Show the proposal</source><translation>Vorschlag zeigen</translation></message>
     <message><source>Show as table</source><translation>Als Tabelle</translation></message>
     <message><source>Show as timeline</source><translation>Als Zeitachse</translation></message>
-    <message><source>Fit all data (F). Comma and period step through a lane, W and S zoom, A and D pan. Shift-drag selects an area to summarise.</source><translation>Zeigt alles Bekannte (F). Mit Komma und Punkt durch eine Bahn gehen, mit W und S zoomen, mit A und D verschieben. Umschalt und Ziehen markiert einen Bereich und fasst ihn zusammen.</translation></message>
     <message><source>Zoom to selection</source><translation>Auf Auswahl zoomen</translation></message>
     <message><source>Show this moment</source><translation>Diesen Moment zeigen</translation></message>
     <message><source>Silence for an hour</source><translation>1 Stunde stumm</translation></message>
@@ -1133,7 +1180,6 @@
     <message><source>Tasks %1</source><translation>Aufgaben %1</translation></message>
     <message><source>Term</source><translation>Term</translation></message>
     <message><source>term %1</source><translation>Term %1</translation></message>
-    <message><source>⚑ term %1</source><translation>⚑ Term %1</translation></message>
     <message><source>Terms over time</source><translation>Terms über die Zeit</translation></message>
     <message><source>Autoscaling is off: the number of nodes stays as it is.</source><translation>Autoscaling ist aus: Die Zahl der Knoten bleibt unverändert.</translation></message>
     <message><source>The autoscaler is still measuring the load.</source><translation>Der Autoscaler misst noch die Last.</translation></message>
@@ -1733,7 +1779,7 @@
     <message><source>cannot be read</source><translation>nicht lesbar</translation></message>
     <message><source>checkpoint</source><translation>Checkpoint</translation></message>
     <message><source>checkpoint %1 (frame %2, offset %3)</source><translation>Checkpoint %1 (Frame %2, Offset %3)</translation></message>
-    <message><source>checkpoint %1 of %2 is not retained: use one of %3; `run --keep-checkpoints N` retains more</source><translation>Checkpoint %1 von %2 wird nicht aufbewahrt: einen von diesen nehmen: %3; `run --keep-checkpoints N` behält mehr</translation></message>
+    <message><source>checkpoint %1 of %2 is not retained: use one of %3; create a savepoint to keep a checkpoint</source><translation>Checkpoint %1 von %2 wird nicht aufbewahrt: einen von diesen nehmen: %3; ein Savepoint behält einen Checkpoint</translation></message>
     <message><source>checkpoint of %1 at frame %2</source><translation>Checkpoint von %1 bei Frame %2</translation></message>
     <message><source>checkpoint shard %L1</source><translation>Checkpoint Shard %L1</translation></message>
     <message><source>checkpoints are failing verification and are retried with backoff: %1</source><translation>Checkpoints bestehen die Prüfung nicht und werden mit wachsender Pause neu versucht: %1</translation></message>
@@ -1963,6 +2009,10 @@
     <message><source>rescale to %1: %2, about %3 ms</source><translation>auf %1 bringen: %2, etwa %3 ms</translation></message>
     <message><source>reshard</source><translation>Neuverteilung</translation></message>
     <message><source>restore</source><translation>Zurücksetzen</translation></message>
+    <message><source>savepoint '%1' keeps checkpoint %2 of %3</source><translation>Savepoint „%1“ behält Checkpoint %2 von %3</translation></message>
+    <message><source>savepoint '%1' is released</source><translation>Savepoint „%1“ ist freigegeben</translation></message>
+    <message><source>savepoint '%1' already exists: choose another name, or release it</source><translation>Savepoint „%1“ gibt es schon: einen anderen Namen wählen oder ihn freigeben</translation></message>
+    <message><source>savepoint '%1' cannot be restored: %2 was split or merged: release it and create a new one</source><translation>Savepoint „%1“ ist nicht wiederherstellbar: %2 wurde geteilt oder zusammengelegt: freigeben und einen neuen anlegen</translation></message>
     <message><source>restore %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
     <message><source>restore %1: its checkpoint was not verified in time: try again in a moment</source><translation>%1 zurücksetzen: der Checkpoint wurde nicht rechtzeitig geprüft: gleich wiederholen</translation></message>
     <message><source>restore %1: the buffer boxes are not responding: try again in a moment</source><translation>%1 zurücksetzen: die Pufferboxen antworten nicht: gleich wiederholen</translation></message>
