@@ -613,6 +613,10 @@
     <message><source>Index</source><translation>Index</translation></message>
     <message><source>○ info</source><translation>○ Info</translation></message>
     <message><source>Inspector</source><translation>Inspektor</translation></message>
+    <message><source>for %1 UTC</source><translation>für %1 UTC</translation></message>
+    <message><source>◇ forecast</source><translation>◇ Prognose</translation></message>
+    <message><source>busiest: %1, forecast at %2 of capacity</source><translation>höchste Last: %1, Prognose %2 der Kapazität</translation></message>
+    <message><source>No events in this time range. Choose a longer range to see earlier ones.</source><translation>Keine Ereignisse in diesem Zeitraum. Ein längerer Zeitraum zeigt frühere.</translation></message>
     <message><source>Alert summary</source><translation>Zusammenfassung der Alarme</translation></message>
     <message><source>Alert</source><translation>Alarm</translation></message>
     <message><source>Show</source><translation>Anzeigen</translation></message>

@@ -12,6 +12,8 @@ public:
     explicit EventFilterModel(QObject* parent = nullptr);
     void setText(const QString& text);  // anywhere in a row, whatever its case
     void setLeastSeverity(EventSeverity severity);
+    // Hides older events.
+    void setFrom(WallMillis fromMs);
     bool filtering() const { return !text_.isEmpty() || least_ != EventSeverity::kInfo; }
 
 protected:
@@ -19,6 +21,7 @@ protected:
 
 private:
     QString text_;
+    WallMillis fromMs_ = 0;
     EventSeverity least_ = EventSeverity::kInfo;
 };
 

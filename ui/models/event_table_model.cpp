@@ -53,6 +53,7 @@ QString EventTableModel::cell(const EventSnapshot& row, int column) const
 QVariant EventTableModel::special(const EventSnapshot& row, int column, int role) const
 {
     if (role == kSeverityRole) return static_cast<int>(row.severity);
+    if (role == kTimeRole) return static_cast<qlonglong>(row.wallMs);
     if (role != Qt::ForegroundRole) return {};
     if (column == kSeverity) {
         switch (row.severity) {

@@ -22,7 +22,8 @@ public:
         kColumns
     };
     enum Role {
-        kSeverityRole = Qt::UserRole + 1
+        kSeverityRole = Qt::UserRole + 1,
+        kTimeRole
     };
 
     explicit EventTableModel(const Theme& theme, QObject* parent = nullptr);

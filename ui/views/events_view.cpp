@@ -166,6 +166,9 @@ void EventsView::refresh()
 {
     events_->observe(bridge_.history());
     recoveries_->observe(bridge_.history());
+    // In steps, so that a sliding range does not filter all rows again on every tick.
+    constexpr WallMillis kStepMs = 10'000;
+    if (isVisible()) filter_->setFrom(bridge_.time().chosen().fromMs / kStepMs * kStepMs);
     const WallMillis until = bridge_.rewound() ? bridge_.snapshot()->wallMs : 0;
     hideRowsAfter(*eventTable_, until, [this](int row) {
         return events_->rowAt(filter_->mapToSource(filter_->index(row, 0)).row()).wallMs;
@@ -216,7 +219,7 @@ void EventsView::showCounts()
     const int shown = filter_->rowCount();
     const QString total = formatCount(static_cast<std::uint64_t>(all));
     counts_->setText(
-        filter_->filtering()
+        filter_->filtering() || shown < all
             ? tr("%1 of %2 events").arg(formatCount(static_cast<std::uint64_t>(shown)), total)
             : tr("%1 events").arg(total));
     fresh_->setText(tr("%1 new").arg(events_->waiting()));
@@ -227,6 +230,8 @@ void EventsView::showCounts()
                    "No events yet. Moves, recoveries and problems are listed here as they happen.")
                               : tr("No events: this data directory has no history, or its history "
                                    "cannot be read."))
+        : !filter_->filtering()
+            ? tr("No events in this time range. Choose a longer range to see earlier ones.")
             : tr("No event matches the filter. Clear it to see all %1.").arg(total));
     eventPages_->setCurrentIndex(shown == 0 ? 1 : 0);
     recoveryPages_->setCurrentIndex(recoveries_->rowCount() == 0 ? 1 : 0);

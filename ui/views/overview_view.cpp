@@ -132,7 +132,6 @@ void OverviewView::readStoredOperators()
 
 void OverviewView::drawCharts()
 {
-    constexpr std::size_t kPoints = kChartPointsMax / 3;
     const auto& samples = bridge_.history().cluster();
     const WallRange range = bridge_.time().visible();
     for (LoadChartsPanel* chart : {rate_, lag_}) {
@@ -143,8 +142,8 @@ void OverviewView::drawCharts()
     const auto secondsOf = [](const ClusterSample& one) {
         return one.flow.measured ? static_cast<double>(one.flow.lagMs) / 1000 : -1;
     };
-    drawFlowLine(*rate_, decimate(samples, range.fromMs, range.toMs, kPoints, rateOf), 10);
-    drawFlowLine(*lag_, decimate(samples, range.fromMs, range.toMs, kPoints, secondsOf), 2);
+    drawFlowLine(*rate_, lineAcross(samples, range, rateOf), 10);
+    drawFlowLine(*lag_, lineAcross(samples, range, secondsOf), 2);
     const WallMillis at = cursorMs_ > 0 ? cursorMs_ : bridge_.snapshot()->wallMs;
     const bool known = cursorMs_ > 0 || (bridge_.live() && !bridge_.showsFuture());
     const ClusterSample* sample = known && outageAt(bridge_.history().outages(), at) == nullptr

@@ -2,6 +2,7 @@
 
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
+#include "ui/widgets/time_axis.h"
 
 #include <QEvent>
 #include <QHBoxLayout>
@@ -52,6 +53,19 @@ QString shownText(const HealthPart& part)
             return QStringLiteral("\u2715 ") + part.text;
     }
     return {};
+}
+
+// Only load is forecast: latency and failures are figures of the present.
+std::vector<HealthPart> forecastParts(const ClusterSnapshot& future, const HealthLimits& limits)
+{
+    if (future.nodes.empty()) return {};
+    const NodeSnapshot& busiest = *std::ranges::max_element(future.nodes, {}, &NodeSnapshot::load);
+    const bool full = busiest.load >= limits.nodeLoad;
+    return {{QObject::tr("busiest: %1, forecast at %2 of capacity")
+                 .arg(nodeName(busiest.id), formatPercent(busiest.load)),
+             full ? HealthTone::kHigh : HealthTone::kPlain,
+             full,
+             {.node = busiest.id, .page = QStringLiteral("board")}}};
 }
 
 QLabel* plainLabel(QWidget* parent, const QString& name, const QString& role = {})
@@ -145,6 +159,7 @@ std::vector<HealthPart> HealthHeader::partsNow() const
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!snapshot) return {};
     if (bridge_.rewound()) return healthOf(*snapshot, alerts_.limits());
+    if (bridge_.showsFuture()) return forecastParts(*snapshot, alerts_.limits());
     const Condition condition = conditionOf(bridge_);
     const bool over = condition == Condition::kFinished || condition == Condition::kStopped;
     const bool known = bridge_.live() && !over;
@@ -174,12 +189,13 @@ void HealthHeader::showState()
     // Late and rejected records come last of what is wrong, and say nothing of load.
     const bool late = full && parts_.front().id == QStringLiteral("late");
     const bool rejects = full && parts_.front().id == QStringLiteral("rejected");
-    state_->setText(burns     ? tr("\u25B2 unhealthy")
-                    : late    ? tr("\u25B3 records late")
-                    : rejects ? tr("\u25B3 rows rejected")
-                    : full    ? tr("\u25B3 near capacity")
-                    : stood   ? conditionText(Condition::kStopped)
-                              : conditionText(past ? Condition::kRunning : condition));
+    state_->setText(bridge_.showsFuture() ? tr("\u25C7 forecast")
+                    : burns               ? tr("\u25B2 unhealthy")
+                    : late                ? tr("\u25B3 records late")
+                    : rejects             ? tr("\u25B3 rows rejected")
+                    : full                ? tr("\u25B3 near capacity")
+                    : stood               ? conditionText(Condition::kStopped)
+                                          : conditionText(past ? Condition::kRunning : condition));
     setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")
                     : full                                   ? QStringLiteral("high")
                                                              : QString());
@@ -191,7 +207,8 @@ QString HealthHeader::timeText() const
 {
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!snapshot) return tr("no data yet");
-    const QString time = formatTime(snapshot->wallMs).left(8);
+    const QString time = momentText(snapshot->wallMs, bridge_.newest()->wallMs);
+    if (bridge_.showsFuture()) return tr("for %1 UTC").arg(time);
     if (bridge_.rewound()) return tr("as of %1 UTC").arg(time);
     if (bridge_.paused()) return tr("frozen at %1 UTC").arg(time);
     return bridge_.live() ? tr("%1 UTC").arg(time)
@@ -201,7 +218,7 @@ QString HealthHeader::timeText() const
 QString HealthHeader::figures() const
 {
     const SnapshotPtr& snapshot = bridge_.snapshot();
-    if (!snapshot) return {};
+    if (!snapshot || bridge_.showsFuture()) return {};
     QStringList words;
     if (bridge_.linkState() == LinkState::kLost) words << tr("last known");
     if (bridge_.live())

@@ -192,15 +192,16 @@ private Q_SLOTS:
             if (shard.id != ShardId{0}) shard.loadClass = LoadClass::kLow;
         for (auto& node : snapshot.nodes)
             node.load = 100'000;
-        QCOMPARE(words().join(QStringLiteral(", ")),
-                 QStringLiteral(
-                     "4 nodes up, 1 high-load shard, p99 6.2 ms, worst-case recovery: 1.30 s"));
+        QCOMPARE(
+            words().join(QStringLiteral(", ")),
+            QStringLiteral(
+                "4 nodes up, 1 high-load shard, p99 latency 6.2 ms, worst-case recovery: 1.30 s"));
         snapshot.nodes[2].state = NodeState::kDead;
         snapshot.nodes[1].load = 950'000;
         const std::vector<HealthPart> parts = healthOf(snapshot);
-        QCOMPARE(words().mid(0, 3),
-                 QStringList({QStringLiteral("node 2 is down"), QStringLiteral("node 1 is at 95 %"),
-                              QStringLiteral("3 of 4 nodes up")}));
+        QCOMPARE(words().mid(0, 3), QStringList({QStringLiteral("node 2 is down"),
+                                                 QStringLiteral("node 1 is at 95 % load"),
+                                                 QStringLiteral("3 of 4 nodes up")}));
         QVERIFY(parts[0].wrong && parts[0].tone == HealthTone::kFailed);
         QCOMPARE(parts[0].target.node, std::optional(NodeId{2}));
     }

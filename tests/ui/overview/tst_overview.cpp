@@ -266,6 +266,21 @@ private Q_SLOTS:
         }
     }
 
+    void events_followTheTimeRange()
+    {
+        Shell shell(QStringLiteral("events"));
+        shell.bench.bridge.moveShards({ShardId{3}}, NodeId{2});
+        shell.bench.run(10);
+        const auto* rows =
+            visibleChild<QTableView>(shell.window, QStringLiteral("Events, newest first"))->model();
+        shell.bench.link.advance(90'000);
+        shell.bench.run(1);
+        const int all = rows->rowCount();
+        shell.bench.bridge.time().showLast(TimeRange::kMinuteMs);
+        shell.bench.run(5);
+        QVERIFY(rows->rowCount() < all);
+    }
+
     void figuresOfTheEngine_areShownInPlainWords()
     {
         Shell shell;

@@ -10,6 +10,7 @@
 #include "ui/window/time_strip.h"
 
 #include <QApplication>
+#include <QDockWidget>
 #include <QMenu>
 #include <QProcess>
 #include <QPushButton>
@@ -142,6 +143,9 @@ private Q_SLOTS:
             if (shard.node == NodeId{0} && shards.size() < 2) shards.push_back(shard.id.value);
         QCOMPARE(shards.size(), std::size_t{2});
         stage.hand.click(stage.card(shards[0]));
+        QVERIFY(stage.hand.act());
+        QTRY_VERIFY(stage.window.findChild<QDockWidget*>()->isVisible());
+        stage.bench.run(1);
         stage.hand.hold("ctrl");
         stage.hand.click(stage.card(shards[1]));
         stage.hand.letGo("ctrl");

@@ -58,7 +58,7 @@ private Q_SLOTS:
         QVERIFY(reader_.start(folder_.path()));
         console_.start(QStringLiteral(FORESHARD_BIN_DIR "/foreshard-console"),
                        {QStringLiteral("--language=en"), QStringLiteral("--connect"), endpoint});
-        QVERIFY(hears("list item|shard 0 on node"));
+        QVERIFY(hears(".*|Job graph|"));
     }
 
     void board_hasEveryCard_andEveryNode()
@@ -90,6 +90,7 @@ private Q_SLOTS:
     {
         using Patterns = QByteArrayList;
         QTest::addColumn<Patterns>("painted");
+        QTest::newRow("Overview") << Patterns{".*button|Source|csv:-", "table|Recent input"};
         QTest::newRow("Board") << Patterns{"list|Board of shards", ".*|Time|Live"};
         QTest::newRow("Timeline") << Patterns{".*|Checkpoint timeline|4 shards, \\d+ checkpoints"};
         QTest::newRow("Heatmap") << Patterns{".*|Heatmap of shards over time|.*UTC",
@@ -183,7 +184,15 @@ private:
         shown_ = reader_.shown();
         return true;
     }
-    bool opens(const QByteArray& page) { return presses("check box|" + page + '|'); }
+    bool opens(const QByteArray& view)
+    {
+        const QMap<QByteArray, QByteArray> pageOfTab{
+            {"Streams", "Overview"}, {"Events", "Overview"}, {"Board", "Shards"},
+            {"Heatmap", "Shards"},   {"Charts", "Shards"},   {"Raft", "Cluster"}};
+        if (view == "Timeline") return presses("check box|Checkpoints|");
+        if (!presses("check box|" + pageOfTab.value(view, view) + '|')) return false;
+        return !pageOfTab.contains(view) || presses("page tab|" + view + '|');
+    }
     bool focuses(const QByteArray& pattern)
     {
         if (!hears(pattern)) return false;

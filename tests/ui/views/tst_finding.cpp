@@ -182,7 +182,7 @@ private Q_SLOTS:
         bench.bridge.rewind(then->wallMs);
         QCOMPARE(exported(view), table);
         QCOMPARE(figure(view, QStringLiteral("Closing windows")), closing);
-        QCOMPARE(figure(view, QStringLiteral("Filtered out by --where")),
+        QCOMPARE(figure(view, QStringLiteral("Filtered out")),
                  formatCount(then->source.recordsFiltered) + QStringLiteral(" since start-up"));
         QCOMPARE(bench.bridge.snapshot()->source.nextOffset, then->source.nextOffset);
     }

@@ -5,6 +5,7 @@
 #include "ui/board/board_view.h"
 #include "ui/board/shard_board.h"
 #include "ui/bridge/console_settings.h"
+#include "ui/inspector/inspector_dock.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/save_page.h"
 #include "ui/views/streams_view.h"
@@ -27,7 +28,6 @@
 #include <QComboBox>
 #include <QDateTimeEdit>
 #include <QDialogButtonBox>
-#include <QDockWidget>
 #include <QFile>
 #include <QLineEdit>
 #include <QListWidget>
@@ -251,9 +251,10 @@ private Q_SLOTS:
     {
         Stage stage;
         auto& layouts = *stage.window.findChild<Layouts*>();
-        auto& inspector = *stage.window.findChild<QDockWidget*>();
+        auto& inspector = *stage.window.findChild<InspectorDock*>();
+        stage.bench.bridge.selectShard({5});
         stage.window.showView(QStringLiteral("raft"));
-        inspector.hide();
+        inspector.setAllowed(false);
         layouts.save(QStringLiteral("mine"));
         for (const Layout& layout : layouts.all())
             layouts.arrange(layout);
@@ -271,7 +272,7 @@ private Q_SLOTS:
         auto& streams = *stage.window.findChild<StreamsView*>();
         stage.bench.run(1);
         QVERIFY(!streams.source().figure(QStringLiteral("Input")).isEmpty());
-        QVERIFY(streams.source().figure(QStringLiteral("Records/s")).contains(u'/'));
+        QVERIFY(streams.source().figure(QStringLiteral("Rate")).contains(u'/'));
     }
 
     void streams_showEachFile_andRejectedLinesAsTheyAre()

@@ -167,6 +167,7 @@ private Q_SLOTS:
         bench.run(5);
         bench.bridge.commands().setPatience(50);
         bench.bridge.selectShard({5});
+        QCoreApplication::processEvents();  // the inspector opens
         auto& board = window.boardView().board();
         const QImage before = board.grab(board.cardRect({5})).toImage();
         bench.link.ignoreNext();
@@ -360,7 +361,7 @@ private Q_SLOTS:
             QVERIFY(!action->text().contains(QStringLiteral("Kill")));
             QVERIFY(!action->text().contains(QStringLiteral("Move")));
             QVERIFY(!action->text().contains(QStringLiteral("Edit")));
-            QVERIFY(!action->text().contains(QStringLiteral("Checkpoint")));
+            QVERIFY(!action->text().contains(QStringLiteral("Checkpoint now")));
         }
         for (const QString& name : MainWindow::viewNames())
             QVERIFY(window.showView(name));

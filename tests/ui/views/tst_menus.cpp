@@ -47,6 +47,7 @@ struct Tested {
 };
 
 constexpr const char* kPagesTest = "eachPage_hasAButton_aMenuEntry_andAShortcut_thatLeadToIt";
+constexpr const char* kTabsTest = "eachTab_hasAMenuEntry";
 constexpr const char* kNodeTest = "node_saysWhatMakesItBusy_andIsDrainedFromItsMenu";
 constexpr const char* kPolicyTest = "eachIntervalPolicy_isSetAsItIsCalled_onceConfirmed";
 constexpr const char* kThemeTest = "eachTheme_isTaken_andTheOnlyOneThatIsChecked";
@@ -54,24 +55,30 @@ constexpr const char* kLanguageTest = "language_isKeptForTheNextStart";
 constexpr const char* kLayoutTest = "eachLayout_arrangesPageAndPanels";
 
 constexpr Tested kTested[] = {
-    {"Open a cluster or file\u2026", "anotherCluster_isAskedFor"},
+    {"Jobs and clusters\u2026", "anotherCluster_isAskedFor"},
     {"Save this page\u2026", "page_isSavedWhereTheDialogSays"},
     {"Create a report\u2026", "report_isWrittenWhereTheDialogSays"},
     {"Save the last ten minutes\u2026", "recording_isWrittenWhereTheDialogSays"},
     {"Add a note\u2026", "note_isTypedInPlace_andKeptWithEnter"},
     {"Alert thresholds\u2026", "limits_areAskedFor_fromTheMenu"},
     {"Quit", "quit_closesTheWindow"},
-    {"Board", kPagesTest},
-    {"Timeline", kPagesTest},
-    {"Heatmap", kPagesTest},
-    {"Charts", kPagesTest},
+    {"Overview", kPagesTest},
+    {"Shards", kPagesTest},
+    {"Checkpoints", kPagesTest},
+    {"Cluster", kPagesTest},
+    {"Machines", kTabsTest},
+    {"Drills", kTabsTest},
+    {"Board", kTabsTest},
+    {"Timeline", kTabsTest},
+    {"Heatmap", kTabsTest},
+    {"Charts", kTabsTest},
     {"Forecast", kPagesTest},
-    {"Raft", kPagesTest},
+    {"Raft", kTabsTest},
     {"Correlation", kPagesTest},
-    {"Streams", kPagesTest},
-    {"Operators", kPagesTest},
+    {"Streams", kTabsTest},
+    {"Operators", kTabsTest},
     {"Results", kPagesTest},
-    {"Events", kPagesTest},
+    {"Events", kTabsTest},
     {"Show as table", "tableKey_turnsTheBoardIntoATable_andBack"},
     {"Filter the shards", "slash_filters_andEscapeShowsAllAgain"},
     {"Inspector", "inspector_isHidden_andShownAgain"},
@@ -90,7 +97,7 @@ constexpr Tested kTested[] = {
     {"English", kLanguageTest},
     {"Deutsch", kLanguageTest},
     {"Restore default layout", "defaultLayout_bringsTheInspectorBack"},
-    {"Pause", "pause_holdsThePicture_untilItIsLiveAgain"},
+    {"Freeze view", "pause_holdsThePicture_untilItIsLiveAgain"},
     {"Explain the selected shard", "why_isAnswered_toAKey_aButton_andAnEvent"},
     {"Rehearse the open proposal", "rehearsal_isShownOnItsPage"},
     {"Edit the open proposal", "proposal_isEditedOnTheBoard"},
@@ -289,6 +296,17 @@ private Q_SLOTS:
         }
     }
 
+    void eachTab_hasAMenuEntry()
+    {
+        const Stage stage;
+        for (const Page& page : pages()) {
+            for (const PageView& view : page.views) {
+                stage.choose(view.title);
+                QCOMPARE(stage.window.currentView(), view.name);
+            }
+        }
+    }
+
     void plansAreNotDraftedUnseen()
     {
         const Stage stage;
@@ -401,7 +419,8 @@ private Q_SLOTS:
 
     void inspector_isHidden_andShownAgain()
     {
-        const Stage stage;
+        Stage stage;
+        stage.bench.bridge.selectShard({5});
         const auto* inspector = stage.window.findChild<QDockWidget*>();
         stage.press(QKeySequence(QStringLiteral("Ctrl+I")));
         QVERIFY(!inspector->isVisible());
@@ -411,9 +430,11 @@ private Q_SLOTS:
 
     void defaultLayout_bringsTheInspectorBack()
     {
-        const Stage stage;
+        Stage stage;
+        stage.bench.bridge.selectShard({5});
         auto* inspector = stage.window.findChild<QDockWidget*>();
-        inspector->hide();
+        stage.choose(QStringLiteral("Inspector"));
+        QVERIFY(!inspector->isVisible());
         stage.choose(QStringLiteral("Restore default layout"));
         QVERIFY(inspector->isVisible());
     }
@@ -446,7 +467,8 @@ private Q_SLOTS:
 
     void eachLayout_arrangesPageAndPanels()
     {
-        const Stage stage;
+        Stage stage;
+        stage.bench.bridge.selectShard({5});
         const auto* inspector = stage.window.findChild<QDockWidget*>();
         const auto* drawer = stage.window.findChild<Drawer*>();
         stage.choose(QStringLiteral("Incident"));

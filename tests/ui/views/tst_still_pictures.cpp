@@ -70,7 +70,7 @@ void StillPicturesTest::window_ofEachSight_saysWhatItIs_data()
     QTest::newRow("killed") << EngineSight::kKilled << "crashed"
                             << "did not shut down cleanly";
     QTest::newRow("elsewhere") << EngineSight::kElsewhere << "running, not connected"
-                               << "without --listen";
+                               << "without an address";
 }
 
 void StillPicturesTest::window_ofEachSight_saysWhatItIs()
