@@ -32,6 +32,9 @@ constexpr Nanos kHandOverMax = 2s;
 constexpr Nanos kLockedPause = 500ms;
 constexpr Nanos kRefusedPause = 3s;
 constexpr Nanos kEndMax = 25s;
+constexpr char kNoLeader[] =
+    "machine: no leader: most control machines are unreachable, the next edge is waiting for "
+    "JetStream, or this machine was removed: run `foreshard cluster status` on another machine";
 constexpr char kGivesWay[] =
     "machine: no leader yet: waiting up to 30 s for the previous leader, which may have records "
     "that JetStream has lost";
@@ -222,10 +225,7 @@ Status MachineHost::openDoor()
     };
     heard.refused = [this](const std::string& text) { refused(text); };
     heard.alone = [this] {
-        options_.log(LogLevel::kWarning,
-                     "machine: no leader: most control machines are unreachable, the next edge is "
-                     "waiting for JetStream, or this machine was removed: run `foreshard cluster "
-                     "status` on another machine");
+        options_.log(LogLevel::kWarning, kNoLeader);
         if (options_.elastic && !stopping_) CrashHandler::startAnew();  // joins again
     };
     if (edge_) heard.led = [this] { edge_->outage.leaderHeard(doorStrand_.now()); };

@@ -424,10 +424,10 @@ ClusterSnapshot ControlDriver::snapshot()
     const Instant now = env_.strand.now();
     SnapshotBuilder::Engine engine;
     engine.state = state_;
-    engine.failure = failure_;
+    engine.failure = ended_.failure;
     const Instant first = core_->snapshots().began();
     engine.uptimeSeconds =
-        toSeconds((ended_.nanos == 0 ? now : ended_) - (first == Instant{} ? began_ : first));
+        toSeconds((ended_.at.nanos == 0 ? now : ended_.at) - (first == Instant{} ? began_ : first));
     engine.refusedMessages = gate_->refused();
     engine.firstLife = core_->firstLife();
     engine.balance = core_->balancer().mode();
@@ -494,9 +494,9 @@ void ControlDriver::setState(EngineState state, const Error* error)
     if (state_ == state || (!over && !drains && !runs)) return;
     state_ = state;
     if (over) {
-        ended_ = env_.strand.now();
+        ended_.at = env_.strand.now();
         core_->noteOver();
-        publish(ended_);
+        publish(ended_.at);
     }
     if (options_.onState) options_.onState(state, error);
 }
@@ -504,7 +504,7 @@ void ControlDriver::setState(EngineState state, const Error* error)
 void ControlDriver::fail(const Error& error)
 {
     if (state_ == EngineState::kFailed) return;
-    failure_ = error.message;
+    ended_.failure = error.message;
     note(EventSeverity::kError, EventCode::kEngineFailed, error.message);
     setState(EngineState::kFailed, &error);
 }

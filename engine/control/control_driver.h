@@ -84,10 +84,12 @@ private:
     std::deque<Effect> effects_;  // to be performed
     bool performing_ = false;
     EngineState state_ = EngineState::kStarting;
-    std::string failure_;
     RunningTime running_;
     Instant began_;
-    Instant ended_;  // done or failed; 0: not yet
+    struct Ended {
+        Instant at;  // done or failed; 0: not yet
+        std::string failure;
+    } ended_;
     struct Looked {
         Instant garbage;
         Instant files;
