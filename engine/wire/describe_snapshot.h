@@ -3,6 +3,7 @@
 #include "engine/model/snapshot_change.h"
 #include "engine/wire/describe_capacity.h"
 #include "engine/wire/describe_model.h"
+#include "engine/wire/describe_raft_status.h"
 #include "engine/wire/describe_source.h"
 
 namespace foreshard {
@@ -85,35 +86,6 @@ FS_DESCRIBE(NodeSnapshot)
     FS_DETAIL(cordoned, Cordoned);
     FS_DETAIL(place, Place);
     FS_DETAIL(speed, Speed);
-}
-
-FS_DESCRIBE(RaftMemberSnapshot)
-{
-    FS_DETAIL(id, Id);
-    FS_DETAIL(role, Role);
-    FS_DETAIL(match, Match);
-    FS_DETAIL(lastHeardMs, LastHeardMs);
-}
-
-FS_DESCRIBE(LeaderTerm)
-{
-    FS_DETAIL(term, Term);
-    FS_DETAIL(leader, Leader);
-    FS_DETAIL(fromMs, FromMs);
-    FS_DETAIL(untilMs, UntilMs);
-}
-
-FS_DESCRIBE(RaftSnapshot)
-{
-    FS_DETAIL(term, Term);
-    FS_DETAIL(leader, Leader);
-    FS_DETAIL(commit, Commit);
-    FS_DETAIL(applied, Applied);
-    FS_DETAIL(members, Members);
-    FS_DETAIL(recent, Recent);
-    FS_DETAIL(terms, Terms);
-    FS_DETAIL(etcd, Etcd);
-    FS_DETAIL(externalMembers, ExternalMembers);
 }
 
 FS_DESCRIBE(EventSnapshot)
