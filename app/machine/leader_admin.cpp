@@ -21,8 +21,9 @@ constexpr std::int64_t kInvitationMs = 24h / 1ms;
 
 }  // namespace
 
-LeaderAdmin::LeaderAdmin(MachineFolder folder, Machine self, RosterKeeper& keeper)
-    : folder_(std::move(folder)), self_(std::move(self)), keeper_(keeper)
+LeaderAdmin::LeaderAdmin(MachineFolder folder, Machine self, RosterKeeper& keeper,
+                         const std::atomic<bool>& stopping)
+    : folder_(std::move(folder)), self_(std::move(self)), keeper_(keeper), stopping_(stopping)
 {
 }
 
@@ -38,6 +39,7 @@ Status LeaderAdmin::checkSuccessor(std::optional<std::uint32_t> member) const
 
 void LeaderAdmin::killLeader()
 {
+    if (stopping_) return;  // a restart would undo the stop
     // Without the mark the machine only returns sooner.
     static_cast<void>(writePrivate(folder_.drillMark(), {}));
     CrashHandler::startAnew();

@@ -5,11 +5,14 @@
 #include "engine/cluster/roster_keeper.h"
 #include "engine/control/machine_admin.h"
 
+#include <atomic>
+
 namespace foreshard {
 
 class LeaderAdmin final : public MachineAdmin {
 public:
-    LeaderAdmin(MachineFolder folder, Machine self, RosterKeeper& keeper);
+    LeaderAdmin(MachineFolder folder, Machine self, RosterKeeper& keeper,
+                const std::atomic<bool>& stopping);
 
     // Blocks after killLeader(), so that this machine does not win the election itself.
     static void stayDownAfterDrill(const MachineFolder& folder);
@@ -24,6 +27,7 @@ private:
     MachineFolder folder_;
     Machine self_;
     RosterKeeper& keeper_;
+    const std::atomic<bool>& stopping_;
 };
 
 }  // namespace foreshard

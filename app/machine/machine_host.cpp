@@ -475,8 +475,8 @@ Status MachineHost::startEngine(Term term)
                                      *edge_->seats};
     edge_->pool = std::make_unique<MachinePool>(leader, provisioner, options.control);
     options.control.provider = edge_->pool.get();
-    edge_->admin = std::make_unique<LeaderAdmin>(options_.folder, now_.self, *member_->keeper);
-    options.control.machineAdmin = edge_->admin.get();
+    edge_->admin.emplace(options_.folder, now_.self, *member_->keeper, stopping_);
+    options.control.machineAdmin = &*edge_->admin;
     options.edge.mayWriteColumns = [this] { return edge_->writesColumns.load(); };
     options.control.log = options_.log;
     options.control.member = member_->log;

@@ -79,7 +79,7 @@ private:
         Roster roster;                   // of that moment
         std::unique_ptr<NodeSeats> seats;
         std::unique_ptr<MachinePool> pool;
-        std::unique_ptr<LeaderAdmin> admin;
+        std::optional<LeaderAdmin> admin;
         std::atomic<EngineHost*> engine{nullptr};
         std::unique_ptr<EngineMonitor> monitor;
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};

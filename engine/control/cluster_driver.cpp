@@ -57,6 +57,8 @@ void ClusterDriver::reportDrill(const LeaderHistory& stored)
         std::ranges::find(history_.terms, stored.terms.back().term, &LeaderTerm::term);
     const bool observed = killed != history_.terms.end() && killed->untilMs != 0;
     const WallMillis began = observed ? killed->untilMs : stored.drillMs;
+    if (killed != history_.terms.end() && &*killed != &history_.terms.back())
+        killed->untilMs = began;
     DrillSnapshot card = failoverCard(strand_.now());
     card.over = true;
     card.detectMs = std::max<WallMillis>(0, history_.terms.back().fromMs - began);

@@ -134,6 +134,8 @@ private Q_SLOTS:
         engine.world.runFor(3s);
         const std::vector<DrillSnapshot> drills = engine.status().drills;
         QCOMPARE(drills.size(), 1U);
+        const std::vector<LeaderTerm> terms = engine.status().raft.terms;
+        QCOMPARE(terms.at(1).fromMs - terms.at(0).untilMs, drills[0].detectMs);
         QVERIFY(drills[0].over && drills[0].detectMs > 0 && drills[0].totalMs < 3000);
         engine.start(3);
         engine.world.runFor(3s);
