@@ -132,6 +132,8 @@ Result<ConfigLine> parseConfigLine(const std::string& raw, int number)
     const bool byteOrderMark = number == 1 && raw.starts_with("\xEF\xBB\xBF");
     const std::string line = trimmed(raw.substr(byteOrderMark ? 3 : 0));
     if (line.empty()) return ConfigLine{};
+    if (line.find("\r[") != std::string::npos || line.find("]\r") != std::string::npos)
+        return badLine(where + ": ", "the lines end with CR alone: save the file with LF or CRLF");
     if (line[0] == '#') return ConfigLine{.comment = trimmed(line.substr(1))};
     if (line[0] == '[') {
         const std::size_t end = line.find(']');

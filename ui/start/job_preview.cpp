@@ -3,11 +3,11 @@
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/start/dialect_panel.h"
+#include "ui/start/form_parts.h"
 #include "ui/start/job_form.h"
+#include "ui/start/job_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/result_texts.h"
-#include "ui/start/form_parts.h"
-#include "ui/start/job_texts.h"
 #include "ui/widgets/plain_table.h"
 
 #include <QBoxLayout>
@@ -80,7 +80,11 @@ QString defaultIdle(bool ofFile) { return ofFile ? QStringLiteral("5s") : QStrin
 }  // namespace
 
 JobPreview::JobPreview(const Theme& theme, const JobDraft& draft, QWidget* parent)
-    : QWidget(parent), theme_(theme), column_(new QVBoxLayout(this)), formArea_(new QScrollArea(this)), wait_(makeFormButton({}, this))
+    : QWidget(parent),
+      theme_(theme),
+      column_(new QVBoxLayout(this)),
+      formArea_(new QScrollArea(this)),
+      wait_(makeFormButton({}, this))
 {
     if (draft.job.key.empty() && draft.text.empty()) guessed_.emplace();
     buildForm(guessed_ ? JobWords{.aggregates = "count"} : draft.job);
@@ -88,7 +92,8 @@ JobPreview::JobPreview(const Theme& theme, const JobDraft& draft, QWidget* paren
     formArea_->setFrameShape(QFrame::NoFrame);
     formArea_->setFocusPolicy(Qt::NoFocus);
     formArea_->setFixedWidth(kFormWidth);
-    connect(wait_, &QPushButton::clicked, this, [this] { form_->setParameter("lateness", lateness_); });
+    connect(wait_, &QPushButton::clicked, this,
+            [this] { form_->setParameter("lateness", lateness_); });
     auto* sheets = new QVBoxLayout;
     sheets->addWidget(buildSheet(rows_, tr("First rows"), wait_), 1);
     sheets->addWidget(buildSheet(results_, tr("Results of these rows")), 1);
@@ -104,7 +109,8 @@ JobPreview::JobPreview(const Theme& theme, const JobDraft& draft, QWidget* paren
 
 void JobPreview::setSample(StreamPreview sample, bool ofFile)
 {
-    if (std::exchange(ofFile_, ofFile) != ofFile && guessed_) form_->setParameter("idle", defaultIdle(ofFile));
+    if (std::exchange(ofFile_, ofFile) != ofFile && guessed_)
+        form_->setParameter("idle", defaultIdle(ofFile));
     const bool newFields = !sample.fields.empty() && sample.fields != preview_.fields;
     preview_ = std::move(sample);
     delete dialect_;
@@ -216,8 +222,9 @@ void JobPreview::showTrial(const StreamTrial& trial)
     Q_EMIT tried();
     lateness_ = spanAbove(trial.disorderMs);
     wait_->setText(tr("Set the lateness to %1").arg(lateness_));
-    wait_->setVisible(trial.laterDisorder || std::any_of(trial.rows.begin(), trial.rows.end(),
-                                  [](const TriedRow& row) { return row.late; }));
+    wait_->setVisible(trial.laterDisorder
+                      || std::any_of(trial.rows.begin(), trial.rows.end(),
+                                     [](const TriedRow& row) { return row.late; }));
     ResultTexts texts = textsOf(trial.results);
     results_.model->setNumberColumns(texts.numbers);
     results_.model->setTable(std::move(texts.headers), std::move(texts.rows));

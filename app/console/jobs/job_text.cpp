@@ -43,8 +43,9 @@ std::pair<std::string, std::string> noteOf(const JobLine& line)
 {
     if (!line.section.empty()) return {};
     const QString comment = QString::fromStdString(line.parsed.comment);
-    return {comment.section(u':', 0, 0).trimmed().toStdString(),
-            comment.section(u':', 1).trimmed().toStdString()};
+    const QString name = comment.section(u':', 0, 0).trimmed();
+    const QString value = comment.section(u':', 1).trimmed();
+    return {name.toStdString(), value.toStdString()};
 }
 
 Notes notesOf(const ui::JobDraft& draft)
@@ -139,8 +140,7 @@ Result<RunSettings> runSettingsOf(const std::string& text)
 {
     FS_TRY(const std::vector<JobLine> lines, linesOf(text));
     if (std::ranges::count(lines, "run", &JobLine::section) == 0)
-        return Error{Errc::kInvalid,
-                     "the file has no [run] section: add one, and use LF or CRLF line ends"};
+        return Error{Errc::kInvalid, "the file has no [run] section: add one"};
     RunSettings settings;
     for (const JobLine& line : lines) {
         const ConfigLine option = asOption(line.parsed);

@@ -159,6 +159,12 @@ private Q_SLOTS:
         QCOMPARE(*runSettingsOf(text), *runSettingsOf(kVersionOne));
     }
 
+    void fileWithCarriageReturnsAlone_isRefusedWithTheCause()
+    {
+        const auto job = parseJob(QByteArray(kVersionOne).replace('\n', '\r').toStdString());
+        QVERIFY(job.error().message.find("CR alone") != std::string::npos);
+    }
+
     void command_passesThroughAShellUnchanged()
     {
         const QString command =
