@@ -24,13 +24,14 @@ void addAlerts(const SnapshotHistory& history, std::vector<Happening>& all)
     }
 }
 
-void addPlans(const ClusterSnapshot& newest, std::vector<Happening>& all)
+void addPlans(const SnapshotHistory& history, const ClusterSnapshot& newest,
+              std::vector<Happening>& all)
 {
     for (const PlanSnapshot& plan : newest.plans) {
         const QString text = engineText(plan.reason);
         all.push_back({plan.wallMs, HappeningKind::kPlan, text, targetOf(text)});
     }
-    for (const MoveSnapshot& move : newest.moves) {
+    for (const MoveSnapshot& move : history.moves()) {
         const bool told =
             std::any_of(newest.plans.begin(), newest.plans.end(), [&](const PlanSnapshot& plan) {
                 return plan.index == move.committedAt || plan.index == move.plan.value;
@@ -149,7 +150,7 @@ std::vector<Happening> happeningsOf(const SnapshotHistory& history, const Cluste
     for (const Note& note : notes)
         all.push_back({note.wallMs, HappeningKind::kNote, note.text, targetOf(note.text)});
     addAlerts(history, all);
-    addPlans(newest, all);
+    addPlans(history, newest, all);
     addFailures(history, newest, all);
     addRecoveries(history, all);
     for (Happening& one : all)

@@ -14,14 +14,20 @@ constexpr std::size_t kEntriesMax = 64;
 constexpr std::size_t kHappenedMax = 256;
 constexpr std::size_t kCheckpointsMax = 512;
 
-// The newest not after `at`; null when there is none.
+// The newest not after `at`, or the next if only that is on the same side of an outage; null when
+// there is none.
 template <class Samples>
-const typename Samples::value_type* sampleBefore(const Samples& samples, WallMillis at)
+const typename Samples::value_type* sampleFor(const SnapshotHistory& history,
+                                              const Samples& samples, WallMillis at)
 {
     const auto after =
         std::upper_bound(samples.begin(), samples.end(), at,
                          [](WallMillis time, const auto& one) { return time < one.wallMs; });
-    return after == samples.begin() ? nullptr : &*std::prev(after);
+    if (after == samples.begin()) return nullptr;
+    const bool cutOff = after != samples.end()
+                        && crossesOutage(history.outages(), std::prev(after)->wallMs, at)
+                        && !crossesOutage(history.outages(), at, after->wallMs);
+    return cutOff ? &*after : &*std::prev(after);
 }
 
 // How many have happened since.
@@ -89,7 +95,7 @@ void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, Cl
     // All shards are sampled together, so a shard without a sample at that time did not exist.
     WallMillis sampledMs = 0;
     for (const auto& [id, samples] : history.shardSamples()) {
-        const LoadSample* sample = sampleBefore(samples, then.wallMs);
+        const LoadSample* sample = sampleFor(history, samples, then.wallMs);
         if (sample == nullptr || sample->wallMs < sampledMs) continue;
         if (std::exchange(sampledMs, sample->wallMs) < sample->wallMs) then.shards.clear();
         known[id].id = id;
@@ -117,7 +123,7 @@ void addNodes(const SnapshotHistory& history, WallMillis sampledMs, ClusterSnaps
 {
     std::vector<NodeSnapshot> nodes;
     for (const auto& [id, samples] : history.nodeSamples()) {
-        const NodeSample* sample = sampleBefore(samples, then.wallMs);
+        const NodeSample* sample = sampleFor(history, samples, then.wallMs);
         if (sample == nullptr || sample->wallMs < sampledMs) continue;
         const auto known = std::ranges::find(then.nodes, id, &NodeSnapshot::id);
         NodeSnapshot node = known == then.nodes.end() ? NodeSnapshot{} : *known;
@@ -190,7 +196,7 @@ void addOperators(const ClusterSample& total, ClusterSnapshot& then)
 std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
                                                  const ClusterSnapshot& newest, WallMillis at)
 {
-    const ClusterSample* total = sampleBefore(history.cluster(), at);
+    const ClusterSample* total = sampleFor(history, history.cluster(), at);
     if (total == nullptr) return nullptr;
     const Outage* outage = outageAt(history.outages(), at);
     ClusterSample blank{.wallMs = at, .latency = {}};

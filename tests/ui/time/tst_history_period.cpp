@@ -110,6 +110,15 @@ private Q_SLOTS:
         QVERIFY(!decodePeriod(encodePeriod(period)).ok());
     }
 
+    void momentAfterAnOutage_isNotDescribedByASampleBeforeIt()
+    {
+        SnapshotHistory history;
+        history.merge(read("week", 20));
+        const auto then = pictureAt(history, week_.snapshotAt(week_.endMs), week_.outage().toMs);
+        QCOMPARE(then->raft.term, 2U);
+        QCOMPARE(then->shards.size(), week_.shards);
+    }
+
     void samePeriodTwice_addsNothing()
     {
         SnapshotHistory history;
