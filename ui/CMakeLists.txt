@@ -5,12 +5,8 @@ set(CMAKE_AUTOMOC ON)
 # moc 6.4 cannot parse libstdc++ 12's <concepts> when it comes before any Qt header; it needs
 # nothing of it, so its include guard is set beforehand.
 set(CMAKE_AUTOMOC_MOC_OPTIONS "-D_GLIBCXX_CONCEPTS=1")
-<<<<<<< HEAD
 set(FORESHARD_UI_FOLDERS theme bridge models widgets inspector board timeline heatmap forecast
-=======
-set(FORESHARD_UI_FOLDERS theme bridge models widgets inspector overview board timeline heatmap
->>>>>>> e6f9eb0c (Add the Overview page)
-    cluster views start window)
+    overview cluster views start window)
 foreach(folder IN LISTS FORESHARD_UI_FOLDERS)
     add_subdirectory(${folder})
 endforeach()

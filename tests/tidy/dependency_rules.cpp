@@ -143,13 +143,8 @@ const FolderTable& allowedConsoleFolders(){
         {"forecast", {"theme", "bridge", "models", "widgets"}},
         {"heatmap", {"theme", "bridge", "models", "widgets"}},
         {"views",
-<<<<<<< HEAD
          {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap", "forecast",
-          "cluster"}},
-=======
-         {"theme", "bridge", "models", "widgets", "board", "timeline", "heatmap", "cluster",
-          "overview"}},
->>>>>>> e6f9eb0c (Add the Overview page)
+          "cluster", "overview"}},
         {"start", {"theme", "bridge", "models", "widgets", "views"}},
         {"window",
          {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "forecast",
