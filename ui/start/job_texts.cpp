@@ -73,6 +73,7 @@ QString jobPlanText(JobPlan plan)
 QString sourceLagText(const ClusterSnapshot& snapshot)
 {
     const SourceSight& sight = snapshot.source.sight;
+    if (snapshot.flow.measured && sight.waitingFor.empty()) return formatAge(snapshot.flow.lagMs);
     if (sight.unit.empty() || !sight.waitingFor.empty()) return unknownText();
     if (sight.lag == 0) return QObject::tr("Caught up");
     if (sight.unit == "bytes") return formatBytes(sight.lag);

@@ -9,7 +9,7 @@ QString jobStateText(const JobStatus& status);
 // A message of the engine, with the form's terms in the place of flags.
 QString jobMessage(const std::string& message);
 QString jobPlanText(JobPlan plan);
-// The input that the source has not read yet.
+// As a time; for an engine that does not measure that, as the unread input.
 QString sourceLagText(const ClusterSnapshot& snapshot);
 
 Change describeJobStart(const JobDraft& job, JobPlan plan, bool restarts);

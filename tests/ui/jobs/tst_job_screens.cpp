@@ -113,6 +113,9 @@ private Q_SLOTS:
         QCOMPARE(s.cell(1, 2), QStringLiteral("Running"));
         QCOMPARE(s.cell(1, 3), QStringLiteral("250 rec/s"));
         QCOMPARE(s.cell(1, 4), QStringLiteral("17 messages"));
+        live.flow.measured = true;
+        live.flow.lagMs = 300;
+        QCOMPARE(sourceLagText(live), QStringLiteral("0.3 s"));
         s.jobs.live.reset();
         QVERIFY(soon([&] { return s.cell(1, 2) == u"No answer"; }));
     }
