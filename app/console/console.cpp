@@ -121,6 +121,8 @@ Status Console::open(ui::SavedCluster cluster)
     Tab& tab = tabs_.emplace_back(std::move(linked));
     ui::MainWindow::Options options = showing_.options;
     options.cluster = cluster;
+    if (cluster.kind == ui::ClusterKind::kDemo && options.startView.isEmpty())
+        options.startView = QStringLiteral("forecast");
     ui::MainWindow& view = window_->add(*tab.backend->bridge, options);
     equip(tab, view);
     // To look only this once changes nothing of what was saved.

@@ -14,13 +14,13 @@ void useDailyPeak(const Scenario& scenario, RunWords& words)
         if (word.empty()) word = value;
     };
     // Nodes wait instead of computing, so that a laptop can run all of them.
-    fill(words.source, "synth:shop?rate=5000");
-    if (words.operators.empty()) words.operators = {"work?scale=11"};
+    fill(words.source, "synth:shop?rate=2000");
+    if (words.operators.empty()) words.operators = {"work?scale=17"};
     if (words.members == 0) words.members = 3;
     if (words.nodes == 0) words.nodes = 2;
     fill(words.autoscale.nodes, "2..6");
     fill(words.autoscale.maxWait, "10m");
-    fill(words.provisionDelay, "5s");
+    fill(words.provisionDelay, "4s");
     // Training the network would take hours of the shop's time.
     fill(words.capacityModel, kLinearCapacityModel);
     if (words.capacityClock == defaults.capacityClock)

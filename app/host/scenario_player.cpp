@@ -13,7 +13,8 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kLookEvery = 50ms;
-constexpr Nanos kMeasureCostFor = 2s;
+constexpr Nanos kMeasureCostFor = 3s;
+constexpr Nanos kFirstForecastWithin = 15s;
 constexpr const char* kActor = "scenario";
 
 SynthOptions optionsOf(const std::string& source)
@@ -35,6 +36,7 @@ void ScenarioPlayer::look()
     const Instant now = strand_.now();
     if (!script_) begin(now);
     if (seedAt_ && now >= *seedAt_) seedHistory(now);
+    if (heldUntil_) holdAutoscaling(now);
     if (script_) {
         const std::vector<ShopScript::Cue> due = script_->due(std::max(now - zero_, Nanos{0}));
         // Nothing happens any more in a shop whose stream has ended.
@@ -54,7 +56,23 @@ void ScenarioPlayer::begin(Instant now)
     zero_ = now - streamTime;
     script_.emplace(stream_.scenario, static_cast<std::uint32_t>(snapshot.nodes.size()),
                     streamTime);
-    if (stream_.scenario.name == kDailyPeakScenario) seedAt_ = now + kMeasureCostFor;
+    if (stream_.scenario.name != kDailyPeakScenario) return;
+    seedAt_ = now + kMeasureCostFor;
+    if (snapshot.capacity.mode != AutoscaleMode::kAuto) return;
+    setAutoscaleMode(AutoscaleMode::kOff);
+    heldUntil_ = now + kFirstForecastWithin;
+}
+
+void ScenarioPlayer::holdAutoscaling(Instant now)
+{
+    if (now < *heldUntil_ && engine_.snapshot().capacity.advice.gate != CapacityGate::kOpen) return;
+    heldUntil_.reset();
+    setAutoscaleMode(AutoscaleMode::kAuto);
+}
+
+void ScenarioPlayer::setAutoscaleMode(AutoscaleMode mode)
+{
+    engine_.command({.actor = kActor, .body = AutoscaleCommand{.setsMode = true, .mode = mode}});
 }
 
 void ScenarioPlayer::seedHistory(Instant now)

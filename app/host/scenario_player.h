@@ -25,6 +25,9 @@ private:
     // When the stream's time is known, which goes on where an earlier run has stopped.
     void begin(Instant now);
     void seedHistory(Instant now);
+    // With the history but no forecast, the reactive rule would order the peak's nodes at once.
+    void holdAutoscaling(Instant now);
+    void setAutoscaleMode(AutoscaleMode mode);
     void play(const ShopScript::Cue& cue);
 
     EngineHost& engine_;
@@ -32,6 +35,7 @@ private:
     Instant zero_;  // when the stream's time was 0
     std::optional<ShopScript> script_;
     std::optional<Instant> seedAt_;
+    std::optional<Instant> heldUntil_;
     StrandThread strand_{"fs-scenario"};
 };
 

@@ -591,6 +591,8 @@
     <message><source>Guarded: every change needs confirmation</source><translation>Gesichert: jede Änderung wird bestätigt</translation></message>
     <message><source>Saved to %1 (rows: %2)</source><translation>Gespeichert in %1 (Zeilen: %2)</translation></message>
     <message><source>Apply change</source><translation>Änderung anwenden</translation></message>
+    <message><source>Right of the “now” line is the forecast. In the demo, nodes start before the evening peak, and one fails during it. Watch for a minute, then press Next.</source><translation>Rechts der Jetzt-Linie steht die Prognose. In der Demo starten Knoten vor der Abendspitze, und einer fällt während der Spitze aus. Sehen Sie eine Minute zu, dann Weiter.</translation></message>
+    <message><source>Drag the time strip below to the left to rewind every page, or to the right to see the forecast. End returns to live.</source><translation>Ziehen Sie die Zeitleiste unten nach links, um alle Seiten zurückzuspulen, oder nach rechts für die Prognose. Die Taste Ende führt zurück.</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
     <message><source>Health</source><translation>Zustand</translation></message>
@@ -1318,7 +1320,6 @@
     <message><source>The same checkpoints as a table</source><translation>Dieselben Checkpoints als Tabelle</translation></message>
     <message><source>the sink is not accepting rows</source><translation>die Senke nimmt ihre Zeilen nicht an</translation></message>
     <message><source>the source cannot be read</source><translation>die Quelle ist nicht lesbar</translation></message>
-    <message><source>The time slider below covers the last ten minutes. Click it to rewind every page; End returns to live.</source><translation>Die Zeitleiste unten zeigt die letzten zehn Minuten. Ein Klick hinein, und alle Seiten zeigen diesen Moment. Die Taste Ende führt zurück.</translation></message>
     <message><source>Worst-case recovery exceeds</source><translation>Die längste Wiederherstellung übersteigt</translation></message>
     <message><source>Their records wait in the buffer boxes until they are restored. Nothing is lost.</source><translation>Ihre Records warten in den Pufferboxen, bis sie wiederhergestellt sind. Nichts geht verloren.</translation></message>
     <message><source>Theme</source><translation>Farbschema</translation></message>
@@ -1338,7 +1339,7 @@
     <message><source>Duration, max</source><translation>Längste Dauer</translation></message>
     <message><source>Duration, p50</source><translation>Dauer, p50</translation></message>
     <message><source>Duration, p95</source><translation>Dauer, p95</translation></message>
-    <message><source>Tour in five steps</source><translation>Rundgang in fünf Schritten</translation></message>
+    <message><source>Guided tour</source><translation>Rundgang</translation></message>
     <message><source>in progress</source><translation>läuft noch</translation></message>
     <message><source>Undo</source><translation>Rückgängig</translation></message>
     <message><source>Undo plan %1</source><translation>Plan %1 rückgängig machen</translation></message>

@@ -35,6 +35,10 @@ Tour::Tour(EngineBridge& bridge, const Theme& theme, QWidget* parent)
 {
     const auto selected = [this] { return bridge_.selectedShard().has_value(); };
     steps_ = {
+        {tr("Right of the “now” line is the forecast. In the demo, nodes start before the evening "
+            "peak, and one fails during it. Watch for a minute, then press Next."),
+         QStringLiteral("forecast"),
+         {}},
         {tr("Each card is a shard, shown in its node's column. The higher its line, the higher its "
             "load. Click the busiest one."),
          QStringLiteral("board"), selected},
@@ -48,9 +52,9 @@ Tour::Tour(EngineBridge& bridge, const Theme& theme, QWidget* parent)
             "after a failure."),
          QStringLiteral("timeline"),
          {}},
-        {tr("The time slider below covers the last ten minutes. Click it to rewind every page; End "
-            "returns to live."),
-         QStringLiteral("board"), [this] { return bridge_.rewound(); }},
+        {tr("Drag the time strip below to the left to rewind every page, or to the right to see "
+            "the forecast. End returns to live."),
+         QStringLiteral("board"), [this] { return bridge_.rewound() || bridge_.showsFuture(); }},
     };
     setProperty("role", QStringLiteral("message"));
     text_->setWordWrap(true);

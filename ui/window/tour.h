@@ -1,6 +1,6 @@
 #pragma once
-// Five steps through the console, each done by doing it: find the busy shard, learn why, move it,
-// see its checkpoints, go back in time. A line over the page; it never blocks anything.
+// A guided tour: watch the forecast, find the busy shard, learn why, move it, see its checkpoints,
+// go back in time. A line over the page; it never blocks anything.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
 

@@ -289,7 +289,7 @@ void WindowMenus::buildHelpMenu()
             handbook->openChapter(parts_.pages->currentPage().title);
         handbook->show();
     });
-    auto* tour = addTo(menu, tr("Tour in five steps"));
+    auto* tour = addTo(menu, tr("Guided tour"));
     connect(tour, &QAction::triggered, parts_.tour, &Tour::begin);
     auto* keys = addTo(menu, tr("Shortcuts"), QKeySequence(QStringLiteral("?")));
     connect(keys, &QAction::triggered, &window_, &MainWindow::showShortcuts);

@@ -119,7 +119,7 @@ constexpr Tested kTested[] = {
     {"Kill the selected node (drill)\u2026", "kill_isOfTheSelectedNode_andAskedFirst"},
     {"Find a command", "palette_runsWhatIsTyped"},
     {"Handbook", "handbook_opensAtThePageThatIsSeen"},
-    {"Tour in five steps", "tour_beginsFromTheMenu"},
+    {"Guided tour", "tour_beginsFromTheMenu"},
     {"Shortcuts", "shortcutSheet_hasTheKeysOfTheMenus"},
     {"About Foreshard", "about_namesTheLicence"},
 };
@@ -596,7 +596,7 @@ private Q_SLOTS:
     void tour_beginsFromTheMenu()
     {
         Stage stage;
-        stage.choose(QStringLiteral("Tour in five steps"));
+        stage.choose(QStringLiteral("Guided tour"));
         QVERIFY(stage.window.tour().running());
     }
 

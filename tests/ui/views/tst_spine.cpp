@@ -428,10 +428,11 @@ private Q_SLOTS:
         };
         stage.bench.run(5);
         stage.window.tour().begin();
+        stage.window.tour().findChildren<QPushButton*>().front()->click();
         stage.bench.bridge.selectShard({5});
-        QTRY_COMPARE(stage.window.tour().step(), 1);
-        QTest::keyClick(&stage.window, Qt::Key_Y);
         QTRY_COMPARE(stage.window.tour().step(), 2);
+        QTest::keyClick(&stage.window, Qt::Key_Y);
+        QTRY_COMPARE(stage.window.tour().step(), 3);
         QTRY_COMPARE(
             stage.window.findChild<WhySheet*>()->findChild<QPlainTextEdit*>()->toPlainText(),
             QStringLiteral("now\n\nlast moved: here"));
