@@ -192,9 +192,9 @@ private Q_SLOTS:
     {
         ClusterSnapshot now = noonSnapshot();
         now.capacity.totals = {.nodeHoursSaved = -2.54, .lateRecordsSaved = 873};
-        QCOMPARE(
-            savedText(now),
-            u"870 fewer late records and 2.5 more node-hours, compared with reactive scaling (estimate)."_s);
+        QCOMPARE(savedText(now),
+                 u"870 fewer late records and 2.5 more node-hours, "
+                 u"compared with reactive scaling (estimate)."_s);
         now.capacity.totals.lateRecordsSaved = 0;
         QCOMPARE(savingsOf(now).figure, u"2.5 more node-hours"_s);
         QVERIFY(!savingsOf(now).gain);
