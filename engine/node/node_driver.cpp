@@ -176,17 +176,18 @@ void NodeDriver::onCommand(const Command& command)
 
 void NodeDriver::applyNextFrame()
 {
-    Result<SharedFrame> frame =
-        (options_.sharesEdgeMemory ? openOwnFrame : openFrame)(inbox_.next(env_.strand.now()));
+    SharedBytes message = inbox_.next(env_.strand.now());
+    Result<SharedFrame> frame = (options_.sharesEdgeMemory ? openOwnFrame : openFrame)(message);
     if (frame.ok()) {  // a frame that was damaged on its way is sent again by the edge
         if (options_.edgeAhead != nullptr) frame->header.dueAt.nanos -= *options_.edgeAhead;
         const auto it = shards_.find(frame->header.shard);
         const bool wanted = it != shards_.end() && !it->second->fenced() && !it->second->gaveUp();
         const bool replayed = wanted && it->second->assigned().cause == RestoreCause::kRestore
                               && frame->header.wallMs < env_.strand.wallNow() - kReplayedAfterMs;
-        if (wanted && !inbox_.defer(it->first, replayed)) it->second->onFrame(*frame);
+        const bool applies = wanted && !inbox_.defer(it->first, replayed);
+        if (applies) it->second->onFrame(*frame);
         if (wanted && it->second->gone()) return;
-        if (frame->header.records > 0) applying_.recent.addFrame(std::move(inbox_.front()));
+        if (applies && frame->header.records > 0) applying_.recent.addFrame(std::move(message));
     }
     inbox_.pop(env_.strand.now());
     if (inbox_.empty()) sayApplied();
