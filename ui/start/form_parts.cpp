@@ -28,7 +28,7 @@ QPushButton* makeActionButton(QAction* action, QWidget* parent)
         button->setEnabled(action->isEnabled());
     };
     follow();
-    button->setVisible(action->isVisible());
+    if (!action->isVisible()) button->hide();
     QObject::connect(action, &QAction::changed, button, follow);
     QObject::connect(button, &QPushButton::clicked, action, &QAction::trigger);
     return button;

@@ -22,22 +22,22 @@ const QString kProgram = QStringLiteral(FORESHARD_BIN_DIR "/foreshard");
 constexpr int kPatienceMs = 90'000;
 constexpr int kKeys = 1200;  // more than the Results page shows
 
-constexpr char kVersionOne[] = R"(# foreshard-job: 1
-# mode: guarded
-# name: Orders: daily
-# own-data: /d
-# runs-in: console
-# Ask Ann first.
-[run]
-source = 'csv:/in.csv'  # nightly
-agg = "count"
-nodes = 2
-b.key = "id"
-data = "/d"
-
-[results]
-data = "/other"
-)";
+constexpr char kVersionOne[] =
+    "# foreshard-job: 1\n"
+    "# mode: guarded\n"
+    "# name: Orders: daily\n"
+    "# own-data: /d\n"
+    "# runs-in: console\n"
+    "# Ask Ann first.\n"
+    "[run]\n"
+    "source = 'csv:/in.csv'  # nightly\n"
+    "agg = \"count\"\n"
+    "nodes = 2\n"
+    "b.key = \"id\"\n"
+    "data = \"/d\"\n"
+    "\n"
+    "[results]\n"
+    "data = \"/other\"\n";
 
 QByteArray contentOf(const QString& path)
 {
@@ -182,7 +182,9 @@ private Q_SLOTS:
     {
         Desk desk;
         const QString entry = QLatin1String(
-            R"(["csv:/a.csv","","k","","100","n>1","t","count","topk?k=1","m=n",["quote='"]])");
+            "[\"csv:/"
+            "a.csv\",\"\",\"k\",\"\",\"100\",\"n>1\",\"t\",\"count\",\"topk?k=1\",\"m=n\",[\"quote="
+            "'\"]]");
         QCOMPARE(*desk.jobs->load({ClusterKind::kStream, entry}),
                  (JobDraft{.name = "a.csv",
                            .sources = {"csv:/a.csv"},
