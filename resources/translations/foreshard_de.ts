@@ -932,6 +932,7 @@
     <message><source>Proposal %1: %2; a plan would reduce it to %3.</source><translation>Vorschlag %1: %2; ein Plan brächte ihn auf %3.</translation></message>
     <message><source>Proposals</source><translation>Vorschläge</translation></message>
     <message><source>Proposals, newest first</source><translation>Vorschläge, neueste zuerst</translation></message>
+    <message><source>Load peak from %1</source><translation>Lastspitze ab %1</translation></message>
     <message><source>Load is forecast to rise to %1 within %2.</source><translation>Die Last steigt laut Prognose binnen %2 auf %1.</translation></message>
     <message><source>Load is forecast to fall to %1 within %2.</source><translation>Die Last fällt laut Prognose binnen %2 auf %1.</translation></message>
     <message><source>Load is forecast to stay near %1 for the next %2.</source><translation>Die Last bleibt laut Prognose für %2 bei etwa %1.</translation></message>
@@ -992,7 +993,6 @@
     <message><source>A node failed at %1. Recovery took %2</source><translation>Um %1 fiel ein Knoten aus. Die Wiederherstellung dauerte %2</translation></message>
     <message><source>%1, within the %2 target.</source><translation>%1 und hielt das Ziel von %2 ein.</translation></message>
     <message><source>%1 and missed the %2 target.</source><translation>%1 und verfehlte das Ziel von %2.</translation></message>
-    <message><source>Peak of %1</source><translation>Spitze von %1</translation></message>
     <message><source>Ended %1, %2</source><translation>Beendet %1, %2</translation></message>
     <message><source>In progress</source><translation>Läuft</translation></message>
     <message><source>Extra nodes not needed</source><translation>Zusätzliche Knoten unnötig</translation></message>

@@ -6,26 +6,31 @@
 
 #include <QObject>
 
+#include <optional>
+
 namespace foreshard::ui {
 namespace {
 
 bool isClearlyAbove(Ppm high, Ppm low) { return high > 1.2 * low + kOneNode / 100.0; }
 
-// The crest or trough that ends the first clear change of the load.
-const FuturePoint* nextTurn(const FutureCurve& curve)
+// Where the next peak is nearly reached. Without a peak, the same for the lowest load.
+std::optional<FuturePoint> nextTurn(const FutureCurve& curve)
 {
     const Ppm load = curve.front().p50;
-    const FuturePoint* turn = nullptr;
-    for (const FuturePoint& point : curve) {
-        const Ppm from = turn == nullptr ? load : turn->p50;
-        const bool differs = isClearlyAbove(point.p50, from) || isClearlyAbove(from, point.p50);
-        // Ripples on a plateau do not move the turn.
-        const bool continues = from > load ? point.p50 > 1.01 * from : point.p50 < 0.95 * from;
-        if (turn == nullptr ? differs : continues)
-            turn = &point;
-        else if (differs)
-            break;
-    }
+    const Ppm highest = std::ranges::max(curve, {}, &FuturePoint::p50).p50;
+    // A bump that is small beside the day's highest load is not a peak.
+    const auto rise = std::ranges::find_if(curve, [&](const FuturePoint& one) {
+        return isClearlyAbove(one.p50, load) && one.p50 > load + (highest - load) / 3;
+    });
+    const bool rises = rise != curve.end();
+    Ppm extreme = rises ? rise->p50 : std::ranges::min(curve, {}, &FuturePoint::p50).p50;
+    if (!rises && !isClearlyAbove(load, extreme)) return std::nullopt;
+    for (auto one = rise; one != curve.end() && !isClearlyAbove(extreme, one->p50); ++one)
+        extreme = std::max(extreme, one->p50);
+    FuturePoint turn = *std::ranges::find_if(curve, [&](const FuturePoint& one) {
+        return std::abs(one.p50 - extreme) <= std::abs(load - extreme) / (rises ? 10 : 4);
+    });
+    if (rises) turn.p50 = extreme;
     return turn;
 }
 
@@ -139,8 +144,8 @@ QString nextExpectedText(const ClusterSnapshot& now)
     if (!hasLongForecast(now)) return nextSecondsText(now);
     const CapacityTime time(now);
     const FutureCurve curve = clusterFuture(now);
-    const FuturePoint* turn = nextTurn(curve);
-    if (turn == nullptr) {
+    const std::optional<FuturePoint> turn = nextTurn(curve);
+    if (!turn) {
         return QObject::tr("Load is forecast to stay near %1 for the next %2.")
             .arg(nodeLoadText(curve.front().p50),
                  roundedSpanText((curve.back().wallMs - now.wallMs) * time.speed()));
@@ -148,8 +153,15 @@ QString nextExpectedText(const ClusterSnapshot& now)
     const QString text = turn->p50 > curve.front().p50
                              ? QObject::tr("Load is forecast to peak at %1 around %2 UTC, in %3.")
                              : QObject::tr("Load is forecast to fall to %1 by %2 UTC, in %3.");
-    return text.arg(nodeLoadText(turn->p50), clockMinuteText(time.toClock(turn->wallMs + 1)),
-                    roundedSpanText((turn->wallMs - now.wallMs) * time.speed()));
+    // The distant points of the curve are half an hour apart.
+    const std::int64_t inMs = (turn->wallMs - now.wallMs) * time.speed();
+    const std::int64_t unitMs =
+        (inMs > 2 * CapacityTime::kMsPerHour ? 10 : 1) * CapacityTime::kMsPerMinute;
+    const auto rounded = [unitMs](std::int64_t ms) {
+        return ms < 2 * unitMs ? ms : (ms + unitMs / 2) / unitMs * unitMs;
+    };
+    return text.arg(nodeLoadText(turn->p50), clockMinuteText(rounded(time.toClock(turn->wallMs))),
+                    roundedSpanText(rounded(inMs)));
 }
 
 QString nextActionText(const ClusterSnapshot& now)

@@ -32,6 +32,7 @@ void addPastLines(const CapacitySnapshot& capacity, ForecastScene& scene)
     }
     scene.actual.push_back({*scene.nowMs, capacity.offeredLoad});
     if (!differs) scene.reactive.clear();
+    if (differs) scene.reactive.push_back({*scene.nowMs, scene.reactive.back().value});
 }
 
 void addPlannedLine(const ClusterSnapshot& now, ForecastScene& scene)
@@ -46,6 +47,27 @@ void addPlannedLine(const ClusterSnapshot& now, ForecastScene& scene)
                 {std::max(action.readyMs, line.back().atMs), capacityValue(action.toNodes)});
     }
     line.push_back({scene.range.toMs, line.back().value});
+}
+
+std::vector<PlannedAction> mergedActions(const ClusterSnapshot& now, std::int64_t mergeMs)
+{
+    const std::int64_t nowMs = now.capacity.nowMs;
+    std::vector<PlannedAction> merged;
+    const auto add = [&](const PlannedAction& next) {
+        const PlannedAction* last = merged.empty() ? nullptr : &merged.back();
+        if (last != nullptr && last->kind == next.kind && last->shard == next.shard
+            && next.atMs - last->atMs < mergeMs && (last->atMs > nowMs) == (next.atMs > nowMs))
+            merged.back().toNodes = next.toNodes;
+        else
+            merged.push_back(next);
+    };
+    for (const CapacityAction& one : now.capacity.actions) {
+        if (one.kind != CapacityActionKind::kPrepareShard)
+            add({one.kind, one.cause, one.takenMs, one.readyMs, one.fromNodes, one.toNodes});
+    }
+    for (const FutureAction& one : plannedActions(now))
+        add(one.action);
+    return merged;
 }
 
 void addFailureMarks(const ClusterSnapshot& now, std::vector<ForecastMark>& marks)
@@ -72,7 +94,7 @@ Ppm capacityValue(std::uint32_t nodes)
     return nodes == 0 ? ScenePoint::kGap : clampPpm(static_cast<double>(nodes) * kOneNode);
 }
 
-std::vector<ForecastMark> forecastMarks(const ClusterSnapshot& now)
+std::vector<ForecastMark> forecastMarks(const ClusterSnapshot& now, std::int64_t mergeMs)
 {
     const CapacityTime time(now);
     std::vector<ForecastMark> marks;
@@ -83,15 +105,10 @@ std::vector<ForecastMark> forecastMarks(const ClusterSnapshot& now)
                          QObject::tr("%1 the load is expected until %2")
                              .arg(factor, clockMinuteText(one.untilMs))});
     }
-    for (const FutureAction& one : plannedActions(now))
-        marks.push_back(
-            {one.wallMs, ForecastMarkKind::kPlanned, nodeChangeLabel(one.action), one.text});
-    for (const CapacityAction& one : now.capacity.actions) {
-        if (one.kind == CapacityActionKind::kPrepareShard) continue;
-        const PlannedAction taken{
-            .kind = one.kind, .fromNodes = one.fromNodes, .toNodes = one.toNodes};
-        marks.push_back({time.toWall(one.takenMs), ForecastMarkKind::kScaling,
-                         nodeChangeLabel(taken), plannedText(taken)});
+    for (const PlannedAction& one : mergedActions(now, mergeMs)) {
+        const auto kind =
+            one.atMs > now.capacity.nowMs ? ForecastMarkKind::kPlanned : ForecastMarkKind::kScaling;
+        marks.push_back({time.toWall(one.atMs), kind, nodeChangeLabel(one), plannedText(one)});
     }
     for (const ProposalSnapshot& one : now.proposals)
         marks.push_back(
@@ -121,7 +138,7 @@ ForecastScene capacityScene(const ClusterSnapshot& now, std::int64_t pastMs, std
                       [&](const FuturePoint& one) { return one.wallMs >= last.wallMs; })
         > 0)
         scene.future.push_back(last);
-    scene.marks = forecastMarks(now);
+    scene.marks = forecastMarks(now, scene.range.lengthMs() / 16);
     for (ForecastMark& mark : scene.marks)
         mark.atMs = time.toClock(mark.atMs);
     return scene;

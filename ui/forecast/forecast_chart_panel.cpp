@@ -19,7 +19,9 @@ constexpr std::array<std::int64_t, 4> kChartHorizonsMs{kHorizonMs.back(), Capaci
 int defaultHorizon(const ClusterSnapshot& now)
 {
     const CapacitySnapshot& capacity = now.capacity;
-    if (capacity.clockSpeed > 1) return 2;
+    const bool inPeak = !capacity.incidents.empty() && capacity.incidents.back().endedMs == 0;
+    if (inPeak || (capacity.clockSpeed > 1 && capacity.incidents.empty())) return 2;
+    if (capacity.clockSpeed > 1) return 3;
     if (!hasLongForecast(now)) return 0;
     if (!capacity.advice.curve.empty()) return capacity.historyMinutes < kMinutesPerDay ? 2 : 3;
     const std::int64_t inMs =
@@ -91,7 +93,10 @@ ForecastScene ForecastChartPanel::buildScene() const
     }
     const CapacityTime time(*now_);
     scene = capacityScene(
-        *now_, std::clamp(bridge_.time().spanMs(), aheadMs, kChartHorizonsMs.back()), aheadMs);
+        *now_,
+        std::clamp(bridge_.time().spanMs(), std::min(aheadMs, 12 * CapacityTime::kMsPerHour),
+                   kChartHorizonsMs.back()),
+        aheadMs);
     if (shownMs != now_->wallMs) scene.shownMs = time.toClock(shownMs);
     // A compressed clock stands still during a long outage.
     if (time.speed() == 1) scene.outages = bridge_.history().outages();

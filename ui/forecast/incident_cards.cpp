@@ -69,7 +69,7 @@ ForecastCard peakCard(const CapacityIncident& incident, const CapacitySnapshot& 
     const bool over = incident.endedMs != 0;
     const std::int64_t loadMs = incident.loadCameMs;
     ForecastCard card{
-        QObject::tr("Peak of %1").arg(nodeLoadText(incident.peakLoad)),
+        QObject::tr("Load peak from %1").arg(clockMinuteText(loadMs)),
         over ? QObject::tr("Ended %1, %2")
                    .arg(incidentDayText(incident.endedMs), clockMinuteText(incident.endedMs))
              : QObject::tr("In progress"),

@@ -316,6 +316,7 @@ void ForecastPainter::paintNow(QPainter& painter) const
     };
     const QString now = QObject::tr("now");
     tag(x - metrics_.horizontalAdvance(now) / 2.0 - space::kUnit, 0, now, tokens_.text);
+    painter.fillRect(QRectF(x, row, 1, plot_.top() - row), tokens_.textSoft);
     if (scene_.shownMs && scene_.range.has(*scene_.shownMs)) {
         const double shown = std::round(xOf(*scene_.shownMs));
         painter.fillRect(QRectF(shown, plot_.top(), space::kFocusRing, plot_.height()),
@@ -338,9 +339,9 @@ void ForecastPainter::paintMarks(QPainter& painter) const
     for (const ForecastMark& mark : scene_.marks) {
         const ForecastMarkLook look = forecastMarkLook(mark.kind, tokens_);
         const double x = std::round(xOf(mark.atMs));
-        const bool major = mark.kind <= ForecastMarkKind::kEvent;
-        painter.fillRect(QRectF(x, plot_.top(), 1, major ? plot_.height() : space::kUnit),
-                         translucent(look.ink, major ? 0.35F : 1));
+        if (mark.kind <= ForecastMarkKind::kEvent)
+            painter.fillRect(QRectF(x, plot_.top(), 1, plot_.height()),
+                             translucent(look.ink, 0.25F));
         // Changes of the shard map have a lane of their own, at the bottom.
         const double top =
             mark.kind >= ForecastMarkKind::kProposal ? plot_.bottom() - row : plot_.top() - row;

@@ -159,6 +159,22 @@ private Q_SLOTS:
         QCOMPARE(kinds.count(ForecastMarkKind::kFailure), std::size_t{1});
     }
 
+    void marks_ofCloseOrders_addUp()
+    {
+        ClusterSnapshot now = noonSnapshot();
+        now.capacity.planned.push_back({.atMs = afterNoon(95), .fromNodes = 7, .toNodes = 9});
+        QCOMPARE(std::ranges::count(forecastMarks(now, 600'000), u"+5"_s, &ForecastMark::label), 1);
+    }
+
+    void sentence_beforeAQuietPeriod_namesThePeakAfterIt()
+    {
+        ClusterSnapshot now = noonSnapshot();
+        now.capacity.advice.curve.front().p50 = kOneNode / 2;
+        QVERIFY(nextExpectedText(now).contains(u"peak at 6 nodes"_s));
+        now.capacity.offeredLoad = 9 * kOneNode;
+        QVERIFY(nextExpectedText(now).contains(u"fall to 50 % of a node by 13:00"_s));
+    }
+
     void declaredLoad_withoutAForecast_isAStepAboveTheCapacity()
     {
         ClusterSnapshot now = noonSnapshot();
