@@ -54,7 +54,7 @@ struct RehearsalSetup {
     ShardId standby = kNoShard;
 };
 
-// A standby matters only in a failure, so both runs kill the shard's node halfway through.
+// A standby matters only in a failure, so both runs kill the shard's node.
 void addNodeFailure(RehearsalSetup& setup, const ClusterSnapshot& now,
                     const StandbyCommand& standby)
 {
@@ -63,8 +63,9 @@ void addNodeFailure(RehearsalSetup& setup, const ClusterSnapshot& now,
         setup.standby = shard.id;
         if (shard.hasStandby)
             setup.without.emplace_back(StandbyCommand{shard.id, StandbyWish::kOn});
-        const Nanos halfway = Nanos(std::chrono::seconds(setup.loads.seconds.size())) / 2;
-        setup.loads.drills[halfway] = {DrillKind::kKillNode, virtualNode(now, shard.node)};
+        // Late enough for the standby to catch up, and out of step with the checkpoints.
+        const Nanos at = Nanos(std::chrono::seconds(setup.loads.seconds.size())) * 3 / 4 - 13ms;
+        setup.loads.drills[at] = {DrillKind::kKillNode, virtualNode(now, shard.node)};
     }
 }
 

@@ -82,10 +82,13 @@ void BoardInput::press(const QMouseEvent& event)
         const auto node = board_.places().headerAt(at);
         return node ? bridge_.selectNode(*node) : bridge_.clearSelection();
     }
-    const bool plain = (event.modifiers() & (Qt::ControlModifier | Qt::ShiftModifier)) == 0;
-    // A plain press on a selected card keeps the selection, in case it becomes a drag.
-    clickSelects_ = plain && isChosen(*shard);
-    if (!clickSelects_) select(*shard, event.modifiers());
+    const bool toggles = event.modifiers().testFlag(Qt::ControlModifier);
+    // Until release it is unknown whether this is a click or a drag, where Shift means "stage".
+    clickSelects_ = !toggles && bridge_.takesCommands();
+    if (!clickSelects_)
+        select(*shard, event.modifiers());
+    else if (!isChosen(*shard))
+        selected_ = {*shard};
     if (!bridge_.takesCommands() || !isChosen(*shard)) return focusCard(*shard);
     // The selection is shared on release: it opens the inspector, which would move the columns
     // under the pointer.
@@ -113,8 +116,13 @@ void BoardInput::release(const QMouseEvent& event)
         return;
     const QPointF at = board_.mapToScene(event.pos());
     const auto wish = drag_.release({at.x(), at.y()}, dropTargetAt(board_, event));
-    if (focused_ && !wish && click && clickSelects_) selected_ = {*focused_};
-    if (focused_) focusCard(*focused_);
+    if (const std::optional<ShardId> pressed = focused_) {
+        if (!wish && click && clickSelects_) {
+            followSelection();  // as before the press
+            select(*pressed, event.modifiers() & Qt::ShiftModifier);
+        }
+        focusCard(*pressed);
+    }
     finishGesture(wish, event.modifiers().testFlag(Qt::ShiftModifier));
 }
 

@@ -12,10 +12,12 @@ namespace {
 
 constexpr double kGap = space::kBetweenCards;
 constexpr double kMargin = space::kAroundPanel;
+constexpr double kBottom = 2;  // the hint below has its own margin
+constexpr double kTop = space::kInCard;
 constexpr double kPad = space::kInCard;
 
 // Cards take what room there is, in steps: they are to rest while shards come and go.
-constexpr std::array kCardHeights = {168.0, 140.0, 112.0, static_cast<double>(space::kCardHeight)};
+constexpr std::array kCardHeights = {168.0, 140.0, 112.0, 80.0};
 constexpr double kGhostHeight = 44;
 // Up to so many cards below each other, the board scrolls instead of changing to rows.
 constexpr std::size_t kCardsDownMax = 10;
@@ -67,7 +69,7 @@ std::optional<double> heightFor(const Cards& cards, const Grid& grid, double ava
     for (const auto& [node, ids] : cards)
         most = std::max(most, (ids.size() + static_cast<std::size_t>(grid.cardsAcross) - 1)
                                   / static_cast<std::size_t>(grid.cardsAcross));
-    const double room = available - 2 * kMargin - BoardLayout::kHeaderHeight;
+    const double room = available - kTop - kBottom - BoardLayout::kHeaderHeight;
     for (const double height : kCardHeights)
         if (static_cast<double>(most) * (height + kPad) <= room) return height;
     if (most <= kCardsDownMax) return kCardHeights.back();
@@ -103,7 +105,7 @@ BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
     double bottom = 0;
     for (const NodeSnapshot& node : snapshot.nodes) {
         int index = 0;
-        double top = kMargin + kHeaderHeight;
+        double top = kTop + kHeaderHeight;
         for (std::size_t i = 0; i < extras.ghosts.size(); ++i) {
             if (extras.ghosts[i] != node.id) continue;
             layout.ghosts[i] = QRectF(x + kPad, top, grid.columnWidth - 2 * kPad,
@@ -121,12 +123,12 @@ BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
             ++index;
         }
         if (index > 0) bottom = std::max(bottom, y + grid.cardHeight);
-        layout.columns[node.id] = QRectF(x, kMargin, grid.columnWidth, 0);
+        layout.columns[node.id] = QRectF(x, kTop, grid.columnWidth, 0);
         x += grid.columnWidth + kGap;
     }
-    const double height = std::max(bottom + kPad + kMargin, available.height());
+    const double height = std::max(bottom + kPad + kBottom, available.height());
     for (auto& [id, rect] : layout.columns)
-        rect.setHeight(height - 2 * kMargin);
+        rect.setHeight(height - kTop - kBottom);
     layout.size = QSizeF(std::max(x - kGap + kMargin, available.width()), height);
     return layout;
 }

@@ -54,11 +54,12 @@ QString costText(const PlanForecast& forecast)
              formatBytes(forecast.bytes), formatCount(forecast.records));
 }
 
-// The busiest nodes first; the board has the bars of all.
+// Of many nodes, the busiest; the board has the bars of all.
 QString changesText(std::vector<NodeChange> changes)
 {
-    std::stable_sort(changes.begin(), changes.end(),
-                     [](const auto& a, const auto& b) { return a.after > b.after; });
+    if (changes.size() > kNodesNamed)
+        std::stable_sort(changes.begin(), changes.end(),
+                         [](const auto& a, const auto& b) { return a.after > b.after; });
     QStringList nodes;
     for (std::size_t i = 0; i < std::min(changes.size(), kNodesNamed); ++i)
         nodes.append(nodeChangeText(changes[i]));

@@ -13,7 +13,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kRing = space::kFocusRing;
-constexpr double kHeadHeight = 28;
+constexpr double kHeadHeight = 26;
 constexpr double kFigureHeight = 16;
 constexpr double kSparklineWidthMin = 24;
 
@@ -135,7 +135,9 @@ std::vector<BoardFigure> ShardCardItem::figures() const
     return {
         mainFigure(),
         {isPinned(shard_) ? QObject::tr("Pinned interval") : QObject::tr("Checkpoint every"),
-         formatInterval(shard_.intervalMs)},
+         shard_.intervalMs > 1000 && shard_.intervalMs % 1000 != 0
+             ? formatMillis(shard_.intervalMs)
+             : formatInterval(shard_.intervalMs)},
         {standby ? QObject::tr("Standby failover") : QObject::tr("Recovery"),
          estimated ? formatMillis(static_cast<double>(shard_.recoveryEstimateMs)) : unknownText()},
         {QObject::tr("Buffered"), formatBytes(shard_.bufferedBytes)}};

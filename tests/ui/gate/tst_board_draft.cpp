@@ -24,14 +24,14 @@ struct BoardRig : GateRig {
 
     BoardRig()
     {
-        view.resize(890, 574);
+        view.resize(890, 538);
         view.show();
         link.publish();
     }
     void drag(ShardId shard, NodeId to, Qt::KeyboardModifiers keys = {})
     {
         const QPoint target = board.columnRect(to).topLeft() + QPoint(60, 40);
-        QTest::mousePress(board.viewport(), Qt::LeftButton, {}, board.cardRect(shard).center());
+        QTest::mousePress(board.viewport(), Qt::LeftButton, keys, board.cardRect(shard).center());
         QTest::mouseMove(board.viewport(), target);
         QTest::mouseRelease(board.viewport(), Qt::LeftButton, keys, target);
         QCoreApplication::processEvents();
@@ -196,6 +196,17 @@ private Q_SLOTS:
         QVERIFY(showsText(rig.draft, QStringLiteral("before-sale")));
     }
 
+    void shift_selectsARangeOnAClick_butStagesOneCardOnADrag()
+    {
+        BoardRig rig;
+        rig.bridge.selectShard({0});
+        QTest::mouseClick(rig.board.viewport(), Qt::LeftButton, Qt::ShiftModifier,
+                          rig.board.cardRect({2}).center());
+        QCOMPARE(rig.bridge.selectedShards(), (std::vector<ShardId>{{0}, {1}, {2}}));
+        rig.drag({6}, {9}, Qt::ShiftModifier);
+        QCOMPARE(rig.draft.steps(), moveSteps({{6}}, {9}));
+    }
+
     void splitMenu_saysWhatItChooses()
     {
         BoardRig rig;
@@ -243,7 +254,7 @@ private Q_SLOTS:
         QCOMPARE(rig.board.height(), room);
         rig.drag({0}, {9}, Qt::ShiftModifier);
         QCOMPARE(rig.board.cardRect({0}).height(), height);
-        QVERIFY(height >= space::kCardHeight);
+        QVERIFY(!rig.board.places().rows);
     }
 
     void planTable_showsEveryHeaderWhole()

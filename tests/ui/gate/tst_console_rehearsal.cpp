@@ -12,15 +12,17 @@ using namespace foreshard::ui;
 
 namespace {
 
-// Ten seconds in which shard 3, on node 9, has a hot key.
+// Six seconds in which shard 3, on node 9, has a hot key.
 struct HotKeyRig : GateRig {
     HotKeyRig()
     {
         link.now.shards.resize(4);
-        link.now.shards[3].actual = 800'000;
+        link.now.policy = {PolicyKind::kFixed, 60'000};
+        for (ShardSnapshot& shard : link.now.shards)
+            shard.actual = shard.id == ShardId{3} ? 100'000 : 5000;
         link.now.shards[3].hottestKey = "acme";
         link.now.shards[3].hottestShare = 900'000;
-        for (int second = 0; second < 10; ++second)
+        for (int second = 0; second < 6; ++second)
             link.publish();
     }
     Work<Rehearsal> work(const CommandBody& command, const std::stop_token& stop = {}) const
@@ -56,7 +58,7 @@ private Q_SLOTS:
     {
         const auto result = HotKeyRig().work(StandbyCommand{{3}, StandbyWish::kOn})({});
         QVERIFY(result.ok() && result->idle.recoveryMs && result->plan.recoveryMs);
-        QVERIFY(result->plan.recoveryMs < result->idle.recoveryMs);
+        QCOMPARE_LT(*result->plan.recoveryMs, *result->idle.recoveryMs);
     }
 
     void stopRequest_endsTheSimulationAtOnce()
