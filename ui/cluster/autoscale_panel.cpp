@@ -117,6 +117,8 @@ void AutoscalePanel::addForm()
     addLabelled(*grid, QObject::tr("A record is late after"), wait_);
     addLabelled(*grid, QObject::tr("Late records allowed"), late_);
     column().addWidget(form_);
+    for (QAbstractSpinBox* box : form_->findChildren<QAbstractSpinBox*>())
+        box->setButtonSymbols(QAbstractSpinBox::NoButtons);
     const auto edited = [this] { updateButtons(); };
     connect(mode_, &QComboBox::currentIndexChanged, this, edited);
     for (const QSpinBox* box : {min_, max_})

@@ -1,5 +1,7 @@
 #include "ui/cluster/cluster_panel.h"
 
+#include <QScrollArea>
+
 #include <algorithm>
 
 namespace foreshard::ui {
@@ -27,6 +29,13 @@ QPushButton* ClusterPanel::addButton(const QString& text, std::function<void()> 
     return button;
 }
 
+void ClusterPanel::addTable(QWidget* table)
+{
+    table->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Ignored);
+    table->setMinimumHeight(3 * space::kRowHeight);
+    column_->addWidget(table, 1);
+}
+
 QLabel* ClusterPanel::addNote()
 {
     auto* note = new QLabel(this);
@@ -37,9 +46,28 @@ QLabel* ClusterPanel::addNote()
     return note;
 }
 
+QLabel* ClusterPanel::addHeaderNote()
+{
+    QLabel* const note = addNote();
+    column_->removeWidget(note);
+    note->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
+    header_->setStretch(0, 0);
+    header_->addWidget(note, 1);
+    return note;
+}
+
 QVBoxLayout* makePageColumn(QWidget* page)
 {
-    auto* column = new QVBoxLayout(page);
+    auto* scroll = new QScrollArea(page);
+    scroll->setFrameShape(QFrame::NoFrame);
+    scroll->setFocusPolicy(Qt::NoFocus);
+    scroll->setWidgetResizable(true);
+    auto* outer = new QVBoxLayout(page);
+    outer->setContentsMargins(0, 0, 0, 0);
+    outer->addWidget(scroll);
+    auto* content = new QWidget(scroll);
+    auto* column = new QVBoxLayout(content);
+    scroll->setWidget(content);
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kBetweenCards);
     column->setSpacing(space::kBetweenCards);

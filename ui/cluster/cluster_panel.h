@@ -19,8 +19,12 @@ public:
     void setTitle(const QString& title) { title_->setText(title); }
     QVBoxLayout& column() { return *column_; }
     QPushButton* addButton(const QString& text, std::function<void()> clicked);
+    // Appends a table that takes the remaining height, and scrolls before the page does.
+    void addTable(QWidget* table);
     // Appends a wrapping plain-text label to the column.
     QLabel* addNote();
+    // The same beside the title.
+    QLabel* addHeaderNote();
 
 private:
     QVBoxLayout* column_;
@@ -28,6 +32,7 @@ private:
     QLabel* title_;
 };
 
+// The column scrolls if `page` is too small for it.
 QVBoxLayout* makePageColumn(QWidget* page);
 // Calls `refresh` whenever the visible `view` may be out of date.
 void refreshWhileVisible(QWidget* view, EngineBridge& bridge, const Theme& theme,

@@ -83,18 +83,24 @@ QWidget* DrillsView::buildForm()
 QWidget* DrillsView::buildResults()
 {
     constexpr int kNameColumn = 1;
+    constexpr int kNameWidth = 164;
     constexpr int kOutcomeColumn = 5;
     auto* panel = new ClusterPanel(theme_, tr("Drill results"), this);
     results_->setNumberColumns({2, 3, 4});
     table_ = makePlainTable(results_, tr("Drills, newest first"), panel);
-    fitColumns(*table_);
-    table_->setColumnWidth(kNameColumn, space::kCardWidth);
+    for (int column = 0; column < kOutcomeColumn; ++column) {
+        const QString header =
+            results_->headerData(column, Qt::Horizontal, Qt::DisplayRole).toString();
+        table_->setColumnWidth(column,
+                               fontMetrics().horizontalAdvance(header) + 2 * space::kAroundPanel);
+    }
+    table_->setColumnWidth(kNameColumn, kNameWidth);
     table_->horizontalHeader()->setSectionResizeMode(kOutcomeColumn, QHeaderView::Stretch);
     wrapRows(table_, {kNameColumn, kOutcomeColumn});
     empty_ = makeEmptyLabel(tr("No drills yet. Run one to compare the measured recovery time with "
                                "its target and forecast."),
                             panel);
-    panel->column().addWidget(table_, 1);
+    panel->addTable(table_);
     panel->column().addWidget(empty_, 1);
     return panel;
 }

@@ -21,7 +21,7 @@ MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* pa
 {
     model_->setNumberColumns({MachineRow::kShards, MachineRow::kLoad});
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
-    panel_->column().addWidget(table_, 1);
+    panel_->addTable(table_);
     note_ = panel_->addNote();
     addButtons();
     QVBoxLayout* column = makePageColumn(this);
@@ -111,6 +111,8 @@ void MachinesView::showRows(std::vector<MachineRow> rows)
                                 }));
     }
     fitColumns(*table_);
+    table_->horizontalHeader()->setStretchLastSection(
+        !table_->isColumnHidden(MachineRow::kVersion));
     // A fixed width keeps the columns still while the load changes.
     table_->setColumnWidth(
         MachineRow::kLoad,

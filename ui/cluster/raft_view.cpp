@@ -23,7 +23,18 @@ namespace {
 // In a smaller page, the log needs all the room.
 constexpr int kMapFromWidth = 1280;
 constexpr int kOwnersFromHeight = 780;
-constexpr int kKindFromWidth = 1080;  // of the log
+constexpr int kKindFromWidth = 1400;  // of the log
+
+// The log reaches further back than the load history, which each machine keeps for its own terms.
+WallRange laneRange(const EngineBridge& bridge)
+{
+    WallRange range = bridge.time().visible();
+    const RaftSnapshot& raft = bridge.newest()->raft;
+    if (!raft.terms.empty()) range.fromMs = std::min(range.fromMs, raft.terms.front().fromMs);
+    if (!raft.recent.empty()) range.fromMs = std::min(range.fromMs, raft.recent.front().wallMs);
+    range.fromMs = std::max(range.fromMs, bridge.time().chosen().fromMs);
+    return range;
+}
 
 }  // namespace
 
@@ -69,14 +80,15 @@ QWidget* RaftView::buildNumbers()
     auto* grid = new QGridLayout;
     grid->setVerticalSpacing(0);
     grid->setHorizontalSpacing(space::kBetweenCards);
-    const std::array<QString, kNumbers> names{tr("Term"), tr("Leader"), tr("Committed index"),
-                                              tr("Applied index")};
+    const std::array<QString, kNumbers> names{tr("Term"), tr("Committed index"),
+                                              tr("Applied index"), tr("Leader")};
     for (std::size_t i = 0; i < kNumbers; ++i) {
         auto* name = new QLabel{names[i], panel};
+        name->setWordWrap(true);
         name->setProperty("role", QStringLiteral("soft"));
         numbers_[i] = new QLabel{panel};
         numbers_[i]->setAccessibleName(names[i]);
-        grid->addWidget(name, 0, static_cast<int>(i));
+        grid->addWidget(name, 0, static_cast<int>(i), Qt::AlignBottom);
         grid->addWidget(numbers_[i], 1, static_cast<int>(i));
     }
     panel->column().addLayout(grid);
@@ -90,7 +102,7 @@ QWidget* RaftView::buildNumbers()
 QWidget* RaftView::buildLeaders()
 {
     auto* panel = new ClusterPanel{theme_, tr("Leader over time"), this};
-    termSummary_ = panel->addNote();
+    termSummary_ = panel->addHeaderNote();
     panel->column().addWidget(strip_);
     return panel;
 }
@@ -109,7 +121,7 @@ QWidget* RaftView::buildLog()
     wrapRows(logTable_, {RaftLogModel::kPayload, RaftLogModel::kActor, RaftLogModel::kReason});
     logTable_->installEventFilter(this);
     logTable_->viewport()->installEventFilter(this);
-    logPanel_->column().addWidget(logTable_, 1);
+    logPanel_->addTable(logTable_);
     return logPanel_;
 }
 
@@ -118,7 +130,7 @@ QWidget* RaftView::buildMap()
     mapPanel_ = new ClusterPanel{theme_, tr("Shard map"), this};
     auto* table = makePlainTable(map_, tr("Shard map, according to the log"), mapPanel_);
     table->horizontalHeader()->setSectionResizeMode(QHeaderView::Stretch);
-    mapPanel_->column().addWidget(table, 1);
+    mapPanel_->addTable(table);
     return mapPanel_;
 }
 
@@ -167,8 +179,8 @@ void RaftView::refresh()
     if (snapshot == nullptr) return;
     members_->refresh();
     showNumbers(*snapshot);
-    strip_->setTimeline(
-        leaderTimeline(*bridge_.newest(), bridge_.history(), bridge_.time().visible()), *snapshot);
+    strip_->setTimeline(leaderTimeline(*bridge_.newest(), bridge_.history(), laneRange(bridge_)),
+                        *snapshot);
     termSummary_->setText(strip_->accessibleDescription());
     log_->observe(bridge_.history());
     hideRowsAfter(*logTable_, bridge_.rewound() ? snapshot->wallMs : 0,

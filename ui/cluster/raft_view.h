@@ -5,6 +5,7 @@
 #include "ui/theme/theme.h"
 
 #include <QWidget>
+
 #include <array>
 
 class QLabel;
@@ -30,7 +31,13 @@ protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 
 private:
-    enum Number { kTerm, kLeader, kCommit, kApplied, kNumbers };
+    enum Number {
+        kTerm,
+        kCommit,
+        kApplied,
+        kLeader,
+        kNumbers
+    };
 
     QWidget* buildNumbers();
     QWidget* buildLeaders();

@@ -32,8 +32,7 @@ struct FakeAdmin final : MachineAdmin {
 };
 
 struct Engine : test::SeasonalCluster {
-    explicit Engine(std::size_t members, MachineAdmin* admin = nullptr)
-        : SeasonalCluster({0}, 100'000)
+    explicit Engine(std::size_t members, MachineAdmin* admin = nullptr) : SeasonalCluster({0}, 2400)
     {
         options.control.machineAdmin = admin;
         options.control.policy.kind = PolicyKind::kFixed;

@@ -36,7 +36,7 @@ void threeMembers(ClusterSnapshot& snapshot)
     raft.members = {{0, RaftRole::kFollower, 1, 5},
                     {1, RaftRole::kLeader, 1, 0},
                     {2, RaftRole::kFollower, 1, 5}};
-    raft.terms = {{1, 2, kConnectedMs - 40'000, kConnectedMs - 3400},
+    raft.terms = {{1, 2, kConnectedMs - 200'000, kConnectedMs - 3400},
                   {2, 1, kConnectedMs - 3000, 0}};
 }
 
@@ -85,7 +85,8 @@ private Q_SLOTS:
         const std::vector<TermSpan>& terms = strip.timeline().terms;
         QCOMPARE(terms.size(), 2U);
         QVERIFY(terms[0].leader == 2U && terms[1].leader == 1U);
-        QCOMPARE(terms[0].time.fromMs, kConnectedMs - 40'000);
+        QCOMPARE(strip.timeline().range.fromMs, terms[0].time.fromMs);
+        QCOMPARE(terms[0].time.fromMs, kConnectedMs - 200'000);
         QVERIFY(showsText(page.view,
                           u"Term 2 began at 09:11:01 UTC, after 400 ms without a leader."_s));
         page.bridge.time().zoom({kConnectedMs, kConnectedMs + 900});
