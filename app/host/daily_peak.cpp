@@ -15,11 +15,12 @@ void useDailyPeak(const Scenario& scenario, RunWords& words)
     };
     // Nodes wait instead of computing, so that a laptop can run all of them.
     fill(words.source, "synth:shop?rate=2000");
-    if (words.operators.empty()) words.operators = {"work?scale=17"};
+    if (words.operators.empty()) words.operators = {"work?scale=21"};
     if (words.members == 0) words.members = 3;
     if (words.nodes == 0) words.nodes = 2;
-    fill(words.autoscale.nodes, "2..6");
-    fill(words.autoscale.maxWait, "10m");
+    fill(words.autoscale.nodes, "2..8");
+    fill(words.autoscale.maxWait, "3m");
+    fill(words.autoscale.lateShare, "3%");
     fill(words.provisionDelay, "4s");
     // Training the network would take hours of the shop's time.
     fill(words.capacityModel, kLinearCapacityModel);
@@ -31,7 +32,9 @@ void useDailyPeak(const Scenario& scenario, RunWords& words)
 Result<LoadSeries> earlierShopLoad(const SynthOptions& stream, Nanos streamTime,
                                    const ClusterSnapshot& status)
 {
-    constexpr Minute kMinutes = 6 * kMinutesPerDay;
+    // Customers do not come at the same minute every day. Yesterday is first.
+    constexpr std::array<Minute, 6> kMinutesEarly{25, -15, 10, -10, 20, 0};
+    constexpr Minute kMinutes = std::ssize(kMinutesEarly) * kMinutesPerDay;
     // Measured load varies by about this much, and the models must have seen such variation.
     constexpr double kNoise = 0.06;
     FS_TRY(const double loadPerRecord, loadOfOneRecord(status));
@@ -40,7 +43,8 @@ Result<LoadSeries> earlierShopLoad(const SynthOptions& stream, Nanos streamTime,
     SplitMix64 random(stream.seed);
     LoadSeries series{minuteOfTime(status.capacity.nowMs) - kMinutes, {}};
     for (Minute age = kMinutes; age > 0; --age) {
-        const double records = shop.rateAt(streamTime - age * minute) * toSeconds(minute);
+        const Minute early = kMinutesEarly[static_cast<std::size_t>((age - 1) / kMinutesPerDay)];
+        const double records = shop.rateAt(streamTime - (age - early) * minute) * toSeconds(minute);
         const double variation = 1 + kNoise * (2 * random.unit() - 1);
         series.minutes.push_back({clampPpm(records * variation * loadPerRecord * kOneNode)});
     }

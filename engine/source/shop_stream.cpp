@@ -118,7 +118,7 @@ char* putNote(char* to, BytesView type, std::uint64_t i, SplitMix64& random)
 // Demand in thousandths of the daily peak; 1000 throughout for a scenario without one.
 std::uint64_t shareOfPeak(const Scenario& scenario, Nanos at)
 {
-    constexpr Nanos kRamp = 3s;
+    constexpr Nanos kRamp = 1500ms;
     constexpr std::int64_t kOffPeak = 333;
     const auto peak = std::ranges::find(scenario.acts, ActKind::kDailyPeak, &Act::kind);
     if (peak == scenario.acts.end()) return 1000;
