@@ -382,6 +382,7 @@
     <message><source>Done</source><translation>Fertig</translation></message>
     <message><source>done, paused %1 ms</source><translation>fertig, %1 ms Pause</translation></message>
     <message><source>Draft: %1</source><translation>Entwurf: %1</translation></message>
+    <message><source>%1 (As of %2 UTC.)</source><translation>%1 (Stand %2 UTC.)</translation></message>
     <message><source>Density: auto</source><translation>Dichte: automatisch</translation></message>
     <message><source>Sparklines: last 20 s, 0–%1</source><translation>Verlauf: letzte 20 s, 0–%1</translation></message>
     <message><source>%1, load %2 before the change, %3 after</source><translation>%1, Last %2 vor der Änderung, %3 danach</translation></message>
@@ -392,7 +393,6 @@
     <message><source>Split of %1</source><translation>Teil von %1</translation></message>
     <message><source>Merge of %1</source><translation>Vereint: %1</translation></message>
     <message><source>Load from %1</source><translation>Last von %1</translation></message>
-    <message><source>Forecast for %1 UTC.</source><translation>Prognose für %1 UTC.</translation></message>
     <message><source>Drag a card to stage a move; nothing changes until you apply it.</source><translation>Eine Karte ziehen, um einen Umzug vorzumerken; erst Anwenden ändert etwas.</translation></message>
     <message><source>Stage a move to</source><translation>Umzug vormerken nach</translation></message>
     <message><source>Split %1: place the new shard on</source><translation>%1 teilen: neuer Shard auf</translation></message>

@@ -66,7 +66,6 @@ QLabel* makeForecastBanner(EngineBridge& bridge, const Theme& theme, QWidget* pa
 {
     auto* banner = new QLabel(parent);
     banner->setTextFormat(Qt::PlainText);
-    banner->setWordWrap(true);
     const auto recolour = [banner, &theme] {
         banner->setStyleSheet(QStringLiteral("background: %1; padding: %2px %3px; font-weight: 600")
                                   .arg(theme.tokens().band.name(QColor::HexArgb))
@@ -77,12 +76,7 @@ QLabel* makeForecastBanner(EngineBridge& bridge, const Theme& theme, QWidget* pa
         banner->setVisible(bridge.showsFuture());
         if (!bridge.showsFuture()) return;
         const QString time = formatTime(bridge.snapshot()->wallMs).left(8);
-        QString text = QObject::tr("Forecast for %1 UTC.").arg(time);
-        if (bridge.takesCommands())
-            text +=
-                u' '
-                + QObject::tr("Drag a card to stage a move; nothing changes until you apply it.");
-        banner->setText(text);
+        banner->setText(QObject::tr("Forecast for %1 UTC").arg(time));
     };
     QObject::connect(&theme, &Theme::changed, banner, recolour);
     QObject::connect(&bridge, &EngineBridge::snapshotChanged, banner, refresh);
@@ -118,8 +112,8 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);
-    column->addWidget(makeForecastBanner(bridge_, theme_, this));
     bar_ = new BoardBar(theme_, this);
+    bar_->layout()->addWidget(makeForecastBanner(bridge_, theme_, bar_));
     column->addWidget(bar_);
     stack_ = new QStackedWidget(this);
     column->addWidget(stack_, 1);
@@ -170,7 +164,7 @@ void BoardView::buildBar()
     connect(bar_, &BoardBar::choiceChanged, this, [this] { board_->choose(bar_->choice()); });
     connect(bar_, &BoardBar::left, this, [this] { stack_->currentWidget()->setFocus(); });
     const auto say = [this] {
-        bar_->setScale(board_->scaleText());
+        bar_->setScale(bridge_.showsFuture() ? QString() : board_->scaleText());
         if (bridge_.snapshot())
             bar_->setCount(board_->cardsShown(), bridge_.snapshot()->shards.size());
     };
@@ -430,6 +424,8 @@ void BoardView::showPreview(const QString& text, bool possible)
     } else if (!bridge_.takesCommands()) {
         line = bridge_.rewound() ? tr("Showing the past: changes are disabled.   Arrows: select")
                                  : tr("Changes are disabled: no running engine is connected.");
+    } else if (bridge_.showsFuture()) {
+        line = tr("Drag a card to stage a move; nothing changes until you apply it.");
     } else {
         line =
             tr("Drag a card to a node, or press M.   D: draft   S: split   J: merge   "

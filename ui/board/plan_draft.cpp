@@ -286,9 +286,10 @@ void PlanDraft::carryOut()
     const ProposalSnapshot* proposal = itemWithId(bridge_.newest()->proposals, proposal_.id);
     const bool undecided = proposal != nullptr && proposal->state == ProposalState::kOpen;
     const bool accepts = undecided && proposal_.revision == revision_;
-    Sending how{.expectVersion = accepts ? 0 : dryRun_->version,
-                .confirmed = harm_.isEmpty(),
-                .warning = harm_};
+    Sending how{.expectVersion = accepts ? 0 : dryRun_->version, .confirmed = harm_.isEmpty()};
+    // The question keeps these figures while the draft's follow the load.
+    const QString time = formatTime(bridge_.newest()->wallMs).left(8);
+    if (!how.confirmed) how.warning = tr("%1 (As of %2 UTC.)").arg(harm_, time);
     how.onSent = [draft = QPointer(this), revision = revision_,
                   replaced = undecided && !accepts ? proposal_.id : 0](std::uint64_t id) {
         if (draft.isNull()) return;
