@@ -568,26 +568,9 @@ SimulationReport reprocess(SimulationReport all, const SimulationOptions& option
 
 Status checkFaultSet(const std::string& faultSet)
 {
-    std::set<std::string> known = {"all",
-                                   "none",
-                                   "network",
-                                   "disk",
-                                   "commands",
-                                   "poison",
-                                   "reshard",
-                                   "plans",
-                                   "standby",
-                                   "members",
-                                   "pieces",
-                                   "scale",
-                                   "crash-sink",
-                                   "hostile",
-                                   "remove-segment",
-                                   "replace-source",
-                                   "replace-control",
-                                   "operators",
-                                   "machines",
-                                   "savepoints"};
+    std::set<std::string> known = words(
+        "all,none,network,disk,commands,poison,reshard,plans,standby,members,pieces,scale,hostile,"
+        "crash-sink,remove-segment,replace-source,replace-control,operators,machines,savepoints");
     for (const FaultKind kind : kFaultKinds)
         known.insert(faultName(kind));
     for (const std::string& word : words(faultSet)) {

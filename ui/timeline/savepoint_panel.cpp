@@ -50,6 +50,21 @@ QStringList savepointRow(const SavepointSnapshot& one, const ClusterSnapshot& ne
             formatBytes(one.boxBytes)};
 }
 
+// Tighter than fitColumns(), so that the name keeps its room beside the inspector.
+void fitFigureColumns(QTableView& table)
+{
+    const QAbstractItemModel& model = *table.model();
+    const auto widthOf = [&](const QVariant& text) {
+        return table.fontMetrics().horizontalAdvance(text.toString()) + 3 * space::kInCard;
+    };
+    for (int column = 1; column < model.columnCount(); ++column) {
+        int width = widthOf(model.headerData(column, Qt::Horizontal));
+        for (int row = 0; row < model.rowCount(); ++row)
+            width = std::max(width, widthOf(model.index(row, column).data()));
+        table.setColumnWidth(column, width);
+    }
+}
+
 // Savepoints share their input, so the largest amount contains the others.
 QString savepointSummary(const std::vector<SavepointSnapshot>& savepoints)
 {
@@ -167,7 +182,7 @@ void SavepointPanel::listSavepoints(const ClusterSnapshot& newest)
         return std::ranges::equal(before, savepoints_, {}, member, member);
     };
     const bool sameNames = same(&SavepointSnapshot::name);
-    if (!sameNames || !same(&SavepointSnapshot::state)) fitColumns(*table_);
+    if (!sameNames || !same(&SavepointSnapshot::state)) fitFigureColumns(*table_);
     if (sameNames || savepoints_.empty()) return;
     table_->setFixedHeight(table_->horizontalHeader()->sizeHint().height() + space::kUnit
                            + std::min(model_->rowCount(), kSavepointRowsShown) * space::kRowHeight);

@@ -166,6 +166,7 @@ void TimelineDetails::showFacts(const QString& title, const Facts& facts)
             auto* label = new QLabel{facts_};
             label->setProperty("role", QStringLiteral("soft"));
             label->setAlignment(Qt::AlignLeft | Qt::AlignTop);
+            label->setWordWrap(true);
             grid_->addWidget(label, row, 0);
             auto* shown = new QLabel{facts_};
             shown->setTextFormat(Qt::PlainText);

@@ -97,7 +97,7 @@ TimelineLegend::TimelineLegend(const Theme& theme, QWidget* parent) : QWidget(pa
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
     setAccessibleName(
         tr("Legend: a round head marks a restorable checkpoint, a flag a savepoint, and a plain "
-           "bar a deleted checkpoint. The line is the interval, coloured by load class."));
+           "bar a deleted checkpoint. The line is the interval, thicker at high load."));
     setToolTip(accessibleName());
 }
 

@@ -87,7 +87,6 @@ void TimelinePainter::paint(QPainter& painter)
     paintGrid(painter);
     paintLanes(painter);
     painter.setClipRect(strip());
-    paintOutages(painter, theme_, strip(), shownRange(time_), state_.outages);
     paintArea(painter);
     painter.restore();
     paintMarks(painter);
@@ -108,15 +107,31 @@ void TimelinePainter::paintGrid(QPainter& painter)
 void TimelinePainter::paintLanes(QPainter& painter)
 {
     const QRectF area = strip();
+    std::vector<std::pair<const TimelineLane*, QRectF>> shown;
     for (std::size_t i = 0; i < state_.rows.size(); ++i) {
         const double top = rowTop(i);
         if (top + state_.laneHeight < area.top()) continue;
         if (top > area.bottom()) break;
         const QRectF row{0, top, area.right(), double(state_.laneHeight)};
-        if (state_.rows[i].lane)
-            paintLane(painter, scene_.lanes()[*state_.rows[i].lane], row);
-        else
+        if (const auto lane = state_.rows[i].lane) {
+            paintLane(painter, scene_.lanes()[*lane], row);
+            shown.emplace_back(&scene_.lanes()[*lane], row.adjusted(area.left(), 0, 0, -1));
+        } else {
             paintHeadline(painter, state_.rows[i], row);
+        }
+    }
+    // An outage hides the interval lines, but not a last checkpoint or the recovery that ends it.
+    paintOutages(painter, theme_, area, shownRange(time_), state_.outages);
+    for (const auto& [lane, box] : shown) {
+        painter.save();
+        painter.setClipRect(box, Qt::IntersectClip);
+        paintRecoveries(painter, *lane, box);
+        paintMoves(painter, *lane, box);
+        paintSavepoints(painter, *lane, box);
+        paintRestorable(painter, *lane, box);
+        paintIdleNote(painter, *lane, box);
+        paintSelection(painter, *lane, box);
+        painter.restore();
     }
     painter.fillRect(QRectF{area.left() - 1, area.top(), 1, area.height()}, tokens_.line);
 }
@@ -133,12 +148,6 @@ void TimelinePainter::paintLane(QPainter& painter, const TimelineLane& lane, con
     painter.setClipRect(box, Qt::IntersectClip);
     paintBars(painter, lane, box);
     paintSteps(painter, lane, box);
-    paintRecoveries(painter, lane, box);
-    paintMoves(painter, lane, box);
-    paintSavepoints(painter, lane, box);
-    paintRestorable(painter, lane, box);
-    paintIdleNote(painter, lane, box);
-    paintSelection(painter, lane, box);
     painter.restore();
     paintLabel(painter, lane, {0, row.top(), strip().left(), row.height() - 1});
 }
@@ -190,7 +199,7 @@ void TimelinePainter::paintLabel(QPainter& painter, const TimelineLane& lane, co
         return;
     } else {
         const bool live = lane.state == ShardState::kLive;
-        painter.setPen(live ? tokens_.load(lane.loadClass) : tokens_.accent);
+        painter.setPen(live ? tokens_.textSoft : tokens_.accent);
         painter.drawText(state, Qt::AlignLeft | Qt::AlignVCenter,
                          live ? loadClassText(lane.loadClass) : shardStateText(*lane.state));
     }
@@ -222,9 +231,10 @@ void TimelinePainter::paintSteps(QPainter& painter, const TimelineLane& lane, co
         const double x1 = last ? lastX : std::min(lastX, time_.toX(std::next(at)->timeMs));
         if (!last && x1 - x0 < kStepPixels && drawnX >= 0) continue;
         drawnX = x1;
-        const QColor& ink = at->loadClass ? tokens_.load(*at->loadClass) : tokens_.textSoft;
+        const QColor& ink = tokens_.loadLow;
+        const double thickness = at->loadClass == LoadClass::kHigh ? 2 : 1;
         const double y = yOf(at->intervalMs);
-        painter.fillRect(QRectF{box.left() + x0, y, std::max(1.0, x1 - x0), 1}, ink);
+        painter.fillRect(QRectF{box.left() + x0, y, std::max(1.0, x1 - x0), thickness}, ink);
         if (previousY >= 0 && previousY != y)
             painter.fillRect(QRectF{box.left() + std::round(x0), std::min(y, previousY), 1,
                                     std::abs(y - previousY) + 1},
@@ -328,6 +338,18 @@ void TimelinePainter::paintSelection(QPainter& painter, const TimelineLane& lane
     painter.drawRect(QRectF{box.left() + x0 - 2, bottom - height - 2, width + 4, height + 4});
 }
 
+bool TimelinePainter::coversMark(const TimelineLane& lane, const QRectF& label) const
+{
+    const double fromMs = time_.toTime(label.left() - strip().left());
+    const double toMs = time_.toTime(label.right() - strip().left());
+    return std::any_of(std::ranges::lower_bound(lane.bars, fromMs, {}, barStartMs),
+                       std::ranges::upper_bound(lane.bars, toMs, {}, barStartMs),
+                       [this](const CheckpointInfo& bar) {
+                           return checkpointStatus(bar, *state_.newest)
+                                  > CheckpointStatus::kDeleted;
+                       });
+}
+
 void TimelinePainter::paintRecoveries(QPainter& painter, const TimelineLane& lane,
                                       const QRectF& box)
 {
@@ -350,11 +372,12 @@ void TimelinePainter::paintRecoveries(QPainter& painter, const TimelineLane& lan
         const double load = width * static_cast<double>(recovery.detectMs) / all;
         const double replay = width * (1 - static_cast<double>(recovery.replayMs) / all);
         const bool within = words <= width;
-        const bool room = x0 + width + words <= time_.width();
+        const bool room = x0 < words;  // otherwise on the left, away from newer checkpoints
         const QRectF label = within ? bar
                                     : QRectF{room ? bar.right() : bar.left() - words, bar.top(),
                                              words, bar.height()};
-        const bool labelled = label.left() >= labelledUntil;
+        const bool labelled = label.left() >= labelledUntil
+                              && recovery.cause != RestoreCause::kStart && !coversMark(lane, label);
         painter.fillRect(labelled ? bar.united(label) : bar, tokens_.surface2);
         painter.fillRect(QRectF{bar.left(), bar.top(), load, bar.height()},
                          faded(tokens_.textSoft, within ? 0.35F : 0.8F));

@@ -69,6 +69,7 @@ private:
     void paintSavepoints(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintIdleNote(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintSelection(QPainter& painter, const TimelineLane& lane, const QRectF& box);
+    bool coversMark(const TimelineLane& lane, const QRectF& label) const;
     void paintRecoveries(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintMoves(QPainter& painter, const TimelineLane& lane, const QRectF& box);
     void paintGrid(QPainter& painter);

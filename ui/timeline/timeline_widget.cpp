@@ -28,6 +28,8 @@ TimelineWidget::TimelineWidget(const Theme& theme, QWidget* parent)
     viewport()->setMouseTracking(true);
     setAccessibleName(tr("Checkpoint timeline"));
     connect(&theme_, &Theme::changed, viewport(), qOverload<>(&QWidget::update));
+    connect(verticalScrollBar(), &QScrollBar::valueChanged, this,
+            [this](int value) { state_.scrollY = value; });
     input_ = std::make_unique<TimelineInput>(*this, time_, state_);
 }
 
@@ -175,12 +177,6 @@ void TimelineWidget::updateScrollBar()
     verticalScrollBar()->setRange(0, std::max(0, all - page));
     verticalScrollBar()->setPageStep(page);
     verticalScrollBar()->setSingleStep(state_.laneHeight);
-}
-
-void TimelineWidget::scrollContentsBy(int, int)
-{
-    state_.scrollY = verticalScrollBar()->value();
-    viewport()->update();
 }
 
 void TimelineWidget::resizeEvent(QResizeEvent*)

@@ -48,6 +48,18 @@ std::uint64_t segmentOf(const std::string& path)
     return number;
 }
 
+std::map<std::string, std::uint64_t> oldestListedSegments(const ControlState& state)
+{
+    std::map<std::string, std::uint64_t> firstWanted;  // directory -> oldest segment still listed
+    for (const CheckpointInfo& info : state.checkpoints.all()) {
+        const std::uint64_t number = segmentOf(info.file);  // 0: nothing of that folder goes
+        const auto [it, fresh] =
+            firstWanted.emplace(info.file.substr(0, info.file.rfind('/')), number);
+        if (!fresh) it->second = std::min(it->second, number);
+    }
+    return firstWanted;
+}
+
 std::set<std::string> pinnedFiles(const ControlState& state)
 {
     std::set<std::string> files;
@@ -491,15 +503,8 @@ RaftSnapshot SingleControlLog::view() const
 
 Status SingleControlLog::collectGarbage()
 {
-    std::map<std::string, std::uint64_t> firstWanted;  // directory -> oldest segment still listed
-    for (const CheckpointInfo& info : state_.checkpoints.all()) {
-        const std::uint64_t number = segmentOf(info.file);  // 0: nothing of that folder goes
-        const auto [it, fresh] =
-            firstWanted.emplace(info.file.substr(0, info.file.rfind('/')), number);
-        if (!fresh) it->second = std::min(it->second, number);
-    }
     const std::set<std::string> pinned = pinnedFiles(state_);
-    for (const auto& [directory, first] : firstWanted) {
+    for (const auto& [directory, first] : oldestListedSegments(state_)) {
         const std::string path = dataDirectory_.at(directory);
         FS_TRY(const std::vector<SegmentFile> segments, listSegments(env_.disk, path));
         for (const SegmentFile& segment : segments) {

@@ -113,6 +113,13 @@ private:
     std::uint64_t commands_ = 0;
 };
 
+std::string undisturbedResults()
+{
+    ClusterShape shape = smallCluster();
+    shape.ratePerSecond = 0;
+    return RunningJob(shape).finalResults();
+}
+
 // Control in a cluster, asked to pin a checkpoint at frame 5.
 struct PinStage : test::ControlStage {
     LoadTracker loads{{2, 2, 0}};
@@ -162,7 +169,7 @@ private Q_SLOTS:
         QVERIFY2(restored.ok, restored.message.c_str());
         job.world.runFor(1s);
         QVERIFY(job.status().recoveries.back().recordsReplayed > 2 * kRate);
-        QCOMPARE(job.finalResults(), RunningJob().finalResults());
+        QCOMPARE(job.finalResults(), undisturbedResults());
     }
 
     void restoreOfAnOlderSavepoint_keepsTheNewerOne()
@@ -176,7 +183,7 @@ private Q_SLOTS:
             QVERIFY(job.restore(name).ok);
         QVERIFY(job.release("old").ok);
         job.restart();
-        QCOMPARE(job.finalResults(), RunningJob().finalResults());
+        QCOMPARE(job.finalResults(), undisturbedResults());
     }
 
     void diskSpace_isReported_andFreedByRelease()
