@@ -166,7 +166,8 @@ Result<HistoryPeriod> readHistoryPeriod(const std::string& path, const HistoryCo
     const HistoryQuery notable{"", request.fromMs, kPeriodRowsMax, request.toMs, {}, true};
     FS_TRY_STATUS(readLists(*reader, notable, kPeriodCheckpointsMax, period));
     if (isWellFormed(period)) return period;
-    return Error{Errc::kCorrupt, path + " contains invalid times: the file was modified: restore it from a backup, or delete it"};
+    return Error{Errc::kCorrupt, path + " contains invalid times: the file was modified: "
+"restore it from a backup, or delete it"};
 }
 
 }  // namespace foreshard

@@ -895,7 +895,7 @@
     <message><source>Data since %1</source><translation>Daten seit %1</translation></message>
     <message><source>Engine down for %1</source><translation>Engine aus für %1</translation></message>
     <message><source>Forecast for %1 UTC</source><translation>Prognose für %1 UTC</translation></message>
-    <message><source>Forecast for %1 UTC, %2 from now. All loads are predicted; moves that you stage apply now.</source><translation>Prognose für %1 UTC, in %2. Alle Lasten sind vorhergesagt; vorgemerkte Umzüge gelten für jetzt.</translation></message>
+    <message><source>Forecast for %1 UTC, %2 from now, with the shards on their current nodes.</source><translation>Prognose für %1 UTC, in %2, mit den Shards auf ihren aktuellen Knoten.</translation></message>
     <message><source>From %1 UTC</source><translation>Ab %1 UTC</translation></message>
     <message><source>History unavailable</source><translation>Verlauf nicht verfügbar</translation></message>
     <message><source>Lag of the job</source><translation>Rückstand des Jobs</translation></message>

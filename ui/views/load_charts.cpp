@@ -42,7 +42,7 @@ double percentOf(Ppm share) { return 100.0 * share / kOneNode; }
 // The capacity is left off the chart if it would flatten the load.
 void showOutlook(LoadChartsPanel& panel, ChartOutlook outlook, double highest)
 {
-    constexpr double kCapacityWithin = 5;
+    constexpr double kCapacityWithin = 3;
     if (panel.overlay()->content().scale.aheadMs == 0) outlook.load.clear();
     for (const FuturePoint& point : outlook.load)
         highest = std::max(highest, percentOf(point.p90));
@@ -87,7 +87,9 @@ LoadChartsView::LoadChartsView(EngineBridge& bridge, const Theme& theme, QWidget
     column->setSpacing(0);
     column->addWidget(header_);
     column->addWidget(pages_, 1);
-    connect(&bridge_, &EngineBridge::figuresChanged, this, [this] { refresh(); });
+    connect(&bridge_, &EngineBridge::figuresChanged, this, &LoadChartsView::slide);
+    connect(&bridge_, &EngineBridge::snapshotChanged, this, &LoadChartsView::drawNext);
+    connect(&bridge_.time(), &TimeRange::changed, this, &LoadChartsView::refresh);
     connect(&bridge_, &EngineBridge::selectionChanged, this, [this] { followSelection(); });
     connect(&theme_, &Theme::changed, this, [this] { showWords(); });
     followSelection();
@@ -141,12 +143,12 @@ void LoadChartsView::buildPanels()
 {
     using Ink = LoadChartsPanel::Ink;
     auto* page = new QWidget{this};
-    panels_.load = new LoadChartsPanel{
-        theme_, {}, {{Ink::kActual, false}, {Ink::kPredicted, true}}, true, page};
-    panels_.interval = new LoadChartsPanel{
-        theme_, tr("Checkpoint interval, ms"), {{Ink::kAccent, false}}, false, page};
+    panels_.load =
+        new LoadChartsPanel{theme_, {}, {{Ink::kActual, false}, {Ink::kPredicted, true}}, page};
+    panels_.interval =
+        new LoadChartsPanel{theme_, tr("Checkpoint interval, ms"), {{Ink::kAccent, false}}, page};
     panels_.job = new LoadChartsPanel{
-        theme_, tr("Load of the job, % of a node"), {{Ink::kActual, false}}, false, page};
+        theme_, tr("Load of the job, % of a node"), {{Ink::kActual, false}}, page};
     panels_.chosen = new LoadChartsPanel{theme_,
                                          {},
                                          {{Ink::kActual, false},
@@ -155,7 +157,6 @@ void LoadChartsView::buildPanels()
                                           {Ink::kFaint, false},
                                           {Ink::kFaint, false},
                                           {Ink::kFaint, false}},
-                                         false,
                                          page};
     auto* column = new QVBoxLayout{page};
     column->setContentsMargins(space::kAroundPanel, 0, space::kAroundPanel, space::kInCard);
@@ -177,7 +178,7 @@ void LoadChartsView::buildPanels()
 
 std::vector<LoadChartsPanel*> LoadChartsView::panels() const
 {
-    return {panels_.load, panels_.interval, panels_.job, panels_.chosen};
+    return {panels_.chosen, panels_.load, panels_.job, panels_.interval};
 }
 
 void LoadChartsView::buildTable()
@@ -248,16 +249,39 @@ void LoadChartsView::refresh()
     refreshChooser(*snapshot);
     model_->observe(bridge_.history(), shard_, bridge_.time().chosen());
     all_->setVisible(bridge_.time().isAbsolute());
-    for (LoadChartsPanel* panel : panels())
-        panel->setTime(bridge_, true);
     panels_.interval->setVisible(!showsNode());
-    drawJob();
-    if (showsNode())
-        drawNode();
-    else
-        drawShard();
-    drawChosen();
+    for (outdated_ = panels(); !outdated_.empty();)
+        drawNext();
     showWords();
+}
+
+// Four charts take longer than a frame, so while the range only slides, each snapshot redraws one.
+void LoadChartsView::slide()
+{
+    constexpr WallMillis kSteadyMs = 700;
+    const bool live =
+        bridge_.live() && !bridge_.paused() && bridge_.snapshot()->state == EngineState::kRunning;
+    const WallMillis nowMs = live ? bridge_.snapshot()->wallMs : 0;
+    const WallMillis passedMs = nowMs - std::exchange(slidMs_, nowMs);
+    if (passedMs <= 0 || passedMs > kSteadyMs || !outdated_.empty() || !panels_.job->isVisible())
+        return refresh();
+    refreshChooser(*bridge_.snapshot());
+    model_->observe(bridge_.history(), shard_, bridge_.time().chosen());
+    outdated_ = panels();
+    drawNext();
+    showWords();
+}
+
+void LoadChartsView::drawNext()
+{
+    if (outdated_.empty() || !isVisible()) return;
+    LoadChartsPanel* panel = outdated_.back();
+    outdated_.pop_back();
+    panel->setTime(bridge_, true);
+    if (panel == panels_.job) return drawJob();
+    if (panel == panels_.interval) return drawInterval();
+    if (panel == panels_.chosen) return drawChosen();
+    return showsNode() ? drawNode() : drawShard();
 }
 
 void LoadChartsView::showPage()
@@ -309,8 +333,13 @@ void LoadChartsView::drawShard()
     panels_.load->setLine(1, line([](const LoadSample& one) { return percentOf(one.predicted); }));
     panels_.load->setLimit(0);
     panels_.load->setBand(line([](const LoadSample& one) { return percentOf(one.p10); }), p90);
+}
+
+void LoadChartsView::drawInterval()
+{
     const auto interval =
-        line([](const LoadSample& one) { return static_cast<double>(one.intervalMs); });
+        lineAcross(bridge_.history().samples(shard_), bridge_.time().visible(),
+                   [](const LoadSample& one) { return static_cast<double>(one.intervalMs); });
     // Half a second above the longest usual one: its line is not on the edge, and the labels fit
     // into a low window.
     const double longest = highestOf(interval);
@@ -345,8 +374,6 @@ std::optional<ShardMetric> LoadChartsView::chosenMetric() const
 
 void LoadChartsView::drawChosen()
 {
-    for (std::size_t line = 0; line < 2 + kOthersMax; ++line)
-        panels_.chosen->setLine(line, {});
     if (const auto metric = chosenMetric())
         drawMetric(*metric);
     else

@@ -44,6 +44,9 @@ private:
     void refreshChooser(const ClusterSnapshot& snapshot);
     void followSelection();
     void choose(int index);
+    void slide();
+    void drawNext();
+    void drawInterval();
     void drawJob();
     void drawShard();
     void drawNode();
@@ -81,6 +84,8 @@ private:
     std::vector<NodeId> nodes_;
     ShardId shard_;
     std::optional<NodeId> node_;  // shown instead of the shard
+    std::vector<LoadChartsPanel*> outdated_;  // drawn from the back
+    WallMillis slidMs_ = 0;
     HealthLimits limits_;
     struct {
         WallMillis pinnedMs = 0;

@@ -37,11 +37,14 @@ std::vector<ChartPoint> decimate(const Samples& samples, WallMillis fromMs, Wall
             points.push_back({at->wallMs, value(*at)});
         return points;
     }
-    const std::size_t buckets = std::max<std::size_t>(1, pointsMax / 2);
-    points.reserve(2 * buckets);
-    for (std::size_t bucket = 0; bucket < buckets; ++bucket) {
-        const auto from = first + static_cast<std::ptrdiff_t>(bucket * count / buckets);
-        const auto to = first + static_cast<std::ptrdiff_t>((bucket + 1) * count / buckets);
+    // Buckets are equal in time, because old samples are much sparser than recent ones.
+    const auto buckets = static_cast<WallMillis>(std::max<std::size_t>(1, pointsMax / 2));
+    const WallMillis stepMs = (std::prev(last)->wallMs - first->wallMs) / buckets + 1;
+    points.reserve(pointsMax);
+    for (auto to = first; to != last;) {
+        const auto from = to;
+        const WallMillis endMs = from->wallMs - (from->wallMs - first->wallMs) % stepMs + stepMs;
+        to = std::find_if(from, last, [endMs](const auto& one) { return one.wallMs >= endMs; });
         auto low = from;
         auto high = from;
         for (auto at = from; at != to; ++at) {

@@ -24,6 +24,8 @@ void ChartOverlay::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QWi
     for (const double x :
          paintTimeLabels(*painter, theme_, scale, future ? QObject::tr("now") : QString()))
         upright(x, 1, tokens.grid());
+    const double header = painter->fontMetrics().height() + 1;  // labels there hide no data
+    paintBand(*painter);
     if (future) {
         paintFutureZone(*painter, theme_, scale.futureZone());
         paintFutureCurve(*painter, theme_, scale, content_.outlook.load,
@@ -31,7 +33,8 @@ void ChartOverlay::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QWi
         paintPlannedActions(*painter, theme_, scale, content_.outlook.actions);
         painter->setPen(tokens.textFaint);
         if (content_.outlook.load.empty())
-            painter->drawText(scale.futureZone(), Qt::AlignCenter, QObject::tr("Not forecast"));
+            painter->drawText(scale.futureZone().adjusted(0, -header, 0, 0), Qt::AlignHCenter,
+                              QObject::tr("Not forecast"));
     }
     paintCapacity(*painter);
     paintLimit(*painter);
@@ -39,8 +42,19 @@ void ChartOverlay::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QWi
         && content_.shownMs <= scale.past.toMs + scale.aheadMs)
         upright(scale.xOf(content_.shownMs) - 1, 2,
                 content_.shownMs > scale.past.toMs ? tokens.predicted : tokens.accent);
-    paintOutages(*painter, theme_, scale.pastZone().adjusted(0, -1, 0, 1), scale.past,
+    paintOutages(*painter, theme_, scale.pastZone().adjusted(0, -header, 0, 1), scale.past,
                  content_.outages);
+}
+
+// A QAreaSeries would be antialiased, which is expensive and invisible at this contrast.
+void ChartOverlay::paintBand(QPainter& painter) const
+{
+    QPolygonF outline;
+    for (const ChartPoint& point : content_.band)
+        outline << content_.scale.pointOf(point.timeMs, point.value, content_.highest);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(theme_.tokens().band);
+    painter.drawPolygon(outline);
 }
 
 void ChartOverlay::paintCapacity(QPainter& painter) const

@@ -24,6 +24,7 @@ public:
         double limit = 0;
         WallMillis shownMs = 0;  // the moment that all pages show; 0: the present
         std::vector<Outage> outages;
+        std::vector<ChartPoint> band;  // its outline
         ChartOutlook outlook;
     };
 
@@ -39,6 +40,7 @@ public:
     void paint(QPainter* painter, const QStyleOptionGraphicsItem* option, QWidget* widget) override;
 
 private:
+    void paintBand(QPainter& painter) const;
     void paintCapacity(QPainter& painter) const;
     void paintLimit(QPainter& painter) const;
 

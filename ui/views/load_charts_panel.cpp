@@ -4,7 +4,6 @@
 #include "ui/theme/formatting.h"
 
 #include <QApplication>
-#include <QAreaSeries>
 #include <QBoxLayout>
 #include <QChart>
 #include <QChartView>
@@ -57,7 +56,7 @@ QColor lineColour(const Tokens& tokens, LoadChartsPanel::Ink ink)
 }  // namespace
 
 LoadChartsPanel::LoadChartsPanel(const Theme& theme, const QString& title, std::vector<Line> lines,
-                                 bool band, QWidget* parent)
+                                 QWidget* parent)
     : QFrame(parent),
       theme_(theme),
       lines_(std::move(lines)),
@@ -76,21 +75,21 @@ LoadChartsPanel::LoadChartsPanel(const Theme& theme, const QString& title, std::
     auto* head = new QHBoxLayout;
     head->setContentsMargins(space::kInCard, 0, space::kInCard, 0);
     head->addWidget(title_);
-    head->addStretch(1);
-    head->addWidget(words_);
+    head->addWidget(words_, 1);
     auto* column = new QVBoxLayout{this};
     column->setContentsMargins(space::kInCard, space::kInCard, space::kInCard, 2);
     column->setSpacing(0);
     column->addLayout(head);
     column->addWidget(view_, 1);
+    words_->setAlignment(Qt::AlignRight | Qt::AlignVCenter);
     words_->setTextFormat(Qt::RichText);
-    buildChart(band);
+    buildChart();
     connect(&theme_, &Theme::changed, this, [this] { applyTheme(); });
     applyTheme();
     setTitle(title);
 }
 
-void LoadChartsPanel::buildChart(bool band)
+void LoadChartsPanel::buildChart()
 {
     chart_->setAnimationOptions(QChart::NoAnimation);
     chart_->legend()->hide();
@@ -107,12 +106,6 @@ void LoadChartsPanel::buildChart(bool band)
         series->attachAxis(timeAxis_);
         series->attachAxis(valueAxis_);
     };
-    if (band) {
-        low_ = new QLineSeries{this};
-        high_ = new QLineSeries{this};
-        area_ = new QAreaSeries{high_, low_};
-        attach(area_);
-    }
     for (std::size_t i = 0; i < lines_.size(); ++i) {
         series_.push_back(new QLineSeries);
         attach(series_.back());
@@ -140,10 +133,6 @@ void LoadChartsPanel::applyTheme()
                  lines_[i].dashed ? Qt::DashLine : Qt::SolidLine};
         pen.setCosmetic(true);
         series_[i]->setPen(pen);
-    }
-    if (area_ != nullptr) {
-        area_->setPen(Qt::NoPen);
-        area_->setBrush(tokens.band);
     }
     valueAxis_->setLabelsFont(theme_.label());
     valueAxis_->setLabelsColor(tokens.textSoft);
@@ -175,6 +164,9 @@ void LoadChartsPanel::setWords(const QString& words, const QString& spoken)
 
 void LoadChartsPanel::setTime(const EngineBridge& bridge, bool withFuture)
 {
+    // Otherwise the old points would be laid out once more for the new axis.
+    for (QLineSeries* series : series_)
+        if (series->count() > 0) series->replace(QList<QPointF>{});
     ChartOverlay::Content& content = overlay_->edit();
     content.scale.past = bridge.time().visible();
     const bool present = !bridge.time().isAbsolute() && (!bridge.paused() || bridge.showsFuture());
@@ -192,9 +184,10 @@ void LoadChartsPanel::setLine(std::size_t line, const std::vector<ChartPoint>& p
 void LoadChartsPanel::setBand(const std::vector<ChartPoint>& low,
                               const std::vector<ChartPoint>& high)
 {
-    low_->replace(pointsOf(low, overlay_->content()));
-    high_->replace(pointsOf(high, overlay_->content()));
-    area_->setVisible(!low.empty());
+    ChartOverlay::Content& content = overlay_->edit();
+    content.band = heldAtOutages(high, content.outages);
+    const std::vector<ChartPoint> lower = heldAtOutages(low, content.outages);
+    content.band.insert(content.band.end(), lower.rbegin(), lower.rend());
 }
 
 void LoadChartsPanel::setHighest(double value, int steps)

@@ -14,7 +14,6 @@ class QChartView;
 class QGraphicsLineItem;
 class QGraphicsRectItem;
 class QLabel;
-class QAreaSeries;
 class QLineSeries;
 class QValueAxis;
 
@@ -34,14 +33,13 @@ public:
         bool dashed = false;
     };
 
-    // `band` draws an area between two more series, below the lines.
-    LoadChartsPanel(const Theme& theme, const QString& title, std::vector<Line> lines, bool band,
+    LoadChartsPanel(const Theme& theme, const QString& title, std::vector<Line> lines,
                     QWidget* parent);
 
     void setTitle(const QString& title);
     // Values in words; our own text, may be markup.
     void setWords(const QString& words, const QString& spoken);
-    // Takes the time range and the outages; call before setLine(). `withFuture` extends the axis
+    // Takes the time range and the outages, and clears the lines. `withFuture` extends the axis
     // to the right of "now" while the range ends at the present.
     void setTime(const EngineBridge& bridge, bool withFuture = false);
     void setOutlook(ChartOutlook outlook) { overlay_->edit().outlook = std::move(outlook); }
@@ -65,7 +63,7 @@ protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
 
 private:
-    void buildChart(bool band);
+    void buildChart();
     void placePlot();
     void placeLines();
     void placeUpright(QGraphicsLineItem& line, WallMillis timeMs) const;
@@ -84,9 +82,6 @@ private:
     QValueAxis* timeAxis_;
     QValueAxis* valueAxis_;
     std::vector<QLineSeries*> series_;
-    QLineSeries* low_ = nullptr;
-    QLineSeries* high_ = nullptr;
-    QAreaSeries* area_ = nullptr;
     QGraphicsLineItem* cursor_;
     QGraphicsLineItem* pinned_;
     ChartOverlay* overlay_;

@@ -194,7 +194,7 @@ QWidget* OperatorsView::buildCharts(const Theme& theme, QWidget* page)
     int place = 0;
     for (LoadChartsPanel*& chart : charts_) {
         chart = new LoadChartsPanel(theme, courses(true)[static_cast<std::size_t>(place)].title,
-                                    {{}}, false, charts);
+                                    {{}}, charts);
         connect(chart, &LoadChartsPanel::cursorMoved, this, [this](qint64 timeMs) {
             cursorMs_ = timeMs;
             if (!operators_.empty()) drawCharts();

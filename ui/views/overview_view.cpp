@@ -64,8 +64,7 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
 
 LoadChartsPanel* OverviewView::addChart(const Theme& theme, const QString& title)
 {
-    auto* chart =
-        new LoadChartsPanel(theme, title, {{LoadChartsPanel::Ink::kActual}}, false, widget());
+    auto* chart = new LoadChartsPanel(theme, title, {{LoadChartsPanel::Ink::kActual}}, widget());
     chart->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
     chart->setMinimumHeight(6 * space::kRowHeight);
     connect(chart, &LoadChartsPanel::cursorMoved, this, [this](qint64 timeMs) {

@@ -98,7 +98,7 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     partsTable_ = makePlainTable(parts_, tr("Files, partitions or producers of the source"), page);
     partsTable_->setTextElideMode(Qt::ElideMiddle);
     partsTable_->horizontalHeader()->setStretchLastSection(true);
-    rate_ = new LoadChartsPanel(theme, tr("Records/s"), {{}}, false, page);
+    rate_ = new LoadChartsPanel(theme, tr("Records/s"), {{}}, page);
     auto* column = new QVBoxLayout(page);
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kAroundPanel);

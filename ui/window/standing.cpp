@@ -11,13 +11,17 @@ namespace {
 
 QString futureText(const ClusterSnapshot& now, WallMillis at)
 {
-    QString text = QObject::tr(
-                       "Forecast for %1 UTC, %2 from now. All loads are predicted; moves that you "
-                       "stage apply now.")
-                       .arg(momentText(at, now.wallMs), roundedSpanText(at - now.wallMs));
+    QString text =
+        QObject::tr("Forecast for %1 UTC, %2 from now, with the shards on their current nodes.")
+            .arg(momentText(at, now.wallMs), roundedSpanText(at - now.wallMs));
     if (const auto nodes = plannedNodesAt(now, at); nodes != plannedNodesAt(now, now.wallMs))
         text += u' ' + QObject::tr("Nodes planned by then: %1.").arg(nodes);
     return text;
+}
+
+QString newsTime(const SnapshotHistory& history, WallMillis at)
+{
+    return momentText(at, history.cluster().empty() ? at : history.cluster().back().wallMs);
 }
 
 // A restart causes events of its own, such as an election, which must not hide it.
@@ -33,7 +37,7 @@ QString restartText(const SnapshotHistory& history, const EventSnapshot* newest)
             || newest->code == EventCode::kEngineFinished);
     if (outage.kind != OutageKind::kEngineDown || superseded) return {};
     return QObject::tr("%1 UTC  The engine restarted after %2 of downtime.")
-        .arg(formatTime(outage.toMs).left(8), formatAge(outage.toMs - outage.fromMs));
+        .arg(newsTime(history, outage.toMs), formatAge(outage.toMs - outage.fromMs));
 }
 
 QString pastText(const EngineBridge& bridge, const std::vector<Happening>& marks)
@@ -147,7 +151,7 @@ QString quietTextOf(const SnapshotHistory& history)
         return text;
     if (newest == events.rend()) return QObject::tr("No moves, failures or warnings so far.");
     return QObject::tr("%1 UTC  %2")
-        .arg(formatTime(newest->wallMs).left(8), engineText(newest->text));
+        .arg(newsTime(history, newest->wallMs), engineText(newest->text));
 }
 
 }  // namespace foreshard::ui

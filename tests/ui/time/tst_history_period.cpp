@@ -146,7 +146,7 @@ private Q_SLOTS:
                 history.add(snapshot);
                 history.add(snapshot);
                 QVERIFY(history.cluster().size() <= SnapshotHistory::kSamples);
-                QVERIFY(history.samples(ShardId{7}).size() <= history.cluster().size());
+                QVERIFY(history.samples(ShardId{7}).size() <= SnapshotHistory::kSamples / 2);
                 QVERIFY(shards * history.samples(ShardId{7}).size()
                         <= SnapshotHistory::kShardSamples);
             }

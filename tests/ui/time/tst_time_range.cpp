@@ -220,6 +220,30 @@ private Q_SLOTS:
                  (std::vector<ChartPoint>{{0, 1}, {20, 1}, {70, 9}, {100, 9}}));
     }
 
+    void sparseHistory_isNotThinnedForDenseRecentSamples()
+    {
+        std::vector<NodeSample> samples;
+        for (WallMillis at = 0; at < 1'003'000; at += at < 1'000'000 ? 10'000 : 1)
+            samples.push_back({at});
+        const auto points =
+            lineAcross(samples, {0, 1'003'000}, [](const NodeSample&) { return 1.0; });
+        QCOMPARE(points.at(99).timeMs, 990'000);
+        QVERIFY(points.size() <= kChartPointsMax);
+    }
+
+    void liveCharts_allFollowThePresent()
+    {
+        ScriptedLink link;
+        TimeStage stage(link);
+        const auto& charts = stage.open<LoadChartsView>(u"charts"_s);
+        for (int tick = 0; tick < 14; ++tick) {
+            link.advance(100);
+            QCoreApplication::processEvents();
+            for (const auto* panel : charts.findChildren<LoadChartsPanel*>())
+                QVERIFY(link.latest()->wallMs - panel->overlay()->content().scale.past.toMs < 800);
+        }
+    }
+
     void future_isShownByAPressRightOfNow_andMarked()
     {
         ScriptedLink link;
@@ -262,7 +286,7 @@ private Q_SLOTS:
 private:
     QTemporaryDir folder_;
     std::string path_ = folder_.path().toStdString() + "/week";
-    HistoryWeek week_{.shards = 16, .bytesMax = 4U << 20U};
+    HistoryWeek week_{.shards = 16, .bytesMax = 2U << 20U};
 };
 
 QTEST_MAIN(TimeRangeTest)
