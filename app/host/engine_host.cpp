@@ -106,6 +106,19 @@ Nanos modelLoadDelay(const EngineHostOptions& options, Disk& disk)
     return delayed ? kModelLoadDelay : Nanos{0};
 }
 
+// Repeats until a control takes the event: before the first election there is none.
+void announceRestart(Strand& strand, EngineParts& parts, const std::string& text,
+                     const std::shared_ptr<std::atomic_flag>& noted)
+{
+    if (noted->test()) return;
+    parts.controlSeats()->post([text, noted](ControlDriver& control) {
+        if (!noted->test_and_set())
+            control.note(EventSeverity::kInfo, EventCode::kEngineRestarted, text);
+    });
+    strand.postAfter(
+        250ms, [&strand, &parts, text, noted] { announceRestart(strand, parts, text, noted); });
+}
+
 }  // namespace
 
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
@@ -428,9 +441,7 @@ void EngineHost::prepareHistory(ControlOptions& control)
         });
     };
     history.restarted = [this](const std::string& text) {
-        parts_->controlSeats()->post([text](ControlDriver& driver) {
-            driver.note(EventSeverity::kInfo, EventCode::kEngineRestarted, text);
-        });
+        announceRestart(*historyStrand_, *parts_, text, std::make_shared<std::atomic_flag>());
     };
     history.inCluster = static_cast<bool>(options_.machine);
     history_.readStrand = std::make_unique<StrandThread>("fs-history-read");

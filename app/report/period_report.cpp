@@ -21,7 +21,10 @@ std::string sampleCells(const ClusterSample& sample)
         line << ' ' << std::fixed << std::setprecision(decimals) << std::setw(10) << value;
     };
     cell(sample.recordsPerSecond, 0);
-    cell(static_cast<double>(sample.flow.lagMs) / 1000, 1);
+    if (sample.flow.measured)
+        cell(static_cast<double>(sample.flow.lagMs) / 1000, 1);
+    else
+        line << std::setw(11) << '-';
     cell(static_cast<double>(sample.latency.p99) / 1000, 1);
     cell(100.0 * sample.load / kOneNode, 1);
     cell(sample.nodesUp, 0);
@@ -63,6 +66,7 @@ std::string periodJson(const HistoryPeriod& period, WallRange range)
                            {"nodes", one.nodesUp},
                            {"term", one.term},
                            {"leader", one.leader}});
+        if (!one.flow.measured) samples.back()["lag_ms"] = nullptr;
     }
     auto outages = nlohmann::ordered_json::array();
     for (const Outage& one : period.outages)

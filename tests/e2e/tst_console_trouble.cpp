@@ -108,12 +108,13 @@ private Q_SLOTS:
                 runProgram({u"ctl"_s, u"--connect"_s, endpoint("e"), u"--json"_s, u"samples"_s});
             return QJsonDocument::fromJson(told.out)[list].toArray().size();
         };
-        RunningProgram first(engine("outage", u"synth:mixed?rate=200"_s));
+        RunningProgram first(engine("outage", u"synth:mixed?rate=200"_s) << u"--members=3"_s);
         QTRY_VERIFY_WITH_TIMEOUT(stored(u"samples"_s) > 0, 60'000);
         first.kill();
         QVERIFY(first.waitForEnd(30'000));
         const WallMillis deadMs = QDateTime::currentMSecsSinceEpoch();
-        const RunningProgram second(engine("outage", u"synth:mixed?rate=200"_s));
+        const RunningProgram second(engine("outage", u"synth:mixed?rate=200"_s)
+                                    << u"--members=3"_s);
         QTRY_VERIFY_WITH_TIMEOUT(stored(u"outages"_s) > 0, 60'000);
         Watched seen(endpoint("e"));
         const ui::SnapshotHistory& history = seen.bridge().history();
