@@ -932,6 +932,8 @@
     <message><source>Proposal %1: %2; a plan would reduce it to %3.</source><translation>Vorschlag %1: %2; ein Plan brächte ihn auf %3.</translation></message>
     <message><source>Proposals</source><translation>Vorschläge</translation></message>
     <message><source>Proposals, newest first</source><translation>Vorschläge, neueste zuerst</translation></message>
+    <message><source>Job load and capacity, with declared events only</source><translation>Last und Kapazität, nur mit angekündigten Ereignissen</translation></message>
+    <message><source>not forecast</source><translation>nicht vorhergesagt</translation></message>
     <message><source>Load peak from %1</source><translation>Lastspitze ab %1</translation></message>
     <message><source>Load is forecast to rise to %1 within %2.</source><translation>Die Last steigt laut Prognose binnen %2 auf %1.</translation></message>
     <message><source>Load is forecast to fall to %1 within %2.</source><translation>Die Last fällt laut Prognose binnen %2 auf %1.</translation></message>

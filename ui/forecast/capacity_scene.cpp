@@ -124,6 +124,8 @@ ForecastScene capacityScene(const ClusterSnapshot& now, std::int64_t pastMs, std
     const std::int64_t nowMs = time.toClock(now.wallMs);
     ForecastScene scene;
     scene.title = QObject::tr("Job load and capacity");
+    if (hasLongForecast(now) && now.capacity.advice.curve.empty())
+        scene.title = QObject::tr("Job load and capacity, with declared events only");
     scene.nowMs = nowMs;
     scene.range = {nowMs - pastMs, nowMs + aheadMs};
     scene.speed = time.speed();

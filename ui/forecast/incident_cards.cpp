@@ -46,9 +46,9 @@ CardSide incidentSide(const CapacityIncident& incident, bool predicted)
         scene.range = {scene.actual.front().atMs, atMs};
     }
     return {std::move(scene),
-            QObject::tr("%1 late").arg(lateShareText(outcome.lateWork, outcome.work)),
-            QObject::tr("Longest wait %1").arg(roundedSpanText(outcome.longestWaitMs)) + u'\n'
-                + QObject::tr("%1 node-hours").arg(tenthsText(outcome.nodeHours))};
+            QObject::tr("%1 late").arg(lateShareText(outcome.lateWork, outcome.work)) + u'\n'
+                + QObject::tr("%1 node-hours").arg(tenthsText(outcome.nodeHours)),
+            QObject::tr("Longest wait %1").arg(roundedSpanText(outcome.longestWaitMs))};
 }
 
 QString incidentRecoveryText(const CapacityIncident& incident, bool compressed)
@@ -85,6 +85,7 @@ ForecastCard peakCard(const CapacityIncident& incident, const CapacitySnapshot& 
                  milestoneRow(QObject::tr("Load arrived at"), loadMs, 0, over),
                  {QObject::tr("Nodes"),
                   QStringLiteral("%1 \u2192 %2").arg(incident.fromNodes).arg(incident.toNodes)}};
+    if (incident.forecastMs == 0) card.rows.front().back() = QObject::tr("not forecast");
     card.sides = {incidentSide(incident, true), incidentSide(incident, false)};
     if (incident.recoveredShards > 0)
         card.lines << incidentRecoveryText(incident, capacity.clockSpeed > 1);

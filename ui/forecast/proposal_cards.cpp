@@ -120,6 +120,7 @@ std::vector<ForecastCard> proposalCards(const ClusterSnapshot& now)
                        .arg(made, clockMinuteText(time.toClock(one->wallMs)));
         card.footnote = QObject::tr("Proposal %1, as of %2: %3 With the plan: %4.")
                             .arg(QString::number(one->id), made, engineSentence(one->need), after);
+        card.footnote.replace(QStringLiteral(" %"), QStringLiteral("\u00A0%"));
         if (const QString outcome = proposalOutcomeText(*one); !outcome.isEmpty())
             card.lines << outcome;
         if (card.active && one->steps.size() > 1) {

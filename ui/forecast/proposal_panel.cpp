@@ -2,6 +2,7 @@
 
 #include "ui/forecast/card_list.h"
 #include "ui/models/text_rows_model.h"
+#include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
 #include "ui/widgets/rehearsal_card.h"
 
@@ -25,6 +26,7 @@ ProposalPanel::ProposalPanel(EngineBridge& bridge, const Theme& theme, Rehearsal
     // Saving the page as CSV writes this table.
     makePlainTable(table_, tr("Proposals"), this)->hide();
     mode_->setAccessibleName(tr("Planner mode"));
+    mode_->setPlaceholderText(unknownText());
     mode_->addItems({tr("off"), tr("propose"), tr("automatic")});
     connect(mode_, &QComboBox::activated, this, [this](int index) {
         bridge_.send(BalanceCommand{static_cast<BalanceMode>(index)}, {});
@@ -91,6 +93,9 @@ void ProposalPanel::refreshActions()
                         && !snapshot->proposals.empty()
                         && snapshot->proposals.back().state == ProposalState::kOpen;
     if (open_ && (!isOpen || snapshot->proposals.back().id != open_->id)) rehearsal_.forget();
+    // Disabling the focused button would move the focus off the page.
+    if (open_ && !isOpen && isAncestorOf(window()->focusWidget()) && !mode_->hasFocus())
+        list_->setFocus();
     open_.reset();
     if (isOpen) open_ = snapshot->proposals.back();
     for (QAction* action : {accept_, reject_, edit_})
@@ -107,7 +112,8 @@ void ProposalPanel::refreshList()
     std::transform(snapshot.proposals.rbegin(), snapshot.proposals.rend(), rows.begin(),
                    proposalRow);
     table_->setRows(std::move(rows));
-    if (!mode_->view()->isVisible()) mode_->setCurrentIndex(static_cast<int>(snapshot.balance));
+    if (!mode_->view()->isVisible())
+        mode_->setCurrentIndex(bridge_.live() ? static_cast<int>(snapshot.balance) : -1);
     if (isHidden()) return;
     list_->setCards(proposalCards(snapshot),
                     tr("No proposals. Unless the planner is off, it makes one when a node is "

@@ -321,11 +321,11 @@ void ForecastPainter::paintNow(QPainter& painter) const
         const double shown = std::round(xOf(*scene_.shownMs));
         painter.fillRect(QRectF(shown, plot_.top(), space::kFocusRing, plot_.height()),
                          tokens_.accent);
-        tag(shown, plot_.top(), QObject::tr("Selected time"), tokens_.accent);
+        tag(shown, plot_.bottom() - 2 * row, QObject::tr("Selected time"), tokens_.accent);
     }
     if (scene_.leadMs <= 0) return;
     const double end = std::min(xOf(*scene_.nowMs + scene_.leadMs), plot_.right());
-    const double y = std::round(plot_.bottom() - row / 2 - space::kUnit);
+    const double y = std::round(plot_.top() + row / 2);
     painter.fillRect(QRectF(x, y, end - x, 1), tokens_.textSoft);
     painter.fillRect(QRectF(end, y - space::kUnit, 1, 2 * space::kUnit + 1), tokens_.textSoft);
     tag(end, y - row / 2, QObject::tr("Lead time %1").arg(roundedSpanText(scene_.leadMs)),
