@@ -133,12 +133,14 @@ bool looksLikeATime(const std::string& text)
 
 std::string timeFieldOf(const ui::StreamPreview& preview)
 {
+    std::string found;  // a broker's timestamp gives way to a time in the message
     for (std::size_t i = 0; i < preview.fields.size(); ++i) {
         const auto times = std::count_if(preview.rows.begin(), preview.rows.end(),
                                          [i](const Row& row) { return looksLikeATime(row[i]); });
-        if (2 * times > std::ssize(preview.rows)) return preview.fields[i];
+        if (2 * times > std::ssize(preview.rows) && (found.empty() || found == "_timestamp"))
+            found = preview.fields[i];
     }
-    return {};
+    return found;
 }
 
 // A `sample` takes the place of the file.

@@ -158,7 +158,6 @@
     <message><source>Next cluster; with Shift, the previous one</source><translation>Nächster Cluster; mit Umschalt der vorige</translation></message>
     <message><source>Time range</source><translation>Zeitraum</translation></message>
     <message><source>Owner of each shard over time</source><translation>Besitzer jedes Shards im Zeitverlauf</translation></message>
-    <message><source>column names</source><translation>Spaltennamen</translation></message>
     <message><source>— actual %1</source><translation>— Ist %1</translation></message>
     <message><source>Actual load</source><translation>Ist-Last</translation></message>
     <message><source>Compared with %1</source><translation>Gegenüber %1</translation></message>
@@ -1066,8 +1065,6 @@
     <message><source>Raft</source><translation>Raft</translation></message>
     <message><source>Rate</source><translation>Rate</translation></message>
     <message><source>Read</source><translation>Gelesen</translation></message>
-    <message><source>Read a file as a stream</source><translation>Datei als Stream lesen</translation></message>
-    <message><source>Read a file…</source><translation>Eine Datei lesen…</translation></message>
     <message><source>read from the source as offset %1</source><translation>aus der Quelle gelesen als Offset %1</translation></message>
     <message><source>Read results</source><translation>Ergebnisse lesen</translation></message>
     <message><source>Read-only</source><translation>Nur lesen</translation></message>
@@ -1584,7 +1581,6 @@
     <message><source>Checking the job…</source><translation>Der Job wird geprüft…</translation></message>
     <message><source>Save the job %1</source><translation>Job %1 speichern</translation></message>
     <message><source>Custom: join, script or several</source><translation>Eigener: Join, Skript oder mehrere</translation></message>
-    <message><source>wait for late records</source><translation>auf späte Records warten</translation></message>
     <message><source>never</source><translation>nie</translation></message>
     <message><source>After this long without records, as at the end of a file, past windows close and go to the sinks. Records that arrive later for those windows are late.</source><translation>Nach dieser Zeit ohne Records, etwa am Dateiende, schließen vergangene Fenster und gehen an die Senken. Spätere Records für diese Fenster sind verspätet.</translation></message>
     <message><source>Close when idle for</source><translation>Schließen nach Leerlauf</translation></message>
@@ -1626,7 +1622,6 @@
     <message><source>No answer</source><translation>Keine Antwort</translation></message>
     <message><source>Waiting</source><translation>Wartet</translation></message>
     <message><source>Jobs and clusters</source><translation>Jobs und Cluster</translation></message>
-    <message><source>Details</source><translation>Details</translation></message>
     <message><source>Connect to a cluster…</source><translation>Mit Cluster verbinden…</translation></message>
     <message><source>Open a recording…</source><translation>Aufzeichnung öffnen…</translation></message>
     <message><source>Type</source><translation>Art</translation></message>
@@ -1644,6 +1639,9 @@
     <message><source>Table (*.csv)</source><translation>Tabelle (*.csv)</translation></message>
     <message><source>Exporting…</source><translation>Export läuft…</translation></message>
     <message><source>%1, relative to the highest</source><translation>%1, relativ zum Höchstwert</translation></message>
+    <message><source>header</source><translation>Kopf</translation></message>
+    <message><source>Rows in the preview are late, and will be missing from the results. A longer lateness includes them.</source><translation>Zeilen der Vorschau sind verspätet und werden in den Ergebnissen fehlen. Eine längere Wartezeit schließt sie ein.</translation></message>
+    <message><source>How long to wait for out-of-order records</source><translation>Wie lange auf ungeordnete Records gewartet wird</translation></message>
     <message><source>Results of these rows</source><translation>Ergebnisse dieser Zeilen</translation></message>
     <message><source>Read rate</source><translation>Leserate</translation></message>
     <message><source>Set the lateness to %1</source><translation>Wartezeit auf %1 setzen</translation></message>

@@ -59,7 +59,7 @@ ConnectorRow::ConnectorRow(ConnectorRole role, const QString& uri, bool first, Q
         Q_EMIT testRequested();
     });
     connect(more, &QPushButton::clicked, this, &ConnectorRow::addOrRemoveRequested);
-    setFocusProxy(place_);
+    options_->setCursorPosition(0);
     showKind();
 }
 

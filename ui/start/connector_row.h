@@ -21,6 +21,7 @@ public:
     // As it was given, unless a field has changed.
     std::string uri() const;
     bool isOnDisk() const { return kind().onDisk; }
+    void focusAddress() { place_->setFocus(); }
     void setFormat(const QString& format) { committed_.format = format; }
     // Each of several sources needs a name.
     void requireName(const QString& suggestion);

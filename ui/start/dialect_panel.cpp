@@ -21,7 +21,7 @@ DialectPanel::DialectPanel(const Theme& theme, const StreamPreview& preview, QWi
     add("escape", tr("Escape"), "\n\\", "csv");
     QComboBox* const header = add("no-header", tr("First line"), "", "csv");
     header->setEditable(false);
-    header->setItemText(0, tr("column names"));
+    header->setItemText(0, tr("header"));
     header->addItem(tr("data"));
     add("pattern", tr("Pattern"), "", "lines", 7)
         ->setCurrentText(QString::fromStdString(preview.pattern));

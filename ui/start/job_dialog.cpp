@@ -115,7 +115,7 @@ JobDialog::JobDialog(const Theme& theme, JobService& jobs, JobDraft draft, bool 
     resize(1220, 750);
     followSource(firstSource(), {{}, given_.pattern, given_.dialect});
     if (!firstSource().isOnDisk()) testSource(firstSource());
-    if (given_.sources.empty()) firstSource().setFocus();
+    if (given_.sources.empty()) firstSource().focusAddress();
 }
 
 QLayout* JobDialog::buildIdentity()
@@ -368,9 +368,13 @@ void JobDialog::submit(bool starts)
 {
     showNote(*verdict_, tr("Checking the job\u2026"));
     checkPlan([this, starts](JobPlan plan) {
-        const Change change =
+        Change change =
             starts ? describeJobStart(draft(), plan, active_)
                    : Change{tr("Save the job %1").arg(plainText(draft().name, 80)), tr("Save")};
+        if (plan.need == JobNeed::kStart && preview_->hasLateRows())
+            change.warning =
+                tr("Rows in the preview are late, and will be missing from the results. A longer "
+                   "lateness includes them.");
         confirmChange(this, {.guarded = guarded_}, change, [this, starts, plan] {
             const Status stored = store(starts ? std::optional(plan) : std::nullopt);
             if (!stored.ok()) showNote(*verdict_, jobMessage(stored.error().message), true);

@@ -138,7 +138,7 @@ void JobForm::buildOperator(const QStringList& fields)
     add("gap", tr("Session gap"), makeChoice(spans, QStringLiteral("30m")));
     add("within", tr("Within"), makeChoice(spans, QStringLiteral("10m")));
     QComboBox* lateness = makeChoice(spans, {});
-    lateness->lineEdit()->setPlaceholderText(tr("wait for late records"));
+    lateness->setToolTip(tr("How long to wait for out-of-order records"));
     add("lateness", tr("Lateness"), lateness);
     QComboBox* idle = makeChoice(listOf("5s 1m 10m 1h"), {});
     idle->lineEdit()->setPlaceholderText(tr("never"));

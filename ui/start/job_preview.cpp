@@ -92,6 +92,7 @@ JobPreview::JobPreview(const Theme& theme, const JobDraft& draft, QWidget* paren
     formArea_->setFrameShape(QFrame::NoFrame);
     formArea_->setFocusPolicy(Qt::NoFocus);
     formArea_->setFixedWidth(kFormWidth);
+    wait_->setProperty("role", QStringLiteral("primary"));
     connect(wait_, &QPushButton::clicked, this,
             [this] { form_->setParameter("lateness", lateness_); });
     auto* sheets = new QVBoxLayout;
@@ -187,6 +188,7 @@ void JobPreview::followWords()
     ++changes_;
     // A broker's sample lacks some message fields, so an error in its trial is only advice.
     ready_ = !preview_.tryOut || !ofFile_ || form_->isCustom();
+    if (!guessed_ && words().key.empty()) ready_ = true;  // its file may set a key for each source
     typing_.start(kTypingMs);
     Q_EMIT changed();
 }
@@ -222,9 +224,8 @@ void JobPreview::showTrial(const StreamTrial& trial)
     Q_EMIT tried();
     lateness_ = spanAbove(trial.disorderMs);
     wait_->setText(tr("Set the lateness to %1").arg(lateness_));
-    wait_->setVisible(trial.laterDisorder
-                      || std::any_of(trial.rows.begin(), trial.rows.end(),
-                                     [](const TriedRow& row) { return row.late; }));
+    late_ = std::ranges::any_of(trial.rows, &TriedRow::late);
+    wait_->setVisible(late_ || trial.laterDisorder);
     ResultTexts texts = textsOf(trial.results);
     results_.model->setNumberColumns(texts.numbers);
     results_.model->setTable(std::move(texts.headers), std::move(texts.rows));

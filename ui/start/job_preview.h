@@ -31,6 +31,7 @@ public:
     FileForm fileForm() const;
     // False from a change until the job has run on a file's sample without an error.
     bool ready() const { return ready_; }
+    bool hasLateRows() const { return late_; }
 
 Q_SIGNALS:
     void changed();
@@ -68,6 +69,7 @@ private:
     std::uint64_t changes_ = 0;
     bool trying_ = false;  // one at a time
     bool ready_ = true;
+    bool late_ = false;
 };
 
 }  // namespace foreshard::ui

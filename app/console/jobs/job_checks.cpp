@@ -120,7 +120,7 @@ Result<Bytes> sampleGenerator(const SourceUri& uri)
         name(ShopStream::kColumns);
     else
         name(SynthGenerator::kColumns);
-    return header + '\n' + rows;
+    return header + (uri.name == "shop" ? "\n" : ",payload\n") + rows;
 }
 
 Result<QByteArray> dryRun(const QString& program, const QString& file, bool reprocess)

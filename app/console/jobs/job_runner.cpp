@@ -14,6 +14,7 @@
 
 #include <csignal>
 #include <filesystem>
+#include <unistd.h>
 #include <utility>
 
 namespace foreshard {
@@ -123,12 +124,11 @@ Status JobRunner::stop(const ui::JobDraft& job)
     job_ = job;
     restart_.reset();
     if (!status(job).active()) return {};
-    signalled_ = false;
-    const Status signalled = signalEngine();
-    if (isAlive(job))
-        appendToJobLog(logFileOf(job.file), kStopLine);
-    else
-        FS_TRY_STATUS(signalled);
+    signalled_ = 0;
+    const bool alive = isAlive(job);
+    if (alive) appendToJobLog(logFileOf(job.file), kStopLine);
+    if (const Status signalled = signalEngine(); !signalled.ok() && !alive)
+        return signalled.error();
     stopping_ = true;
     return {};
 }
@@ -136,15 +136,17 @@ Status JobRunner::stop(const ui::JobDraft& job)
 Status JobRunner::signalEngine()
 {
     if (runsInConsole()) {
-        embedded_->stop();
-        signalled_ = true;
+        if (std::exchange(signalled_, getpid()) == 0) embedded_->stop();
         return {};
     }
     FS_TRY(const auto holder, lockHolder(DataDirectory(job_.data).lock()));
     if (!holder) return {};
     const int process = QString::fromStdString(*holder).section(u' ', -1).toInt();
-    signalled_ = isEngineProcess(process, job_.data) && ::kill(process, SIGTERM) == 0;
-    if (signalled_) return {};
+    if (process > 0 && process == signalled_) return {};
+    if (isEngineProcess(process, job_.data) && ::kill(process, SIGTERM) == 0) {
+        signalled_ = process;
+        return {};
+    }
     return Error{Errc::kBusy,
                  "the job runs in another console, container or account: stop it there"};
 }
@@ -154,7 +156,7 @@ void JobRunner::advance()
     if (!stopping_) return;
     if (isAlive(job_) || directoryStatus(job_.data).active()) {
         // An engine that is starting can be found only once it has its lock.
-        if (!signalled_) static_cast<void>(signalEngine());
+        static_cast<void>(signalEngine());
         return;
     }
     stopping_ = false;
@@ -170,7 +172,7 @@ bool JobRunner::release()
     if (!job_.background) restart_.reset();
     if (runsInConsole() && !stopping_) static_cast<void>(stop(job_));
     advance();
-    return !runsInConsole() && !restart_ && (!stopping_ || signalled_);
+    return !runsInConsole() && !restart_ && (!stopping_ || signalled_ != 0);
 }
 
 Status JobRunner::launch(ui::JobPlan plan)
@@ -178,13 +180,15 @@ Status JobRunner::launch(ui::JobPlan plan)
     const QString log = logFileOf(job_.file);
     const std::string endpoint = job_.listen.empty() ? defaultEndpointOf(job_.file) : job_.listen;
     QStringList command{program_, QStringLiteral("run"), QStringLiteral("--config"), job_.file};
-    if (plan.need == ui::JobNeed::kReprocess) command << QStringLiteral("--reprocess");
-    if (plan.partial) command << QStringLiteral("--accept-partial");
+    // A separate step: an engine that restarts itself after a crash must not reprocess again.
+    QStringList prepare{QStringLiteral("--prepare")};
+    if (plan.need == ui::JobNeed::kReprocess) prepare << QStringLiteral("--reprocess");
+    if (plan.partial) prepare << QStringLiteral("--accept-partial");
     if (!job_.background) {
         FS_TRY(RunWords words, embeddedWordsOf(job_.text));
         words.listen = endpoint;
         FS_TRY_STATUS(writePrivate(log.toStdString(), {}));
-        command << QStringLiteral("--prepare");
+        command << prepare;
         if (plan.need < ui::JobNeed::kApply) command.clear();
         embedded_ = std::make_unique<EmbeddedJob>(std::move(words), command, log);
         usedConsole_ = true;
@@ -193,8 +197,10 @@ Status JobRunner::launch(ui::JobPlan plan)
     if (job_.listen.empty()) command << QString::fromStdString("--listen=" + endpoint);
     FS_TRY_STATUS(writePrivate(log.toStdString(), {}));
     // The shell records the exit code, because the console may be gone by then.
-    const QString script = QStringLiteral("trap : TERM; echo $$ >&2; \"$@\"; echo \"%1$?\" >&2")
-                               .arg(QLatin1String(kExitLine));
+    QString script = QStringLiteral("trap : TERM; echo $$ >&2; ");
+    if (plan.need == ui::JobNeed::kReprocess)
+        script += QStringLiteral("\"$@\" %1 && ").arg(prepare.join(u' '));
+    script += QStringLiteral("\"$@\"; echo \"%1$?\" >&2").arg(QLatin1String(kExitLine));
     QProcess shell;
     shell.setProgram(QStringLiteral("/bin/sh"));
     shell.setArguments(QStringList{QStringLiteral("-c"), script, QStringLiteral("sh")} + command);

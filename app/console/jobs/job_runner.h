@@ -41,7 +41,7 @@ private:
     std::unique_ptr<EmbeddedJob> embedded_;
     qint64 shell_ = 0;
     bool stopping_ = false;
-    bool signalled_ = false;  // a second signal would skip the final checkpoints
+    qint64 signalled_ = 0;  // a process; a second signal would skip the final checkpoints
     bool usedConsole_ = false;
     std::optional<ui::JobPlan> restart_;
 };

@@ -332,6 +332,7 @@ private Q_SLOTS:
     void form_withLateRows_offersALatenessThatTakesThem()
     {
         Screens s;
+        s.jobs.need = {};
         s.jobs.sample = {"csv:a", {}, {"n"}, {{"5"}}};
         s.jobs.sample.tryOut = [](const JobWords& job) {
             return StreamTrial{{}, {"n"},  {{.texts = {"5"}, .late = !job.operation.empty()}},
@@ -339,8 +340,21 @@ private Q_SLOTS:
         };
         const JobDialog& form = s.form();
         control<QComboBox>(form, "Operator").setCurrentIndex(1);
-        QVERIFY(says(form, "1 late") && press(form, "Set the lateness to 2m"));
+        QVERIFY(says(form, "1 late") && press(form, "Save and start"));
+        QVERIFY(says(form, "will be missing from the results") && s.jobs.calls.isEmpty());
+        QVERIFY(press(*form.findChild<QMessageBox*>(), "Cancel")
+                && press(form, "Set the lateness to 2m"));
         QCOMPARE(form.draft().job.operation, "window:tumbling?size=1h&idle=5s&lateness=2m");
+    }
+
+    void tabKey_followsTheLayout()
+    {
+        Screens s;
+        JobDialog& form = s.form();
+        QVERIFY(QTest::qWaitForWindowActive(&form));
+        control<QComboBox>(form, "Source type").setFocus();
+        QTest::keyClick(form.focusWidget(), Qt::Key_Tab);
+        QCOMPARE(form.focusWidget()->accessibleName(), QStringLiteral("Source address"));
     }
 
     void login_isEncodedInTheAddress()

@@ -90,6 +90,7 @@ struct Desk {
         QFile file(path(name));
         QVERIFY(file.open(QIODevice::Append) && file.write(text) == text.size());
     }
+    int engine() const { return contentOf(path("d/LOCK")).split('\n').constFirst().toInt(); }
     void reopen()
     {
         if (jobs) jobs->shutDown();
@@ -274,6 +275,8 @@ private Q_SLOTS:
         QVERIFY(desk.starts(JobNeed::kReprocess));
         desk.reopen();
         QVERIFY(desk.sinkGetsAllWindows("3.3333333333333335") && desk.becomes(JobState::kRunning));
+        const QByteArray restart = contentOf(QStringLiteral("/proc/%1/cmdline").arg(desk.engine()));
+        QVERIFY(restart.contains("--config") && !restart.contains("--reprocess"));
         QVERIFY(desk.jobs->stop(desk.entry.where).ok() && desk.becomes(JobState::kStopped));
         QCOMPARE(*exportResultRows(desk.draft.data, {}, desk.at("all.csv")), std::size_t{kKeys});
         QCOMPARE(contentOf(desk.path("all.csv")),
@@ -310,7 +313,7 @@ private Q_SLOTS:
     {
         Desk desk;
         QVERIFY(desk.starts(JobNeed::kStart) && desk.sinkGetsAllWindows("\"count\""));
-        const int engine = contentOf(desk.path("d/LOCK")).split('\n').constFirst().toInt();
+        const int engine = desk.engine();
         QVERIFY(engine > 0 && kill(engine, SIGKILL) == 0 && desk.becomes(JobState::kFailed));
         QVERIFY(desk.starts(JobNeed::kResume) && desk.becomes(JobState::kRunning));
     }
