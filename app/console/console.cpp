@@ -231,6 +231,7 @@ void Console::followJob(Tab& tab)
 void Console::closeDeleted(Tab& tab)
 {
     ui::MainWindow* view = std::exchange(tab.view, nullptr);
+    view->hide();
     QTimer::singleShot(0, view, [this, view] {
         if (window_->clusters().size() == 1) ask(window_.get());
         window_->remove(*view);
