@@ -55,7 +55,7 @@ void fitFigureColumns(QTableView& table)
 {
     const QAbstractItemModel& model = *table.model();
     const auto widthOf = [&](const QVariant& text) {
-        return table.fontMetrics().horizontalAdvance(text.toString()) + 3 * space::kInCard;
+        return table.fontMetrics().horizontalAdvance(text.toString()) + 4 * space::kInCard;
     };
     for (int column = 1; column < model.columnCount(); ++column) {
         int width = widthOf(model.headerData(column, Qt::Horizontal));

@@ -274,6 +274,7 @@ void TimelinePainter::paintRestorable(QPainter& painter, const TimelineLane& lan
     for (auto bar = lane.bars.rbegin(); bar != lane.bars.rend() && left > 0; ++bar) {
         if (!std::ranges::binary_search(ids, bar->id)) continue;
         --left;
+        if (savepointOf(bar->id, *state_.newest) != nullptr) continue;
         const double x = std::round(time_.toX(barStartMs(*bar)));
         if (x > freeUntil || x < -kMarkPixels) continue;
         freeUntil = x - kMarkPixels;
