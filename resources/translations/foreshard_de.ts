@@ -1201,6 +1201,7 @@
     <message><source>Starting nodes</source><translation>Startende Knoten</translation></message>
     <message><source>Draining nodes</source><translation>Auslaufende Knoten</translation></message>
     <message><source>Wanted nodes</source><translation>Gewünschte Knoten</translation></message>
+    <message><source>The clock runs %1 times faster: a node starts in %2 of real time.</source><translation>Die Uhr läuft %1-mal schneller: Ein Knoten startet in %2 Echtzeit.</translation></message>
     <message><source>Time to start a node</source><translation>Startdauer eines Knotens</translation></message>
     <message><source>Propose only</source><translation>Nur vorschlagen</translation></message>
     <message><source>Automatic</source><translation>Automatisch</translation></message>

@@ -15,6 +15,28 @@ constexpr int kNodeLimitMax = 256;
 constexpr double kWaitSecondsMax = 86'400;
 constexpr double kLatePercentMax = 50;
 
+// Shows no trailing zeros.
+class TrimmedSpinBox final : public QDoubleSpinBox {
+public:
+    using QDoubleSpinBox::QDoubleSpinBox;
+    QString textFromValue(double value) const override
+    {
+        return locale()
+            .toString(value, 'f', QLocale::FloatingPointShortest)
+            .remove(locale().groupSeparator());
+    }
+};
+
+QString clockNote(const CapacitySnapshot& capacity)
+{
+    if (capacity.clockSpeed <= 1) return {};
+    return u' '
+           + QObject::tr("The clock runs %1 times faster: a node starts in %2 of real time.")
+                 .arg(formatNumber(capacity.clockSpeed),
+                      formatMillis(static_cast<double>(capacity.terms.leadMs)
+                                   / capacity.clockSpeed));
+}
+
 AutoscaleSettings settingsOf(const ClusterSnapshot& snapshot)
 {
     const CapacityTerms& terms = snapshot.capacity.terms;
@@ -67,8 +89,8 @@ AutoscalePanel::AutoscalePanel(EngineBridge& bridge, const Theme& theme, QWidget
       mode_(new QComboBox(form_)),
       min_(new QSpinBox(form_)),
       max_(new QSpinBox(form_)),
-      wait_(new QDoubleSpinBox(form_)),
-      late_(new QDoubleSpinBox(form_))
+      wait_(new TrimmedSpinBox(form_)),
+      late_(new TrimmedSpinBox(form_))
 {
     accept_ = addButton(QObject::tr("Accept proposal"),
                         [this] { bridge_.send(AutoscaleCommand{.accept = true}, {}); });
@@ -190,7 +212,7 @@ void AutoscalePanel::refresh()
         capacity.leadMeasured ? formatSpan(capacity.terms.leadMs) : unknownText()};
     for (qsizetype i = 0; i < texts.size(); ++i)
         figures_[i]->setText(texts[i]);
-    note_->setText(wantedReason(capacity));
+    note_->setText(wantedReason(capacity) + clockNote(capacity));
     accept_->setVisible(decided && capacity.mode == AutoscaleMode::kPropose
                         && capacity.wanted != capacity.live + capacity.starting);
     updateButtons();

@@ -35,7 +35,7 @@ std::vector<TermSpan> knownTerms(const RaftSnapshot& raft,
 }
 
 // Ends a term whose end nobody saw, and returns the outages within it.
-std::vector<Outage> closeTerm(TermSpan& term, WallMillis limitMs,
+std::vector<Outage> closeTerm(TermSpan& term, WallMillis limitMs, bool last,
                               const std::vector<Outage>& outages)
 {
     term.time.toMs = limitMs;
@@ -43,7 +43,7 @@ std::vector<Outage> closeTerm(TermSpan& term, WallMillis limitMs,
     for (Outage outage : outages) {
         const bool inside = outage.fromMs >= term.time.fromMs && outage.fromMs < limitMs;
         if (outage.kind != OutageKind::kEngineDown || !inside) continue;
-        if (outage.toMs >= limitMs) term.time.toMs = outage.fromMs;
+        if (!last) term.time.toMs = outage.fromMs;
         within.push_back(outage);
     }
     return within;
@@ -63,7 +63,7 @@ LeaderTimeline leaderTimeline(const ClusterSnapshot& newest, const SnapshotHisto
         const bool last = i + 1 == terms.size();
         const WallMillis next = last ? newest.wallMs : terms[i + 1].time.fromMs;
         if (term.time.toMs == 0) {
-            std::ranges::copy(closeTerm(term, next, history.outages()),
+            std::ranges::copy(closeTerm(term, next, last, history.outages()),
                               std::back_inserter(timeline.outages));
         } else if (!last) {
             terms[i + 1].leaderlessMs = std::max<WallMillis>(0, next - term.time.toMs);

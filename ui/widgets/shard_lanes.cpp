@@ -93,7 +93,8 @@ WallRange ShardLanes::range() const
 {
     const WallMillis to = bridge_.snapshot()->wallMs;
     const WallMillis oldest = std::min(bridge_.history().cluster().front().wallMs, to - 1);
-    return {kind_ == Kind::kOwner ? oldest : std::max(oldest, to - kReplayMs), to};
+    const WallMillis from = kind_ == Kind::kOwner ? bridge_.time().chosen().fromMs : to - kReplayMs;
+    return {std::clamp(from, oldest, to - 1), to};
 }
 
 std::span<const ShardSnapshot> ShardLanes::shards() const

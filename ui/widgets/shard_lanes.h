@@ -15,7 +15,7 @@ class ShardLanes final : public QFrame {
 
 public:
     enum class Kind : std::uint8_t {
-        kOwner,  // which node had it, in all the time that is remembered
+        kOwner,  // which node had it, in the chosen time range
         kReplay  // records since its checkpoint, in the last half minute
     };
     // Of a page, in pixels: below it, its tables need all the room.

@@ -101,7 +101,7 @@ private Q_SLOTS:
         now.raft.term = 2;
         now.raft.terms = {{1, 2, 1000, 0}, {2, 0, 29'000, 0}};
         HistoryPeriod period;
-        period.outages = {{20'000, 29'500, OutageKind::kEngineDown}};
+        period.outages = {{20'000, 28'900, OutageKind::kEngineDown}};
         SnapshotHistory history;
         history.add(now);
         history.merge(period);
@@ -261,6 +261,7 @@ private Q_SLOTS:
             one.capacity.starting = 1;
             one.capacity.wanted = 6;
         });
+        QCOMPARE(page.child<QDoubleSpinBox>(u"A record is late after"_s).text(), u"10 s"_s);
         QCOMPARE(figure(page.view, u"Starting nodes"_s), u"1"_s);
         page.child<QComboBox>(u"Mode"_s).setCurrentText(u"Automatic"_s);
         page.child<QSpinBox>(u"Minimum nodes"_s).setValue(9);
