@@ -71,7 +71,7 @@ void BoardBar::setScale(const QString& scale)
 {
     // A forecast has no sparklines, and no metric but the load.
     scale_->setVisible(!scale.isEmpty());
-    metric_->setEnabled(!scale.isEmpty());
+    metric_->setVisible(!scale.isEmpty());
     const QString text = tr("Sparklines: last 20 s, 0\u2013%1").arg(scale);
     if (scale_->text() != text) scale_->setText(text);
 }

@@ -265,9 +265,12 @@ void NodeColumnItem::paintFigures(QPainter& painter, const QRectF& rect) const
     painter.setFont(style_.label);
     const auto figure = [&](const QString& label, Ppm value, Qt::Alignment side,
                             const QColor& ink) {
+        // Decimals of a nearly idle node would run into the next figure.
+        const bool idle = value > 0 && value < kOneNode / 100;
+        const QString text = idle ? QStringLiteral("<1 %") : formatPercent(value);
         painter.setPen(ink);
         painter.drawText(rect, static_cast<int>(side | Qt::AlignVCenter),
-                         label + u' ' + (style_.live() ? formatPercent(value) : unknownText()));
+                         label + u' ' + (style_.live() ? text : unknownText()));
     };
     figure(tr("Forecast"), node_.predicted, style_.forecast ? Qt::AlignLeft : Qt::AlignRight,
            t.predicted);

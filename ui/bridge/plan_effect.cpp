@@ -97,7 +97,7 @@ QString loadWarning(const std::vector<NodeChange>& changes)
         peak = std::max(peak, change.before);
     const NodeChange* worst = nullptr;
     for (const NodeChange& change : changes) {
-        const bool overloads = change.before <= kOneNode && change.after > kOneNode;
+        const bool overloads = change.after > kOneNode && change.after > change.before;
         const bool raisesPeak = change.after >= kTightLoad && change.after > peak + kNoise;
         if ((overloads || raisesPeak) && (worst == nullptr || change.after > worst->after))
             worst = &change;

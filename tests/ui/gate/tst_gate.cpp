@@ -116,6 +116,12 @@ private Q_SLOTS:
         QVERIFY(!loadWarning({{{0}, 950'000, 180'000}, {{1}, 1'090'000, 1'320'000}}).isEmpty());
     }
 
+    void plan_thatAddsToAnOverloadedNode_warnsEvenIfThePeakFalls()
+    {
+        QVERIFY(loadWarning({{{0}, 3'160'000, 2'550'000}, {{3}, 2'470'000, 3'080'000}})
+                    .contains(u"node 3"));
+    }
+
     void fewerNodes_thanTheLoadNeeds_warn()
     {
         ClusterSnapshot now = SteadyLink().now;
