@@ -1072,10 +1072,10 @@
     <message><source>Read-only. Arrows: select   T: table</source><translation>Nur lesen. Pfeile: auswählen   T: Tabelle</translation></message>
     <message><source>Reading the checkpoints and the records after them…</source><translation>Die Checkpoints und was danach kam werden gelesen…</translation></message>
     <message><source>Received</source><translation>Empfangen</translation></message>
-    <message><source>Record the last ten minutes</source><translation>Die letzten zehn Minuten aufzeichnen</translation></message>
+    <message><source>Record the loaded history</source><translation>Den geladenen Verlauf aufzeichnen</translation></message>
     <message><source>recorded</source><translation>aufgezeichnet</translation></message>
     <message><source>Recording (*.fsrec)</source><translation>Aufzeichnung (*.fsrec)</translation></message>
-    <message><source>Save the last ten minutes…</source><translation>Aufzeichnung der letzten zehn Minuten…</translation></message>
+    <message><source>Save a recording…</source><translation>Aufzeichnung speichern…</translation></message>
     <message><source>Records</source><translation>Records</translation></message>
     <message><source>Group by</source><translation>Gruppieren nach</translation></message>
     <message><source>Records replayed</source><translation>Records im Replay</translation></message>

@@ -9,6 +9,17 @@
 
 namespace foreshard::ui {
 
+// As if the user had answered the gate's question.
+inline void killConfirmed(EngineBridge& bridge, NodeId node)
+{
+    bridge.send(DrillCommand{DrillKind::kKillNode, node}, {}, {.confirmed = true});
+}
+
+inline void moveConfirmed(EngineBridge& bridge, std::vector<ShardId> shards, NodeId to)
+{
+    bridge.send(MoveCommand{std::move(shards), to}, {}, {.confirmed = true});
+}
+
 struct ConsoleBench {
     ScriptedLink link;
     EngineBridge bridge{link};
@@ -26,9 +37,9 @@ struct ConsoleBench {
     void runEventfully()
     {
         run(100);
-        bridge.moveShards({ShardId{3}}, NodeId{2});
+        moveConfirmed(bridge, {ShardId{3}}, NodeId{2});
         run(20);
-        killNode(bridge, NodeId{1});
+        killConfirmed(bridge, NodeId{1});
         run(60);
     }
 };

@@ -115,10 +115,10 @@ private:
                 QTest::mouseMove(board.viewport(), from + (to - from) * i / 8);
         });
         shot(QStringLiteral("moving"), [](MainWindow&, ScriptedLink& link, EngineBridge& bridge) {
-            killNode(bridge, {1});
-            bridge.moveShards({{4}, {8}}, {3});
+            killConfirmed(bridge, {1});
+            moveConfirmed(bridge, {{4}, {8}}, {3});
             link.advance(200);
-            bridge.moveShards({{6}}, {0});
+            moveConfirmed(bridge, {{6}}, {0});
         });
         shot(QStringLiteral("table"), [](MainWindow& window, ScriptedLink&, EngineBridge&) {
             window.boardView().setTable(true);
@@ -130,7 +130,7 @@ private:
         shot(QStringLiteral("refused"), [](MainWindow&, ScriptedLink& link, EngineBridge& bridge) {
             link.refuseNext(Errc::kStale,
                             "move refused: shard 3 has a newer epoch: look at it and try again");
-            bridge.moveShards({{3}}, {1});
+            moveConfirmed(bridge, {{3}}, {1});
         });
         shot(QStringLiteral("lost"), [](MainWindow&, ScriptedLink& link, EngineBridge&) {
             link.setState(LinkState::kLost, "tcp://engine:7310 is not responding");
@@ -255,9 +255,9 @@ private:
             link.setEngine(EngineState::kDone, true);
         });
         const auto eventful = [](ScriptedLink& link, EngineBridge& bridge) {
-            bridge.moveShards({{4}, {8}}, {3});
+            moveConfirmed(bridge, {{4}, {8}}, {3});
             link.advance(6000);
-            killNode(bridge, {1});
+            killConfirmed(bridge, {1});
             link.elect();
             for (int i = 0; i < 100; ++i) {
                 link.advance(100);
@@ -299,7 +299,7 @@ private:
         });
         shot(QStringLiteral("alerts"),
              [](MainWindow& window, ScriptedLink& link, EngineBridge& bridge) {
-                 killNode(bridge, {1});
+                 killConfirmed(bridge, {1});
                  for (int i = 0; i < 40; ++i) {
                      link.advance(100);
                      QCoreApplication::processEvents();
@@ -317,7 +317,7 @@ private:
         };
         shot(QStringLiteral("timeline-nodes"),
              [&](MainWindow& window, ScriptedLink& link, EngineBridge& bridge) {
-                 killNode(bridge, {1});
+                 killConfirmed(bridge, {1});
                  link.advance(8000);
                  timelineOf(window);
                  for (QComboBox* order : window.findChildren<QComboBox*>())

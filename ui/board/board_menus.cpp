@@ -42,7 +42,7 @@ QMenu* makeMoveMenu(EngineBridge& bridge, PlanDraft& draft, const std::vector<Sh
             const MovePlan fresh = planMove(*now, shards, to);
             if (!fresh.possible()) return;
             if (bridge.showsFuture()) return draft.gather(moveSteps(fresh.shards, to));
-            bridge.moveShards(fresh.shards, to);
+            moveShards(bridge, fresh.shards, to);
         });
         action->setEnabled(plan.possible());
     }

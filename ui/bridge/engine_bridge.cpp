@@ -267,11 +267,6 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
     return sent.id;
 }
 
-std::uint64_t EngineBridge::moveShards(std::vector<ShardId> shards, NodeId to)
-{
-    return send(MoveCommand{std::move(shards), to}, {});
-}
-
 Condition conditionOf(const EngineBridge& bridge)
 {
     return conditionOf({bridge.linkState(), bridge.newestSight(), bridge.dataAgeMs()},

@@ -61,6 +61,11 @@ void checkpointShards(EngineBridge& bridge, const std::vector<ShardId>& shards)
     sendTogether(bridge, commands);
 }
 
+std::uint64_t moveShards(EngineBridge& bridge, std::vector<ShardId> shards, NodeId to)
+{
+    return bridge.send(MoveCommand{std::move(shards), to}, {});
+}
+
 std::uint64_t locateOffset(EngineBridge& bridge, Offset offset)
 {
     return bridge.send(LocateCommand{false, offset, {}},

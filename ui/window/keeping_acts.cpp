@@ -165,7 +165,7 @@ void KeepingActs::saveRecording(const QString& path)
 void KeepingActs::askWhereToRecord()
 {
     const QString path = QFileDialog::getSaveFileName(
-        &parts_.window, tr("Record the last ten minutes"),
+        &parts_.window, tr("Record the loaded history"),
         QDir::home().filePath(QStringLiteral("foreshard.fsrec")), tr("Recording (*.fsrec)"));
     if (!path.isEmpty()) saveRecording(path);
 }

@@ -17,6 +17,7 @@
 #include "ui/window/page_links.h"
 #include "ui/window/page_stack.h"
 #include "ui/window/places.h"
+#include "ui/window/popup_keys.h"
 #include "ui/window/shortcut_sheet.h"
 #include "ui/window/state_bar.h"
 #include "ui/window/status_message_bar.h"
@@ -29,7 +30,6 @@
 
 #include <QApplication>
 #include <QCloseEvent>
-#include <QKeyEvent>
 #include <QMenu>
 #include <QStackedWidget>
 #include <QStatusBar>
@@ -86,7 +86,7 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
     if (!showView(options_.startView)) parts_.pages->showPage(0);
     if (options_.persist) loadWindowSettings(parts_, options_.startView.isEmpty());
     timer_.start(kRefresh);
-    qApp->installEventFilter(this);
+    new PopupKeys(this);
     refresh();
 }
 
@@ -188,21 +188,6 @@ void MainWindow::jump(const Target& target)
     if (target.node) bridge_.selectNode(*target.node);
 }
 
-// An open menu takes the keys, not what lies behind it.
-bool MainWindow::eventFilter(QObject* watched, QEvent* event)
-{
-    if (event->type() != QEvent::ShortcutOverride || QApplication::activePopupWidget() == nullptr)
-        return QMainWindow::eventFilter(watched, event);
-    // With these a list takes its choice, and it does so now.
-    const int key = static_cast<QKeyEvent*>(event)->key();
-    const bool chooses = key == Qt::Key_Return || key == Qt::Key_Enter || key == Qt::Key_Space
-                         || key == Qt::Key_Select || key == Qt::Key_Escape;
-    if (chooses && qobject_cast<QMenu*>(QApplication::activePopupWidget()) == nullptr)
-        return QMainWindow::eventFilter(watched, event);
-    event->accept();
-    return true;
-}
-
 void MainWindow::goTo(const Place& place)
 {
     if (place.key.empty()) return jump(place.target);
@@ -213,12 +198,6 @@ void MainWindow::goTo(const Place& place)
 void MainWindow::killNode(NodeId node)
 {
     if (bridge_.takesCommands() && bridge_.snapshot()) ui::killNode(bridge_, node);
-}
-
-void MainWindow::drainNode(NodeId node)
-{
-    showView(QStringLiteral("board"));
-    parts_.board->draft().drain(node);
 }
 
 void MainWindow::askWhy(ShardId shard, std::optional<WallMillis> at) { why_->ask(shard, at); }

@@ -64,8 +64,6 @@ public Q_SLOTS:
     void restoreDefaultLayout();
     // Asks first, inline.
     void killNode(foreshard::NodeId node);
-    // Drafts the plan, on the board.
-    void drainNode(foreshard::NodeId node);
     // Selects what `target` names, shows its page, and goes back to its moment.
     void jump(const foreshard::ui::Target& target);
     void goTo(const foreshard::ui::Place& place);
@@ -78,7 +76,6 @@ Q_SIGNALS:
     void startRequested();
 
 protected:
-    bool eventFilter(QObject* watched, QEvent* event) override;
     void closeEvent(QCloseEvent* event) override;
 
 private:

@@ -33,7 +33,8 @@ void linkInspector(const WindowParts& parts)
     QObject::connect(inspector, &InspectorPanel::checkpointRequested, window,
                      [&parts] { checkpointShards(parts.bridge, parts.bridge.selectedShards()); });
     QObject::connect(inspector, &InspectorPanel::killRequested, window, &MainWindow::killNode);
-    QObject::connect(inspector, &InspectorPanel::drainRequested, window, &MainWindow::drainNode);
+    QObject::connect(inspector, &InspectorPanel::drainRequested, window,
+                     [&parts](NodeId node) { draftDrain(parts, node); });
     QObject::connect(inspector, &InspectorPanel::cordonRequested, window,
                      [&parts](NodeId node) { toggleCordon(parts.bridge, node); });
 }
@@ -95,6 +96,12 @@ void linkResults(const WindowParts& parts)
 }
 
 }  // namespace
+
+void draftDrain(const WindowParts& parts, NodeId node)
+{
+    parts.pages->showView(QStringLiteral("board"));
+    parts.board->draft().drain(node);
+}
 
 void linkPages(const WindowParts& parts)
 {

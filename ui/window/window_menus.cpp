@@ -14,6 +14,7 @@
 #include "ui/window/keeping_acts.h"
 #include "ui/window/layouts.h"
 #include "ui/window/main_window.h"
+#include "ui/window/page_links.h"
 #include "ui/window/page_stack.h"
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
@@ -94,7 +95,7 @@ void WindowMenus::buildFileMenu()
     add(tr("Save this page\u2026"), QKeySequence::Save, &KeepingActs::askWhereToSave);
     add(tr("Create a report\u2026"), QKeySequence(QStringLiteral("Ctrl+R")),
         &KeepingActs::askForReport);
-    add(tr("Save the last ten minutes\u2026"), {}, &KeepingActs::askWhereToRecord);
+    add(tr("Save a recording\u2026"), {}, &KeepingActs::askWhereToRecord);
     add(tr("Add a note\u2026"), QKeySequence(QStringLiteral("Ctrl+N")), &KeepingActs::askForNote);
     add(tr("Alert thresholds\u2026"), {}, &KeepingActs::askForLimits);
     file->insertSeparator(quit);
@@ -266,7 +267,7 @@ void WindowMenus::buildShardMenus()
         });
         return action;
     };
-    add(tr("Drain the selected node\u2026"), [this](NodeId one) { window_.drainNode(one); });
+    add(tr("Drain the selected node\u2026"), [this](NodeId one) { draftDrain(parts_, one); });
     add(tr("Cordon or uncordon the selected node"),
         [this](NodeId one) { toggleCordon(bridge_, one); });
     QAction* kill = add(tr("Kill the selected node (drill)\u2026"),

@@ -184,7 +184,7 @@ private Q_SLOTS:
     {
         Stage stage;
         auto* tray = stage.view.findChild<PlanTray*>();
-        stage.bridge.moveShards({ShardId{3}}, NodeId{1});
+        moveShards(stage.bridge, {ShardId{3}}, NodeId{1});
         stage.link.advance(100);
         QCoreApplication::processEvents();
         const auto* button = tray->findChild<QPushButton*>();
@@ -565,7 +565,7 @@ void BoardTest::tablesOfThePage_areValidModels_whileShardsMove()
     const PlanTableModel& plans = stage.view.findChild<PlanTray*>()->model();
     QCOMPARE(plans.rowCount(), 0);
     for (const std::uint32_t shard : {5U, 6U}) {
-        stage.bridge.moveShards({{shard}}, {0});
+        moveShards(stage.bridge, {{shard}}, {0});
         stage.link.advance(100);
         QCoreApplication::processEvents();
     }
@@ -592,3 +592,4 @@ void BoardTest::intervalSetByHand_isMarkedOnItsCard_andFound()
 
 QTEST_MAIN(BoardTest)
 #include "tst_board.moc"
+#include "ui/bridge/shard_commands.h"

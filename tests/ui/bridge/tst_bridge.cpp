@@ -61,7 +61,7 @@ private Q_SLOTS:
         bool busy = false;
         connect(&bridge, &EngineBridge::replyArrived, this,
                 [&](const CommandReply& reply) { busy = !reply.ok && reply.code == Errc::kBusy; });
-        QCOMPARE(bridge.moveShards({{1}}, {2}), 0U);
+        QCOMPARE(moveShards(bridge, {{1}}, {2}), 0U);
         QVERIFY(busy);
     }
 
@@ -76,7 +76,7 @@ private Q_SLOTS:
         std::vector<CommandReply> replies;
         connect(&bridge, &EngineBridge::replyArrived, this,
                 [&](const CommandReply& reply) { replies.push_back(reply); });
-        const auto id = bridge.moveShards({{1}}, {2});
+        const auto id = moveShards(bridge, {{1}}, {2});
         QCOMPARE(bridge.commands().waiting(), std::size_t{1});
         QTRY_COMPARE(replies.size(), std::size_t{1});
         QCOMPARE(replies[0].id, id);
@@ -101,7 +101,7 @@ private Q_SLOTS:
         Errc code = Errc::kInvalid;
         connect(&bridge, &EngineBridge::replyArrived, this,
                 [&](const CommandReply& reply) { code = reply.code; });
-        QCOMPARE(bridge.moveShards({{1}}, {2}), 0U);
+        QCOMPARE(moveShards(bridge, {{1}}, {2}), 0U);
         QCOMPARE(code, Errc::kUnavailable);
         QVERIFY(link.sent().empty());
         QCOMPARE(bridge.commands().commands().back().outcome, CommandOutcome::kRefused);
@@ -129,7 +129,7 @@ private Q_SLOTS:
         for (int i = 0; i < 100; ++i) {
             link.advance(100);
             QCoreApplication::processEvents();
-            if (i == 50) bridge.moveShards({{3}}, {1});
+            if (i == 50) moveShards(bridge, {{3}}, {1});
         }
         const SnapshotPtr newest = bridge.snapshot();
         QCOMPARE(newest->shards[3].node, NodeId{1});
@@ -217,7 +217,7 @@ private Q_SLOTS:
             }
         };
         run(10);
-        bridge.moveShards({{3}}, {2});
+        moveShards(bridge, {{3}}, {2});
         run(10);
         link.elect();
         killNode(bridge, {1});
@@ -238,7 +238,7 @@ private Q_SLOTS:
         std::uint64_t answered = 0;
         connect(&bridge, &EngineBridge::replyArrived, this,
                 [&](const CommandReply& reply) { answered = reply.id; });
-        const auto id = bridge.moveShards({{17 % 16}}, {2});
+        const auto id = moveShards(bridge, {{17 % 16}}, {2});
         QCoreApplication::processEvents();
         QCOMPARE(answered, id);
         QCOMPARE(bridge.commands().text(id), QStringLiteral("Move shard 1 to node 2"));

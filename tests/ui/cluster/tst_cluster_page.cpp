@@ -114,7 +114,7 @@ private Q_SLOTS:
     void commitCount_equalsTheCommittedIndex()
     {
         PageBench<RaftView> page;
-        page.bridge.moveShards({ShardId{3}}, NodeId{1});
+        moveShards(page.bridge, {ShardId{3}}, NodeId{1});
         page.run(20);
         const LogIndex index = page.bridge.newest()->raft.commit;
         QVERIFY(index > 1);
@@ -278,3 +278,4 @@ private Q_SLOTS:
 
 QTEST_MAIN(ClusterPageTest)
 #include "tst_cluster_page.moc"
+#include "ui/bridge/shard_commands.h"

@@ -92,7 +92,7 @@ private Q_SLOTS:
     void move_inFreeMode_asksOnlyIfHarmful_withCurrentFigures()
     {
         GateRig rig;
-        QVERIFY(rig.bridge.moveShards({{0}}, {9}) != 0);
+        QVERIFY(moveShards(rig.bridge, {{0}}, {9}) != 0);
         QCOMPARE(rig.questions, 0);
         rig.link.now.shards[3].predicted = 650'000;
         rig.link.publish();

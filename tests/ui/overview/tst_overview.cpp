@@ -269,7 +269,7 @@ private Q_SLOTS:
     void events_followTheTimeRange()
     {
         Shell shell(QStringLiteral("events"));
-        shell.bench.bridge.moveShards({ShardId{3}}, NodeId{2});
+        moveShards(shell.bench.bridge, {ShardId{3}}, NodeId{2});
         shell.bench.run(10);
         const auto* rows =
             visibleChild<QTableView>(shell.window, QStringLiteral("Events, newest first"))->model();
@@ -302,3 +302,4 @@ private Q_SLOTS:
 
 QTEST_MAIN(OverviewTest)
 #include "tst_overview.moc"
+#include "ui/bridge/shard_commands.h"

@@ -171,7 +171,7 @@ private Q_SLOTS:
         QVERIFY(std::any_of(marks.begin(), marks.end(), [](const Happening& mark) {
             return mark.kind == HappeningKind::kNote;
         }));
-        killNode(stage.bench.bridge, {1});
+        killConfirmed(stage.bench.bridge, {1});
         stage.bench.run(60);
         stage.window.keeping().saveReport(stage.folder.filePath(QStringLiteral("r.md")),
                                           {0, stage.bench.bridge.newest()->wallMs});

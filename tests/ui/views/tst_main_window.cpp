@@ -80,7 +80,7 @@ private Q_SLOTS:
         window.show();
         bench.run(5);
         bench.link.refuseNext(Errc::kStale, "move refused: the log has moved on: try again");
-        bench.bridge.moveShards({{1}}, {2});
+        moveConfirmed(bench.bridge, {{1}}, {2});
         QCoreApplication::processEvents();
         QVERIFY(window.messages().text().contains(QStringLiteral("try again")));
     }

@@ -41,89 +41,6 @@ using namespace foreshard::ui;
 
 namespace {
 
-struct Tested {
-    const char* item;
-    const char* test;  // a case of tests/ui that chooses the item or presses its key
-};
-
-constexpr const char* kPagesTest = "eachPage_hasAButton_aMenuEntry_andAShortcut_thatLeadToIt";
-constexpr const char* kTabsTest = "eachTab_hasAMenuEntry";
-constexpr const char* kNodeTest = "node_saysWhatMakesItBusy_andIsDrainedFromItsMenu";
-constexpr const char* kPolicyTest = "eachIntervalPolicy_isSetAsItIsCalled_onceConfirmed";
-constexpr const char* kThemeTest = "eachTheme_isTaken_andTheOnlyOneThatIsChecked";
-constexpr const char* kLanguageTest = "language_isKeptForTheNextStart";
-constexpr const char* kLayoutTest = "eachLayout_arrangesPageAndPanels";
-
-constexpr Tested kTested[] = {
-    {"Jobs and clusters\u2026", "anotherCluster_isAskedFor"},
-    {"Save this page\u2026", "page_isSavedWhereTheDialogSays"},
-    {"Create a report\u2026", "report_isWrittenWhereTheDialogSays"},
-    {"Save the last ten minutes\u2026", "recording_isWrittenWhereTheDialogSays"},
-    {"Add a note\u2026", "note_isTypedInPlace_andKeptWithEnter"},
-    {"Alert thresholds\u2026", "limits_areAskedFor_fromTheMenu"},
-    {"Quit", "quit_closesTheWindow"},
-    {"Overview", kPagesTest},
-    {"Shards", kPagesTest},
-    {"Checkpoints", kPagesTest},
-    {"Cluster", kPagesTest},
-    {"Machines", kTabsTest},
-    {"Drills", kTabsTest},
-    {"Board", kTabsTest},
-    {"Timeline", kTabsTest},
-    {"Heatmap", kTabsTest},
-    {"Charts", kTabsTest},
-    {"Forecast", kPagesTest},
-    {"Raft", kTabsTest},
-    {"Correlation", kPagesTest},
-    {"Streams", kTabsTest},
-    {"Operators", kTabsTest},
-    {"Results", kPagesTest},
-    {"Events", kTabsTest},
-    {"Show as table", "tableKey_turnsTheBoardIntoATable_andBack"},
-    {"Filter the shards", "slash_filters_andEscapeShowsAllAgain"},
-    {"Inspector", "inspector_isHidden_andShownAgain"},
-    {"Alerts, tasks, audit, events", "drawer_isOpened_andClosedAgain"},
-    {"Rewind", "keys_walkInTime_fromMarkToMark"},
-    {"System theme", kThemeTest},
-    {"Dark theme", kThemeTest},
-    {"Light theme", kThemeTest},
-    {"High contrast theme", kThemeTest},
-    {"Reduce motion", "reducedMotion_leavesCardsNoTimeToTravel_alsoAtTheNextStart"},
-    {"Watch", kLayoutTest},
-    {"Incident", kLayoutTest},
-    {"Capacity", kLayoutTest},
-    {"Save current layout as\u2026", "layout_isSavedUnderItsName_andIsInTheMenu"},
-    {"System language", kLanguageTest},
-    {"English", kLanguageTest},
-    {"Deutsch", kLanguageTest},
-    {"Restore default layout", "defaultLayout_bringsTheInspectorBack"},
-    {"Freeze view", "pause_holdsThePicture_untilItIsLiveAgain"},
-    {"Explain the selected shard", "why_isAnswered_toAKey_aButton_andAnEvent"},
-    {"Rehearse the open proposal", "rehearsal_isShownOnItsPage"},
-    {"Edit the open proposal", "proposal_isEditedOnTheBoard"},
-    {"Intervals by class", kPolicyTest},
-    {"Intervals by recovery target: 1 s", kPolicyTest},
-    {"Intervals fixed at 100 ms", kPolicyTest},
-    {"Intervals fixed at 500 ms", kPolicyTest},
-    {"Intervals fixed at 1 s", kPolicyTest},
-    {"Move to node\u2026", "keyboardMove_doesTheSameAsTheMouse"},
-    {"Stage a move in a draft plan\u2026", "draftKey_stagesAMove_andMovesNothing"},
-    {"Split\u2026", "splitKey_draftsASplit_ontoTheChosenNode"},
-    {"Merge the selected shards", "mergeKey_draftsOneShardOfThem"},
-    {"Set interval\u2026", "intervalKey_setsTheChosenOne"},
-    {"Checkpoint now", "checkpointKey_sendsOneCommand"},
-    {"Balance the nodes\u2026", "balanceKey_draftsABalance"},
-    {"Undo the plan", "undoKey_takesTheNewestPlanBack"},
-    {"Drain the selected node\u2026", kNodeTest},
-    {"Cordon or uncordon the selected node", kNodeTest},
-    {"Kill the selected node (drill)\u2026", "kill_isOfTheSelectedNode_andAskedFirst"},
-    {"Find a command", "palette_runsWhatIsTyped"},
-    {"Handbook", "handbook_opensAtThePageThatIsSeen"},
-    {"Guided tour", "tour_beginsFromTheMenu"},
-    {"Shortcuts", "shortcutSheet_hasTheKeysOfTheMenus"},
-    {"About Foreshard", "about_namesTheLicence"},
-};
-
 struct Item {
     QString text;
     QAction* action;
@@ -379,8 +296,8 @@ private Q_SLOTS:
                 return file.open(QIODevice::WriteOnly) && file.write("recorded") > 0;
             };
         };
-        const QByteArray recording = stage.savedBy(
-            QStringLiteral("Save the last ten minutes\u2026"), QStringLiteral("a.fsrec"));
+        const QByteArray recording =
+            stage.savedBy(QStringLiteral("Save a recording\u2026"), QStringLiteral("a.fsrec"));
         QCOMPARE(recording, QByteArray("recorded"));
         QTRY_VERIFY(stage.window.messages().text().contains(QStringLiteral("a.fsrec")));
     }
@@ -619,4 +536,5 @@ private Q_SLOTS:
 };
 
 QTEST_MAIN(MenusTest)
+#include "tests/ui/views/menu_items.h"
 #include "tst_menus.moc"

@@ -104,7 +104,7 @@ private Q_SLOTS:
         stage.settle();
         QVERIFY(stage.header.sentence().contains(QStringLiteral("4 nodes up")));
         QVERIFY(showsText(stage.header, QStringLiteral("running")));
-        killNode(stage.bench.bridge, {1});
+        killConfirmed(stage.bench.bridge, {1});
         stage.bench.run(3);
         stage.settle();
         QVERIFY(stage.header.sentence().startsWith(QStringLiteral("node 1 is down")));
@@ -124,7 +124,7 @@ private Q_SLOTS:
     void sentence_inANarrowWindow_leavesOutWholeParts_notWhatIsWrong()
     {
         Stage stage;
-        killNode(stage.bench.bridge, {1});
+        killConfirmed(stage.bench.bridge, {1});
         stage.bench.run(3);
         stage.header.setFixedWidth(420);
         stage.settle();
@@ -511,7 +511,7 @@ private Q_SLOTS:
         const auto first = [table] { return table->model()->index(0, 1).data().toString(); };
         QCOMPARE(first(), QStringLiteral("No entries."));
         table->viewport()->setAttribute(Qt::WA_UnderMouse);
-        killNode(stage.bench.bridge, {1});
+        killConfirmed(stage.bench.bridge, {1});
         stage.bench.run(3);
         QTRY_VERIFY(first() != u"No entries.");
     }

@@ -158,7 +158,7 @@ void ViewsTest::shardMap_namesTheEntryThatGaveEachShardItsNode()
     RaftView view{bench.bridge, bench.theme};
     view.resize(1300, 800);
     view.show();
-    bench.bridge.moveShards({ShardId{3}}, NodeId{1});
+    moveConfirmed(bench.bridge, {ShardId{3}}, NodeId{1});
     bench.run(30);
     for (const auto* table : view.findChildren<QTableView*>()) {
         if (!table->accessibleName().startsWith(QStringLiteral("Shard map"))) continue;
