@@ -592,6 +592,7 @@
     <message><source>Apply change</source><translation>Änderung anwenden</translation></message>
     <message><source>Right of the “now” line is the forecast. In the demo, nodes start before the evening peak, and one fails during it. Watch for a minute, then press Next.</source><translation>Rechts der Jetzt-Linie steht die Prognose. In der Demo starten Knoten vor der Abendspitze, und einer fällt während der Spitze aus. Sehen Sie eine Minute zu, dann Weiter.</translation></message>
     <message><source>Drag the time strip below to the left to rewind every page, or to the right to see the forecast. End returns to live.</source><translation>Ziehen Sie die Zeitleiste unten nach links, um alle Seiten zurückzuspulen, oder nach rechts für die Prognose. Die Taste Ende führt zurück.</translation></message>
+    <message><source>Rejected</source><translation>Abgewiesen</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
     <message><source>Health</source><translation>Zustand</translation></message>
@@ -1064,7 +1065,6 @@
     <message><source>&amp;Quit</source><translation>&amp;Beenden</translation></message>
     <message><source>Raft</source><translation>Raft</translation></message>
     <message><source>Rate</source><translation>Rate</translation></message>
-    <message><source>Read</source><translation>Gelesen</translation></message>
     <message><source>read from the source as offset %1</source><translation>aus der Quelle gelesen als Offset %1</translation></message>
     <message><source>Read results</source><translation>Ergebnisse lesen</translation></message>
     <message><source>Read-only</source><translation>Nur lesen</translation></message>
@@ -1625,7 +1625,7 @@
     <message><source>Jobs and clusters</source><translation>Jobs und Cluster</translation></message>
     <message><source>Connect to a cluster…</source><translation>Mit Cluster verbinden…</translation></message>
     <message><source>Open a recording…</source><translation>Aufzeichnung öffnen…</translation></message>
-    <message><source>Type</source><translation>Art</translation></message>
+    <message><source>Type</source><translation>Typ</translation></message>
     <message><source>Source or address</source><translation>Quelle oder Adresse</translation></message>
     <message><source>No jobs yet. A job reads a file, Kafka or NATS, and keeps its results up to date. Create one, or start the demo to see a cluster at work.</source><translation>Noch keine Jobs. Ein Job liest eine Datei, Kafka oder NATS und hält seine Ergebnisse aktuell. Einen anlegen oder die Demo starten, um einen Cluster bei der Arbeit zu sehen.</translation></message>
     <message><source>Open</source><translation>Öffnen</translation></message>
@@ -1654,6 +1654,8 @@
 </context>
 <context>
     <name>engine</name>
+    <message><source>engine</source><translation>Engine</translation></message>
+    <message><source>live</source><translation>aktiv</translation></message>
     <message><source>%1 (dry run)</source><translation>%1 (Vorschau)</translation></message>
     <message><source>%1 at %2 UTC, on %3</source><translation>%1 um %2 UTC, auf %3</translation></message>
     <message><source>%1 cannot be read: %2: retrying</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>

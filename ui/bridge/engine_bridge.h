@@ -103,7 +103,7 @@ public:
     // Returns the command's id; its answer comes as replyArrived() with that id: kTimeout when
     // none came in time, which a late one may still correct. What cannot be sent has the id 0, and
     // its refusal comes at once. Sending ends a pause: nobody should act on an old picture.
-    // Any command. A change passes the gate, and has the id 0 while the gate asks the user. `text`
+    // A change passes the gate, and has the id 0 while the gate asks the user. `text`
     // names the command in the ledger; empty: the gate's title does. See shard_commands.h.
     std::uint64_t send(CommandBody body, const QString& text, const Sending& how = {});
     // All that were sent, with what they asked for and what became of them.

@@ -51,9 +51,12 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     grid->setColumnStretch(1, 2);
     grid->setColumnMinimumWidth(1, 2 * space::kCardWidth + space::kAroundPanel);
 
+    // The keys apply to the whole page.
+    rehearseAction()->setParent(this);
     addAction(rehearseAction());
     connect(rehearseAction(), &QAction::triggered, this, &ForecastView::showProposals);
     if (editAction() != nullptr) {
+        editAction()->setParent(this);
         addAction(editAction());
         connect(editAction(), &QAction::triggered, this, [this] {
             if (proposals_->open()) Q_EMIT editRequested(ProposalSnapshot(*proposals_->open()));

@@ -14,7 +14,7 @@ namespace foreshard::ui {
 
 TailPanel::TailPanel(const Theme& theme, const QString& title, QWidget* parent)
     : TitledPanel(theme, title, parent),
-      model_(new TextRowsModel({}, this)),
+      model_(new TextRowsModel({tr("Record")}, this)),
       table_(makePlainTable(model_, title, this)),
       empty_(makeEmptyLabel({}, this)),
       note_(new QLabel(this))
@@ -56,6 +56,7 @@ void TailPanel::showRows(TailTable table, const QString& whyEmpty)
     empty_->setVisible(!any);
     table_->setVisible(any);
     if (held) return;
+    if (table.headers.isEmpty()) table.headers = {tr("Record")};  // a saved table needs a header
     if (std::exchange(headers_, table.headers) == table.headers)
         model_->setRows(std::move(table.rows));
     else

@@ -168,6 +168,7 @@ void TimelineView::buildPages()
     pages_->insertWidget(kTimelinePage, timeline_);
     pages_->insertWidget(kTablePage, table_);
     pages_->insertWidget(kEmptyPage, empty_);
+    if (!bridge_.snapshot()) pages_->setCurrentIndex(kEmptyPage);
     setFocusProxy(timeline_);
 }
 

@@ -197,6 +197,7 @@ void LoadChartsPanel::setHighest(double value, int steps)
     // "%g" would write a million as 1e+06. Without a precision a localized label is empty.
     valueAxis_->setLabelFormat(value >= 10 ? QStringLiteral("%.0f") : QStringLiteral("%.3g"));
     chart_->setLocalizeNumbers(value < 10);  // for the decimal mark: groups are parted otherwise
+    valueAxis_->setTruncateLabels(false);
     valueSteps_ = steps;
     fitTicks();
     valueAxis_->setRange(0, value);

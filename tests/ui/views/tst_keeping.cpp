@@ -342,10 +342,11 @@ private Q_SLOTS:
             QTest::keyClick(&window, Qt::Key_Escape);
             QVERIFY(!window.messages().asking());
             bench.bridge.send(change, QStringLiteral("The change"));
-            QVERIFY(window.messages().text().contains(QStringLiteral("The change")));
+            const Change described = describeChange(change, *bench.bridge.newest()).value();
+            QVERIFY(window.messages().text().startsWith(described.title + u'?'));
             QCOMPARE(bench.link.sent().size(), before);
             for (auto* button : window.messages().findChildren<QPushButton*>())
-                if (button->text() == u"Apply change") button->click();
+                if (button->text() == described.verb) button->click();
             QCOMPARE(bench.link.sent().size(), before + 1);
         }
     }
@@ -372,3 +373,4 @@ private Q_SLOTS:
 
 QTEST_MAIN(KeepingTest)
 #include "tst_keeping.moc"
+#include "ui/bridge/command_change.h"

@@ -230,14 +230,17 @@ private Q_SLOTS:
         QVERIFY(answer.contains(u"is down") && !answer.contains(u"failed now"));
     }
 
-    void highShard_ofANearlyIdleCluster_isNotRed()
+    void highShard_isAWarning_onlyOnAFullNode()
     {
         ClusterSnapshot snapshot;
         snapshot.nodes.emplace_back().load = kOneNode / 100;
         snapshot.shards.emplace_back().loadClass = LoadClass::kHigh;
         QCOMPARE(healthOf(snapshot).back().tone, HealthTone::kPlain);
         snapshot.nodes.front().load = kOneNode / 2;
-        QCOMPARE(healthOf(snapshot).back().tone, HealthTone::kHigh);
+        QCOMPARE(healthOf(snapshot).back().text, QStringLiteral("1 high-load shard"));
+        QCOMPARE(std::ranges::count(healthOf(snapshot), HealthTone::kHigh, &HealthPart::tone), 0);
+        snapshot.nodes.front().load = kOneNode;
+        QCOMPARE(std::ranges::count(healthOf(snapshot), HealthTone::kHigh, &HealthPart::tone), 1);
     }
 
     void smallWindow_showsTheInspectorsActs_andWhatChanged()

@@ -151,8 +151,10 @@ private Q_SLOTS:
         draft.gather({{PlanStepKind::kMove, {3}, {2}}});
         stage.run(2);
         stage.bridge.rewind(stage.bridge.snapshot()->wallMs - 1000);
+        const std::size_t sent = stage.link.engine.sent().size();
         draft.carryOut();
-        QVERIFY(stage.window.messages().text().contains(u"not sent"));
+        QCOMPARE(stage.link.engine.sent().size(), sent);
+        QVERIFY(stage.window.messages().text().contains(u"Changes are disabled"));
         QVERIFY(draft.open());
     }
 
@@ -254,7 +256,7 @@ private Q_SLOTS:
     void policies_areScoredSideBySide()
     {
         Stage stage;
-        stage.bridge.send(PolicyCommand{{PolicyKind::kFixed, 100}}, {});
+        stage.bridge.send(PolicyCommand{{PolicyKind::kFixed, 100}}, {}, {.confirmed = true});
         stage.run(30);
         const auto scores = policyScores(stage.bridge.history(), stage.bridge.snapshot()->wallMs);
         QCOMPARE(scores.size(), std::size_t{2});

@@ -97,7 +97,7 @@ void ViewsTest::forecast_rehearsalOfAProposalThatIsGone_isNotShown()
     open.rehearsal->curtain.release();
     QThreadPool::globalInstance()->waitForDone();
     open.bench.run(2);
-    QVERIFY(!showsText(open.view, QStringLiteral("without the plan")));
+    QVERIFY(open.view.findChild<RehearsalCard*>()->isHidden());
     QVERIFY(!showsText(open.view, QStringLiteral("Rehears")));
 }
 
@@ -365,3 +365,4 @@ void ViewsTest::views_withoutAnEngine_sayWhatWouldBeHere()
 
 QTEST_MAIN(ViewsTest)
 #include "tst_views.moc"
+#include "ui/widgets/rehearsal_card.h"
