@@ -61,7 +61,8 @@ class ConsoleOptions(ProgramTest):
         console = self.console("--profile", "in.csv")
         self.wait_for((data / "stream.schema").exists)
         console.terminate()
-        self.assertEqual(console.wait(90), 0)
+        said = console.communicate(timeout=90)[1]
+        self.assertEqual(console.returncode, 0, said)
         self.assertTrue((data / "SEAL").exists())
         self.assertEqual(self.first("open")[0], "in.csv")
 
