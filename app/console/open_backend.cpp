@@ -1,6 +1,7 @@
 #include "app/console/open_backend.h"
 
 #include "app/console/demo_backend.h"
+#include "app/console/jobs/quit_signals.h"
 #include "app/links/archive_link.h"
 #include "app/links/console_insight.h"
 #include "app/links/network_link.h"
@@ -17,6 +18,7 @@ Status openLink(const ui::SavedCluster& cluster, const QString& keys, Backend& b
     const std::string where = cluster.where.toStdString();
     if (cluster.kind == ui::ClusterKind::kDemo) return startDemo(cluster.where, backend);
     if (cluster.kind == ui::ClusterKind::kConnect) {
+        const QuitSignalsBlocked blocked;
         FS_TRY_STATUS(checkEndpointList("--connect", where));
         FS_TRY(backend.link, NetworkLink::remote(where, cluster.mode == ui::ClusterMode::kReadOnly,
                                                  keys.toStdString()));

@@ -2,6 +2,7 @@
 
 #include "app/console/jobs/job_log.h"
 #include "app/console/jobs/job_text.h"
+#include "app/console/jobs/quit_signals.h"
 #include "engine/directory/format_detection.h"
 #include "engine/model/plain_text.h"
 
@@ -60,6 +61,7 @@ int EmbeddedJob::runPreparation()
 
 Status EmbeddedJob::runEngine()
 {
+    const QuitSignalsBlocked blocked;
     FS_TRY(EngineHostOptions options, engineOptions(words_));
     PosixDisk disk;
     detectSourceFormats(disk, words_.data, options.edge.schema);
