@@ -278,9 +278,10 @@ void TimeTravelTest::restore_toWhatIsNotThere_isRefused()
     RunningProgram program(runWords(QStringLiteral("--rate 2000 --retain-bytes 60000 "
                                                    "--keep-checkpoints 200 --listen "))
                            + QStringList{endpoint()});
-    // Until the first frames have passed the limit and their segments are removed.
-    QTRY_COMPARE_WITH_TIMEOUT(restoreOldest(0, QStringLiteral(" --dry-run")).exitCode, 3, 20'000);
-    const Outcome gone = ctl(QStringLiteral("restore 0 %1").arg(oldestListed(0)));
+    // Until the frames after that checkpoint have passed the limit and their segments are removed.
+    const QString restore = QStringLiteral("restore 0 %1").arg(oldestListed(0));
+    QTRY_COMPARE_WITH_TIMEOUT(ctl(restore + QStringLiteral(" --dry-run")).exitCode, 3, 20'000);
+    const Outcome gone = ctl(restore);
     QCOMPARE(gone.exitCode, 3);
     QCOMPARE(missingIn(gone.err, {"frames ", " of shard 0 were deleted by retention"}), QString());
     const Outcome nowhere = ctl(QStringLiteral("restore 77 1"));

@@ -120,12 +120,11 @@ void TimelinePainter::paintLanes(QPainter& painter)
             paintHeadline(painter, state_.rows[i], row);
         }
     }
-    // An outage hides the interval lines, but not a last checkpoint or the recovery that ends it.
+    // An outage hides the interval lines, but not the marks of moves and retained checkpoints.
     paintOutages(painter, theme_, area, shownRange(time_), state_.outages);
     for (const auto& [lane, box] : shown) {
         painter.save();
         painter.setClipRect(box, Qt::IntersectClip);
-        paintRecoveries(painter, *lane, box);
         paintMoves(painter, *lane, box);
         paintSavepoints(painter, *lane, box);
         paintRestorable(painter, *lane, box);
@@ -148,6 +147,7 @@ void TimelinePainter::paintLane(QPainter& painter, const TimelineLane& lane, con
     painter.setClipRect(box, Qt::IntersectClip);
     paintBars(painter, lane, box);
     paintSteps(painter, lane, box);
+    paintRecoveries(painter, lane, box);
     painter.restore();
     paintLabel(painter, lane, {0, row.top(), strip().left(), row.height() - 1});
 }
@@ -374,7 +374,7 @@ void TimelinePainter::paintRecoveries(QPainter& painter, const TimelineLane& lan
         const double replay = width * (1 - static_cast<double>(recovery.replayMs) / all);
         const bool within = words <= width;
         const bool room = x0 < words;  // otherwise on the left, away from newer checkpoints
-        const QRectF label = within ? bar
+        const QRectF label = within ? QRectF{bar.left(), bar.top(), words, bar.height()}
                                     : QRectF{room ? bar.right() : bar.left() - words, bar.top(),
                                              words, bar.height()};
         const bool labelled = label.left() >= labelledUntil
