@@ -146,7 +146,7 @@ void LoadChartsView::buildPanels()
     panels_.load =
         new LoadChartsPanel{theme_, {}, {{Ink::kActual, false}, {Ink::kPredicted, true}}, page};
     panels_.interval =
-        new LoadChartsPanel{theme_, tr("Checkpoint interval, ms"), {{Ink::kAccent, false}}, page};
+        new LoadChartsPanel{theme_, tr("Checkpoint interval, ms"), {{Ink::kActual, false}}, page};
     panels_.job = new LoadChartsPanel{
         theme_, tr("Load of the job, % of a node"), {{Ink::kActual, false}}, page};
     panels_.chosen = new LoadChartsPanel{theme_,

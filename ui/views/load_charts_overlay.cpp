@@ -63,7 +63,7 @@ void ChartOverlay::paintCapacity(QPainter& painter) const
     const auto place = [this](const ChartPoint& point) {
         return content_.scale.pointOf(point.timeMs, point.value, content_.highest);
     };
-    painter.setPen(QPen(theme_.tokens().loadLow, 2));
+    painter.setPen(QPen(theme_.tokens().accent, 2));
     for (std::size_t i = 1; i < corners.size(); ++i)
         if (std::min(corners[i - 1].value, corners[i].value) <= content_.highest)
             painter.drawLine(place(corners[i - 1]), place(corners[i]));
@@ -76,10 +76,8 @@ void ChartOverlay::paintLimit(QPainter& painter) const
     const QPointF left = scale.pointOf(scale.past.fromMs, content_.limit, content_.highest);
     painter.setPen(QPen(theme_.tokens().loadMedium, 1, Qt::DashLine));
     painter.drawLine(left, QPointF(scale.plot.right(), left.y()));
-    const double height = painter.fontMetrics().height();
-    const bool fitsBelow = left.y() + height < scale.plot.bottom();
-    painter.drawText(left + QPointF(space::kUnit, fitsBelow ? height - 2 : -3),
-                     QObject::tr("Alert limit"));
+    painter.drawText(scale.plot.topLeft() - QPointF(0, space::kUnit),
+                     QStringLiteral("\u254C ") + QObject::tr("Alert limit"));
 }
 
 std::vector<ChartPoint> heldAtOutages(const std::vector<ChartPoint>& points,

@@ -21,7 +21,7 @@ void setLegend(LoadChartsPanel& panel, const ChartWords& words, std::vector<Lege
     const auto after = std::ranges::upper_bound(capacity, words.atMs, {}, &ChartPoint::timeMs);
     if (after != capacity.begin()) {
         const Ppm load = clampPpm(std::prev(after)->value * kOneNode / 100);
-        parts.emplace_back(words.tokens.loadLow,
+        parts.emplace_back(words.tokens.accent,
                            QObject::tr("\u2014 capacity %1").arg(formatPercent(load)));
     }
     QStringList shown;
@@ -101,11 +101,11 @@ void ChartWords::sayInterval(LoadChartsPanel& panel, ShardId chosen, bool newest
     // The reason is known for now only; it is not said for another moment.
     if (newest && bridge.live())
         for (const ShardSnapshot& shard : bridge.snapshot()->shards)
-            if (shard.id == chosen) reason = engineText(shard.intervalReason, 120);
-    QString words = coloured(tokens.accent, QObject::tr("\u2014 %1").arg(interval));
+            if (shard.id == chosen) reason = engineText(shard.intervalReason);
+    QString words = coloured(tokens.actual, QObject::tr("\u2014 %1").arg(interval));
     const int room = panel.width() / 2;
-    reason = panel.fontMetrics().elidedText(reason, Qt::ElideRight, room);
-    if (!reason.isEmpty())
+    // The inspector shows a reason that does not fit here.
+    if (!reason.isEmpty() && panel.fontMetrics().horizontalAdvance(reason) <= room)
         words += QStringLiteral("&nbsp;&nbsp;&nbsp;")
                  + coloured(tokens.textSoft, reason.toHtmlEscaped());
     panel.setWords(words, QObject::tr("Interval %1. %2").arg(interval, reason));
