@@ -8,8 +8,7 @@
 
 namespace foreshard::ui {
 
-void installGateQuestion(ClusterMode mode, EngineBridge& bridge,
-                      StatusMessageBar& messages)
+void installGateQuestion(ClusterMode mode, EngineBridge& bridge, StatusMessageBar& messages)
 {
     installWheelGuard();
     bridge.access().guarded = mode == ClusterMode::kGuarded;

@@ -7,7 +7,6 @@ namespace foreshard::ui {
 class EngineBridge;
 class StatusMessageBar;
 
-void installGateQuestion(ClusterMode mode, EngineBridge& bridge,
-                      StatusMessageBar& messages);
+void installGateQuestion(ClusterMode mode, EngineBridge& bridge, StatusMessageBar& messages);
 
 }  // namespace foreshard::ui

@@ -5,6 +5,7 @@
 #include "ui/board/board_view.h"
 #include "ui/board/plan_tray.h"
 #include "ui/board/shard_drag_controller.h"
+#include "ui/bridge/shard_commands.h"
 #include "ui/theme/theme.h"
 
 #include <QAbstractItemModelTester>
@@ -592,4 +593,3 @@ void BoardTest::intervalSetByHand_isMarkedOnItsCard_andFound()
 
 QTEST_MAIN(BoardTest)
 #include "tst_board.moc"
-#include "ui/bridge/shard_commands.h"

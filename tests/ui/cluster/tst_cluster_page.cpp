@@ -2,6 +2,7 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/machines.h"
 #include "tests/support/shown_words.h"
+#include "ui/bridge/shard_commands.h"
 #include "ui/cluster/drills_view.h"
 #include "ui/cluster/join_dialog.h"
 #include "ui/cluster/machines_view.h"
@@ -278,4 +279,3 @@ private Q_SLOTS:
 
 QTEST_MAIN(ClusterPageTest)
 #include "tst_cluster_page.moc"
-#include "ui/bridge/shard_commands.h"

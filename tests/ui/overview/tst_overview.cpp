@@ -2,6 +2,7 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
+#include "ui/bridge/shard_commands.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/inspector/shard_answer.h"
 #include "ui/overview/alerts_panel.h"
@@ -302,4 +303,3 @@ private Q_SLOTS:
 
 QTEST_MAIN(OverviewTest)
 #include "tst_overview.moc"
-#include "ui/bridge/shard_commands.h"

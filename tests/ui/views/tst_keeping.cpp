@@ -4,6 +4,7 @@
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
 #include "ui/board/shard_board.h"
+#include "ui/bridge/command_change.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/views/correlation_view.h"
@@ -373,4 +374,3 @@ private Q_SLOTS:
 
 QTEST_MAIN(KeepingTest)
 #include "tst_keeping.moc"
-#include "ui/bridge/command_change.h"

@@ -3,6 +3,7 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/shown_words.h"
+#include "tests/ui/views/menu_items.h"
 #include "ui/board/board_view.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/forecast/forecast_view.h"
@@ -536,5 +537,4 @@ private Q_SLOTS:
 };
 
 QTEST_MAIN(MenusTest)
-#include "tests/ui/views/menu_items.h"
 #include "tst_menus.moc"

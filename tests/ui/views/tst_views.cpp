@@ -11,6 +11,7 @@
 #include "ui/views/load_charts.h"
 #include "ui/views/load_charts_data.h"
 #include "ui/views/load_charts_panel.h"
+#include "ui/widgets/rehearsal_card.h"
 
 #include <QAbstractItemModelTester>
 #include <QChartView>
@@ -365,4 +366,3 @@ void ViewsTest::views_withoutAnEngine_sayWhatWouldBeHere()
 
 QTEST_MAIN(ViewsTest)
 #include "tst_views.moc"
-#include "ui/widgets/rehearsal_card.h"
