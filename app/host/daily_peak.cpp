@@ -15,12 +15,11 @@ void useDailyPeak(const Scenario& scenario, RunWords& words)
     };
     // Nodes wait instead of computing, so that a laptop can run all of them.
     fill(words.source, "synth:shop?rate=2000");
-    if (words.operators.empty()) words.operators = {"work?scale=21"};
+    if (words.operators.empty()) words.operators = {"work?scale=26"};
     if (words.members == 0) words.members = 3;
     if (words.nodes == 0) words.nodes = 2;
     fill(words.autoscale.nodes, "2..8");
-    fill(words.autoscale.maxWait, "3m");
-    fill(words.autoscale.lateShare, "3%");
+    fill(words.autoscale.maxWait, "5m");
     fill(words.provisionDelay, "4s");
     // Training the network would take hours of the shop's time.
     fill(words.capacityModel, kLinearCapacityModel);
@@ -32,19 +31,26 @@ void useDailyPeak(const Scenario& scenario, RunWords& words)
 Result<LoadSeries> earlierShopLoad(const SynthOptions& stream, Nanos streamTime,
                                    const ClusterSnapshot& status)
 {
-    // Customers do not come at the same minute every day. Yesterday is first.
-    constexpr std::array<Minute, 6> kMinutesEarly{25, -15, 10, -10, 20, 0};
-    constexpr Minute kMinutes = std::ssize(kMinutesEarly) * kMinutesPerDay;
+    // The peak differs from day to day, which gives the forecast a margin. Yesterday is first.
+    struct Peak {
+        Minute early;
+        double height;
+    };
+    constexpr std::array<Peak, 6> kPeaks{
+        {{25, 1.15}, {-15, 1}, {10, 1.25}, {-10, 0.95}, {20, 1.1}, {0, 1}}};
+    constexpr Minute kMinutes = std::ssize(kPeaks) * kMinutesPerDay;
     // Measured load varies by about this much, and the models must have seen such variation.
-    constexpr double kNoise = 0.06;
+    constexpr double kNoise = 0.1;
     FS_TRY(const double loadPerRecord, loadOfOneRecord(status));
     const ShopStream shop({stream.seed, stream.rate, stream.scenario});
     const auto minute = std::chrono::duration_cast<Nanos>(Nanos{1min} / status.capacity.clockSpeed);
     SplitMix64 random(stream.seed);
     LoadSeries series{minuteOfTime(status.capacity.nowMs) - kMinutes, {}};
     for (Minute age = kMinutes; age > 0; --age) {
-        const Minute early = kMinutesEarly[static_cast<std::size_t>((age - 1) / kMinutesPerDay)];
-        const double records = shop.rateAt(streamTime - (age - early) * minute) * toSeconds(minute);
+        const Peak& peak = kPeaks[static_cast<std::size_t>((age - 1) / kMinutesPerDay)];
+        const double rate = shop.rateAt(streamTime - (age - peak.early) * minute);
+        const bool isPeak = rate > static_cast<double>(stream.rate);
+        const double records = rate * (isPeak ? peak.height : 1) * toSeconds(minute);
         const double variation = 1 + kNoise * (2 * random.unit() - 1);
         series.minutes.push_back({clampPpm(records * variation * loadPerRecord * kOneNode)});
     }

@@ -47,7 +47,7 @@ void addAct(const Act& act, std::uint64_t day, std::uint32_t nodes, std::vector<
             return;
         case ActKind::kDailyPeak:
             cues.emplace_back(3s, "the shop has a peak every evening");
-            cues.emplace_back(act.at, "the daily peak begins: demand triples");
+            cues.emplace_back(act.at, "the daily peak begins: demand nearly triples");
             cues.emplace_back(end, "the daily peak is over");
             return;
     }

@@ -23,7 +23,7 @@ enum class ActKind : std::uint8_t {
     kHotKey,     // one customer asks for one article again and again: half of all records
     kSlowNode,   // a node does nothing for two seconds, again and again
     kDeadNode,   // a node is killed
-    kDailyPeak   // demand for all articles triples
+    kDailyPeak   // demand for all articles nearly triples
 };
 struct Act {
     ActKind kind = ActKind::kFlashSale;

@@ -115,14 +115,12 @@ char* putNote(char* to, BytesView type, std::uint64_t i, SplitMix64& random)
     return putNumber(putText(to, "order "), static_cast<std::int64_t>(i % 100'000'000), 8);
 }
 
-// Demand in thousandths of the daily peak; 1000 throughout for a scenario without one.
-std::uint64_t shareOfPeak(const Scenario& scenario, Nanos at)
+// Demand at `at`, in thousandths of the daily peak.
+std::uint64_t shareOfPeak(const Act& peak, Nanos at)
 {
     constexpr Nanos kRamp = 1500ms;
-    constexpr std::int64_t kOffPeak = 333;
-    const auto peak = std::ranges::find(scenario.acts, ActKind::kDailyPeak, &Act::kind);
-    if (peak == scenario.acts.end()) return 1000;
-    const Nanos inside = std::min(at - peak->at, peak->at + peak->lasts - at);
+    constexpr std::int64_t kOffPeak = 370;
+    const Nanos inside = std::min(at - peak.at, peak.at + peak.lasts - at);
     return static_cast<std::uint64_t>(
         kOffPeak + (1000 - kOffPeak) * std::clamp(inside, Nanos{0}, kRamp) / kRamp);
 }
@@ -169,15 +167,14 @@ std::uint64_t ShopStream::addStep(std::uint64_t day, std::uint64_t number)
     Step& step = steps_.emplace_back();
     std::uint64_t more = 0;  // beside 1000 usual ones
     for (const Act& act : options_.scenario.acts) {
+        if (act.kind == ActKind::kDailyPeak) return shareOfPeak(act, at);
         if (at < act.at || at >= act.at + act.lasts) continue;
         if (act.kind == ActKind::kHotKey) step.hot = true;
         if (act.kind == ActKind::kFlashSale)
             more = (kSaleTimes - 1) * 1000 * sales_[day].total() / articles_.total();
     }
     step.sale = static_cast<std::uint32_t>(1000 * more / (1000 + more));
-    const auto first = static_cast<std::uint64_t>(options_.scenario.firstHour - kOpensHour);
-    return kHours[(first + number * kShopHours / stepsADay_) % kShopHours] * (1000 + more)
-           * shareOfPeak(options_.scenario, at) / 1000;
+    return kHours[number * kShopHours / stepsADay_] * (1000 + more);
 }
 
 ShopStream::Place ShopStream::placeOf(std::uint64_t i) const
