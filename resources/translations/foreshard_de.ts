@@ -159,7 +159,6 @@
     <message><source>Time range</source><translation>Zeitraum</translation></message>
     <message><source>Owner of each shard over time</source><translation>Besitzer jedes Shards im Zeitverlauf</translation></message>
     <message><source>— actual %1</source><translation>— Ist %1</translation></message>
-    <message><source>Actual load</source><translation>Ist-Last</translation></message>
     <message><source>Compared with %1</source><translation>Gegenüber %1</translation></message>
     <message><source>Alerts</source><translation>Alarme</translation></message>
     <message><source>■ recording</source><translation>■ Aufzeichnung</translation></message>

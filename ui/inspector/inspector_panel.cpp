@@ -188,7 +188,7 @@ QPushButton* InspectorPanel::addButton(Page& page, const QString& text)
 
 void InspectorPanel::buildShardPage()
 {
-    shardPage_ = makePage({tr("Actual load"), tr("Expected range"), tr("Closing windows"),
+    shardPage_ = makePage({tr("Load"), tr("Expected range"), tr("Closing windows"),
                            tr("Input rate"), tr("Data rate"), tr("Cost per record"), tr("Node"),
                            tr("State"), tr("Checkpoint"), tr("Taken (UTC)"), tr("Buffered"),
                            tr("Records applied"), tr("Key slots"), tr("Epoch")});

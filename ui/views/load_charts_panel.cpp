@@ -24,7 +24,7 @@ namespace {
 
 constexpr double kLineWidth = 1;  // Qt fills a wider line as a polygon, which is far slower
 // Around the plot, for the labels of its axes.
-constexpr double kLeft = 56;
+constexpr double kLeft = 68;
 constexpr double kTop = 16;
 constexpr double kRight = 16;
 constexpr double kBottom = 18;

@@ -143,7 +143,7 @@ void StillPicturesTest::inspector_ofADirectory_inventsNothing()
     QVERIFY(showsText(panel, QStringLiteral("not connected")));
     bench.bridge.selectShard(ShardId{0});
     QCOMPARE(figure(panel, QStringLiteral("Expected range")), unknownText());
-    QCOMPARE(figure(panel, QStringLiteral("Actual load")), unknownText());
+    QCOMPARE(figure(panel, QStringLiteral("Load")), unknownText());
     QVERIFY(showsText(panel, QStringLiteral("No engine is running")));
 }
 
