@@ -406,7 +406,7 @@
     <message><source>Apply anyway…</source><translation>Trotzdem anwenden…</translation></message>
     <message><source>Apply now</source><translation>Jetzt anwenden</translation></message>
     <message><source>done in %1 ms (forecast %2 ms)</source><translation>fertig in %1 ms (Prognose %2 ms)</translation></message>
-    <message><source>done in %1 ms (forecast %2 ms), paused %3 ms (%4 ms)</source><translation>fertig in %1 ms (Prognose %2 ms), Pause %3 ms (%4 ms)</translation></message>
+    <message><source>done in %1 ms (forecast %2 ms), paused %3 ms (forecast %4 ms)</source><translation>fertig in %1 ms (Prognose %2 ms), Pause %3 ms (Prognose %4 ms)</translation></message>
     <message><source>Show all plans</source><translation>Alle Pläne zeigen</translation></message>
     <message><source>No plans yet</source><translation>Noch keine Pläne</translation></message>
     <message><source>Latest plan: %1 · %2</source><translation>Neuester Plan: %1 · %2</translation></message>

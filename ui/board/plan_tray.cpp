@@ -44,7 +44,7 @@ QString progressText(const PlanSnapshot& plan)
     // None, or control has changed since and nobody knows.
     if (plan.pauseMs == 0)
         return QObject::tr("done in %1 ms (forecast %2 ms)").arg(plan.tookMs).arg(plan.expectedMs);
-    return QObject::tr("done in %1 ms (forecast %2 ms), paused %3 ms (%4 ms)")
+    return QObject::tr("done in %1 ms (forecast %2 ms), paused %3 ms (forecast %4 ms)")
         .arg(plan.tookMs)
         .arg(plan.expectedMs)
         .arg(plan.pauseMs)

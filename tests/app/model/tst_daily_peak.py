@@ -1,0 +1,26 @@
+"""The default demo prepares its own history, and autoscales even if no forecast arrives."""
+import json
+import statistics
+import unittest
+
+from program import ProgramTest
+
+
+class DailyPeak(ProgramTest):
+    def is_prepared(self):
+        done = self.ctl("capacity", "--json")
+        capacity = json.loads(done.stdout)["capacity"] if done.returncode == 0 else None
+        return capacity and capacity["history_minutes"] >= 6 * 1440 and capacity["mode"] == "auto"
+
+    def test_three_members_and_a_peak_on_each_earlier_day(self):
+        self.start("--scenario", "daily-peak", "--source", "synth:shop?rate=200")
+        self.wait_for(self.is_prepared)
+        self.assertEqual(len(self.wait_for(self.status)["raft"]["members"]), 3)
+        minutes = json.loads(self.ctl("load-history", "export", "--json").stdout)["minutes"]
+        for day in range(5):
+            loads = [minute["load"] for minute in minutes[1440 * day:1440 * (day + 1)]]
+            self.assertGreater(max(loads), 2 * statistics.median(loads))
+
+
+if __name__ == "__main__":
+    unittest.main()
