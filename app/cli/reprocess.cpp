@@ -15,6 +15,7 @@
 #include "engine/env/real/system_random.h"
 #include "engine/env/repository.h"
 #include "engine/format/dialect.h"
+#include "engine/history/history_reset.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/migration/migration.h"
 #include "engine/model/job_rules.h"
@@ -219,7 +220,11 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     FS_TRY(const ControlState old, SingleControlLog::read(disk, data));
     for (const Savepoint& savepoint : old.savepoints)
         say("savepoint '" + savepoint.name + "' is released with the old job", Tone::kWarning);
-    return switchToBuiltJob(disk, data);
+    FS_TRY_STATUS(switchToBuiltJob(disk, data));
+    if (std::error_code ignored; !std::filesystem::exists(data.history(), ignored)) return {};
+    if (const Status status = forgetCheckpointHistory(data.history()); !status.ok())
+        say(status.error().message, Tone::kWarning);
+    return {};
 }
 
 Status reprocessJob(Disk& disk, const RunWords& words, const EngineHostOptions& options,

@@ -42,6 +42,17 @@ class JobChanges(ProgramTest):
         self.call("verify", "--data", "data")
         self.assertEqual(self.windows("&lateness=10m", "--reprocess"), [3, 2, 1, 2, 1, 1])
 
+    def test_reprocessing_removes_the_old_checkpoints_from_the_history(self):
+        def checkpoints():
+            with contextlib.closing(sqlite3.connect(self.folder / "data/history.sqlite")) as db:
+                return set(db.execute("SELECT wall_ms, text FROM checkpoint"))
+        self.feed(0, 70)
+        self.windows("")
+        old = checkpoints()
+        self.assertTrue(old)
+        self.windows("&lateness=10m", "--reprocess")
+        self.assertFalse(old & checkpoints())
+
     def test_keep_applies_to_rows_that_close_later(self):
         self.feed(0, 70, 71)
         self.windows("")
