@@ -123,6 +123,9 @@ Status Console::open(ui::SavedCluster cluster)
     options.cluster = cluster;
     if (cluster.kind == ui::ClusterKind::kDemo && options.startView.isEmpty())
         options.startView = QStringLiteral("forecast");
+    // Only the tabs of the last start return to the view that was left open.
+    if (options.startView.isEmpty() && window_->isVisible())
+        options.startView = QStringLiteral("overview");
     ui::MainWindow& view = window_->add(*tab.backend->bridge, options);
     equip(tab, view);
     // To look only this once changes nothing of what was saved.

@@ -296,7 +296,7 @@
     <message><source>covered by the shard's latest checkpoint</source><translation>im neuesten Checkpoint des Shards enthalten</translation></message>
     <message><source>deleted</source><translation>gelöscht</translation></message>
     <message><source>delivery to the sink is not known</source><translation>Zustellung an die Senke ist nicht bekannt</translation></message>
-    <message><source>interval (50 ms to 10 s)</source><translation>Intervall (50 ms bis 10 s)</translation></message>
+    <message><source>interval (scale: 50 ms to 10 s)</source><translation>Intervall (Skala: 50 ms bis 10 s)</translation></message>
     <message><source>its shard was merged into another one</source><translation>sein Shard wurde mit einem anderen zusammengelegt</translation></message>
     <message><source>restorable</source><translation>wiederherstellbar</translation></message>
     <message><source>savepoint</source><translation>Savepoint</translation></message>
@@ -634,7 +634,7 @@
     <message><source>Sources</source><translation>Quellen</translation></message>
     <message><source>not reading</source><translation>liest nicht</translation></message>
     <message><source>%1 records unread</source><translation>%1 Records ungelesen</translation></message>
-    <message><source>Rows read</source><translation>Gelesen</translation></message>
+    <message><source>Read offset</source><translation>Lese-Offset</translation></message>
     <message><source>Operator %1</source><translation>Operator %1</translation></message>
     <message><source>Late rows</source><translation>Verspätet</translation></message>
     <message><source>%1 more operators</source><translation>%1 weitere Operatoren</translation></message>
@@ -653,7 +653,7 @@
     <message><source>Records are shown only for the present. Go live to see them.</source><translation>Records werden nur in der Live-Ansicht gezeigt.</translation></message>
     <message><source>No records yet.</source><translation>Noch keine Records.</translation></message>
     <message><source>This engine does not provide recent records. Upgrade the engine to see them.</source><translation>Diese Engine liefert keine aktuellen Records. Dafür ist eine neuere Version nötig.</translation></message>
-    <message><source>No records have arrived since the job started.</source><translation>Seit dem Start des Jobs sind keine Records eingetroffen.</translation></message>
+    <message><source>No new records since the job was last started or resumed.</source><translation>Keine neuen Records seit dem letzten Start des Jobs.</translation></message>
     <message><source>Output is shown while connected to a running job. All results are on the Results page.</source><translation>Ausgaben erscheinen bei Verbindung zu einem laufenden Job. Alle Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
     <message><source>This job has no sink. Its results are on the Results page.</source><translation>Dieser Job hat keine Senke. Seine Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
     <message><source>No rows have been sent to the sink since the job started.</source><translation>Seit dem Start des Jobs wurden keine Zeilen an die Senke gesendet.</translation></message>
@@ -958,7 +958,7 @@
     <message><source>Next action: %1 around %2.</source><translation>Nächste Aktion: %1 gegen %2.</translation></message>
     <message><source>Nothing yet</source><translation>Noch nichts</translation></message>
     <message><source>Reactive scaling would have done the same.</source><translation>Reaktive Skalierung hätte dasselbe getan.</translation></message>
-    <message><source>Savings need automatic scaling, which is off.</source><translation>Ersparnis setzt Autoskalierung voraus; sie ist aus.</translation></message>
+    <message><source>Savings need automatic scaling, which is off (see Cluster, Machines).</source><translation>Ersparnis setzt Autoskalierung voraus; sie ist aus (siehe Cluster, Maschinen).</translation></message>
     <message><source>equal lateness</source><translation>gleiche Verspätung</translation></message>
     <message><source>%1 fewer late records</source><translation>%1 verspätete Records weniger</translation></message>
     <message><source>%1 more late records</source><translation>%1 verspätete Records mehr</translation></message>
@@ -1425,7 +1425,7 @@
     <message><source>%1 from %2 UTC: %3</source><translation>%1 ab %2 UTC: %3</translation></message>
     <message><source>still open</source><translation>noch offen</translation></message>
     <message><source>Number of rows</source><translation>Anzahl der Zeilen</translation></message>
-    <message><source>%1, sum</source><translation>%1, Summe</translation></message>
+    <message><source>%1, total per bar</source><translation>%1, Summe je Balken</translation></message>
     <message><source>%1, minimum</source><translation>%1, kleinster Wert</translation></message>
     <message><source>%1, maximum</source><translation>%1, größter Wert</translation></message>
     <message><source>%1, mean of the rows</source><translation>%1, Mittel der Zeilen</translation></message>
@@ -1638,7 +1638,7 @@
     <message><source>Export all rows</source><translation>Alle Zeilen exportieren</translation></message>
     <message><source>Table (*.csv)</source><translation>Tabelle (*.csv)</translation></message>
     <message><source>Exporting…</source><translation>Export läuft…</translation></message>
-    <message><source>%1, relative to the highest</source><translation>%1, relativ zum Höchstwert</translation></message>
+    <message><source>%1, relative to the highest listed</source><translation>%1, relativ zum höchsten gelisteten Wert</translation></message>
     <message><source>header</source><translation>Kopf</translation></message>
     <message><source>Rows in the preview are late, and will be missing from the results. A longer lateness includes them.</source><translation>Zeilen der Vorschau sind verspätet und werden in den Ergebnissen fehlen. Eine längere Wartezeit schließt sie ein.</translation></message>
     <message><source>How long to wait for out-of-order records</source><translation>Wie lange auf ungeordnete Records gewartet wird</translation></message>

@@ -191,7 +191,8 @@ PredictionSavings savingsOf(const ClusterSnapshot& now)
         return {QObject::tr("Nothing yet"),
                 now.capacity.mode == AutoscaleMode::kAuto
                     ? QObject::tr("Reactive scaling would have done the same.")
-                    : QObject::tr("Savings need automatic scaling, which is off.")};
+                    : QObject::tr(
+                        "Savings need automatic scaling, which is off (see Cluster, Machines).")};
     }
     QString records = QObject::tr("equal lateness");
     if (lateDiffers) {

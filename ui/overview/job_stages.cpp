@@ -46,7 +46,7 @@ JobStage sourceStage(const ClusterSnapshot& snapshot, StageMoment moment)
             QObject::tr("%1 records unread").arg(formatCount(snapshot.flow.unreadRecords));
     const bool now = moment == StageMoment::kNow;
     stage.figures = {
-        {QObject::tr("Rows read"), formatCount(source.nextOffset)},
+        {QObject::tr("Read offset"), formatCount(source.nextOffset)},
         {QObject::tr("Rejected"), now ? formatCount(source.recordsRejected) : unknownText(),
          now && isMany(source.recordsRejected, source.recordsIn)},
         backpressureFigure(measuresFlow(snapshot, moment), snapshot.flow.sourceBlocked)};

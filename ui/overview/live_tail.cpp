@@ -83,8 +83,9 @@ void LiveTail::refresh()
         return;
     }
     input_->showRows(inputTable(tail_.input),
-                     bridge_.live() ? tr("No records have arrived since the job started.")
-                                    : tr("No records yet."));
+                     bridge_.live()
+                         ? tr("No new records since the job was last started or resumed.")
+                         : tr("No records yet."));
     if (!bridge_.live())
         why =
             tr("Output is shown while connected to a running job. All results are on the Results "

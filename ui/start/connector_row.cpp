@@ -5,6 +5,7 @@
 #include <QBoxLayout>
 #include <QComboBox>
 #include <QFileDialog>
+#include <QLabel>
 
 namespace foreshard::ui {
 
@@ -27,6 +28,15 @@ ConnectorRow::ConnectorRow(ConnectorRole role, const QString& uri, bool first, Q
     name_->setVisible(!committed_.name.isEmpty());
     place_ = addField(source ? tr("Source address") : tr("Sink address"), committed_.place, 5);
     row_->addWidget(browse_ = makeFormButton(tr("Browse\u2026"), this));
+    auto* targetLabel = new QLabel(this);
+    row_->addWidget(targetLabel);
+    // The table has a default name, which hides the field's placeholder.
+    const auto labelTarget = [this, targetLabel] {
+        targetLabel->setText(kind().targetTitle);
+        targetLabel->setVisible(kind().targetTitle == tr("Table"));
+    };
+    connect(kind_, &QComboBox::currentIndexChanged, this, labelTarget);
+    labelTarget();
     target_ = addField({}, committed_.target, 2);
     user_ = addField(tr("User"), committed_.user, 2);
     password_ = addField(tr("Password"), committed_.password, 2);

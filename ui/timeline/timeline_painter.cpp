@@ -121,7 +121,11 @@ void TimelinePainter::paintLanes(QPainter& painter)
         }
     }
     // An outage hides the interval lines, but not the marks of moves and retained checkpoints.
-    paintOutages(painter, theme_, area, shownRange(time_), state_.outages);
+    const QRectF withLabels = area.adjusted(0, -kMarkRow, 0, 0);
+    painter.save();
+    painter.setClipRect(withLabels);
+    paintOutages(painter, theme_, withLabels, shownRange(time_), state_.outages);
+    painter.restore();
     for (const auto& [lane, box] : shown) {
         painter.save();
         painter.setClipRect(box, Qt::IntersectClip);
@@ -434,7 +438,12 @@ void TimelinePainter::paintMarks(QPainter& painter)
         painter.setPen(QPen{ink, 1, Qt::DashLine});
         const double line = area.left() + std::round(x) + 0.5;
         painter.drawLine(QPointF{line, area.top() - kMarkRow}, QPointF{line, area.bottom()});
-        if (x < freeFrom) continue;
+        const auto hasLabelNear = [&](const Outage& one) {
+            constexpr double kLabelPixels = 160;
+            return x > time_.toX(static_cast<double>(one.fromMs)) - kLabelPixels
+                   && x < time_.toX(static_cast<double>(one.toMs)) + kLabelPixels;
+        };
+        if (x < freeFrom || std::ranges::any_of(state_.outages, hasLabelNear)) continue;
         const QString word = lost ? QObject::tr("\u2716 node %1 lost").arg(mark.number)
                                   : QObject::tr("term %1").arg(mark.number);
         painter.setPen(ink);

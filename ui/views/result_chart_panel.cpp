@@ -23,7 +23,7 @@ QString titleOf(const ResultSeries& series)
         case Fold::kRows:
             return QObject::tr("Number of rows");
         case Fold::kSum:
-            return QObject::tr("%1, sum").arg(name);
+            return QObject::tr("%1, total per bar").arg(name);
         case Fold::kLowest:
             return QObject::tr("%1, minimum").arg(name);
         case Fold::kHighest:

@@ -243,7 +243,7 @@ void ResultsView::addShares(const ResultRows& answer, ResultTexts& texts)
     }
     shares_->setShares(std::move(figures));
     table_->setItemDelegateForColumn(columns_, shares_);
-    texts.headers << tr("%1, relative to the highest").arg(texts.headers[by]);
+    texts.headers << tr("%1, relative to the highest listed").arg(texts.headers[by]);
 }
 
 void ResultsView::say(const QString& text) { state_->setText(text); }

@@ -143,7 +143,8 @@ QString quietTextOf(const SnapshotHistory& history)
     // A proposal's event is worded for the command line, and outlasts it.
     const auto& events = history.events();
     const auto newest = std::find_if(events.rbegin(), events.rend(), [](const EventSnapshot& one) {
-        return one.code != EventCode::kProposalOpened && one.code != EventCode::kCapacityEvaluated;
+        return one.code != EventCode::kProposalOpened && one.code != EventCode::kCapacityEvaluated
+               && one.code != EventCode::kForecasterChanged;
     });
     if (history.cluster().empty() && events.empty()) return {};
     if (QString text = restartText(history, newest == events.rend() ? nullptr : &*newest);

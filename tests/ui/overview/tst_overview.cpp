@@ -103,8 +103,9 @@ private Q_SLOTS:
     void graph_labelsEveryFigure()
     {
         const JobStages stages = stagesOf(blockedJob(), StageMoment::kNow);
-        QCOMPARE(stageText(stages.source),
-                 QStringLiteral("csv:orders.csv\nRows read: 900\nRejected: 2\nBackpressure: 50 %"));
+        QCOMPARE(
+            stageText(stages.source),
+            QStringLiteral("csv:orders.csv\nRead offset: 900\nRejected: 2\nBackpressure: 50 %"));
         QCOMPARE(stageText(stages.operators.at(0)),
                  QStringLiteral("window\n4 shards\nWatermark (UTC): 1970-01-02 00:00:00\n"
                                 "Late rows: 71\nBackpressure: 25 %"));
