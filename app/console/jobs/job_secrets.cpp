@@ -91,11 +91,23 @@ Result<std::string> postgresWithoutSecrets(const std::string& uri, const SinkUri
     return visible;
 }
 
+// An address that is taken for a path would be stored with its password.
+Status checkIsNoAddress(const std::string& path)
+{
+    // Making the path absolute may have shortened "://".
+    const std::size_t scheme = path.find(":/");
+    if (scheme == std::string::npos || !mayContainPassword(path.substr(scheme))) return {};
+    return Error{Errc::kInvalid,
+                 "a file's path looks like a server address with a password: choose the server's "
+                 "type instead of a file"};
+}
+
 Result<ui::JobDraft> moveSecrets(ui::JobDraft draft, const StoreSecret& store)
 {
     for (std::string& source : draft.sources) {
         const std::string uri = splitName(source).second;
-        FS_TRY_STATUS(parseSourceUri(uri));
+        FS_TRY(const SourceUri parsed, parseSourceUri(uri));
+        if (parsed.kind == SourceKind::kFile) FS_TRY_STATUS(checkIsNoAddress(parsed.path));
         if (!isBrokerUri(uri)) continue;
         FS_TRY(const std::string visible, brokerWithoutSecrets(uri, store));
         source.replace(source.size() - uri.size(), uri.size(), visible);
@@ -106,6 +118,8 @@ Result<ui::JobDraft> moveSecrets(ui::JobDraft draft, const StoreSecret& store)
             FS_TRY(uri, brokerWithoutSecrets(uri, store));
         } else if (sink.kind == SinkUri::Kind::kPostgres) {
             FS_TRY(uri, postgresWithoutSecrets(uri, sink, store));
+        } else if (sink.kind != SinkUri::Kind::kZmq) {
+            FS_TRY_STATUS(checkIsNoAddress(sink.target));
         }
     }
     if (draft.text.empty()) return draft;

@@ -6,6 +6,7 @@
 #include "app/console/jobs/job_text.h"
 #include "app/links/network_link.h"
 #include "engine/broker/broker_address.h"
+#include "engine/env/zmq/endpoint_probe.h"
 #include "engine/model/endpoint_list.h"
 #include "engine/model/job.h"
 
@@ -164,6 +165,10 @@ Status LocalJobs::remove(const QString& file)
 {
     if (status({ui::ClusterKind::kJob, file}).active())
         return Error{Errc::kBusy, "the job is running: stop it first"};
+    if (!readJobFile(file).ok() && listenerAt(defaultEndpointOf(file)) != Listener::kNobody)
+        return Error{
+            Errc::kBusy,
+            "the job is running, but its file is damaged: correct the file, then stop the job"};
     return store_.remove(file);
 }
 

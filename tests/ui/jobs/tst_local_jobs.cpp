@@ -126,6 +126,29 @@ class LocalJobsTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void addressTypedAsAFile_isNotSavedWithItsPassword()
+    {
+        Desk desk;
+        desk.draft.sources = {"csv:" + desk.at("nats:/u:Sekr3t@127.0.0.1:1/S")};
+        const Status saved = desk.save();
+        QVERIFY(!saved.ok());
+        QVERIFY(saved.error().message.find("Sekr3t") == std::string::npos);
+        QVERIFY(desk.jobs->jobs().empty());
+    }
+
+    void runningJob_withADamagedFile_isNotDeleted()
+    {
+        Desk desk;
+        QVERIFY(desk.save().ok() && desk.jobs->start(desk.entry.where, {}).ok());
+        QVERIFY(desk.sinkGetsAllWindows("\"count\""));
+        QFile file(desk.entry.where);
+        const qint64 size = file.size();
+        QVERIFY(file.open(QIODevice::Append) && file.write("shards = \"") > 0 && file.flush());
+        const Status removed = desk.jobs->remove(desk.entry.where);
+        QVERIFY(file.resize(size));
+        QVERIFY(!removed.ok());
+    }
+
     void fileOfVersionOne_isRead_andWrittenUnchanged()
     {
         const JobDraft job = *parseJob(kVersionOne);
