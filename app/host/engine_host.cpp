@@ -107,16 +107,16 @@ Nanos modelLoadDelay(const EngineHostOptions& options, Disk& disk)
 }
 
 // Repeats until a control takes the event: before the first election there is none.
-void announceRestart(Strand& strand, EngineParts& parts, const std::string& text,
-                     const std::shared_ptr<std::atomic_flag>& noted)
+void announce(Strand& strand, EngineParts& parts, EventSeverity severity, EventCode code,
+              const std::string& text,
+              const std::shared_ptr<std::atomic_flag>& noted = std::make_shared<std::atomic_flag>())
 {
     if (noted->test()) return;
-    parts.controlSeats()->post([text, noted](ControlDriver& control) {
-        if (!noted->test_and_set())
-            control.note(EventSeverity::kInfo, EventCode::kEngineRestarted, text);
+    parts.controlSeats()->post([=](ControlDriver& control) {
+        if (!noted->test_and_set()) control.note(severity, code, text);
     });
     strand.postAfter(
-        250ms, [&strand, &parts, text, noted] { announceRestart(strand, parts, text, noted); });
+        250ms, [=, &strand, &parts] { announce(strand, parts, severity, code, text, noted); });
 }
 
 }  // namespace
@@ -436,12 +436,11 @@ void EngineHost::prepareHistory(ControlOptions& control)
     history.dataDirectory = control.dataDirectory;
     history.bytesMax = options_.historyBytes;
     history.trouble = [this](const std::string& text) {
-        parts_->controlSeats()->post([text](ControlDriver& driver) {
-            driver.note(EventSeverity::kWarning, EventCode::kHistoryProblem, text);
-        });
+        announce(*historyStrand_, *parts_, EventSeverity::kWarning, EventCode::kHistoryProblem,
+                 text);
     };
     history.restarted = [this](const std::string& text) {
-        announceRestart(*historyStrand_, *parts_, text, std::make_shared<std::atomic_flag>());
+        announce(*historyStrand_, *parts_, EventSeverity::kInfo, EventCode::kEngineRestarted, text);
     };
     history.inCluster = static_cast<bool>(options_.machine);
     history_.readStrand = std::make_unique<StrandThread>("fs-history-read");
