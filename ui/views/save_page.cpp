@@ -1,6 +1,7 @@
 #include "ui/views/save_page.h"
 
 #include "engine/model/spreadsheet_text.h"
+#include "ui/board/board_view.h"
 #include "ui/heatmap/heatmap_view.h"
 #include "ui/theme/formatting.h"
 #include "ui/timeline/timeline_view.h"
@@ -93,6 +94,13 @@ Status savePage(QWidget& page, const QString& path)
         return Error{Errc::kInvalid, "save " + path.toStdString()
                                          + ": unknown file extension: use .png, .svg or .csv"};
     if (auto* heatmap = qobject_cast<HeatmapView*>(&page)) heatmap->fillTable();
+    if (const auto* board = qobject_cast<BoardView*>(&page); board && !board->showsTable()) {
+        // The hidden table follows no snapshots, so it takes the current one here.
+        auto* shards = board->findChild<ShardTableModel*>();
+        shards->setFollowing(true);
+        shards->setFollowing(false);
+        return write(path, csvOf(*shards));
+    }
     if (auto* timeline = qobject_cast<TimelineView*>(&page))
         return write(path, csvOf(timeline->checkpointRows()));
     const QTableView* table = tableOf(page);

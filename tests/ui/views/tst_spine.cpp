@@ -393,7 +393,8 @@ private Q_SLOTS:
         Stage stage;
         stage.bench.run(5);
         QTRY_VERIFY(stage.window.messages().text().startsWith(QStringLiteral("Proposal 2")));
-        stage.window.messages().findChild<QPushButton*>()->click();
+        for (auto* button : stage.window.messages().findChildren<QPushButton*>())
+            if (button->text() == u"Show the proposal") button->click();
         QCOMPARE(stage.window.currentView(), QStringLiteral("forecast"));
     }
 
