@@ -16,12 +16,12 @@ void ShardTableModel::setFollowing(bool following)
 {
     disconnect(&bridge_, &EngineBridge::snapshotChanged, this, nullptr);
     if (!following) return;
-    const auto follow = [this] {
+    const auto follow = [this](const SnapshotPtr& snapshot) {
         sight_ = bridge_.sight();
-        if (bridge_.snapshot()) show(*bridge_.snapshot());
+        if (snapshot) show(*snapshot);
     };
     connect(&bridge_, &EngineBridge::snapshotChanged, this, follow);
-    follow();
+    follow(bridge_.snapshot());
 }
 
 void ShardTableModel::show(const ClusterSnapshot& snapshot)

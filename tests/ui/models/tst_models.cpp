@@ -293,6 +293,12 @@ void ModelsTest::feed_ofAnotherEngine_startsOver()
     model.observe(history);
     ClusterSnapshot other = eventsOf(1, 1, 3);
     other.wallMs += 100'000;
+    for (EventSnapshot& event : other.events)
+        event.wallMs = other.wallMs;
+    history.add(other);  // a restart keeps the earlier events
+    model.observe(history);
+    QCOMPARE(model.rowCount(), 15);
+    history.clear();  // as the bridge does for another data directory
     history.add(other);
     model.observe(history);
     QCOMPARE(model.rowCount(), 3);

@@ -96,7 +96,7 @@ private Q_SLOTS:
         QTest::newRow("Heatmap") << Patterns{".*|Heatmap of shards over time|.*UTC",
                                              ".*|Scale|from 0"};
         QTest::newRow("Charts") << Patterns{".*|Load.*|.*\\d"};
-        QTest::newRow("Forecast") << Patterns{".*|Job load and capacity|forecast .*%, actual .*%"};
+        QTest::newRow("Forecast") << Patterns{".*|Load of shard 0|forecast .*%, actual .*%"};
         QTest::newRow("Raft") << Patterns{".*|Terms over time|.*commits", "table|Control log"};
         for (const char* page : {"Correlation", "Streams", "Results", "Events"})
             QTest::newRow(page) << Patterns{};
