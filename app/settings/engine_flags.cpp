@@ -90,7 +90,7 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
         ->allow_extra_args(false);
 }
 
-// Who goes on when one ends.
+// Options for failover.
 void addMemberOptions(CLI::App& command, RunWords& words)
 {
     command

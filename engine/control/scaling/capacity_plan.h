@@ -1,6 +1,6 @@
 #pragma once
 // Projects the node count over the next day by applying the autoscaler's rules to the forecast and
-// to declared load. The projection is for display; CapacityCore decides anew at each tick. Pure.
+// to declared load. The projection is for display; CapacityCore decides again at each tick. Pure.
 #include "engine/model/scaling/autoscale.h"
 
 #include <vector>
