@@ -52,6 +52,8 @@ void ScenarioPlayer::begin(Instant now)
     const ClusterSnapshot snapshot = engine_.snapshot();
     const Offset next = snapshot.source.nextOffset;
     if (snapshot.state != EngineState::kRunning || snapshot.nodes.empty() || next == 0) return;
+    // The autoscaler refuses commands before its first tick.
+    if (stream_.scenario.name == kDailyPeakScenario && snapshot.capacity.nowMs == 0) return;
     const Nanos streamTime = madeStream(stream_)->timeOf(next);
     zero_ = now - streamTime;
     script_.emplace(stream_.scenario, static_cast<std::uint32_t>(snapshot.nodes.size()),
