@@ -54,9 +54,9 @@ RaftSnapshot ControlMember::view() const
     view.terms = raft_->terms().all();
     view.leader = core.leader().value_or(MemberId{}).value;
     // The view counts changes of the shard map, the replication its own entries: a member is as far
-    // behind the one as it is behind the other.
+    // behind the one as it is behind the other. Uncommitted entries count in neither.
     const auto reached = [&](LogIndex match) {
-        const LogIndex behind = self.log.last().index - std::min(match, self.log.last().index);
+        const LogIndex behind = self.commit - std::min(match, self.commit);
         return view.commit - std::min(behind, view.commit);
     };
     // It applies nothing that it has not stored.
