@@ -32,6 +32,29 @@ void trimFront(std::vector<T>& values, std::size_t keep)
     values.erase(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(drop));
 }
 
+// A node may be back before a sample has seen it dead, so recoveries are evidence too.
+std::optional<TimelineMark> missingLossMark(const SnapshotHistory& history,
+                                            const RecoverySnapshot& recovery,
+                                            const std::vector<TimelineMark>& marks)
+{
+    constexpr double kSameLossMs = 1000;
+    if (recovery.cause != RestoreCause::kNodeKilled && recovery.cause != RestoreCause::kNodeSilent)
+        return std::nullopt;
+    const WallMillis lostMs = recovery.wallMs - recovery.totalMs;
+    const auto& samples = history.samples(recovery.shard);
+    const auto after = firstAfter(samples, lostMs);
+    if (after == samples.begin()) return std::nullopt;
+    const TimelineMark mark{.kind = TimelineMarkKind::kNodeLost,
+                            .timeMs = static_cast<double>(lostMs),
+                            .number = std::prev(after)->node.value};
+    const bool known = std::ranges::any_of(marks, [&](const TimelineMark& one) {
+        return one.kind == mark.kind && one.number == mark.number
+               && one.timeMs > mark.timeMs - kSameLossMs
+               && one.timeMs < static_cast<double>(recovery.wallMs) + kSameLossMs;
+    });
+    return known ? std::nullopt : std::optional(mark);
+}
+
 }  // namespace
 
 std::optional<std::size_t> TimelineScene::laneOf(ShardId shard) const
@@ -161,6 +184,7 @@ void TimelineScene::observeMoves(const SnapshotHistory& history)
     for (auto recovery = samplesUntilMs_ == 0 ? recoveries.begin() : news;
          recovery != recoveries.end(); ++recovery) {
         recoverySeq_ = recovery->seq;
+        if (const auto mark = missingLossMark(history, *recovery, marks_)) addMark(*mark);
         auto& known = lane(recovery->shard).recoveries;
         known.push_back(*recovery);
         trimFront(known, kMovesPerLaneMax);

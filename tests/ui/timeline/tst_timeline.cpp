@@ -129,6 +129,7 @@ private Q_SLOTS:
     void scene_overItsBound_dropsTheOldest();
     void scene_ofAnotherEngine_startsEmpty();
     void scene_nodeLostAndTermChanged_marksThem();
+    void scene_nodeBackBetweenSamples_isMarkedOnce();
     void levelOfDetail_manyBarsPerPixel_givesOneBoxPerPixel();
     void levelOfDetail_zoomedIn_showsThePhases();
     void hitTest_nearABar_findsTheNearest();
@@ -285,6 +286,29 @@ void TimelineTest::scene_nodeLostAndTermChanged_marksThem()
     QCOMPARE(scene.marks()[0].kind, TimelineMarkKind::kTermChange);
     QCOMPARE(scene.marks()[1].kind, TimelineMarkKind::kNodeLost);
     QCOMPARE(scene.marks()[1].number, std::uint64_t{2});
+}
+
+void TimelineTest::scene_nodeBackBetweenSamples_isMarkedOnce()
+{
+    ClusterSnapshot snapshot = snapshotOf(2, 1'800'000'000'000);
+    for (ShardSnapshot& shard : snapshot.shards)
+        shard.node = NodeId{2};
+    SnapshotHistory history;
+    history.add(snapshot);
+    ++snapshot.seq;
+    snapshot.wallMs += 100;
+    for (const ShardSnapshot& shard : snapshot.shards)
+        snapshot.recoveries.push_back({.seq = shard.id.value + 1U,
+                                       .wallMs = snapshot.wallMs,
+                                       .shard = shard.id,
+                                       .cause = RestoreCause::kNodeKilled,
+                                       .totalMs = 40});
+    history.add(snapshot);
+    TimelineScene scene;
+    scene.observe(history, snapshot);
+    QCOMPARE(scene.marks().size(), std::size_t{1});
+    QCOMPARE(scene.marks()[0].kind, TimelineMarkKind::kNodeLost);
+    QCOMPARE(scene.marks()[0].number, std::uint64_t{2});
 }
 
 void TimelineTest::levelOfDetail_manyBarsPerPixel_givesOneBoxPerPixel()
