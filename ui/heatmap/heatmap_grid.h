@@ -21,6 +21,7 @@ public:
         WallMillis toMs = 0;
         WallMillis stepMs = 1000;  // of a column; columns begin at whole steps
         std::vector<float> forecast = {};  // of each row, while a future moment is shown
+        std::vector<NodeId> nodes = {};    // of each row
         friend bool operator==(const Shown&, const Shown&) = default;
     };
 

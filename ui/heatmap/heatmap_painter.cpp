@@ -76,6 +76,9 @@ void HeatmapPainter::paintRows(std::optional<std::size_t> chosen) const
         painter.setPen(row == chosen ? tokens.text : tokens.textSoft);
         painter.drawText(name.adjusted(space::kAroundPanel, 0, 0, 0), Qt::AlignVCenter,
                          shardName(shown.rows[row]));
+        if (row < shown.nodes.size())
+            painter.drawText(name.adjusted(0, 0, -space::kInCard, 0),
+                             Qt::AlignRight | Qt::AlignVCenter, nodeName(shown.nodes[row]));
     }
 }
 

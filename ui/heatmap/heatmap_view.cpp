@@ -59,6 +59,18 @@ std::vector<float> forecastColumn(const ClusterSnapshot& future, const HeatmapGr
     return values;
 }
 
+// Empty if one of the shards does not exist at that moment.
+std::vector<NodeId> nodesOfRows(const ClusterSnapshot& snapshot, const std::vector<ShardId>& rows)
+{
+    std::vector<NodeId> nodes;
+    for (const ShardId id : rows) {
+        const auto shard = std::ranges::lower_bound(snapshot.shards, id, {}, &ShardSnapshot::id);
+        if (shard == snapshot.shards.end() || shard->id != id) return {};
+        nodes.push_back(shard->node);
+    }
+    return nodes;
+}
+
 }  // namespace
 
 HeatmapView::HeatmapView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
@@ -190,6 +202,7 @@ HeatmapGrid::Shown HeatmapView::wanted(const ClusterSnapshot& snapshot) const
                       && order_->currentIndex() == kHighestFirst
                       && order_->property("sorted").toInt() == metric_->currentIndex() + 1;
     shown.rows = !zoomedRows_.empty() ? zoomedRows_ : same ? before.rows : rowsInOrder(snapshot);
+    shown.nodes = nodesOfRows(snapshot, shown.rows);
     if (bridge_.showsFuture()) shown.forecast = forecastColumn(snapshot, shown);
     return shown;
 }

@@ -21,7 +21,7 @@ public:
         std::size_t column = 0;
         friend bool operator==(const Cell&, const Cell&) = default;
     };
-    static constexpr int kLabels = 96;  // left of the cells
+    static constexpr int kLabels = 156;  // left of the cells
     static constexpr int kTimes = 20;   // above them
 
     explicit HeatmapWidget(const Theme& theme, QWidget* parent = nullptr);
