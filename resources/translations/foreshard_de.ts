@@ -371,7 +371,6 @@
     <message><source>Demo</source><translation>Demo</translation></message>
     <message><source>Detect</source><translation>Erkennen</translation></message>
     <message><source>Detected</source><translation>Erkannt</translation></message>
-    <message><source>✕ crashed</source><translation>✕ abgestürzt</translation></message>
     <message><source>Discard</source><translation>Verwerfen</translation></message>
     <message><source>Dismiss</source><translation>Schließen</translation></message>
     <message><source>off</source><translation>aus</translation></message>
@@ -952,8 +951,11 @@
     <message><source>Prepare %1</source><translation>%1 vorbereiten</translation></message>
     <message><source>Scale from %1 nodes to 1</source><translation>Von %1 Knoten auf 1 skalieren</translation></message>
     <message><source>There is no forecast while the job is not running.</source><translation>Solange der Job nicht läuft, gibt es keine Prognose.</translation></message>
-    <message><source>Load is forecast to peak at %1 around %2 UTC, in %3.</source><translation>Lastspitze von %1 gegen %2 UTC erwartet, in %3.</translation></message>
-    <message><source>Load is forecast to fall to %1 by %2 UTC, in %3.</source><translation>Die Last fällt laut Prognose bis %2 UTC auf %1, in %3.</translation></message>
+    <message><source>%1 simulated time</source><translation>%1 simulierter Zeit</translation></message>
+    <message><source>Nodes, up to %1</source><translation>Knoten, bis zu %1</translation></message>
+    <message><source>Fix the error shown above, then try again.</source><translation>Beheben Sie den oben genannten Fehler und versuchen Sie es erneut.</translation></message>
+    <message><source>Load is forecast to peak at %1 around %2, in %3.</source><translation>Lastspitze von %1 gegen %2 erwartet, in %3.</translation></message>
+    <message><source>Load is forecast to fall to %1 by %2, in %3.</source><translation>Die Last fällt laut Prognose bis %2 auf %1, in %3.</translation></message>
     <message><source>In progress: %1, ready around %2.</source><translation>Läuft: %1, bereit gegen %2.</translation></message>
     <message><source>Next action: %1 around %2.</source><translation>Nächste Aktion: %1 gegen %2.</translation></message>
     <message><source>Nothing yet</source><translation>Noch nichts</translation></message>

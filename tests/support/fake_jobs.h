@@ -21,6 +21,7 @@ struct FakeJobs final : JobService {
     StreamPreview sample;
     JobPlan need{JobNeed::kResume};
     QStringList calls;
+    bool damaged = false;
 
     std::vector<JobStatus> jobs() override { return {state}; }
     JobStatus status(const SavedCluster& entry) override
@@ -28,7 +29,11 @@ struct FakeJobs final : JobService {
         return entry.where == job.file ? state : JobStatus{entry};
     }
     std::shared_ptr<const ClusterSnapshot> watch(const std::string&) override { return live; }
-    Result<JobDraft> load(const SavedCluster&) override { return job; }
+    Result<JobDraft> load(const SavedCluster&) override
+    {
+        if (damaged) return Error{Errc::kInvalid, state.error};
+        return job;
+    }
     std::string unusedDataDirectory(const std::string& name) override { return "/data/" + name; }
     Work<StreamPreview> preview(const std::string&, const FileForm&) override
     {

@@ -13,7 +13,8 @@ inline bool showsText(const QWidget& widget, const QString& part)
 {
     const auto labels = widget.findChildren<QLabel*>();
     return std::any_of(labels.begin(), labels.end(), [&](const QLabel* label) {
-        return label->isVisibleTo(&widget) && label->text().contains(part);
+        return label->isVisibleTo(&widget)
+               && label->text().replace(QChar::Nbsp, u' ').contains(part);
     });
 }
 
@@ -21,7 +22,7 @@ inline bool showsText(const QWidget& widget, const QString& part)
 inline QString figure(const QWidget& widget, const QString& name)
 {
     for (const QLabel* label : widget.findChildren<QLabel*>())
-        if (label->accessibleName() == name) return label->text();
+        if (label->accessibleName() == name) return label->text().replace(QChar::Nbsp, u' ');
     return QStringLiteral("no such figure");
 }
 

@@ -87,6 +87,7 @@ QString conditionText(Condition condition)
         case Condition::kFinished:
             return tr("\u2713 finished");
         case Condition::kFailed:
+        case Condition::kDead:  // the files do not tell a crash from an error
             return tr("\u2715 failed");
         case Condition::kLate:
             return tr("\u25CC delayed");
@@ -94,8 +95,6 @@ QString conditionText(Condition condition)
             return tr("\u2715 disconnected");
         case Condition::kStopped:
             return tr("\u25A0 stopped");
-        case Condition::kDead:
-            return tr("\u2715 crashed");
         case Condition::kRecorded:
             return tr("\u25A0 recording");
         case Condition::kElsewhere:

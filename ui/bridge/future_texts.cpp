@@ -151,8 +151,8 @@ QString nextExpectedText(const ClusterSnapshot& now)
                  roundedSpanText((curve.back().wallMs - now.wallMs) * time.speed()));
     }
     const QString text = turn->p50 > curve.front().p50
-                             ? QObject::tr("Load is forecast to peak at %1 around %2 UTC, in %3.")
-                             : QObject::tr("Load is forecast to fall to %1 by %2 UTC, in %3.");
+                             ? QObject::tr("Load is forecast to peak at %1 around %2, in %3.")
+                             : QObject::tr("Load is forecast to fall to %1 by %2, in %3.");
     // The distant points of the curve are half an hour apart.
     const std::int64_t inMs = (turn->wallMs - now.wallMs) * time.speed();
     const std::int64_t unitMs =
@@ -160,7 +160,11 @@ QString nextExpectedText(const ClusterSnapshot& now)
     const auto rounded = [unitMs](std::int64_t ms) {
         return ms < 2 * unitMs ? ms : (ms + unitMs / 2) / unitMs * unitMs;
     };
-    return text.arg(nodeLoadText(turn->p50), clockMinuteText(rounded(time.toClock(turn->wallMs))),
+    // A compressed clock differs from the UTC clock in the header.
+    const QString clock =
+        time.speed() > 1 ? QObject::tr("%1 simulated time") : QStringLiteral("%1 UTC");
+    return text.arg(nodeLoadText(turn->p50),
+                    clock.arg(clockMinuteText(rounded(time.toClock(turn->wallMs)))),
                     roundedSpanText(rounded(inMs)));
 }
 

@@ -1,6 +1,7 @@
 #include "ui/cluster/wrapped_rows.h"
 
 #include "ui/theme/tokens.h"
+#include "ui/theme/unit_wrap.h"
 
 #include <QHeaderView>
 #include <QScrollBar>
@@ -11,6 +12,16 @@
 
 namespace foreshard::ui {
 namespace {
+
+class UnitKeepingDelegate final : public QStyledItemDelegate {
+public:
+    using QStyledItemDelegate::QStyledItemDelegate;
+
+    QString displayText(const QVariant& value, const QLocale& locale) const override
+    {
+        return keepUnits(QStyledItemDelegate::displayText(value, locale));
+    }
+};
 
 void fitRowsInView(QTableView& table, const QList<int>& columns)
 {
@@ -23,7 +34,7 @@ void fitRowsInView(QTableView& table, const QList<int>& columns)
         int height = space::kRowHeight;
         for (const int column : columns) {
             const QRect room(0, 0, table.columnWidth(column) - kCellPadding, 0);
-            const QString text = table.model()->index(row, column).data().toString();
+            const QString text = keepUnits(table.model()->index(row, column).data().toString());
             height = std::max(height, metrics.boundingRect(room, Qt::TextWordWrap, text).height()
                                           + space::kInCard);
         }
@@ -35,7 +46,7 @@ void fitRowsInView(QTableView& table, const QList<int>& columns)
 
 void wrapRows(QTableView* table, const QList<int>& columns)
 {
-    table->setItemDelegate(new QStyledItemDelegate(table));
+    table->setItemDelegate(new UnitKeepingDelegate(table));
     table->setWordWrap(true);
     table->setVerticalScrollMode(QAbstractItemView::ScrollPerPixel);
     auto* soon = new QTimer(table);

@@ -11,9 +11,8 @@ namespace {
 QString nodeChangeLabel(const PlannedAction& action)
 {
     if (action.kind == CapacityActionKind::kPrepareShard) return u' ' + shardName(action.shard);
-    return action.toNodes > action.fromNodes
-               ? QStringLiteral("+%1").arg(action.toNodes - action.fromNodes)
-               : QStringLiteral("\u2212%1").arg(action.fromNodes - action.toNodes);
+    // Differences would not add up when a crowded chart leaves a mark out.
+    return QStringLiteral("%1\u2192%2").arg(action.fromNodes).arg(action.toNodes);
 }
 
 void addPastLines(const CapacitySnapshot& capacity, ForecastScene& scene)
@@ -53,13 +52,15 @@ std::vector<PlannedAction> mergedActions(const ClusterSnapshot& now, std::int64_
 {
     const std::int64_t nowMs = now.capacity.nowMs;
     std::vector<PlannedAction> merged;
+    std::int64_t previousMs = 0;
     const auto add = [&](const PlannedAction& next) {
         const PlannedAction* last = merged.empty() ? nullptr : &merged.back();
         if (last != nullptr && last->kind == next.kind && last->shard == next.shard
-            && next.atMs - last->atMs < mergeMs && (last->atMs > nowMs) == (next.atMs > nowMs))
+            && next.atMs - previousMs < mergeMs && (last->atMs > nowMs) == (next.atMs > nowMs))
             merged.back().toNodes = next.toNodes;
         else
             merged.push_back(next);
+        previousMs = next.atMs;
     };
     for (const CapacityAction& one : now.capacity.actions) {
         if (one.kind != CapacityActionKind::kPrepareShard)
@@ -140,7 +141,7 @@ ForecastScene capacityScene(const ClusterSnapshot& now, std::int64_t pastMs, std
                       [&](const FuturePoint& one) { return one.wallMs >= last.wallMs; })
         > 0)
         scene.future.push_back(last);
-    scene.marks = forecastMarks(now, scene.range.lengthMs() / 16);
+    scene.marks = forecastMarks(now, scene.range.lengthMs() / 24);
     for (ForecastMark& mark : scene.marks)
         mark.atMs = time.toClock(mark.atMs);
     return scene;

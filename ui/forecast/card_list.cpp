@@ -1,5 +1,6 @@
 #include "ui/forecast/card_list.h"
 
+#include "ui/theme/unit_wrap.h"
 #include "ui/widgets/forecast_band.h"
 
 #include <QBoxLayout>
@@ -12,7 +13,7 @@ namespace {
 
 void showUnlessEmpty(QLabel* label, const QString& text)
 {
-    label->setText(text);
+    label->setText(keepUnits(text));
     label->setVisible(!text.isEmpty());
 }
 

@@ -4,6 +4,7 @@
 #include "ui/forecast/forecast_chart_panel.h"
 #include "ui/forecast/proposal_panel.h"
 #include "ui/theme/formatting.h"
+#include "ui/theme/unit_wrap.h"
 #include "ui/widgets/rehearsal_card.h"
 
 #include <QAction>
@@ -121,15 +122,15 @@ void ForecastView::refresh()
 void ForecastView::refreshHeadlines()
 {
     const SnapshotPtr now = origin();
-    expected_->setText(now ? nextExpectedText(*now)
+    expected_->setText(now ? keepUnits(nextExpectedText(*now))
                            : tr("There is no forecast without a connection to a running job."));
-    action_->setText(now ? nextActionText(*now) : QString());
+    action_->setText(now ? keepUnits(nextActionText(*now)) : QString());
     const SnapshotPtr& shown = bridge_.snapshot();
     const bool known = now || (shown && shown->capacity.nowMs != 0);
     const PredictionSavings savings =
         known ? savingsOf(now ? *now : *shown) : PredictionSavings{unknownText(), {}};
     saved_->setText(savings.figure);
-    savedDetail_->setText(savings.detail);
+    savedDetail_->setText(keepUnits(savings.detail));
 }
 
 void ForecastView::refreshTabs()

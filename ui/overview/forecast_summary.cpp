@@ -2,6 +2,7 @@
 
 #include "ui/bridge/future_texts.h"
 #include "ui/theme/formatting.h"
+#include "ui/theme/unit_wrap.h"
 #include "ui/widgets/figure_label.h"
 
 #include <QToolButton>
@@ -39,9 +40,9 @@ void ForecastSummary::refresh(const EngineBridge& bridge)
     const bool present = bridge.live() && !bridge.rewound();
     const bool running =
         present && now.state != EngineState::kDone && now.state != EngineState::kFailed;
-    next_->setText(running ? nextExpectedText(now)
+    next_->setText(running ? keepUnits(nextExpectedText(now))
                            : tr("Shown for a running job, in the live view."));
-    saved_->setText(present ? savedText(now) : unknownText());
+    saved_->setText(present ? keepUnits(savedText(now)) : unknownText());
 }
 
 }  // namespace foreshard::ui

@@ -166,7 +166,11 @@ void JobActions::confirm(const Change& change, bool guarded, const std::function
 
 void JobActions::report(const Status& status)
 {
-    if (!status.ok()) Q_EMIT noted(jobMessage(status.error().message), true);
+    if (status.ok()) return;
+    const std::string& message = status.error().message;
+    const bool shown = target_.state == JobState::kFailed && target_.error.ends_with(message);
+    Q_EMIT noted(shown ? tr("Fix the error shown above, then try again.") : jobMessage(message),
+                 true);
 }
 
 }  // namespace foreshard::ui

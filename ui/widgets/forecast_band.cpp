@@ -20,7 +20,7 @@ ForecastBand::ForecastBand(const Theme& theme, QWidget* parent, ForecastDetail d
 
 QSize ForecastBand::sizeHint() const
 {
-    return detail_ == ForecastDetail::kSketch ? QSize(80, 96) : QSize(240, 180);
+    return detail_ == ForecastDetail::kSketch ? QSize(80, 116) : QSize(240, 180);
 }
 
 void ForecastBand::setScene(ForecastScene scene)

@@ -65,6 +65,15 @@ double highestValueOf(const SceneLine& line)
 
 }  // namespace
 
+QString realTimeLabel(std::int64_t offsetMs, std::int64_t stepMs)
+{
+    const QString sign = offsetMs < 0 ? QStringLiteral("\u2212") : QStringLiteral("+");
+    const std::int64_t ms = std::abs(offsetMs);
+    if (stepMs < 1000) return sign + formatMillis(static_cast<double>(ms));
+    if (stepMs < 60'000) return sign + QStringLiteral("%1 s").arg((ms + 500) / 1000);
+    return sign + QStringLiteral("%1 min").arg((ms + 30'000) / 60'000);
+}
+
 ForecastPainter::ForecastPainter(const ForecastScene& scene, const Theme& theme,
                                  ForecastDetail detail, QSize size)
     : scene_(scene),
@@ -76,8 +85,16 @@ ForecastPainter::ForecastPainter(const ForecastScene& scene, const Theme& theme,
       plot_(QPointF(), size)
 {
     chooseScale();
-    if (detail == ForecastDetail::kSketch) return;
     const int row = metrics_.height() + space::kUnit;
+    if (detail == ForecastDetail::kSketch) {
+        legendTop_ = size.height() - 2 * row;
+        plot_.setBottom(legendTop_);
+        legend_ = {{QObject::tr("Nodes, up to %1").arg(highestValueOf(scene.capacity) / kOneNode),
+                    tokens_.accent, Qt::SolidLine},
+                   {QObject::tr("Load"), tokens_.actual, Qt::SolidLine}};
+        legend_.back().place = {0, metrics_.height()};
+        return;
+    }
     const bool full = detail == ForecastDetail::kFull;
     legendTop_ = size.height() - placeLegend();
     const int axisRows = !full ? 1 : scene.speed > 1 ? 3 : 2;
@@ -191,10 +208,8 @@ void ForecastPainter::paint(QPainter& painter) const
         painter.drawText(QRect({}, size_), Qt::AlignCenter | Qt::TextWordWrap, scene_.emptyText);
         return;
     }
-    if (detail_ != ForecastDetail::kSketch) {
-        paintAxes(painter);
-        paintLegend(painter);
-    }
+    if (detail_ != ForecastDetail::kSketch) paintAxes(painter);
+    paintLegend(painter);
     if (scene_.nowMs)
         paintFutureZone(painter, theme_,
                         {QPointF(xOf(*scene_.nowMs), plot_.top()), plot_.bottomRight()});
@@ -248,10 +263,10 @@ void ForecastPainter::paintAxes(QPainter& painter) const
     painter.setPen(tokens_.loadMedium);
     painter.drawText(QRectF(0, caption.top(), plot_.left(), row), Qt::AlignVCenter,
                      QObject::tr("Real time"));
+    const std::int64_t stepMs = ticks.size() > 1 ? ticks[1].atMs - ticks[0].atMs : 0;
     for (const TimeTick& tick : ticks) {
-        const std::int64_t seconds = (tick.atMs - scene_.nowMs.value_or(0)) / scene_.speed / 1000;
-        const QString sign = seconds < 0 ? QStringLiteral("\u2212") : QStringLiteral("+");
-        label(tick.atMs, 1, sign + roundedSpanText(1000 * std::abs(seconds)));
+        const std::int64_t offsetMs = tick.atMs - scene_.nowMs.value_or(0);
+        label(tick.atMs, 1, realTimeLabel(offsetMs / scene_.speed, stepMs / scene_.speed));
     }
     caption.translate(0, row);
     painter.fillRect(caption.adjusted(0, 0, 0, -2), translucent(tokens_.loadMedium, 0.12F));
@@ -342,9 +357,10 @@ void ForecastPainter::paintMarks(QPainter& painter) const
         if (mark.kind <= ForecastMarkKind::kEvent)
             painter.fillRect(QRectF(x, plot_.top(), 1, plot_.height()),
                              translucent(look.ink, 0.25F));
-        // Changes of the shard map have a lane of their own, at the bottom.
-        const double top =
-            mark.kind >= ForecastMarkKind::kProposal ? plot_.bottom() - row : plot_.top() - row;
+        // Failures and changes of the shard map have lanes of their own.
+        double top = plot_.top() - row;
+        if (mark.kind == ForecastMarkKind::kFailure) top = plot_.top();
+        if (mark.kind >= ForecastMarkKind::kProposal) top = plot_.bottom() - row;
         for (const QString& text : {QString(look.glyph + mark.label), look.glyph}) {
             const QRectF box(x - metrics_.horizontalAdvance(look.glyph) / 2.0, top,
                              metrics_.horizontalAdvance(text) + 2, row);

@@ -61,4 +61,7 @@ private:
     QRectF plot_;
 };
 
+// "+110 s", in a unit small enough to distinguish labels that are `stepMs` apart.
+QString realTimeLabel(std::int64_t offsetMs, std::int64_t stepMs);
+
 }  // namespace foreshard::ui

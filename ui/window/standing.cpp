@@ -4,6 +4,8 @@
 #include "ui/theme/formatting.h"
 #include "ui/widgets/time_axis.h"
 
+#include <QRegularExpression>
+
 #include <algorithm>
 
 namespace foreshard::ui {
@@ -136,6 +138,19 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
     return {QObject::tr("An engine is running on this directory. These are its files at %1.")
                 .arg(shown),
             false, QObject::tr("Connect")};
+}
+
+QString replyNewsText(const QString& asked, QString answer)
+{
+    if (answer.startsWith(asked, Qt::CaseInsensitive)) return asked + answer.mid(asked.size());
+    // "shard 0: ", then possibly "node 0 to node 1, ", in any language.
+    static const QRegularExpression kSubject(
+        QStringLiteral(R"(^(\w+ \d+): (?:\w+ \d+ \S+ \w+ \d+, )?)"));
+    const QRegularExpressionMatch subject = kSubject.match(answer);
+    if (subject.hasMatch()
+        && QString(asked + u' ').contains(QString(subject.captured(1) + u' '), Qt::CaseInsensitive))
+        answer.remove(0, subject.capturedLength());
+    return QObject::tr("%1: %2").arg(asked, answer);
 }
 
 QString quietTextOf(const SnapshotHistory& history)

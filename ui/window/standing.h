@@ -12,6 +12,9 @@ namespace foreshard::ui {
 StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
                                       const std::vector<Happening>& marks);
 
+// A command and its answer, without the parts of the answer that repeat the command.
+QString replyNewsText(const QString& asked, QString answer);
+
 // The newest event.
 QString quietTextOf(const SnapshotHistory& history);
 

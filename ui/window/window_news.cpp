@@ -83,11 +83,9 @@ void WindowNews::handleReply(const CommandReply& reply)
     }
     // The answers of a search belong to the correlation view.
     if (reply.segmentsAsked > 0 || asked.isEmpty()) return;
-    // The log index is in the audit list. Some answers repeat the command's name.
+    // The log index is in the audit list.
     const QString answer = reply.message.empty() ? tr("done") : engineText(reply.message);
-    const bool repeats = answer.startsWith(asked, Qt::CaseInsensitive);
-    parts_.messages->showNews(repeats ? asked + answer.mid(asked.size())
-                                      : tr("%1: %2").arg(asked, answer));
+    parts_.messages->showNews(replyNewsText(asked, answer));
 }
 
 }  // namespace foreshard::ui

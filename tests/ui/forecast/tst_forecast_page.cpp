@@ -5,6 +5,7 @@
 #include "ui/forecast/card_list.h"
 #include "ui/forecast/forecast_chart_panel.h"
 #include "ui/forecast/forecast_view.h"
+#include "ui/theme/unit_wrap.h"
 
 #include <QAction>
 #include <QApplication>
@@ -103,7 +104,7 @@ private Q_SLOTS:
         QCOMPARE(scene.leadMs, 1'800'000);
         QCOMPARE(sceneValueAt(scene.planned, afterNoon(119)), 4 * kOneNode);
         QCOMPARE(sceneValueAt(scene.planned, afterNoon(120)), 7 * kOneNode);
-        QVERIFY(showsText(stage.view, u"peak at 6 nodes around 15:00 UTC, in 3 h"_s));
+        QVERIFY(showsText(stage.view, u"peak at 6 nodes around 15:00 simulated time, in 3 h"_s));
         const ForecastPainter layout(scene, stage.theme, ForecastDetail::kFull,
                                      stage.chart().size());
         QVERIFY(stage.chart()
@@ -163,7 +164,23 @@ private Q_SLOTS:
     {
         ClusterSnapshot now = noonSnapshot();
         now.capacity.planned.push_back({.atMs = afterNoon(95), .fromNodes = 7, .toNodes = 9});
-        QCOMPARE(std::ranges::count(forecastMarks(now, 600'000), u"+5"_s, &ForecastMark::label), 1);
+        now.capacity.planned.push_back({.atMs = afterNoon(101), .fromNodes = 9, .toNodes = 10});
+        const std::vector<ForecastMark> marks = forecastMarks(now, 600'000);
+        QCOMPARE(std::ranges::count(marks, u"4\u219210"_s, &ForecastMark::label), 1);
+    }
+
+    void realTimeLabels_ofNeighbouringTicks_differ()
+    {
+        QCOMPARE(realTimeLabel(110'000, 18'000), u"+110 s"_s);
+        QCOMPARE(realTimeLabel(128'000, 18'000), u"+128 s"_s);
+        QCOMPARE(realTimeLabel(1500, 500), u"+1.50 s"_s);
+        QCOMPARE(realTimeLabel(-170'000, 180'000), u"\u22123 min"_s);
+    }
+
+    void wrappedText_keepsNumbersWithTheirUnits()
+    {
+        QCOMPARE(keepUnits(u"node 1 has 7 % for 5 min."_s),
+                 u"node 1 has 7\u00A0% for 5\u00A0min."_s);
     }
 
     void sentence_beforeAQuietPeriod_namesThePeakAfterIt()

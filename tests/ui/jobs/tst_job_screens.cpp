@@ -10,6 +10,7 @@
 #include "ui/views/results_view.h"
 #include "ui/window/cluster_window.h"
 #include "ui/window/command_palette.h"
+#include "ui/window/standing.h"
 
 #include <QComboBox>
 #include <QListWidget>
@@ -118,6 +119,27 @@ private Q_SLOTS:
         QCOMPARE(sourceLagText(live), QStringLiteral("0.3 s"));
         s.jobs.live.reset();
         QVERIFY(soon([&] { return s.cell(1, 2) == u"No answer"; }));
+    }
+
+    void resume_ofADamagedJob_showsTheErrorOnce()
+    {
+        Screens s;
+        s.jobs.damaged = true;
+        s.jobs.state.state = JobState::kFailed;
+        s.jobs.state.error = "line 3 is invalid";
+        const StartPage& page = s.page();
+        QVERIFY(press(page, "Resume") && says(page, "Fix the error shown above"));
+        QCOMPARE(std::ranges::count(page.findChildren<QLabel*>(),
+                                    QStringLiteral("line 3 is invalid"), &QLabel::text),
+                 1);
+    }
+
+    void news_ofAMove_namesTheShardOnce()
+    {
+        const QString asked = QStringLiteral("Move shard 10 to node 1");
+        QCOMPARE(replyNewsText(asked, QStringLiteral("shard 10: node 0 to node 1, replaying 7")),
+                 QStringLiteral("Move shard 10 to node 1: replaying 7"));
+        QVERIFY(replyNewsText(asked, QStringLiteral("shard 1: busy")).endsWith(u"shard 1: busy"));
     }
 
     void startPage_connectsWithNameAndMode()

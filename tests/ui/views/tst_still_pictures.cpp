@@ -67,7 +67,7 @@ void StillPicturesTest::window_ofEachSight_saysWhatItIs_data()
     QTest::addColumn<QString>("hint");
     QTest::newRow("ended") << EngineSight::kEnded << "stopped"
                            << "";
-    QTest::newRow("killed") << EngineSight::kKilled << "crashed"
+    QTest::newRow("killed") << EngineSight::kKilled << "failed"
                             << "did not shut down cleanly";
     QTest::newRow("elsewhere") << EngineSight::kElsewhere << "running, not connected"
                                << "without an address";
