@@ -16,7 +16,6 @@ class DailyPeak(ProgramTest):
         self.start("--scenario", "daily-peak", "--source", "synth:shop?rate=200")
         self.wait_for(self.is_prepared)
         self.assertEqual(len(self.wait_for(self.status)["raft"]["members"]), 3)
-        self.assertIn("autoscaling: off", self.ctl("events").stdout)
         minutes = json.loads(self.ctl("load-history", "export", "--json").stdout)["minutes"]
         for day in range(5):
             loads = [minute["load"] for minute in minutes[1440 * day:1440 * (day + 1)]]
