@@ -638,7 +638,7 @@
     <message><source>Late rows</source><translation>Verspätet</translation></message>
     <message><source>%1 more operators</source><translation>%1 weitere Operatoren</translation></message>
     <message><source>Details are on the Operators tab</source><translation>Details im Reiter Operatoren</translation></message>
-    <message><source>Kept in the data directory</source><translation>Im Datenverzeichnis gespeichert</translation></message>
+    <message><source>In the data directory</source><translation>Im Datenverzeichnis</translation></message>
     <message><source>no sink</source><translation>keine Senke</translation></message>
     <message><source>Sinks</source><translation>Senken</translation></message>
     <message><source>not writing</source><translation>schreibt nicht</translation></message>

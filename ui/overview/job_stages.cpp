@@ -121,7 +121,7 @@ JobStage sinkStage(const SinkSnapshot& sink, StageMoment moment)
     JobStage stage;
     if (sink.uri.empty()) {
         stage.title = QObject::tr("Results");
-        stage.details = QStringList{QObject::tr("Kept in the data directory")};
+        stage.details = QStringList{QObject::tr("In the data directory")};
         stage.state = moment == StageMoment::kNow ? QObject::tr("no sink") : QString();
         stage.view = QStringLiteral("results");
         return stage;

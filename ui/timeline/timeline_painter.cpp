@@ -437,13 +437,15 @@ void TimelinePainter::paintMarks(QPainter& painter)
         const QColor& ink = lost ? tokens_.text : tokens_.accent;
         painter.setPen(QPen{ink, 1, Qt::DashLine});
         const double line = area.left() + std::round(x) + 0.5;
-        painter.drawLine(QPointF{line, area.top() - kMarkRow}, QPointF{line, area.bottom()});
         const auto hasLabelNear = [&](const Outage& one) {
             constexpr double kLabelPixels = 160;
             return x > time_.toX(static_cast<double>(one.fromMs)) - kLabelPixels
                    && x < time_.toX(static_cast<double>(one.toMs)) + kLabelPixels;
         };
-        if (x < freeFrom || std::ranges::any_of(state_.outages, hasLabelNear)) continue;
+        const bool crowded = x < freeFrom || std::ranges::any_of(state_.outages, hasLabelNear);
+        painter.drawLine(QPointF{line, area.top() - (crowded ? 0 : kMarkRow)},
+                         QPointF{line, area.bottom()});
+        if (crowded) continue;
         const QString word = lost ? QObject::tr("\u2716 node %1 lost").arg(mark.number)
                                   : QObject::tr("term %1").arg(mark.number);
         painter.setPen(ink);

@@ -23,7 +23,7 @@ namespace foreshard::ui {
 namespace timeline_size {
 inline constexpr int kLabels = 200;
 inline constexpr int kRuler = 44;
-inline constexpr int kLaneMin = 28;
+inline constexpr int kLaneMin = 26;
 inline constexpr int kLaneMax = 44;
 }  // namespace timeline_size
 

@@ -44,6 +44,8 @@ std::optional<TimelineMark> missingLossMark(const SnapshotHistory& history,
     const auto& samples = history.samples(recovery.shard);
     const auto after = firstAfter(samples, lostMs);
     if (after == samples.begin()) return std::nullopt;
+    // If the shard moved between the two samples, either node may have failed.
+    if (after != samples.end() && after->node != std::prev(after)->node) return std::nullopt;
     const TimelineMark mark{.kind = TimelineMarkKind::kNodeLost,
                             .timeMs = static_cast<double>(lostMs),
                             .number = std::prev(after)->node.value};
