@@ -17,8 +17,9 @@ MemberPanel::MemberPanel(EngineBridge& bridge, const Theme& theme, QWidget* pare
       table_(makePlainTable(members_, QObject::tr("Members of the control log"), this))
 {
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
-    table_->horizontalHeader()->setSectionResizeMode(QHeaderView::ResizeToContents);
-    table_->horizontalHeader()->setSectionResizeMode(RaftMemberModel::kRole, QHeaderView::Stretch);
+    table_->horizontalHeader()->setSectionResizeMode(QHeaderView::Stretch);
+    constexpr int kWidestHeader = 106;
+    table_->setMinimumWidth(RaftMemberModel::kColumns * kWidestHeader);
     column().addWidget(table_);
     hint_ = addNote();
     transfer_ = addButton(QObject::tr("Make leader"), [this] {
