@@ -68,6 +68,10 @@ std::vector<PlannedAction> mergedActions(const ClusterSnapshot& now, std::int64_
     }
     for (const FutureAction& one : plannedActions(now))
         add(one.action);
+    // Where marks overlap, the first is drawn.
+    std::ranges::stable_sort(merged, std::greater<>(), [](const PlannedAction& one) {
+        return std::max(one.fromNodes, one.toNodes) - std::min(one.fromNodes, one.toNodes);
+    });
     return merged;
 }
 

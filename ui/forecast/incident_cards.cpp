@@ -28,7 +28,11 @@ QStringList milestoneRow(const QString& name, std::int64_t atMs, std::int64_t lo
     if (loadMs == 0 || atMs == loadMs) return {name, clockMinuteText(atMs)};
     const QString distance =
         atMs < loadMs ? QObject::tr("%1 ahead") : QObject::tr("%1 after the load");
-    return {name, clockMinuteText(atMs), distance.arg(roundedSpanText(std::abs(loadMs - atMs)))};
+    // A longer span is the difference of the two times shown, which have no seconds.
+    constexpr std::int64_t kMinute = CapacityTime::kMsPerMinute;
+    std::int64_t spanMs = std::abs(loadMs - atMs);
+    if (spanMs >= 2 * kMinute) spanMs = std::abs(loadMs / kMinute - atMs / kMinute) * kMinute;
+    return {name, clockMinuteText(atMs), distance.arg(roundedSpanText(spanMs))};
 }
 
 CardSide incidentSide(const CapacityIncident& incident, bool predicted)
@@ -45,6 +49,9 @@ CardSide incidentSide(const CapacityIncident& incident, bool predicted)
             std::max(scene.leastTop, capacityValue(std::max(sample.nodes, sample.reactiveNodes)));
         scene.range = {scene.actual.front().atMs, atMs};
     }
+    // A step at the right edge has no width, and would look like a spike.
+    if (const std::size_t count = scene.capacity.size(); count > 1)
+        scene.capacity.back().value = scene.capacity[count - 2].value;
     return {std::move(scene),
             QObject::tr("%1 late").arg(lateShareText(outcome.lateWork, outcome.work)) + u'\n'
                 + QObject::tr("%1 node-hours").arg(tenthsText(outcome.nodeHours)),

@@ -245,6 +245,16 @@ private Q_SLOTS:
         QVERIFY(incidentCards(now).at(0).lines.at(0).contains(u"missed the 1 s target"_s));
     }
 
+    void incidentCard_agreesWithItsTimes_andEndsWithoutASpike()
+    {
+        ClusterSnapshot now = noonSnapshot();
+        now.capacity.incidents[0].loadCameMs += 50'000;
+        now.capacity.incidents[0].samples.push_back({kNoon - 60, kOneNode, 0, 2, 2});
+        const ForecastCard card = incidentCards(now).at(0);
+        QCOMPARE(card.rows.at(1).back(), u"40 min ahead"_s);
+        QCOMPARE(card.sides.at(0).scene.capacity.back().value, 4 * kOneNode);
+    }
+
     void verdict_agreesWithItsFigures()
     {
         ClusterSnapshot now = noonSnapshot();
