@@ -56,11 +56,16 @@ def text_checks(files: list[str]) -> Iterator[Check]:
             yield Check(command, command.split() + paths, [".clang-format", *paths])
 
 
+def cache_folder() -> pathlib.Path:
+    home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
+    folder = pathlib.Path(home) / "foreshard-lint"
+    folder.mkdir(parents=True, exist_ok=True)
+    return folder
+
+
 class Runner:
-    def __init__(self, checks: list[Check]) -> None:
-        home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
-        self.cache = pathlib.Path(home) / "foreshard-lint"
-        self.cache.mkdir(parents=True, exist_ok=True)
+    def __init__(self, checks: list[Check], cache: pathlib.Path) -> None:
+        self.cache = cache
         self.versions = {tool: subprocess.check_output([tool, "--version"])
                          for tool in {check.command[0] for check in checks}}
 
@@ -88,9 +93,10 @@ class Runner:
 def main(root: str, build: str, jobs: str) -> int:
     os.chdir(root)
     files = new_files()
-    checks = [*text_checks(files), *tidy_checks(files, pathlib.Path(build))]
+    cache = cache_folder()
+    checks = [*text_checks(files), *tidy_checks(files, pathlib.Path(build), cache)]
     with concurrent.futures.ThreadPoolExecutor(int(jobs)) as pool:
-        outcomes = list(pool.map(Runner(checks).run, checks))
+        outcomes = list(pool.map(Runner(checks, cache).run, checks))
     print("lint: " + ", ".join(f"{outcomes.count(outcome)} {outcome}"
                                for outcome in ("passed", "cached", "failed")))
     return 1 if "failed" in outcomes else 0

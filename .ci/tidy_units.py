@@ -1,19 +1,23 @@
 """Groups new C++ files into translation units for clang-tidy.
 
-Most of clang-tidy's time goes into system headers, so the new files of one unity build unit are
+System headers are expensive to parse, so the new files of one unity build unit are
 checked together, with that unit's flags. A new header joins a unit of its folder.
 """
+import hashlib
 import json
 import os
 import pathlib
 import re
 import shlex
+import subprocess
 import sys
 from typing import Iterator, NamedTuple
 
 from lint_check import Check
 
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
+PLUGIN = ".ci/project_scope.cpp"
+PLUGIN_FLAGS = ["-std=c++17", "-isystem", "/usr/lib/llvm-14/include"]
 
 
 class Unit(NamedTuple):
@@ -36,7 +40,7 @@ def build_units(build: pathlib.Path) -> Iterator[Unit]:
 
 
 def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
-    built = sorted(build_units(build))
+    built = sorted([*build_units(build), Unit([PLUGIN], PLUGIN_FLAGS)])
     pending = {path for path in files if path.endswith((".c", ".cpp"))}
     units = []
     for unit in built:
@@ -69,7 +73,17 @@ def with_includes(paths: list[str]) -> list[str]:
     return found
 
 
-def tidy_checks(files: list[str], build: pathlib.Path) -> Iterator[Check]:
+def built_plugin(cache: pathlib.Path) -> pathlib.Path:
+    source = pathlib.Path(__file__).resolve().parents[1] / PLUGIN
+    plugin = cache / f"{hashlib.sha256(source.read_bytes()).hexdigest()}.so"
+    if not plugin.exists():
+        subprocess.run(["clang++", *PLUGIN_FLAGS, "-shared", "-fPIC", source, "-o", plugin],
+                       check=True)
+    return plugin
+
+
+def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path) -> Iterator[Check]:
+    plugin = built_plugin(cache)
     folder = build / "lint"
     folder.mkdir(exist_ok=True)
     for unit in lint_units(files, build):
@@ -80,5 +94,6 @@ def tidy_checks(files: list[str], build: pathlib.Path) -> Iterator[Check]:
         only_these = json.dumps([{"name": path} for path in unit.files])
         yield Check(f"clang-tidy on {' '.join(unit.files)}",
                     ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.",
-                     f"--line-filter={only_these}", str(source), "--", *unit.flags, "-w"],
+                     f"--load={plugin}", f"--line-filter={only_these}", str(source), "--",
+                     *unit.flags, "-w"],
                     [".clang-tidy", *with_includes(unit.files)])

@@ -12,10 +12,12 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 CLEAN = {"src/a.cpp": '#include "src/a.h"\n\nint twice(int value) { return 2 * value; }\n',
          "src/a.h": "#pragma once\n\nint twice(int value);\n"}
 NULL_READ = "int first()\n{\n    int* none = nullptr;\n    return *none;\n}\n"
+COPY = "#include <string>\n\nbool isEmpty(std::string text) { return text.empty(); }\n"
 UNTYPED = "def twice(value):\n    return 2 * value\n"
 PLANTED = (("src/a.cpp", "int  twice(int value) { return value; }\n", "clang-format-violations"),
            ("src/a.cpp", "int Twice(int value) { return value; }\n", "identifier-naming"),
            ("src/a.cpp", NULL_READ, "clang-analyzer-core.NullDereference"),
+           ("src/a.cpp", COPY, "performance-unnecessary-value-param"),
            ("src/b.h", "#pragma once\n\nint Thrice(int value);\n", "identifier-naming"),
            ("tests/tst_a.py", "import os\n", "F401"),
            ("src/tool.py", UNTYPED, "no-untyped-def"),
@@ -23,9 +25,15 @@ PLANTED = (("src/a.cpp", "int  twice(int value) { return value; }\n", "clang-for
 
 
 class Lint(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.root = cls.folder / "project"
+
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.root = self.folder / "project"
+        for cached in self.folder.glob("foreshard-lint/*"):
+            if cached.suffix != ".so":
+                cached.unlink()
 
     def lint(self, files, old=()):
         shutil.rmtree(self.root, ignore_errors=True)
