@@ -1,6 +1,7 @@
 """Every data directory in released/ still opens, and a newer format is refused."""
 import os
 import subprocess
+import time
 import unittest
 
 from program import PROGRAM
@@ -24,6 +25,22 @@ class ReleasedDirectories(ReleasedTest):
             with self.subTest(case):
                 self.unpack(case)
                 self.assert_resumes_exactly()
+
+    def test_stored_savepoint_restores(self):
+        self.unpack("format-3-savepoint/savepoint-killed")
+        restore = [PROGRAM, "ctl", "--connect", "ipc://ctl", "savepoint", "restore", "early"]
+        with subprocess.Popen([PROGRAM, "run", "--data", "d", *self.arguments, "--adopt-source",
+                               "--predictor", "off", "--listen", "ipc://ctl"],
+                              cwd=self.folder) as engine:
+            deadline = time.monotonic() + 60  # The engine refuses while the shard recovers.
+            while True:
+                done = subprocess.run(restore, cwd=self.folder, capture_output=True, text=True)
+                if done.returncode == 0 or time.monotonic() > deadline:
+                    break
+                time.sleep(0.2)
+            engine.terminate()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_resumes_exactly()
 
     def test_commands_that_only_read_change_nothing(self):
         self.unpack("accdd02/finished")

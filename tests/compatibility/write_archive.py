@@ -27,6 +27,7 @@ class Case:
     flags: str
     killed: bool = False
     first_run: str = ""  # flags of the archived run only
+    command: str = ""  # for `ctl`, before the archived run is killed
 
 
 CASES = {
@@ -49,6 +50,8 @@ CASES = {
                           "--sink sqlite:out.db --operator window:tumbling?size=1m", killed=True),
     "row-files-killed": Case("--time at --key item --agg count --shards 1 --segment-bytes 16384 "
                              "--operator window:sliding?size=20s&every=300ms", killed=True),
+    "savepoint-killed": Case(SINK, killed=True, first_run="--listen ipc://ctl",
+                             command="savepoint create 0 early"),
     "sessions": Case("--time at --value total --members 3 "
                      "--operator window:session?gap=20s&lateness=5s"),
 }
@@ -71,12 +74,17 @@ def arguments_of(case: Case) -> list[str]:
     return kept + own
 
 
-def run(program: str, folder: pathlib.Path, flags: list[str], killed: bool) -> None:
+def run(program: str, folder: pathlib.Path, flags: list[str], killed: bool,
+        command: str = "") -> None:
     with open(folder / "in.csv") as stream:
         engine = subprocess.Popen([program, "run", "--data", "d", *flags, *QUIET], cwd=folder,
                                   stdin=stream)
     if killed:
-        time.sleep(2.5)
+        time.sleep(1)
+        if command:
+            subprocess.run([program, "ctl", "--connect", "ipc://ctl", *command.split()], cwd=folder,
+                           check=True)
+        time.sleep(1.5)
         engine.kill()
     if engine.wait() != (-9 if killed else 0):
         sys.exit(f"write {folder.name}: the engine ended with {engine.returncode}: see its message")
@@ -99,7 +107,7 @@ def write_case(program: str, folder: pathlib.Path, case: Case) -> None:
     if "--retain-bytes" in arguments:
         (folder / "partial").touch()
     pace = ["--rate", "600"] if case.killed else []
-    run(program, folder, arguments + pace + case.first_run.split(), case.killed)
+    run(program, folder, arguments + pace + case.first_run.split(), case.killed, case.command)
 
 
 def main(program: str, archive: str, *names: str) -> None:
