@@ -1005,7 +1005,7 @@
     <message><source>Acted at</source><translation>Gehandelt um</translation></message>
     <message><source>First node ready at</source><translation>Erster Knoten um</translation></message>
     <message><source>Load arrived at</source><translation>Last kam um</translation></message>
-    <message><source>Both sides are estimates, simulated on the actual load. Measured: %1 of %2 records were late (waited over %3).</source><translation>Beide Seiten sind Schätzungen, simuliert mit der tatsächlichen Last. Gemessen: %1 von %2 Records waren verspätet (warteten über %3).</translation></message>
+    <message><source>Estimates for this peak only, simulated on its load. Measured: %1 of %2 records were late (waited over %3).</source><translation>Schätzungen nur für diese Spitze, mit ihrer Last simuliert. Gemessen: %1 von %2 Records waren verspätet (warteten über %3).</translation></message>
     <message><source>Peak on %1</source><translation>Spitze auf %1</translation></message>
     <message><source>Shard ready at</source><translation>Shard bereit um</translation></message>
     <message><source>Reactive action at</source><translation>Reaktive Aktion um</translation></message>

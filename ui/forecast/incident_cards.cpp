@@ -98,7 +98,7 @@ ForecastCard peakCard(const CapacityIncident& incident, const CapacitySnapshot& 
         card.lines << incidentRecoveryText(incident, capacity.clockSpeed > 1);
     card.footnote =
         QObject::tr(
-            "Both sides are estimates, simulated on the actual load. Measured: %1 of %2 records "
+            "Estimates for this peak only, simulated on its load. Measured: %1 of %2 records "
             "were late (waited over %3).")
             .arg(lateShareText(static_cast<double>(incident.lateRecords),
                                static_cast<double>(incident.records)),

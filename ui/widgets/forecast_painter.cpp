@@ -222,8 +222,8 @@ void ForecastPainter::paint(QPainter& painter) const
         drawBoldLine(painter, piece, tokens_.actual, Qt::SolidLine);
     painter.restore();
     paintOutages(painter, theme_, plot_, scene_.range, scene_.outages);
-    paintMarks(painter);
     if (scene_.nowMs) paintNow(painter);
+    paintMarks(painter);
 }
 
 void ForecastPainter::paintAxes(QPainter& painter) const
@@ -366,6 +366,7 @@ void ForecastPainter::paintMarks(QPainter& painter) const
                              metrics_.horizontalAdvance(text) + 2, row);
             const auto overlaps = [&box](const QRectF& other) { return other.intersects(box); };
             if (box.right() > size_.width() || std::ranges::any_of(taken, overlaps)) continue;
+            if (top < plot_.top()) painter.fillRect(box, tokens_.surface1);  // hides the "now" line
             painter.setPen(look.ink);
             painter.drawText(box, Qt::AlignVCenter, text);
             taken.push_back(box);
