@@ -591,6 +591,7 @@
     <message><source>Right of the “now” line is the forecast. In the demo, nodes start before the evening peak, and one fails during it. Watch for a minute, then press Next.</source><translation>Rechts der Jetzt-Linie steht die Prognose. In der Demo starten Knoten vor der Abendspitze, und einer fällt während der Spitze aus. Sehen Sie eine Minute zu, dann Weiter.</translation></message>
     <message><source>Drag the time strip below to the left to rewind every page, or to the right to see the forecast. End returns to live.</source><translation>Ziehen Sie die Zeitleiste unten nach links, um alle Seiten zurückzuspulen, oder nach rechts für die Prognose. Die Taste Ende führt zurück.</translation></message>
     <message><source>Rejected</source><translation>Abgewiesen</translation></message>
+    <message><source>to %1</source><translation>auf %1</translation></message>
     <message><source>Handbook</source><translation>Handbuch</translation></message>
     <message><source>handbook</source><comment>name of the handbook's file</comment><translation>handbook_de</translation></message>
     <message><source>Health</source><translation>Zustand</translation></message>
@@ -796,7 +797,7 @@
     <message><source>moving → %1</source><translation>Umzug → %1</translation></message>
     <message><source>ms</source><translation>ms</translation></message>
     <message><source>Name</source><translation>Name</translation></message>
-    <message><source>△ near capacity</source><translation>△ fast am Limit</translation></message>
+    <message><source>△ high load</source><translation>△ hohe Last</translation></message>
     <message><source>Next</source><translation>Weiter</translation></message>
     <message><source>Next and previous checkpoint</source><translation>Nächster und voriger Checkpoint</translation></message>
     <message><source>Next and previous event</source><translation>Nächstes und voriges Ereignis</translation></message>

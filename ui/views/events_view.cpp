@@ -24,6 +24,7 @@
 #include <QSaveFile>
 #include <QShortcut>
 #include <QStackedWidget>
+#include <QTabBar>
 #include <QTabWidget>
 #include <QTableView>
 #include <QToolButton>
@@ -43,6 +44,7 @@ EventsView::EventsView(EngineBridge& bridge, const Theme& theme, QWidget* parent
 {
     filter_->setSourceModel(events_);
     tabs_->setDocumentMode(true);
+    tabs_->tabBar()->setDrawBase(false);
     tabs_->addTab(buildEvents(), tr("All events"));
     tabs_->addTab(buildRecoveries(), tr("Recoveries"));
     auto* save = new QToolButton{this};

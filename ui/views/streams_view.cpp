@@ -165,7 +165,8 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
          live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
          tr("%1 since start-up").arg(formatCount(source.recordsIn)),
          tr("started at %1, next %2")
-             .arg(formatOffset(source.startOffset), formatOffset(source.nextOffset)),
+             .arg(formatOffset(source.startOffset),
+                  formatOffset(std::max(source.nextOffset, source.startOffset + source.recordsIn))),
          source.note.empty() ? unknownText() : engineText(source.note),
          formatCount(snapshot.deadLetters)});
     constexpr int kSentenceMax = 800;

@@ -3,14 +3,34 @@
 #include "ui/theme/tokens.h"
 #include "ui/widgets/plain_cell_delegate.h"
 
+#include <QPaintEvent>
+#include <QPainter>
+
 #include <algorithm>
 
 namespace foreshard::ui {
+namespace {
+
+// With a style sheet, Qt would fill the window and the frame below the rows on every repaint.
+class OpaqueTable final : public QTableView {
+public:
+    using QTableView::QTableView;
+
+protected:
+    void paintEvent(QPaintEvent* event) override
+    {
+        viewport()->setAttribute(Qt::WA_OpaquePaintEvent);  // a new style sheet clears it
+        QPainter(viewport()).fillRect(event->rect(), palette().base());
+        QTableView::paintEvent(event);
+    }
+};
+
+}  // namespace
 
 QTableView* makePlainTable(QAbstractItemModel* model, const QString& accessibleName,
                            QWidget* parent)
 {
-    auto* table = new QTableView{parent};
+    auto* table = new OpaqueTable{parent};
     table->setModel(model);
     table->setItemDelegate(new PlainCellDelegate{table});
     table->setSelectionBehavior(QAbstractItemView::SelectRows);

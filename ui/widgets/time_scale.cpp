@@ -26,7 +26,7 @@ QString actionLabel(const PlannedAction& action)
         action.toNodes == 1 ? QObject::tr("1 node") : QObject::tr("%1 nodes").arg(action.toNodes);
     return (action.toNodes > action.fromNodes ? QStringLiteral("\u25B2 ")
                                               : QStringLiteral("\u25BC "))
-           + nodes;
+           + QObject::tr("to %1").arg(nodes);
 }
 
 // Draws labels in a row, and skips one that would touch an earlier one.
@@ -99,9 +99,8 @@ std::vector<double> paintTimeLabels(QPainter& painter, const Theme& theme, const
     constexpr double kOverhang = 14;
     constexpr double kCloser = 1.7;  // "+2 h" is shorter than a time of day
     painter.setFont(theme.label());
-    LabelRow row(painter,
-                 QRectF(scale.plot.left() - kOverhang, scale.plot.bottom() + 1,
-                        scale.plot.width() + 2 * kOverhang, painter.fontMetrics().height()));
+    LabelRow row(painter, QRectF(scale.plot.left(), scale.plot.bottom() + 1,
+                                 scale.plot.width() + kOverhang, painter.fontMetrics().height()));
     painter.setPen(theme.tokens().text);
     if (!endLabel.isEmpty()) row.draw(scale.pastZone().right(), endLabel, true);
     std::vector<double> places;
@@ -109,7 +108,10 @@ std::vector<double> paintTimeLabels(QPainter& painter, const Theme& theme, const
         if (row.draw(scale.xOf(at), text, false)) places.push_back(scale.xOf(at));
     };
     painter.setPen(theme.tokens().textSoft);
-    for (const TimeTick& tick : timeTicks(scale.past, scale.pastZone().width()))
+    // A narrow chart gets more ticks than fit, so that some of them find room.
+    constexpr double kWidthMin = 400;
+    for (const TimeTick& tick :
+         timeTicks(scale.past, std::max(kWidthMin, scale.pastZone().width())))
         label(tick.atMs, tick.label);
     painter.setPen(theme.tokens().predicted);
     for (const TimeTick& tick : timeTicks({1, scale.aheadMs}, kCloser * scale.futureZone().width()))

@@ -1,9 +1,12 @@
 #include "ui/widgets/wrapped_column.h"
 
 #include "ui/theme/tokens.h"
+#include "ui/theme/unit_wrap.h"
 
+#include <QCache>
 #include <QEvent>
 #include <QPainter>
+#include <QStaticText>
 #include <QStyledItemDelegate>
 #include <QTableView>
 
@@ -30,8 +33,10 @@ public:
             table_.style()->drawControl(QStyle::CE_ItemViewItem, &option, painter, &table_);
         painter->setFont(option.font);
         painter->setPen(option.palette.color(QPalette::Text));
-        painter->drawText(option.rect.adjusted(space::kInCard, 0, -space::kInCard, 0),
-                          Qt::AlignVCenter | Qt::TextWordWrap, index.data().toString());
+        const QStaticText& text = laidOut(index);
+        const int top =
+            option.rect.top() + (option.rect.height() - qRound(text.size().height())) / 2;
+        painter->drawStaticText(option.rect.left() + space::kInCard, top, text);
     }
 
 protected:
@@ -42,14 +47,33 @@ protected:
     }
 
 private:
+    using Key = std::pair<QString, std::size_t>;
+    static constexpr int kTextsKept = 256;
+
+    // Breaking lines is most of the cost of a row, and rows rarely change.
+    const QStaticText& laidOut(const QModelIndex& index) const
+    {
+        const int width = table_.columnWidth(index.column()) - 2 * space::kInCard;
+        const Key key{index.data().toString(), qHashMulti(0, width, table_.font())};
+        if (const QStaticText* known = texts_.object(key)) return *known;
+        auto* text = new QStaticText(keepUnits(key.first).replace(u'\n', QChar::LineSeparator));
+        QTextOption wrapping;
+        wrapping.setWrapMode(QTextOption::WrapAtWordBoundaryOrAnywhere);
+        text->setTextOption(wrapping);
+        text->setTextFormat(Qt::PlainText);
+        text->setTextWidth(width);
+        text->prepare({}, table_.font());
+        texts_.insert(key, text);
+        return *text;
+    }
+
     int heightOf(int row) const
     {
         const QFontMetrics metrics = table_.fontMetrics();
         int text = metrics.height();
         for (const int column : columns_) {
-            const QRect room(0, 0, table_.columnWidth(column) - 2 * space::kInCard, 0);
-            const QString cell = table_.model()->index(row, column).data().toString();
-            text = std::max(text, metrics.boundingRect(room, Qt::TextWordWrap, cell).height());
+            const int height = qRound(laidOut(table_.model()->index(row, column)).size().height());
+            if (2 * height > 3 * metrics.height()) text = std::max(text, height);
         }
         return space::kRowHeight + text - metrics.height();
     }
@@ -66,6 +90,7 @@ private:
     QTableView& table_;
     const QWidget* viewport_;
     QList<int> columns_;
+    mutable QCache<Key, QStaticText> texts_{kTextsKept};
 };
 
 }  // namespace

@@ -45,7 +45,7 @@ QString wordFor(const EngineBridge& bridge, const HealthLimits& limits)
     for (const HealthPart& part : healthOf(*bridge.newest(), limits)) {
         if (!part.wrong) break;
         if (part.tone == HealthTone::kFailed) return ClusterWindow::tr("\u25B2 unhealthy");
-        if (part.tone == HealthTone::kHigh) return ClusterWindow::tr("\u25B3 near capacity");
+        if (part.tone == HealthTone::kHigh) return ClusterWindow::tr("\u25B3 high load");
     }
     return conditionText(condition);
 }

@@ -193,7 +193,7 @@ void HealthHeader::showState()
                     : burns               ? tr("\u25B2 unhealthy")
                     : late                ? tr("\u25B3 records late")
                     : rejects             ? tr("\u25B3 rows rejected")
-                    : full                ? tr("\u25B3 near capacity")
+                    : full                ? tr("\u25B3 high load")
                     : stood               ? conditionText(Condition::kStopped)
                                           : conditionText(past ? Condition::kRunning : condition));
     setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")
