@@ -328,17 +328,29 @@ void OperatorsView::drawCharts()
         LoadChartsPanel& chart = *charts_[i];
         const Course& course = all[i];
         chart.setVisible(timed || i < 2);
-        auto points = lineAcross(samples, bridge_.time().visible(), [&](const ClusterSample& one) {
-            return knows(one) ? static_cast<double>(course.figure(one.operators[chosen_])) : -1;
-        });
-        std::erase_if(points, [](const ChartPoint& point) { return point.value < 0; });
-        chart.setTime(bridge_);
-        draw(chart, course, std::move(points));
-        chart.setCursor(cursorMs_);
         const QString words = pointed != nullptr && knows(*pointed)
                                   ? course.format(course.figure(pointed->operators[chosen_]))
                                   : unknownText();
         chart.setWords(words, words);
+    }
+    if (!turn_.isPending()) drawLines();
+}
+
+void OperatorsView::drawLines()
+{
+    if (!isVisible() || !bridge_.snapshot() || operators_.empty() || fromFiles()) return;
+    const std::array<Course, 4> all = courses(operators_[chosen_].timed);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        auto points = lineAcross(
+            bridge_.history().cluster(), bridge_.time().visible(), [&](const ClusterSample& one) {
+                return chosen_ < one.operators.size()
+                           ? static_cast<double>(all[i].figure(one.operators[chosen_]))
+                           : -1;
+            });
+        std::erase_if(points, [](const ChartPoint& point) { return point.value < 0; });
+        charts_[i]->setTime(bridge_);
+        draw(*charts_[i], all[i], std::move(points));
+        charts_[i]->setCursor(cursorMs_);
     }
 }
 

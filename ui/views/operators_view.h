@@ -4,6 +4,7 @@
 // on another thread.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
+#include "ui/views/chart_turn.h"
 
 #include <QDeadlineTimer>
 #include <QWidget>
@@ -46,8 +47,10 @@ private:
     void showTable();
     void showChosen(const ClusterSnapshot& snapshot);
     void drawCharts();
+    void drawLines();
 
     EngineBridge& bridge_;
+    ChartTurn turn_{bridge_, [this] { drawLines(); }};
     std::vector<OperatorSnapshot> operators_;  // that are shown
     std::size_t chosen_ = 0;
     WallMillis cursorMs_ = 0;

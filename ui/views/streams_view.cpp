@@ -139,11 +139,14 @@ void StreamsView::refresh()
     showSink(*snapshot);
     showParts(snapshot->source.sight);
     showRejects(snapshot->source);
-    drawRate(*snapshot);
+    const QString now = bridge_.live() ? formatRate(snapshot->recordsPerSecond) : unknownText();
+    rate_->setWords(now, now);
+    if (!turn_.isPending()) drawRate();
 }
 
-void StreamsView::drawRate(const ClusterSnapshot& snapshot)
+void StreamsView::drawRate()
 {
+    if (!bridge_.snapshot() || !isVisible()) return;
     const auto rate = lineAcross(bridge_.history().cluster(), bridge_.time().visible(),
                                  [](const ClusterSample& one) { return one.recordsPerSecond; });
     double most = 0;
@@ -152,8 +155,6 @@ void StreamsView::drawRate(const ClusterSnapshot& snapshot)
     rate_->setTime(bridge_);
     rate_->setHighest(axisEnd(most, 100));
     rate_->setLine(0, rate);
-    const QString now = bridge_.live() ? formatRate(snapshot.recordsPerSecond) : unknownText();
-    rate_->setWords(now, now);
 }
 
 void StreamsView::showSource(const ClusterSnapshot& snapshot)

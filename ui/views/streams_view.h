@@ -3,6 +3,7 @@
 // for, and which lines are no records, and why.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
+#include "ui/views/chart_turn.h"
 
 #include <QWidget>
 
@@ -35,9 +36,10 @@ private:
     void showSink(const ClusterSnapshot& snapshot);
     void showParts(const SourceSight& sight);
     void showRejects(const SourceSnapshot& source);
-    void drawRate(const ClusterSnapshot& snapshot);
+    void drawRate();
 
     EngineBridge& bridge_;
+    ChartTurn turn_{bridge_, [this] { drawRate(); }};
     QStackedWidget* pages_ = nullptr;
     FigureList* source_ = nullptr;
     FigureList* sink_ = nullptr;
