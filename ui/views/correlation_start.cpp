@@ -60,7 +60,7 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
       theme_(theme),
       keys_(new TextRowsModel({tr("Key"), tr("Records/s"), tr("Share")}, this)),
       boxes_(new TextRowsModel(
-          {tr("Box"), tr("Shard"), tr("Records to replay"), tr("Size"), tr("Checkpoint")}, this))
+          {tr("Box"), tr("Shard"), tr("Records"), tr("Size"), tr("Checkpoint")}, this))
 {
     auto* text = new QLabel(tr("Find the shard, buffer box, frame and checkpoint of a record. "
                                "Enter a key or a stream offset above, or select a hot key."),
