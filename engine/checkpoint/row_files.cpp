@@ -15,7 +15,7 @@ constexpr Nanos kFollowerDelay = 10s;
 std::string nameOfRows(BytesView rows)
 {
     Bytes id;
-    appendNumber(id, keyHash(rows));
+    appendNumber(id, textHash(rows));
     appendNumber(id, crc32c(rows));
     appendNumber(id, static_cast<std::uint32_t>(rows.size()));
     return toHex(id);

@@ -4,6 +4,8 @@
 
 namespace foreshard {
 
-std::uint64_t keyHash(BytesView key) { return XXH3_64bits(key.data(), key.size()); }
+std::uint64_t textHash(BytesView text) { return XXH3_64bits(text.data(), text.size()); }
+
+std::uint64_t keyHash(BytesView key) { return keyHashOf(key, XXH3_64bits(key.data(), key.size())); }
 
 }  // namespace foreshard

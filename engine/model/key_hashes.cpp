@@ -1,5 +1,7 @@
 #include "engine/model/key_hashes.h"
 
+#include "engine/model/key_hash.h"
+
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -15,7 +17,7 @@ namespace foreshard {
         for (std::size_t row = 0; row < rows; ++row) {
             if (row + kRowsAhead < rows) __builtin_prefetch(keyOf(row + kRowsAhead).data());
             const BytesView key = keyOf(row);
-            to[row] = XXH3_64bits(key.data(), key.size());
+            to[row] = keyHashOf(key, XXH3_64bits(key.data(), key.size()));
         }
     });
 }

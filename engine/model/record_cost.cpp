@@ -33,7 +33,7 @@ RecordClass sizeClassOf(std::uint64_t bytes)
 
 RecordClass recordClassOf(BytesView type, std::size_t rawBytes)
 {
-    const RecordClass hash = type.empty() ? kWithoutType : keyHash(type) | kWithoutType;
+    const RecordClass hash = type.empty() ? kWithoutType : textHash(type) | kWithoutType;
     return (hash & ~kSizes) | sizeClassOf(rawBytes);
 }
 

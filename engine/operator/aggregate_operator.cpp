@@ -133,7 +133,7 @@ void AggregateOperator::applyText(const KeyState& state, const Part& part, Offse
 {
     const BytesView section = sectionOf(state.rest(), part.section);
     if (part.call.function == AggregateFunction::kDistinct) {
-        const std::uint64_t hash = keyHash(text);
+        const std::uint64_t hash = textHash(text);
         if (DistinctSketch::has(section, hash)) return;
         DistinctSketch sketch(section);
         sketch.add(hash);

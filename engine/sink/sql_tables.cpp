@@ -42,7 +42,7 @@ std::string storable(BytesView text)
 std::string distinctText(BytesView text, std::size_t bytesMax)
 {
     if (text.size() <= bytesMax && isStorable(text)) return std::string(text);
-    const std::string hash = '#' + std::to_string(keyHash(text));
+    const std::string hash = '#' + std::to_string(textHash(text));
     std::string head = storable(text).substr(0, bytesMax - std::min(bytesMax, hash.size()));
     while (!isStorable(head))
         head.pop_back();

@@ -60,6 +60,29 @@ void addAssemblyAndSimulation(FolderTable& table, const Names& belowArchive)
     table["simulation/checkers"].insert("simulation");
 }
 
+// Each layer of a pipeline sees the ones before it.
+void addPipeline(FolderTable& table)
+{
+    Names layers = {"base", "model", "wire"};
+    const auto add = [&](const char* folder, Names more) {
+        layers.merge(more);
+        table[folder] = layers;
+        layers.insert(folder);
+    };
+    add("pipeline", {});
+    add("pipeline/scalar", {"expression", "format"});
+    add("pipeline/steps", {});
+    table["lookup"] = layers;
+    table["lookup"].insert({"env", "env/real", "source", "sqlite", "sink", "sink/real"});
+    table["edge"].insert(layers.begin(), layers.end());
+    add("pipeline/operators", {"operator"});
+    add("pipeline/stage", {});
+    add("sql", {});
+    for (const char* user :
+         {"node", "archive", "assembly", "directory", "simulation", "simulation/checkers"})
+        table[user].insert(layers.begin(), layers.end());
+}
+
 // folder -> what it may see beside itself. See docs/internals/modules.md.
 const FolderTable& allowedFolders()
 {
@@ -122,6 +145,7 @@ const FolderTable& allowedFolders()
                                    "node", "repository", "sink", "sink/real"});
         addAssemblyAndSimulation(table, kBelowArchive);
         addCapacity(table);
+        addPipeline(table);
         addLowerParts(table);
         return table;
     }();

@@ -1,0 +1,2 @@
+add_library(fs_engine_pipeline_operators INTERFACE)
+target_link_libraries(fs_engine_pipeline_operators INTERFACE fs_engine_pipeline_scalar)

@@ -1,0 +1,18 @@
+#pragma once
+// Type checking of aggregate and window functions.
+#include "engine/base/result.h"
+#include "engine/pipeline/plan.h"
+
+namespace foreshard::sql {
+
+struct AggregateUse {
+    bool over = false;      // also allows lag, row_number, rank and dense_rank
+    bool retracts = false;  // the input has retractions
+};
+
+// kNotFound: there is no such function. kInvalid names the types or uses that it supports.
+Result<DataType> aggregateType(const std::string& function, const std::vector<DataType>& arguments,
+                               bool distinct, AggregateUse use);
+std::vector<std::string> aggregateNames();
+
+}  // namespace foreshard::sql

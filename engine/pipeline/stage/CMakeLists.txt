@@ -1,0 +1,2 @@
+add_library(fs_engine_pipeline_stage INTERFACE)
+target_link_libraries(fs_engine_pipeline_stage INTERFACE fs_engine_pipeline_steps)

@@ -1,0 +1,24 @@
+#pragma once
+// Runs a plan on one thread and in memory, for previews and as a reference in tests.
+#include "engine/pipeline/steps/step_chain.h"
+
+namespace foreshard::sql {
+
+class LocalRun {
+public:
+    static Result<std::unique_ptr<LocalRun>> start(const Plan& plan, const OpenLookup& open = {});
+    virtual ~LocalRun() = default;
+
+    // One block: a batch for each source table, as SourceRows gives them. Stream times follow from
+    // the time columns, in the order of the origins.
+    virtual Status feed(std::vector<RowBatch> tables, std::int64_t arrivalMs) = 0;
+    // Closes all windows.
+    virtual Status finish() = 0;
+    // All changes of an output so far, and the rows that remain of them.
+    virtual const RowBatch& changes(std::size_t output) const = 0;
+    virtual RowBatch rows(std::size_t output) const = 0;
+    virtual ValueErrors errors() const = 0;
+    virtual std::uint64_t late() const = 0;
+};
+
+}  // namespace foreshard::sql

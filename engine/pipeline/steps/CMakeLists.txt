@@ -1,0 +1,2 @@
+add_library(fs_engine_pipeline_steps INTERFACE)
+target_link_libraries(fs_engine_pipeline_steps INTERFACE fs_engine_pipeline_scalar)

@@ -1,0 +1,28 @@
+#pragma once
+// SourceRows turns a block's parsed records into typed rows. Threads may share it.
+#include "engine/base/result.h"
+#include "engine/format/parsed_batch.h"
+#include "engine/pipeline/plan.h"
+#include "engine/pipeline/row_batch.h"
+
+#include <memory>
+
+namespace foreshard::sql {
+
+// The fields that the parsers must extract as texts, named as in Job::fields.
+std::vector<std::string> sourceFields(const Plan& plan);
+
+class SourceRows {
+public:
+    static Result<SourceRows> make(const Plan& plan, const StreamSchema& schema);
+
+    // One batch for each source table, with origins; the texts live as long as `block`. A record
+    // with an unusable value is rejected in `block`. REQUIRES: block.readFields() has run.
+    std::vector<RowBatch> read(ParsedBatch& block) const;
+
+private:
+    struct Tables;
+    std::shared_ptr<const Tables> tables_;
+};
+
+}  // namespace foreshard::sql
