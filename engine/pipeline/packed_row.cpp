@@ -49,7 +49,7 @@ void unpackRow(BytesView& packed, std::span<Column> columns)
     packed = reader.rest();
 }
 
-void assignSlots(RowBatch& batch, const ColumnList& key, std::uint32_t first, std::uint32_t last)
+std::vector<std::uint64_t> hashRows(const RowBatch& batch, const ColumnList& key)
 {
     std::vector<std::uint64_t> hashes(batch.size());
     for (const std::size_t i : key) {
@@ -61,8 +61,13 @@ void assignSlots(RowBatch& batch, const ColumnList& key, std::uint32_t first, st
             hashes[row] = SplitMix64(hashes[row] ^ value).next();
         }
     }
-    std::uint32_t* to = batch.slots.materialize(hashes.size());
-    for (const std::uint64_t hash : hashes)
+    return hashes;
+}
+
+void assignSlots(RowBatch& batch, const ColumnList& key, std::uint32_t first, std::uint32_t last)
+{
+    std::uint32_t* to = batch.slots.materialize(batch.size());
+    for (const std::uint64_t hash : hashRows(batch, key))
         *to++ = first + static_cast<std::uint32_t>((hash >> 32U) * (last - first) >> 32U);
 }
 

@@ -12,6 +12,7 @@ void packRow(const RowBatch& batch, std::size_t row, std::span<const std::size_t
 // REQUIRES: packRow() wrote cells of these types.
 void unpackRow(BytesView& packed, std::span<Column> columns);
 
+std::vector<std::uint64_t> hashRows(const RowBatch& batch, const ColumnList& key);
 // Sets each row's slot to one of [first, last), by the hash of its key. Keys of equal types and
 // values get the same slot in every batch and release.
 void assignSlots(RowBatch& batch, const ColumnList& key, std::uint32_t first, std::uint32_t last);

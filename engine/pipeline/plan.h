@@ -118,7 +118,8 @@ enum class RankKind : std::uint8_t {
     kRank,
     kDenseRank
 };
-// Emits the first rows of each key. Equal rows keep the order of their arrival.
+// Emits the first rows of each key. Equal rows keep the order of their arrival, unless the input
+// retracts and there are sort keys.
 struct TopOperator {
     RankKind kind = RankKind::kRowNumber;
     std::vector<SortKey> order;

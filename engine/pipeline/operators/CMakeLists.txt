@@ -1,2 +1,5 @@
-add_library(fs_engine_pipeline_operators INTERFACE)
-target_link_libraries(fs_engine_pipeline_operators INTERFACE fs_engine_pipeline_scalar)
+# The stateful operators of a pipeline.
+fs_add_module(engine_pipeline_operators
+    SOURCES join_operator.cpp join_pairs.cpp join_rows.cpp key_groups.cpp sort_key.cpp sorted_map.cpp
+        stage_operator.cpp top_operator.cpp upsert_operator.cpp
+    DEPENDS fs_engine_operator fs_engine_pipeline_scalar)

@@ -1,0 +1,23 @@
+#pragma once
+// The factory of each kind of operator. An operator copies what it needs of the stage.
+#include "engine/pipeline/operators/stage_operator.h"
+
+namespace foreshard::sql {
+
+using MadeOperator = Result<std::unique_ptr<StageOperator>>;
+
+inline Error missingTimeColumn(const Stage& stage)
+{
+    return {
+        Errc::kCorrupt,
+        "stage " + stage.name
+            + " has no time column: the job's plan is damaged: run the job again with --reprocess"};
+}
+
+MadeOperator makeOperatorOf(const Stage& stage, const GroupOperator& operation);
+MadeOperator makeOperatorOf(const Stage& stage, const JoinOperator& operation);
+MadeOperator makeOperatorOf(const Stage& stage, const TopOperator& operation);
+MadeOperator makeOperatorOf(const Stage& stage, const OverOperator& operation);
+MadeOperator makeOperatorOf(const Stage& stage, const UpsertOperator& operation);
+
+}  // namespace foreshard::sql

@@ -1,0 +1,34 @@
+#include "engine/pipeline/operators/stage_operator.h"
+
+#include "engine/pipeline/operators/operator_kinds.h"
+
+namespace foreshard::sql {
+namespace {
+
+class PassThrough final : public StageOperator {
+public:
+    void apply(std::span<RowBatch> sides, StageWork& work) const override
+    {
+        RowBatch& rows = sides.front();
+        rows.watermarks.clear();
+        if (work.out.size() == 0)
+            std::swap(work.out, rows);
+        else
+            work.out.append(rows, allRows(rows.size()));
+    }
+};
+
+MadeOperator makeOperatorOf(const Stage& /*stage*/, const PassOperator& /*operation*/)
+{
+    return std::unique_ptr<StageOperator>(std::make_unique<PassThrough>());
+}
+
+}  // namespace
+
+MadeOperator makeStageOperator(const Stage& stage)
+{
+    return std::visit([&stage](const auto& operation) { return makeOperatorOf(stage, operation); },
+                      stage.operation);
+}
+
+}  // namespace foreshard::sql
