@@ -4,6 +4,7 @@
 // thread only.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
+#include "ui/widgets/staggered_refresh.h"
 
 #include <QWidget>
 
@@ -80,6 +81,7 @@ private:
     QPushButton* cordon_ = nullptr;
     QPushButton* kill_ = nullptr;
     QList<QPushButton*> changing_;  // those that change something
+    StaggeredRefresh turn_{bridge_, [this] { refresh(); }, StaggeredRefresh::Turn::kInspector};
 };
 
 }  // namespace foreshard::ui

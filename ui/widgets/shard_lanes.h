@@ -3,6 +3,7 @@
 // than it has room for, it shows those around the selected one. A click selects.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
+#include "ui/widgets/staggered_refresh.h"
 
 #include <QFrame>
 
@@ -41,6 +42,7 @@ private:
     Kind kind_;
     EngineBridge& bridge_;
     const Theme& theme_;
+    StaggeredRefresh turn_{bridge_, [this] { refresh(); }};
 };
 
 }  // namespace foreshard::ui
