@@ -37,7 +37,11 @@ constexpr std::array kRejectKeys = {
     "row was not finished when its file was given up",
     "message has no value",
     "input was gone or damaged before it was read",
-    "time is too far in the future"};
+    "time is too far in the future",
+    "a value does not fit the type of its column",
+    "a NOT NULL column has no value",
+    "change event cannot be applied",
+    "message cannot be decoded with its schema"};
 static_assert(kRejectKeys.size() == kRejectReasonCount);
 
 }  // namespace

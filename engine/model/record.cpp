@@ -69,6 +69,14 @@ const char* rejectReasonText(RejectReason reason)
             return "input was deleted or damaged before it was read";
         case RejectReason::kFutureTime:
             return "time is too far in the future";
+        case RejectReason::kColumnType:
+            return "a value does not fit the type of its column";
+        case RejectReason::kColumnNull:
+            return "a NOT NULL column has no value";
+        case RejectReason::kInvalidChange:
+            return "change event cannot be applied";
+        case RejectReason::kUndecodable:
+            return "message cannot be decoded with its schema";
     }
     return "unknown reason";
 }
@@ -105,7 +113,11 @@ const char* rejectReasonName(RejectReason reason)
                                           "torn-row",
                                           "tombstone",
                                           "lost-input",
-                                          "future-time"};
+                                          "future-time",
+                                          "column-type",
+                                          "column-null",
+                                          "invalid-change",
+                                          "undecodable"};
     static_assert(kWords.size() == kRejectReasonCount);
     return kWords.at(static_cast<std::size_t>(reason));
 }

@@ -48,8 +48,12 @@ enum class RejectReason : std::uint8_t {
     kTombstone,  // a broker's message without a value; counted with the blank lines
     kLostInput,  // no row of the source, but a note: what could not be read any more
     kFutureTime,  // see source/time_check.h
+    kColumnType,
+    kColumnNull,
+    kInvalidChange,
+    kUndecodable,
 };
-inline constexpr int kRejectReasonCount = 31;
+inline constexpr int kRejectReasonCount = 35;
 
 // There is nothing to read in such a row.
 constexpr bool isEmpty(RejectReason reason)

@@ -1853,6 +1853,10 @@
     <message><source>    previously: %1 (%2)</source><translation>    zuvor: %1 (%2)</translation></message>
     <message><source>input was deleted or damaged before it was read</source><translation>Eingabe war fort oder beschädigt, bevor sie gelesen war</translation></message>
     <message><source>time is too far in the future</source><translation>Zeit liegt zu weit in der Zukunft</translation></message>
+    <message><source>a value does not fit the type of its column</source><translation>ein Wert passt nicht zum Typ seiner Spalte</translation></message>
+    <message><source>a NOT NULL column has no value</source><translation>eine NOT-NULL-Spalte hat keinen Wert</translation></message>
+    <message><source>change event cannot be applied</source><translation>Änderungsereignis lässt sich nicht anwenden</translation></message>
+    <message><source>message cannot be decoded with its schema</source><translation>Nachricht lässt sich mit ihrem Schema nicht dekodieren</translation></message>
     <message><source>integer above 2^53 cannot be represented exactly</source><translation>ganze Zahl über 2^53 lässt sich nicht genau halten</translation></message>
     <message><source>interval policy %1</source><translation>Intervallstrategie %1</translation></message>
     <message><source>interval policy classes</source><translation>Intervallstrategie nach Klasse</translation></message>

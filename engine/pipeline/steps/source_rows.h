@@ -9,7 +9,7 @@
 
 namespace foreshard::sql {
 
-// The fields that the parsers must extract as texts, named as in Job::fields.
+// The fields that the parsers must extract as texts, in the form of format/table_fields.h.
 std::vector<std::string> sourceFields(const Plan& plan);
 
 class SourceRows {
@@ -19,6 +19,9 @@ public:
     // One batch for each source table, with origins; the texts live as long as `block`. A record
     // with an unusable value is rejected in `block`. REQUIRES: block.readFields() has run.
     std::vector<RowBatch> read(ParsedBatch& block) const;
+    // Names the column and value for which a stored record was rejected. `header` is the header
+    // line of its CSV file. Empty: the reject reason says all that is known.
+    std::string explain(const RecordView& rejected, BytesView header) const;
 
 private:
     struct Tables;
