@@ -60,6 +60,14 @@ struct RunWords {
     std::uint64_t segmentBytes = 64U << 20U;
     bool compress = false;
     std::uint64_t diskReserve = 64U << 20U;  // reading waits while fewer bytes are free
+    // A pipeline: see app/sql/sql_job.h. Its `shards` are per stage, and 4 by default.
+    std::string sqlFile;  // read if `sql` is empty
+    std::string sql;
+    std::string sqlFolder;  // where its relative paths start; empty: the working directory
+    std::vector<std::string> unnest;
+    std::string envelope;
+
+    bool hasSql() const { return !sql.empty() || !sqlFile.empty(); }
 };
 
 // Gives a run with a scenario the shop's stream, its fields, an operator with work to do, and an

@@ -137,13 +137,14 @@ Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uin
 }
 
 Result<StreamDescription> describeForSink(Disk& disk, const SinkSettings& options,
-                                          std::uint64_t stream)
+                                          std::uint64_t stream, const std::string& output)
 {
     const std::string& data = options.dataDirectory;
     FS_TRY(const Job job, jobOf(options.schema));
     FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(options.schema));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
     StreamDescription description{stream, layoutOf(job, *keyed), {}};
+    description.layout.output = output;
     const AssignmentState& map = known.assignment;
     description.layout.byShard =
         (map.shards.empty() ? options.routing : map.routing) == RoutingMode::kClass;

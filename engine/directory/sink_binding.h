@@ -36,8 +36,9 @@ Result<std::uint64_t> ownerOfSink(Disk& disk, const SinkSettings& options, const
 // directory that has taken nothing yet, else 0. kInvalid: it was made with another sink.
 Result<std::uint64_t> bindSink(Disk& disk, const SinkSettings& options, std::uint64_t fresh);
 
+// `output`: SinkUri::output.
 // REQUIRES: the directory is bound, and no part of the engine runs yet.
 Result<StreamDescription> describeForSink(Disk& disk, const SinkSettings& options,
-                                          std::uint64_t stream);
+                                          std::uint64_t stream, const std::string& output = {});
 
 }  // namespace foreshard

@@ -20,9 +20,34 @@ struct EventTime {
     std::int64_t ms = 0;  // since 1970, UTC
 };
 
-// Nothing at all, a whole number, a number, text or a time; text lives as long as what it was read
-// from.
-using Cell = std::variant<std::monostate, std::uint64_t, Number, BytesView, EventTime>;
+// A BIGINT or DECIMAL: digits / 10^scale.
+struct ExactNumber {
+    static constexpr std::uint8_t kScaleMax = 18;
+
+    std::int64_t digits = 0;
+    std::uint8_t scale = 0;
+
+    double toDouble() const
+    {
+        double divisor = 1;
+        for (std::uint8_t i = 0; i < scale; ++i)
+            divisor *= 10;
+        return static_cast<double>(digits) / divisor;
+    }
+};
+
+struct Boolean {
+    bool value = false;
+};
+
+// Valid JSON, which JSON output embeds without quotes.
+struct JsonText {
+    BytesView text;
+};
+
+// Text lives as long as what it was read from. Only pipelines produce the last three.
+using Cell = std::variant<std::monostate, std::uint64_t, Number, BytesView, EventTime, ExactNumber,
+                          Boolean, JsonText>;
 
 enum class RowKind : std::uint8_t {
     kUpdate = 0,  // of a result that is never complete

@@ -28,7 +28,8 @@ constexpr Form kForms[] = {
      "k, by, size, offset, zone, lateness, idle, keep, agg, of, select", "?k=10"},
     {"distinct", OperatorKind::kAggregate, "of", "?of=FIELD"},
     {"dedup", OperatorKind::kDedup, "within, lateness, idle, keep, select", "?within=10m"},
-    {"join", OperatorKind::kJoin, "within, kind, lateness, idle, keep, select", "?within=60s"},
+    {"join", OperatorKind::kJoin, "within, before, after, kind, lateness, idle, keep, select",
+     "?within=60s"},
     {"lua:", OperatorKind::kLua, "config", "FILE"},
     {"plugin:", OperatorKind::kPlugin, "config", "FILE.so"},
 };
@@ -76,6 +77,7 @@ private:
     Status readParameters(BytesView list);
     Status readSpan(const std::string& name, std::int64_t& ms, bool needed);
     Status readWindow(const StreamSchema& schema);
+    Status readJoinBounds();
     Status readTimes(const StreamSchema& schema);
     Status readTop(Job& job);
     Status readAggregates(StreamSchema schema, Job& job);
@@ -164,13 +166,26 @@ Status PlanReader::readWindow(const StreamSchema& schema)
     return {};
 }
 
+Status PlanReader::readJoinBounds()
+{
+    const bool hasBound = parameters_.contains("before") || parameters_.contains("after");
+    FS_TRY_STATUS(readSpan("within", plan_.beforeMs, !hasBound));
+    plan_.afterMs = plan_.beforeMs;
+    FS_TRY_STATUS(readSpan("before", plan_.beforeMs, false));
+    FS_TRY_STATUS(readSpan("after", plan_.afterMs, false));
+    plan_.spanMs = std::max<std::int64_t>({1, plan_.beforeMs, plan_.afterMs});
+    return {};
+}
+
 Status PlanReader::readTimes(const StreamSchema& schema)
 {
     if (plan_.kind == OperatorKind::kWindow) {
         FS_TRY_STATUS(readWindow(schema));
     } else {
         const bool session = plan_.kind == OperatorKind::kSession;
-        FS_TRY_STATUS(readSpan(session ? "gap" : "within", plan_.spanMs, true));
+        FS_TRY_STATUS(plan_.kind == OperatorKind::kJoin
+                          ? readJoinBounds()
+                          : readSpan(session ? "gap" : "within", plan_.spanMs, true));
         // A window waits for stragglers until its end; the others have no end to wait for.
         plan_.latenessMs = plan_.everyMs = plan_.spanMs;
     }
@@ -269,9 +284,10 @@ Status PlanReader::readJoin(Job& job)
     if (job.sources.size() != 2)
         return wrong("it needs two sources: use --source a=URI --source b=URI");
     const std::string kind = take("kind");
-    plan_.left = kind == "left";
-    if (plan_.left || kind.empty() || kind == "inner") return {};
-    return wrong("kind=" + printable(kind) + " is not a join kind: use inner or left");
+    plan_.left = kind == "left" || kind == "full";
+    plan_.right = kind == "right" || kind == "full";
+    if (plan_.left || plan_.right || kind.empty() || kind == "inner") return {};
+    return wrong("kind=" + printable(kind) + " is not a join kind: use inner, left, right or full");
 }
 
 Status PlanReader::complete(const StreamSchema& schema, Job& job)
@@ -296,6 +312,7 @@ Status PlanReader::complete(const StreamSchema& schema, Job& job)
             break;
         case OperatorKind::kLua:
         case OperatorKind::kPlugin:
+        case OperatorKind::kPipeline:
             break;
     }
     job.idleMs = std::max(job.idleMs, idleMs_);
@@ -348,10 +365,52 @@ Status addSources(Job& job, const StreamSchema& schema)
     return {};
 }
 
+constexpr BytesView kPipelinePrefix = "pipeline?stages=";
+
+// The number after `name` in pipelineText(); 0 if there is none.
+std::int64_t numberAfter(BytesView text, BytesView name)
+{
+    std::int64_t number = 0;
+    if (const std::size_t at = text.find(name); at != BytesView::npos)
+        std::from_chars(text.data() + at + name.size(), text.data() + text.size(), number);
+    return std::max<std::int64_t>(0, number);
+}
+
+Job withPipeline(Job job, const StreamSchema& schema)
+{
+    const OperatorText& text = schema.operators.front();
+    OperatorPlan& plan = job.operators.emplace_back();
+    plan.name = "pipeline";
+    plan.text = text.text;
+    plan.kind = OperatorKind::kPipeline;
+    plan.code = text.code;
+    plan.spanMs = plan.everyMs = numberAfter(text.text, "&reach=");
+    for (const std::string& field : text.texts)
+        plan.places.texts.push_back(placeField(job.fields.texts, field));
+    job.fields.required = false;
+    job.stages = stageCountOf(schema);
+    job.idleMs = numberAfter(text.text, "&idle=");
+    return job;
+}
+
 }  // namespace
+
+std::string pipelineText(std::size_t stages, std::int64_t reachMs, std::int64_t idleMs)
+{
+    return Bytes(kPipelinePrefix) + std::to_string(stages) + "&reach=" + std::to_string(reachMs)
+           + (idleMs > 0 ? "&idle=" + std::to_string(idleMs) : "");
+}
+
+std::uint32_t stageCountOf(const StreamSchema& schema)
+{
+    if (schema.operators.size() != 1 || !schema.operators[0].text.starts_with(kPipelinePrefix))
+        return 0;
+    return static_cast<std::uint8_t>(numberAfter(schema.operators[0].text, kPipelinePrefix));
+}
 
 std::int64_t Job::reachMs() const
 {
+    if (isPipeline()) return operators.front().spanMs;
     std::int64_t reach = 0;
     constexpr std::int64_t kClockChangeMaxMs = 3 * std::int64_t{3'600'000};
     for (const OperatorPlan& plan : operators) {
@@ -390,6 +449,7 @@ Result<Job> jobOf(const StreamSchema& schema)
             "a job supports up to 16 operators and 16 sources: run the others with another --data"};
     Job job;
     FS_TRY_STATUS(addSources(job, schema));
+    if (isPipeline(schema)) return withPipeline(std::move(job), schema);
     job.fields.required = schema.aggregates.empty() && !schema.valueField.empty();
     if (job.fields.required) job.fields.numbers = {schema.valueField};
     if (schema.operators.empty()) FS_TRY_STATUS(addOperator(job, schema, {"aggregate"}));
@@ -440,6 +500,7 @@ Result<StreamSchema> schemaOfSource(const StreamSchema& schema, std::size_t sour
 
 std::vector<std::string> keyFieldsOf(const StreamSchema& schema)
 {
+    if (isPipeline(schema)) return {};
     if (schema.keyField.find(',') != std::string::npos) return namesIn(schema.keyField);
     return {schema.keyField.empty() ? "key" : schema.keyField};
 }

@@ -23,7 +23,8 @@ enum class OperatorKind : std::uint8_t {
     kDedup,
     kJoin,
     kLua,
-    kPlugin
+    kPlugin,
+    kPipeline  // its code is a sql::Plan; always the only operator of its job
 };
 
 // A field that an operator puts out as it is written.
@@ -68,6 +69,10 @@ struct OperatorPlan {
         std::vector<std::size_t> texts;
     } places;
     std::vector<TimeLimits> earlier;  // before latenessMs and keepMs applied
+    bool right = false;               // like `left`, for the second source
+    // A join's second record is at most this much earlier or later. spanMs is the larger bound.
+    std::int64_t beforeMs = 0;
+    std::int64_t afterMs = 0;
 
     bool timed() const { return spanMs > 0; }
     // Some keys are NULL, and a late record still joins.
@@ -102,6 +107,11 @@ struct Job {
     std::vector<std::string> keyFields;
     std::vector<std::string> sources;  // their names, if there are several
     std::int64_t idleMs = 0;  // without records, until event time advances; 0: it never does
+    // Of a pipeline, without stage 0. A pipeline has no key fields, and only some of its sources
+    // may have a time field.
+    std::uint32_t stages = 0;
+
+    bool isPipeline() const { return stages > 0; }
 
     // So far behind the latest event time everything is closed; 0: nothing goes by event time.
     std::int64_t reachMs() const;
@@ -113,6 +123,12 @@ struct Job {
 
 // kInvalid names what is wrong, and what there is.
 Result<Job> jobOf(const StreamSchema& schema);
+
+// The OperatorText::text of a pipeline.
+std::string pipelineText(std::size_t stages, std::int64_t reachMs, std::int64_t idleMs = 0);
+// Job::stages, without building the job.
+std::uint32_t stageCountOf(const StreamSchema& schema);
+inline bool isPipeline(const StreamSchema& schema) { return stageCountOf(schema) > 0; }
 
 // Only name, text, kind, file and config of what `--operator` says.
 Result<OperatorPlan> outlineOf(const std::string& text);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace foreshard {
@@ -12,7 +13,11 @@ enum class CellType : std::uint8_t {
     kWhole = 0,
     kNumber,
     kText,
-    kTime
+    kTime,
+    kDecimal,
+    kBoolean,
+    kDate,
+    kJson
 };
 
 // What a row does to the earlier ones of its key.
@@ -21,13 +26,33 @@ enum class RowEffect : std::uint8_t {
     kReplacesKey,
     kReplacesWindow,    // that begins at the same time; its first cells are start and end
     kReplacesSessions,  // likewise, and all that lie within it
-    kRanks              // its first cells are its rank so far, and what that goes by
+    kRanks,             // its first cells are its rank so far, and what that goes by
+    kChanges            // of a pipeline: its first cell is kInsertWord or kDeleteWord
 };
+
+inline constexpr std::string_view kChangeColumn = "_op";
+inline constexpr std::string_view kInsertWord = "insert";
+inline constexpr std::string_view kDeleteWord = "delete";
+
+// In a pipeline, OutputBatch::columns starts with an extra line: this mark and the output's name.
+inline constexpr char kOutputMark = '\x1f';
+
+// Empty unless the rows come from a pipeline.
+inline std::string_view outputNameOf(std::string_view columns)
+{
+    return columns.starts_with(kOutputMark) ? columns.substr(1, columns.find('\n') - 1) : "";
+}
+
+inline std::string_view cellNamesOf(std::string_view columns)
+{
+    return columns.starts_with(kOutputMark) ? columns.substr(columns.find('\n') + 1) : columns;
+}
 
 struct OutputColumn {
     std::string name;  // as in the results
     CellType type = CellType::kText;
     std::size_t place = 0;  // among the cells of a row
+    bool primary = false;   // part of the primary key of a pipeline's output
 };
 
 struct OperatorLayout {
@@ -43,13 +68,15 @@ struct OutputLayout {
     std::vector<OperatorLayout> operators;  // of several, the first cell names one
     bool timed = false;    // a cell says the RowKind, and the last one holds a late record
     bool byShard = false;  // several shards may each have a part of a key's result
+    // The name of a pipeline's output. Its layout has one operator and no key columns.
+    std::string output = {};
 
     // REQUIRES: timed.
     std::size_t kindPlace() const { return operators.size() > 1 ? 1 : 0; }
     // As OutputBatch::columns.
     std::string cellLines() const
     {
-        std::string lines;
+        std::string lines = output.empty() ? "" : kOutputMark + output;
         for (const std::string& cell : cells)
             lines += (lines.empty() ? "" : "\n") + cell;
         return lines;

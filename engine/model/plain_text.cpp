@@ -147,12 +147,25 @@ std::string printable(BytesView text, LineEnds lineEnds)
     return out;
 }
 
+static std::string exactText(ExactNumber number)
+{
+    std::string text = std::to_string(number.digits);
+    if (number.scale == 0) return text;
+    const std::size_t sign = number.digits < 0 ? 1 : 0;
+    const std::size_t length = sign + 1 + number.scale;
+    if (text.size() < length) text.insert(sign, length - text.size(), '0');
+    return text.insert(text.size() - number.scale, 1, '.');
+}
+
 std::string csvCell(const Cell& cell)
 {
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return std::to_string(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return plainDecimal(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return csvField(*text);
     if (const auto* time = std::get_if<EventTime>(&cell)) return isoMoment(time->ms);
+    if (const auto* exact = std::get_if<ExactNumber>(&cell)) return exactText(*exact);
+    if (const auto* truth = std::get_if<Boolean>(&cell)) return truth->value ? "true" : "false";
+    if (const auto* json = std::get_if<JsonText>(&cell)) return csvField(json->text);
     return {};
 }
 
@@ -162,7 +175,12 @@ std::string jsonCell(const Cell& cell)
     if (const auto* number = std::get_if<Number>(&cell)) return jsonNumber(number->value);
     if (const auto* text = std::get_if<BytesView>(&cell)) return jsonString(*text);
     if (const auto* time = std::get_if<EventTime>(&cell)) return '"' + isoMoment(time->ms) + '"';
-    return "null";
+    if (const auto* json = std::get_if<JsonText>(&cell)) {
+        std::string line(json->text);
+        std::erase_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; });
+        return printable(line);
+    }
+    return std::holds_alternative<std::monostate>(cell) ? "null" : csvCell(cell);
 }
 
 }  // namespace foreshard

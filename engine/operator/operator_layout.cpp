@@ -64,6 +64,7 @@ std::pair<RowEffect, Types> rowsOf(const OperatorPlan& plan, const KeyedOperator
                     withRecord(withRecord({}, kTime, plan, 0), kTime, plan, 1)};
         case OperatorKind::kLua:
         case OperatorKind::kPlugin:
+        case OperatorKind::kPipeline:
             break;
     }
     return {RowEffect::kAppends, declaredBy(keyed)};

@@ -32,6 +32,8 @@ Result<std::unique_ptr<KeyedOperator>> makeMember(const OperatorPlan& plan, cons
         case OperatorKind::kLua:
         case OperatorKind::kPlugin:
             return makeUserOperator(plan);
+        case OperatorKind::kPipeline:
+            return Error{Errc::kUnsupported, "this command does not support SQL pipelines"};
         case OperatorKind::kAggregate:
             break;
     }

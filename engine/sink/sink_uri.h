@@ -24,6 +24,7 @@ struct SinkUri {
     SinkMode mode = SinkMode::kCommitted;
     std::string uri = "null:";                           // without mode and secrets
     std::map<std::string, std::string> parameters = {};  // beside the mode
+    std::string output = {};  // the view or table of a pipeline whose rows it receives
 };
 
 // Any kind of `--sink`. Of a server `uri` is only the scheme: resolveSinkUri() in real/targets.h

@@ -156,6 +156,11 @@ SqlValue valueOf(const Cell& cell, CellType type)
         Overloaded{[](std::monostate) { return SqlValue{}; },
                    [](BytesView text) { return SqlValue(storable(text)); },
                    [&](std::uint64_t whole) { return orText(static_cast<std::int64_t>(whole)); },
+                   [](JsonText json) { return SqlValue(storable(json.text)); },
+                   [](Boolean truth) { return SqlValue(std::int64_t{truth.value}); },
+                   [&](ExactNumber exact) {
+                       return exact.scale == 0 ? SqlValue(exact.digits) : SqlValue(csvCell(cell));
+                   },
                    [&](Number number) { return orText(number.value); },
                    [&](EventTime time) { return orText(std::chrono::milliseconds(time.ms)); }},
         cell);

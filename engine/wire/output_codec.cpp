@@ -16,12 +16,18 @@ enum class Tag : std::uint8_t {
     kWhole = 1,
     kNumber = 2,
     kText = 3,
-    kTime = 4
+    kTime = 4,
+    kExact = 5,
+    kBoolean = 6,
+    kJson = 7
 };
 
 struct CellSize {
     std::size_t operator()(std::monostate) const { return 1; }
     std::size_t operator()(BytesView text) const { return 1 + sizeof(std::uint32_t) + text.size(); }
+    std::size_t operator()(JsonText json) const { return (*this)(json.text); }
+    std::size_t operator()(ExactNumber) const { return 2 + sizeof(std::int64_t); }
+    std::size_t operator()(Boolean) const { return 2; }
     template <class Word>
     std::size_t operator()(const Word&) const
     {
@@ -36,13 +42,20 @@ struct CellPacker {
     void operator()(std::monostate) { *to++ = static_cast<char>(Tag::kNothing); }
     void operator()(std::uint64_t whole) { put(Tag::kWhole, whole); }
     void operator()(const Number& number) { put(Tag::kNumber, number.value); }
-    void operator()(BytesView text)
+    void operator()(BytesView text, Tag tag = Tag::kText)
     {
         FS_CHECK(text.size() <= std::numeric_limits<std::uint32_t>::max());
-        put(Tag::kText, static_cast<std::uint32_t>(text.size()));
+        put(tag, static_cast<std::uint32_t>(text.size()));
         to = std::copy(text.begin(), text.end(), to);
     }
     void operator()(EventTime time) { put(Tag::kTime, time.ms); }
+    void operator()(ExactNumber number)
+    {
+        put(Tag::kExact, number.digits);
+        *to++ = static_cast<char>(number.scale);
+    }
+    void operator()(Boolean truth) { put(Tag::kBoolean, static_cast<std::uint8_t>(truth.value)); }
+    void operator()(JsonText json) { (*this)(json.text, Tag::kJson); }
 
     template <class Plain>
     void put(Tag tag, Plain value)
@@ -66,6 +79,14 @@ Cell takeCell(NumberReader& reader, bool& known)
             return EventTime{reader.take<std::int64_t>()};
         case Tag::kText:
             return reader.takeBytes(reader.take<std::uint32_t>());
+        case Tag::kBoolean:
+            return Boolean{reader.take<std::uint8_t>() != 0};
+        case Tag::kJson:
+            return JsonText{reader.takeBytes(reader.take<std::uint32_t>())};
+        case Tag::kExact: {
+            const ExactNumber number{reader.take<std::int64_t>(), reader.take<std::uint8_t>()};
+            if (number.scale <= ExactNumber::kScaleMax) return number;
+        }
     }
     known = false;
     return {};

@@ -1,5 +1,6 @@
 #include "engine/wire/tail_rows.h"
 
+#include "engine/model/output_layout.h"
 #include "engine/model/plain_text.h"
 #include "engine/wire/output_codec.h"
 #include "engine/wire/record_codec.h"
@@ -20,7 +21,7 @@ Bytes boundedText(BytesView text)
 
 Bytes namedCells(const std::string& columns, const std::vector<Cell>& cells)
 {
-    std::istringstream names(columns);
+    std::istringstream names{std::string(cellNamesOf(columns))};
     Bytes text;
     for (const Cell& cell : cells) {
         std::string name;

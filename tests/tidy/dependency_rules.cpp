@@ -72,6 +72,7 @@ void addPipeline(FolderTable& table)
     add("pipeline", {});
     add("pipeline/scalar", {"expression", "format"});
     add("pipeline/steps", {});
+    add("pipeline/table", {});
     table["lookup"] = layers;
     table["lookup"].insert({"env", "env/real", "source", "sqlite", "sink", "sink/real"});
     table["edge"].insert(layers.begin(), layers.end());

@@ -1,0 +1,22 @@
+#pragma once
+// Compiles SQL into a stream schema and sinks, for the command line and the console. To run SQL,
+// set RunWords::sql: streamSchema() and engineOptions() call this.
+#include "engine/model/record.h"
+#include "engine/sql/compile.h"
+
+namespace foreshard {
+
+struct SqlJob {
+    StreamSchema schema;  // without secrets, also in its encoded plan
+    // These may contain secrets, and are never stored.
+    sql::Plan plan;
+    std::vector<std::string> sources;  // the URI of each of Plan::sources
+    std::vector<std::string> sinks;    // of the INSERT statements, as for --sink
+};
+
+// Reads the start of a file whose table declares no columns. Relative paths start at `folder`, or
+// at the working directory. Errors: see sql::compileSql().
+Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
+                             sql::TextPosition* errorAt = nullptr, const std::string& folder = {});
+
+}  // namespace foreshard

@@ -1,0 +1,15 @@
+#pragma once
+// Translates the options of CREATE TABLE into the URIs of --source and --sink; see
+// docs/reference/sql/tables.md. Results may contain passwords, errors never do. Pure.
+#include "engine/base/result.h"
+#include "engine/model/record.h"
+#include "engine/pipeline/plan.h"
+
+namespace foreshard::sql {
+
+// The URI and the dialect options, without a name. kInvalid suggests a correction.
+Result<NamedSource> sourceOfTable(const Options& options);
+// null: for a blackhole.
+Result<std::string> sinkOfTable(const Options& options);
+
+}  // namespace foreshard::sql
