@@ -14,6 +14,10 @@ class BoxReplica;
 class Source;
 class Workers;
 struct SourceDoors;
+namespace sql {
+class LookupTable;
+struct LookupStep;
+}  // namespace sql
 
 // When the source hears that a record is safe, where the boxes have a second copy.
 enum class AckMode {
@@ -48,6 +52,9 @@ struct EdgeOptions {
     // Asked on the edge's strand before each batch. False: frames are written in format 2, because
     // a machine of the cluster may not read format 3. Empty: always format 3.
     std::function<bool()> mayWriteColumns = {};
+    // Opens the lookup tables of a pipeline (sql::OpenLookup); may be empty.
+    std::function<Result<std::shared_ptr<sql::LookupTable>>(const sql::LookupStep&)> openLookup =
+        {};
 
     bool acknowledgesEarly() const { return replica && ack == AckMode::kLocal; }
 };

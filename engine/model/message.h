@@ -41,6 +41,7 @@ struct Applied : Tenure {
     NodeId node;
     FrameNo n = 0;
     std::int64_t wakeMs = kNeverMs;  // the earliest stream time that a key waits for, behind n
+    FrameNo outputN = 0;             // the newest frame up to n that had outputs for the edge
 };
 // control -> edge: the whole table; an older version never replaces a newer one.
 struct RouteTable {

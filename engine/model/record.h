@@ -105,6 +105,8 @@ struct SourcePosition {
     // The edge's notes: the latest event time, and the stream time.
     std::int64_t latestMs = kNoTime;
     std::int64_t streamTimeMs = kNoTime;
+    // Of a pipeline: edge/stages/stage_progress.h. Stored next to the cursor, in format 3 only.
+    Bytes stageProgress = {};
 
     friend bool operator==(const SourcePosition&, const SourcePosition&) = default;
 };

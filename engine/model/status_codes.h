@@ -17,7 +17,8 @@ enum class ProblemCode : std::uint8_t {
     kReplicaUnavailable,
     kCheckpointsInvalid,
     kSinkUnreachable,
-    kSinkFailing
+    kSinkFailing,
+    kLookupUnavailable
 };
 template <>
 inline constexpr std::array kNames<ProblemCode> = {"unknown",
@@ -28,7 +29,8 @@ inline constexpr std::array kNames<ProblemCode> = {"unknown",
                                                    "replica-unavailable",
                                                    "checkpoints-invalid",
                                                    "sink-unreachable",
-                                                   "sink-failing"};
+                                                   "sink-failing",
+                                                   "lookup-unavailable"};
 
 // For a source or sink snapshot; empty when it has no problem.
 template <class Snapshot>

@@ -1,4 +1,4 @@
 # The plan of a pipeline and the rows that flow through it.
 fs_add_module(engine_pipeline
-    SOURCES batch_codec.cpp packed_row.cpp row_batch.cpp
+    SOURCES batch_codec.cpp packed_row.cpp row_batch.cpp stage_frame.cpp
     DEPENDS fs_engine_wire)

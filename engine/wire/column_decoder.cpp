@@ -3,6 +3,7 @@
 #include "engine/wire/column_layout.h"
 #include "engine/wire/little_endian.h"
 #include "engine/wire/record_codec.h"
+#include "engine/wire/stage_mark.h"
 
 #include <algorithm>
 
@@ -215,12 +216,14 @@ const char* ColumnDecoder::decode()
 
 bool isColumnar(BytesView packed)
 {
+    if (isStageFrame(packed)) return true;
     return packed.size() >= 2 * kWord && loadNumber<std::uint64_t>(packed.data()) == kMagic;
 }
 
 Status decodeRecords(BytesView packed, RecordColumns& out)
 {
     out.clear();
+    if (isStageFrame(packed)) return {};
     if (!isColumnar(packed)) {
         out.decimals = false;
         RecordUnpacker rows(packed);

@@ -7,6 +7,7 @@
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_compressor.h"
 #include "engine/wire/little_endian.h"
+#include "engine/wire/stage_mark.h"
 
 #include <lz4.h>
 #include <utility>
@@ -42,6 +43,10 @@ bool splitPayload(BytesView payload, FrameHeader& header, BytesView& body)
     std::uint32_t cursorLength = 0;
     forEachField(header, cursorLength, [&reader]<class T>(T& field) { field = reader.take<T>(); });
     header.sourceAfter.cursor = reader.takeBytes(cursorLength);
+    const bool hasProgress = reader.rest().size() >= kWord;
+    const std::uint64_t progress = hasProgress ? reader.take<std::uint64_t>() : 0;
+    if (hasProgress && progress == 0) return false;
+    header.sourceAfter.stageProgress = reader.takeBytes(progress);
     return reader.ok() && reader.rest().size() < kWord && body.size() % kWord == 0;
 }
 
@@ -65,7 +70,7 @@ UnsealedFrame::Envelope::Envelope(std::uint16_t wireType, std::size_t size,
         write(to + kRecordsAt);
         return whole;
     });
-    crc = beginSeal(type, bytes, kRecordsAt + bodyBytes - kWord);
+    crc = beginSeal(type, bytes, kRecordsAt + bodyBytes - kStageTailBytes);
 }
 
 char* UnsealedFrame::Envelope::floor() { return bytes.data() + kRecordsAt + bodyBytes - kWord; }
@@ -81,14 +86,17 @@ Bytes UnsealedFrame::Envelope::seal(const FrameHeader& header)
     });
     FS_CHECK(to == bytes.data() + bytes.size());
     Bytes envelope = std::exchange(bytes, {});
-    if (cursor.empty()) {
-        finishSeal(envelope, kRecordsAt + bodyBytes - kWord, crc);
+    const Bytes& progress = header.sourceAfter.stageProgress;
+    if (cursor.empty() && progress.empty()) {
+        finishSeal(envelope, kRecordsAt + bodyBytes - kStageTailBytes, crc);
         return envelope;
     }
     // The checksum begins with the length, which the cursor changes.
     Bytes longer;
-    longer.reserve(envelope.size() + cursor.size() + kWord);
+    longer.reserve(envelope.size() + cursor.size() + progress.size() + 2 * kWord);
     longer.append(envelope).append(cursor);
+    if (!progress.empty()) appendNumber(longer, std::uint64_t{progress.size()});
+    longer.append(progress);
     return sealInPlace(type, std::move(longer));
 }
 
@@ -104,7 +112,8 @@ BytesView UnsealedFrame::records() const
 
 bool UnsealedFrame::compress()
 {
-    const BytesView input = records().substr(0, plain_.bodyBytes - kWord);
+    const std::size_t tail = isStageFrame(records()) ? kStageTailBytes : kWord;
+    const BytesView input = records().substr(0, plain_.bodyBytes - tail);
     if (input.size() > kPayloadMax) return false;
     const std::size_t room = input.size() / 4 * 3;
     const Bytes block = makeBytes(room, [&](char* to) {
@@ -115,12 +124,12 @@ bool UnsealedFrame::compress()
     });
     if (block.empty()) return false;
     const std::size_t padded = (block.size() + kWord - 1) / kWord * kWord;
-    compressed_ = Envelope(kCompressedType, padded + 2 * kWord, [&](char* to) {
+    compressed_ = Envelope(kCompressedType, kWord + padded + tail, [&](char* to) {
         storeNumber(to, static_cast<std::uint32_t>(input.size()));
         storeNumber(to + sizeof(std::uint32_t), static_cast<std::uint32_t>(block.size()));
         storeNumber(to + padded, std::uint64_t{0});
         block.copy(to + kWord, block.size());
-        storeNumber(to + kWord + padded, loadNumber<std::int64_t>(plain_.floor()));
+        records().copy(to + kWord + padded, tail, input.size());
     });
     return true;
 }
@@ -129,6 +138,12 @@ void UnsealedFrame::setStreamTimeFloor(std::int64_t ms)
 {
     storeNumber(plain_.floor(), ms);
     if (!compressed_.bytes.empty()) storeNumber(compressed_.floor(), ms);
+}
+
+void UnsealedFrame::setWatermark(std::int64_t ms)
+{
+    storeNumber(plain_.floor() - kWord, ms);
+    if (!compressed_.bytes.empty()) storeNumber(compressed_.floor() - kWord, ms);
 }
 
 Bytes UnsealedFrame::seal(const FrameHeader& header) { return plain_.seal(header); }
@@ -151,17 +166,18 @@ Status readCompressedFrame(BytesView payload, FrameHeader& header, Bytes* record
     NumberReader reader(body);
     const std::size_t size = reader.take<std::uint32_t>();
     const BytesView block = reader.takeBytes(reader.take<std::uint32_t>());
-    if (!split || !reader.ok() || reader.rest().size() / kWord != 1 || size % kWord != 0
+    const std::size_t tail = reader.rest().size() / kWord * kWord;
+    if (!split || !reader.ok() || tail == 0 || tail > kStageTailBytes || size % kWord != 0
         || size > std::min(kPayloadMax, block.size() * kExpansionMax))
         return damagedFrame("its parts do not match its size");
     if (records == nullptr) return {};
-    *records = makeBytes(size + kWord, [&](char* to) -> std::size_t {
+    *records = makeBytes(size + tail, [&](char* to) -> std::size_t {
         const int wanted = static_cast<int>(size);
         if (LZ4_decompress_safe(block.data(), to, static_cast<int>(block.size()), wanted) != wanted)
             return 0;
-        return size + body.copy(to + size, kWord, body.size() - kWord);
+        return size + body.copy(to + size, tail, body.size() - tail);
     });
-    if (isColumnar(*records)) return {};
+    if (isColumnar(*records) && isStageFrame(*records) == (tail == kStageTailBytes)) return {};
     return damagedFrame("its records do not decompress");
 }
 

@@ -22,13 +22,16 @@ public:
     bool compress();
     // No record's stream time is earlier than this.
     void setStreamTimeFloor(std::int64_t ms);
-    // Takes constant time, unless the header has a cursor. Leaves this object empty.
+    // REQUIRES: this is a stage frame.
+    void setWatermark(std::int64_t ms);
+    // Takes constant time, unless the header has a cursor or stage progress. Empties this object.
     Bytes seal(const FrameHeader& header);
     // The same for the compressed form; returns nothing if there is none.
     Bytes sealCompressed(const FrameHeader& header);
 
 private:
-    // The body is followed by room for the header. Its last 8 bytes are the stream time floor.
+    // The body is followed by room for the header. Its last 8 bytes are the stream time floor,
+    // which in a stage frame follows the watermark.
     struct Envelope {
         Envelope() = default;
         Envelope(std::uint16_t wireType, std::size_t size,
@@ -38,7 +41,7 @@ private:
 
         Bytes bytes;
         std::size_t bodyBytes = 0;
-        std::uint32_t crc = 0;  // of everything before the floor
+        std::uint32_t crc = 0;  // of everything before the last 16 bytes of the body
         std::uint16_t type = 0;
     };
 

@@ -34,6 +34,7 @@ FS_MESSAGE(Applied)
     FS_FIELD(epoch, Epoch);
     FS_FIELD(n, N);
     FS_DETAIL(wakeMs, WakeMs);
+    FS_DETAIL(outputN, OutputN);
 }
 
 FS_MESSAGE(RouteTable)

@@ -368,6 +368,7 @@ struct Applied {
   epoch @2 :UInt64;
   n @3 :UInt64;
   wakeMs @4 :Int64;
+  outputN @5 :UInt64;
 }
 
 struct RouteTable {

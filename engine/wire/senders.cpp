@@ -56,6 +56,7 @@ bool maySayToEdge(std::string_view from, WireType type)
             return from == "control";
         case WireType::kSubscribe:
         case WireType::kApplied:
+        case WireType::kOutputBatch:
             return isNode(from);
         default:
             return false;
@@ -78,7 +79,7 @@ bool maySayToNode(std::string_view from, WireType type)
         case WireType::kSubscribed:
             return from == "edge";
         case WireType::kOutputTaken:  // of a sink in another process by way of control
-            return from == "sink" || from == "control";
+            return from == "sink" || from == "control" || from == "edge";
         default:
             return false;
     }
@@ -110,6 +111,7 @@ bool speaksForItself(std::string_view from, const Message& message)
     return std::visit(Overloaded{
                           [&](const Subscribe& m) { return is(m.node); },
                           [&](const Applied& m) { return is(m.node); },
+                          [&](const OutputBatch& m) { return is(m.node); },
                           [&](const CheckpointDone& m) { return is(m.node); },
                           [&](const Recovered& m) { return is(m.node); },
                           [&](const Poisoned& m) { return is(m.node); },

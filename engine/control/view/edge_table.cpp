@@ -55,6 +55,7 @@ void reportProblem(const SourceSnapshot& before, const SourceSnapshot& now, Effe
                           "disk space is available again: reading resumes");
         case ProblemCode::kUnknown:
         case ProblemCode::kSourceWaiting:
+        case ProblemCode::kLookupUnavailable:
         case ProblemCode::kCheckpointsInvalid:
         case ProblemCode::kSinkUnreachable:
         case ProblemCode::kSinkFailing:
