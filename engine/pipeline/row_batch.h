@@ -23,6 +23,12 @@ struct Column {
     {
         return type.isText() ? isNull(texts[row]) : cells[row] == kNullCell;
     }
+    // NULL equals NULL.
+    bool isEqualAt(std::size_t a, std::size_t b) const
+    {
+        return type.isText() ? texts[a] == texts[b] && isNullAt(a) == isNullAt(b)
+                             : cells[a] == cells[b];
+    }
     void appendNull() { type.isText() ? texts.push_back(kNullText) : cells.push_back(kNullCell); }
     void append(const Column& from, std::size_t row)
     {

@@ -5,6 +5,27 @@
 
 namespace foreshard::sql {
 
+enum class Reduction : std::uint8_t {
+    kCount,
+    kSum,
+    kAvg,
+    kMin,
+    kMax,
+    kFirst,
+    kLast,
+    kVarPop,
+    kVarSamp,
+    kStddevPop,
+    kStddevSamp,
+    // Only with OVER.
+    kLag,
+    kRowNumber,
+    kRank,
+    kDenseRank
+};
+
+std::optional<Reduction> reductionOf(const std::string& function);
+
 struct AggregateUse {
     bool over = false;      // also allows lag, row_number, rank and dense_rank
     bool retracts = false;  // the input has retractions

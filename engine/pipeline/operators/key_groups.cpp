@@ -7,13 +7,8 @@ namespace {
 
 bool haveEqualKeys(const RowBatch& batch, const ColumnList& key, std::size_t a, std::size_t b)
 {
-    for (const std::size_t i : key) {
-        const Column& column = batch.columns[i];
-        const bool equal = column.type.isText() ? column.texts[a] == column.texts[b]
-                                                      && column.isNullAt(a) == column.isNullAt(b)
-                                                : column.cells[a] == column.cells[b];
-        if (!equal) return false;
-    }
+    for (const std::size_t i : key)
+        if (!batch.columns[i].isEqualAt(a, b)) return false;
     return true;
 }
 

@@ -14,6 +14,11 @@ inline Error missingTimeColumn(const Stage& stage)
             + " has no time column: the job's plan is damaged: run the job again with --reprocess"};
 }
 
+// The stage's first input, which stands for all; it retracts if any of them does.
+StageInput unitedInput(const Stage& stage);
+
+// REQUIRES: the operation has a window.
+MadeOperator makeWindowGroups(const Stage& stage, const GroupOperator& operation);
 MadeOperator makeOperatorOf(const Stage& stage, const GroupOperator& operation);
 MadeOperator makeOperatorOf(const Stage& stage, const JoinOperator& operation);
 MadeOperator makeOperatorOf(const Stage& stage, const TopOperator& operation);

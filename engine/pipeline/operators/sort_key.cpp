@@ -27,6 +27,19 @@ void appendSortable(std::uint64_t number, Bytes& out)
     appendNumber(out, __builtin_bswap64(number));
 }
 
+Bytes sortableTime(std::int64_t ms)
+{
+    Bytes key;
+    appendSortable(sortableCell(ms, {}), key);
+    return key;
+}
+
+std::int64_t timeOfSortable(BytesView key)
+{
+    return static_cast<std::int64_t>(__builtin_bswap64(loadNumber<std::uint64_t>(key.data())))
+           ^ kNullCell;
+}
+
 void appendSortKey(const RowBatch& batch, std::size_t row, std::span<const SortKey> order,
                    Bytes& out)
 {

@@ -2,6 +2,8 @@
 
 #include "engine/pipeline/operators/operator_kinds.h"
 
+#include <algorithm>
+
 namespace foreshard::sql {
 namespace {
 
@@ -24,6 +26,13 @@ MadeOperator makeOperatorOf(const Stage& /*stage*/, const PassOperator& /*operat
 }
 
 }  // namespace
+
+StageInput unitedInput(const Stage& stage)
+{
+    StageInput input = stage.inputs.front();
+    input.retracts = std::ranges::any_of(stage.inputs, &StageInput::retracts);
+    return input;
+}
 
 MadeOperator makeStageOperator(const Stage& stage)
 {

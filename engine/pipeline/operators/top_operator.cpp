@@ -260,15 +260,11 @@ private:
 class TopRows final : public StageOperator {
 public:
     TopRows(const TopOperator& top, const StageInput& input)
-        : settings_{top, input, allColumns(input.columns.size())}
+        : settings_{top, input, allColumns(input.columns.size()),
+                    input.retracts && !top.order.empty()}
     {
     }
 
-    void acceptRetractions()
-    {
-        settings_.input.retracts = true;
-        settings_.hashesRows = !settings_.top.order.empty();
-    }
     void apply(std::span<RowBatch> sides, StageWork& work) const override
     {
         TopRun(settings_, work, sides.front()).apply();
@@ -287,9 +283,7 @@ private:
 MadeOperator makeOperatorOf(const Stage& stage, const TopOperator& operation)
 {
     if (operation.perWindow && !stage.inputs.front().timeColumn) return missingTimeColumn(stage);
-    auto top = std::make_unique<TopRows>(operation, stage.inputs.front());
-    if (std::ranges::any_of(stage.inputs, &StageInput::retracts)) top->acceptRetractions();
-    return std::unique_ptr<StageOperator>(std::move(top));
+    return std::unique_ptr<StageOperator>(std::make_unique<TopRows>(operation, unitedInput(stage)));
 }
 
 }  // namespace foreshard::sql
