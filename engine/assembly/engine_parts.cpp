@@ -1,6 +1,8 @@
 #include "engine/assembly/engine_parts.h"
 
 #include "engine/operator/operator_set.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/stage_snapshots.h"
 
 #include <algorithm>
 
@@ -44,6 +46,16 @@ Status EngineParts::start()
     FS_TRY(operator_, makeOperator(options_.edge.schema));
     options_.control.operators = operatorsIn(*operator_);
     options_.control.mergesKeys = mergesKeys(*operator_);
+    FS_TRY(const auto plan, sql::planOf(options_.edge.schema));
+    if (plan) {
+        if (options_.control.routing != RoutingMode::kKeyed) {
+            return Error{Errc::kInvalid,
+                         "a SQL job cannot route by class: each stage needs all "
+                         "rows of a key in one shard: omit --routing"};
+        }
+        options_.control.operators.clear();
+        options_.control.stages = sql::stageSnapshots(*plan);
+    }
     // The edge reads the control log before control appends to it, so it goes first.
     FS_TRY_STATUS(seats_.run(*seats_.edge, [this] {
         edge_ = std::make_unique<EdgeDriver>(*seats_.edge, edgeOptions());

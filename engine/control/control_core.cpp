@@ -14,7 +14,7 @@ LoadTracker::Options loadOptions(const ControlOptions& options)
     // Outputs wait for a checkpoint: nobody is to wait long for them.
     const bool waits = !options.sinkUri.empty() && options.sinkMode == SinkMode::kCommitted;
     return {options.nodes,
-            options.shards,
+            firstShardCount(options),
             options.memoryTotalBytes,
             waits ? Nanos{1s} : Nanos{10s},
             options.forecasts,
@@ -100,7 +100,7 @@ ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& su
                {view_, {scaling_.memory, scaling_.pool, scaling_.ahead}, options, firstId}},
       quarantine_(view_, options.onPoison),
       sink_(options.sinkUri),
-      ending_(view_, {ownership_, restores_, checkpoints_, sink_}, options.untilEnd,
+      ending_(view_, {ownership_, restores_, checkpoints_, sink_, options.stages}, options.untilEnd,
               options.recordPatience),
       snapshots_(view_, {ownership_, checkpoints_, loads_.tracker(), sink_}, options)
 {
@@ -117,7 +117,8 @@ void ControlCore::begin(Instant now, Effects& effects)
 {
     AssignmentEntry entry;
     if (life_.first) {
-        entry = makeBootstrap(options_.nodes, options_.shards, options_.routing, options_.policy);
+        entry = makeBootstrap(options_.nodes, options_.shards, options_.routing, options_.policy,
+                              static_cast<std::uint32_t>(options_.stages.size()));
         entry.balance = options_.balance;
         dealOverZones(options_.places, entry.shards);
         if (!options_.firstShards.empty()) entry.shards = options_.firstShards;
@@ -296,6 +297,7 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     }
     if (goesOn) plans_.promise.step(now, effects);
     watchSink(now, effects);
+    snapshots_.stages().tick(now, effects);
     checkpoints_.tick(now, effects);
     ownership_.routes().repeat(now, effects);
     if (life_.stopping) effects.send("edge", Stop{});

@@ -68,7 +68,7 @@ struct ControlOptions {
     std::optional<Nanos> spreadAfter = {};
     std::function<std::vector<MachineSnapshot>()> machines = {};  // on control's strand
     MachineAdmin* machineAdmin = nullptr;  // outlives control; null: the engine is one process
-    std::uint32_t shards = 16;
+    std::uint32_t shards = 16;             // of a pipeline: for each stage
     // With which a new data directory begins; empty: all alike, over the nodes in turn.
     std::vector<ShardAssignment> firstShards = {};
     RoutingMode routing = RoutingMode::kKeyed;
@@ -111,7 +111,15 @@ struct ControlOptions {
     HistorySink onHistory;  // called on the control strand with everything that happens
     // Called on the control strand whenever the engine's state changes.
     std::function<void(EngineState, const Error*)> onState;
+    std::vector<StageSnapshot> stages = {};  // without figures
 };
+
+// In the first shard map, at most.
+inline std::uint32_t firstShardCount(const ControlOptions& options)
+{
+    const auto stages = static_cast<std::uint32_t>(options.stages.size());
+    return stages == 0 ? options.shards : 1 + stages * options.shards;
+}
 
 // Every node number of the running engine is below this.
 inline std::uint32_t nodeSeats(const ControlOptions& options)

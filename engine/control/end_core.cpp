@@ -58,7 +58,8 @@ bool EndCore::outputsBlock() const
     const auto& shards = view_.assignment.shards;
     return std::any_of(shards.begin(), shards.end(), [this](const auto& one) {
         const NodeShardReport* entry = view_.reported(one.first);
-        return entry != nullptr && entry->outputsFull;
+        return entry != nullptr && entry->outputsFull
+               && !feedsStages(parts_.stages, one.second.stage);
     });
 }
 

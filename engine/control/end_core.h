@@ -11,6 +11,7 @@
 #include "engine/control/view/effects.h"
 #include "engine/control/view/sink_monitor.h"
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ public:
         const RestoreCore& restores;
         const CheckpointCore& checkpoints;
         SinkMonitor& sink;
+        std::span<const StageSnapshot> stages = {};
     };
 
     // `untilEnd`: the end of the source is the end of the engine. `recordPatience`: how long the

@@ -120,7 +120,7 @@ bool MessageGate::mayBe(ShardId shard, FrameNo n) const
 
 bool MessageGate::isShard(ShardId shard) const
 {
-    return shard.value < std::max(options_.shards, nextShard(view_.assignment).value);
+    return shard.value < std::max(firstShardCount(options_), nextShard(view_.assignment).value);
 }
 
 bool MessageGate::mayBe(const Command& command)

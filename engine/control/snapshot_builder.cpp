@@ -24,6 +24,29 @@ const T& renew(BoundedRing<T>& ring, const T& newest, WallMillis now)
     return ring.items().back();
 }
 
+// The shards of later stages count rows, which the job's totals omit.
+bool countsRecords(const ControlView& view, ShardId shard)
+{
+    const ShardAssignment* owner = view.owner(shard);
+    return owner == nullptr || owner->stage == 0;
+}
+
+bool feedsSink(const ControlView& view, const ControlOptions& options, ShardId shard)
+{
+    const ShardAssignment* owner = view.owner(shard);
+    return owner == nullptr || !feedsStages(options.stages, owner->stage);
+}
+
+std::uint32_t shardsWaitingForSink(const ControlView& view, const ControlOptions& options)
+{
+    std::uint32_t shards = 0;
+    for (const auto& [id, owner] : view.assignment.shards) {
+        const NodeShardReport* entry = view.reported(id);
+        if (entry != nullptr && entry->outputsFull && feedsSink(view, options, id)) ++shards;
+    }
+    return shards;
+}
+
 }  // namespace
 
 const EventSnapshot& SnapshotBuilder::note(const Say& event, WallMillis now)
@@ -75,6 +98,7 @@ void SnapshotBuilder::heard(const NodeReport& report)
     for (const NodeShardReport& entry : report.shards) {
         if (entry.state != ShardState::kLive) continue;
         if (!view_.isOwner(entry.shard, report.node, entry.epoch)) continue;
+        if (!countsRecords(view_, entry.shard)) continue;
         // The shard's Recovered was lost: all records beyond its checkpoint may be replayed ones.
         if (!figures_.knows(entry.shard)) {
             const std::uint64_t restored = parts_.ownership.assignedRecords(entry.shard);
@@ -87,6 +111,7 @@ void SnapshotBuilder::heard(const NodeReport& report)
 
 void SnapshotBuilder::heard(const Recovered& recovered)
 {
+    if (!countsRecords(view_, recovered.shard)) return;
     const std::uint64_t restored = parts_.ownership.assignedRecords(recovered.shard);
     // After a clean end, frames without any checkpoint were never applied before.
     const bool first = options_.endedWell && restored == 0;
@@ -109,6 +134,7 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
     const LoadTracker::ShardLoad& load = parts_.loads.of(owner.shard);
     shard.id = owner.shard;
     shard.slots = owner.slots;
+    shard.stage = owner.stage;
     shard.node = owner.node;
     shard.box = options_.boxes == 0 ? owner.box : BoxId{owner.box.value % options_.boxes};
     shard.epoch = owner.epoch;
@@ -252,6 +278,7 @@ void SnapshotBuilder::addTotals(ClusterSnapshot& snapshot, bool firstLife) const
     snapshot.recordsApplied = view_.assignment.recordsOfEnded;
     // A shard that restores counts with what it had applied before: the sum never falls.
     for (const ShardSnapshot& shard : snapshot.shards) {
+        if (shard.stage > 0) continue;
         const std::uint64_t saved = shard.hasCheckpoint ? shard.lastCheckpoint.recordsApplied : 0;
         snapshot.recordsApplied +=
             std::max({shard.recordsApplied, saved, figures_.mostApplied(shard.id)});
@@ -293,7 +320,7 @@ SinkSnapshot SnapshotBuilder::sink() const
     for (const auto& [id, node] : view_.nodes.all()) {
         if (parts_.ownership.placement().isAway(id)) continue;  // others owe that now
         for (const NodeShardReport& shard : node.report.shards)
-            snapshot.pendingBytes += shard.outputBytes;
+            if (feedsSink(view_, options_, shard.shard)) snapshot.pendingBytes += shard.outputBytes;
     }
     return snapshot;
 }
@@ -413,6 +440,9 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.sink = sink();
     snapshot.flow = flow_.flow();
     snapshot.operators = operators();
+    snapshot.stages = stages_.snapshots();
+    if (!snapshot.stages.empty())
+        snapshot.flow.shardsBlocked = shardsWaitingForSink(view_, options_);
     return snapshot;
 }
 

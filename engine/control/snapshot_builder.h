@@ -14,6 +14,7 @@
 #include "engine/control/view/flow_meter.h"
 #include "engine/control/view/load_tracker.h"
 #include "engine/control/view/sink_monitor.h"
+#include "engine/control/view/stage_meter.h"
 #include "engine/model/snapshot.h"
 
 #include <cstdint>
@@ -43,7 +44,8 @@ public:
         : view_(view),
           parts_(parts),
           options_(options),
-          recoveries_(view, parts.loads, parts.ownership)
+          recoveries_(view, parts.loads, parts.ownership),
+          stages_(view, parts.loads, options.stages)
     {
     }
 
@@ -71,6 +73,7 @@ public:
     void heard(const Recovered& recovered);
     // To be called some times a second, also when nobody looks.
     void sample(Instant now);
+    StageMeter& stages() { return stages_; }
 
     // Until records were applied, over the last 10 s.
     LatencySnapshot latency() const { return latency_.ofLate(); }
@@ -91,6 +94,7 @@ private:
     Parts parts_;
     const ControlOptions& options_;
     RecoveryForecast recoveries_;
+    StageMeter stages_;
     std::vector<OperatorSnapshot> operators_;  // when all shards were last heard of
     HistoryRings rings_;
     RunFigures figures_;

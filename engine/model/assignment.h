@@ -66,6 +66,7 @@ struct ShardAssignment {
     // whose new shard began with all known of them, or merge. Of one that ends: those it had.
     std::vector<SlotRange> shared = {};
     StandbyWish standby = StandbyWish::kAuto;
+    std::uint32_t stage = 0;  // see stage_slots.h
     friend bool operator==(const ShardAssignment&, const ShardAssignment&) = default;
 };
 
@@ -155,6 +156,10 @@ struct AssignmentState {
     std::map<LogIndex, OpenPlan> open;
     std::set<NodeId> cordoned;                    // get no shard unless somebody names them
     BalanceMode balance = BalanceMode::kPropose;  // the planner
+    std::uint32_t stages = 0;  // the highest stage of a shard; 0: the job is not a pipeline
+
+    // A pipeline's stage 0 has one shard, which has no state and is never split or merged.
+    bool logsSource(const ShardAssignment& shard) const { return stages > 0 && shard.stage == 0; }
 };
 
 // One change of the shard map, an entry of the control log. `kind` says which members count.

@@ -88,7 +88,10 @@ enum class EventCode : std::uint8_t {
     kSourceProblem,
     kSourceResumed,
     kRowsRejected,
-    kInputLost
+    kInputLost,
+    kRowsLate,
+    kValueErrors,
+    kRetractionsUnmatched
 };
 template <>
 inline constexpr std::array kNames<EventCode> = {"unknown",
@@ -170,6 +173,9 @@ inline constexpr std::array kNames<EventCode> = {"unknown",
                                                  "source-problem",
                                                  "source-resumed",
                                                  "rows-rejected",
-                                                 "input-lost"};
+                                                 "input-lost",
+                                                 "rows-late",
+                                                 "value-errors",
+                                                 "retractions-unmatched"};
 
 }  // namespace foreshard

@@ -74,6 +74,7 @@ struct ClusterSample {
     FlowSnapshot flow = {};
     Ppm load = 0;  // of all shards
     std::uint32_t nodesUp = 0;
+    std::vector<StageSample> stages = {};
 };
 
 enum class OutageKind : std::uint8_t {

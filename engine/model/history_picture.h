@@ -13,6 +13,7 @@ struct HistoryPicture {
     std::vector<MoveSnapshot> moves;  // each in its newest phase
     std::vector<EventSnapshot> events;
     WallMillis samplesUntilMs = 0;  // of the newest sample
+    std::vector<StageSample> stages = {};  // in that sample
 };
 
 }  // namespace foreshard

@@ -102,6 +102,7 @@ struct EdgeReport {
     SourceOffer offer = {};
     LogIndex holdsVersion = 0;
     std::vector<HeldFrames> held = {};
+    std::vector<EdgeStageReport> stages = {};
 };
 // Where a shard's slots change: between its last frame of an epoch before `since` and the first
 // behind that. A state from in front of it is worked on there, whoever replays the frames.
@@ -133,6 +134,7 @@ struct Assign : Tenure {
     // Meant for the node's life with this number. An epoch is of one life: a later one that took it
     // over would be served by nobody. 0: any.
     std::uint32_t incarnation = 0;
+    std::uint32_t stage = 0;
 };
 // control -> node: forget the shard at once; a newer epoch lives elsewhere.
 struct Revoke : Tenure {};
@@ -198,6 +200,7 @@ struct NodeShardReport : Tenure {
         false;  // it applies its records, and has not heard that its first state is listed
     std::vector<OperatorFigures> operators = {};
     TimerReport timers = {};
+    StageFigures stage = {};
 };
 // node -> control, every 50 ms: also the heartbeat.
 struct NodeReport {

@@ -20,6 +20,7 @@
 #include "engine/model/savepoint.h"
 #include "engine/model/scaling/autoscale.h"
 #include "engine/model/source_snapshot.h"
+#include "engine/model/stage_snapshot.h"
 
 #include <cstdint>
 #include <string>
@@ -106,6 +107,7 @@ struct ShardSnapshot {
     // The retained checkpoints whose later records are retained too, ascending.
     std::vector<CheckpointId> restorable = {};
     FrameNo delivered = 0;  // the sink has confirmed the outputs of all frames up to this one
+    std::uint32_t stage = 0;  // above 0, the records of the shard are the stage's input rows
     friend bool operator==(const ShardSnapshot&, const ShardSnapshot&) = default;
 };
 
@@ -276,6 +278,7 @@ struct ClusterSnapshot {
     FlowSnapshot flow;
     std::vector<SavepointSnapshot> savepoints = {};  // oldest first
     bool listsRestorable = false;  // false: an older engine, which has no savepoints either
+    std::vector<StageSnapshot> stages = {};  // empty: the job is not a pipeline
 };
 
 }  // namespace foreshard

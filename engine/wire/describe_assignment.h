@@ -30,6 +30,7 @@ FS_DESCRIBE(ShardAssignment)
     FS_DETAIL(into, Into);
     FS_DETAIL(shared, Shared);
     FS_DETAIL(standby, Standby);
+    FS_DETAIL(stage, Stage);
 }
 
 FS_DESCRIBE(PlanRecord)

@@ -97,6 +97,7 @@ FS_MESSAGE(EdgeReport)
     FS_DETAIL(offer, Offer);
     FS_DETAIL(holdsVersion, HoldsVersion);
     FS_DETAIL(held, Held);
+    FS_DETAIL(stages, Stages);
 }
 
 FS_DESCRIBE(Seam)
@@ -123,6 +124,7 @@ FS_MESSAGE(Assign)
     FS_DETAIL(seam, Seam);
     FS_FIELD(follows, Follows);
     FS_FIELD(incarnation, Incarnation);
+    FS_DETAIL(stage, Stage);
 }
 
 FS_MESSAGE(Revoke)
@@ -184,16 +186,6 @@ FS_MESSAGE(Quarantined)
     FS_FIELD(offset, Offset);
 }
 
-FS_DESCRIBE(TimerReport)
-{
-    FS_DETAIL(streamTimeMs, StreamTimeMs);
-    FS_DETAIL(nextMs, NextMs);
-    FS_DETAIL(waiting, Waiting);
-    FS_DETAIL(sample, Sample);
-    FS_DETAIL(fired, Fired);
-    FS_DETAIL(firedNanos, FiredNanos);
-}
-
 FS_DESCRIBE(NodeShardReport)
 {
     FS_FIELD(shard, Shard);
@@ -213,6 +205,7 @@ FS_DESCRIBE(NodeShardReport)
     FS_DETAIL(unborn, Unborn);
     FS_DETAIL(operators, Operators);
     FS_DETAIL(timers, Timers);
+    FS_DETAIL(stage, Stage);
 }
 
 FS_DESCRIBE(RecordCost)

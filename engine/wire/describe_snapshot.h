@@ -5,6 +5,7 @@
 #include "engine/wire/describe_model.h"
 #include "engine/wire/describe_raft_status.h"
 #include "engine/wire/describe_source.h"
+#include "engine/wire/describe_stage.h"
 
 namespace foreshard {
 
@@ -47,6 +48,7 @@ FS_DESCRIBE(ShardSnapshot)
     FS_DETAIL(intervalCode, IntervalCode);
     FS_DETAIL(restorable, Restorable);
     FS_DETAIL(delivered, Delivered);
+    FS_DETAIL(stage, Stage);
 }
 
 FS_DESCRIBE(NodePlace)
@@ -262,6 +264,7 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(flow, Flow);
     FS_DETAIL(savepoints, Savepoints);
     FS_DETAIL(listsRestorable, ListsRestorable);
+    FS_DETAIL(stages, Stages);
 }
 
 FS_DESCRIBE(ListChange)

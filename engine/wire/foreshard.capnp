@@ -25,6 +25,7 @@ struct ShardAssignment {
   into @8 :Kin;
   shared @9 :List(SlotRange);
   standby @10 :UInt8;
+  stage @11 :UInt32;
 }
 
 struct PlanRecord {
@@ -131,6 +132,46 @@ struct OperatorFigures {
   late @2 :UInt64;
   dropped @3 :UInt64;
   bytes @4 :UInt64;
+}
+
+struct StageFigures {
+  rowsIn @0 :UInt64;
+  rowsOut @1 :UInt64;
+  late @2 :UInt64;
+  unmatched @3 :UInt64;
+  valueErrors @4 :UInt64;
+  firstError @5 :Text;
+  stateEntries @6 :UInt64;
+  stateBytes @7 :UInt64;
+}
+
+struct EdgeStageReport {
+  watermarkMs @0 :Int64;
+  valueErrors @1 :UInt64;
+  firstError @2 :Text;
+}
+
+struct StageInputSnapshot {
+  name @0 :Text;
+  stage @1 :UInt32;
+}
+
+struct StageSnapshot {
+  number @0 :UInt32;
+  name @1 :Text;
+  summary @2 :Text;
+  inputs @3 :List(StageInputSnapshot);
+  output @4 :Text;
+  materialized @5 :Bool;
+  timed @6 :Bool;
+  figures @7 :StageFigures;
+  rowsInPerSecond @8 :Float64;
+  rowsOutPerSecond @9 :Float64;
+  watermarkMs @10 :Int64;
+  latencyMicros @11 :Int64;
+  backpressure @12 :Int32;
+  load @13 :Int32;
+  shards @14 :UInt32;
 }
 
 struct ShardTick {
@@ -427,6 +468,7 @@ struct EdgeReport {
   offer @9 :SourceOffer;
   holdsVersion @10 :UInt64;
   held @11 :List(HeldFrames);
+  stages @12 :List(EdgeStageReport);
 }
 
 struct BusyRange {
@@ -466,6 +508,7 @@ struct Assign {
   seam @8 :Seam;
   follows @9 :Bool;
   incarnation @10 :UInt32;
+  stage @11 :UInt32;
 }
 
 struct Revoke {
@@ -541,6 +584,7 @@ struct NodeShardReport {
   unborn @14 :Bool;
   operators @15 :List(OperatorFigures);
   timers @16 :TimerReport;
+  stage @17 :StageFigures;
 }
 
 struct NodeReport {
@@ -883,6 +927,7 @@ struct ShardSnapshot {
   intervalCode @35 :UInt8;
   restorable @36 :List(UInt64);
   delivered @37 :UInt64;
+  stage @38 :UInt32;
 }
 
 struct NodeSnapshot {
@@ -1389,6 +1434,7 @@ struct ClusterSnapshot {
   flow @45 :FlowSnapshot;
   savepoints @46 :List(SavepointSnapshot);
   listsRestorable @47 :Bool;
+  stages @48 :List(StageSnapshot);
 }
 
 # model/snapshot_change.h

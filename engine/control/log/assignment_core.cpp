@@ -1,6 +1,7 @@
 #include "engine/control/log/assignment_core.h"
 
 #include "engine/model/slot_cover.h"
+#include "engine/model/stage_slots.h"
 
 #include <algorithm>
 #include <set>
@@ -77,9 +78,24 @@ bool opensItself(const AssignmentEntry& entry)
     return entry.kind == AssignmentEntryKind::kReslot && entry.group == 0 && !entry.steps.empty();
 }
 
+Status checkStages(const AssignmentState& state, const AssignmentEntry& entry)
+{
+    if (state.stages == 0) return {};
+    for (const ShardAssignment& change : entry.shards)
+        FS_TRY_STATUS(mayMerge(entry.shards.front(), change));
+    for (const ShardAssignment& change : entry.shards) {
+        FS_TRY_STATUS(maySplit(state, change));
+        if (change.shared.empty() || change.into.there()) continue;
+        return Error{Errc::kInvalid, nameOf(change.shard) + " cannot share its slot: a stage needs all rows of a key "
+            "in one shard: move the shard to a node of its own"};
+    }
+    return {};
+}
+
 Status checkReslot(const AssignmentState& state, const AssignmentEntry& entry)
 {
     FS_TRY_STATUS(mayReslot(state));
+    FS_TRY_STATUS(checkStages(state, entry));
     if (opensItself(entry) && state.open.size() >= kOpenPlansMax) return tooManyOpen();
     for (const ShardAssignment& change : entry.shards) {
         const bool begins = !state.shards.contains(change.shard);
@@ -217,6 +233,37 @@ void changeCordons(AssignmentState& state, const AssignmentEntry& entry)
     state.cordoned.insert(entry.cordons.begin(), entry.cordons.end());
 }
 
+void applyBootstrap(AssignmentState& state, const AssignmentEntry& entry)
+{
+    state.routing = entry.routing;
+    state.policy = entry.policy;
+    state.balance = entry.balance;
+    state.nodes = entry.nodes;
+    for (const ShardAssignment& shard : entry.shards) {
+        state.shards[shard.shard] = shard;
+        state.stages = std::max(state.stages, shard.stage);
+    }
+}
+
+void addStage(AssignmentEntry& entry, std::uint32_t stage, SlotRange slots, std::uint32_t wanted)
+{
+    const std::uint32_t length = slots.last - slots.first;
+    const std::uint32_t shards = std::min(wanted, length);
+    const auto firstSlotOf = [&](std::uint64_t i) {
+        return slots.first + static_cast<std::uint32_t>(i * length / shards);
+    };
+    for (std::uint32_t i = 0; i < shards; ++i) {
+        ShardAssignment shard;
+        shard.shard = ShardId{static_cast<std::uint32_t>(entry.shards.size())};
+        shard.slots = {{firstSlotOf(i), firstSlotOf(i + 1)}};
+        shard.node = NodeId{shard.shard.value % entry.nodes};
+        shard.box = BoxId{shard.node.value};
+        shard.epoch = Epoch{1};
+        shard.stage = stage;
+        entry.shards.push_back(shard);
+    }
+}
+
 }  // namespace
 
 ShardId nextShard(const AssignmentState& state)
@@ -235,13 +282,25 @@ Status mayReslot(const AssignmentState& state)
                  "--routing keyed in a new data directory"};
 }
 
-static std::uint32_t firstSlotOf(std::uint32_t shard, std::uint32_t shards)
+Status maySplit(const AssignmentState& state, const ShardAssignment& shard)
 {
-    return static_cast<std::uint32_t>(std::uint64_t{shard} * kSlotCount / shards);
+    if (!state.logsSource(shard)) return {};
+    return Error{Errc::kInvalid, nameOf(shard.shard) + " cannot be split: it only logs the source's records: "
+                 "split a shard of a stage; see `stages`"};
+}
+
+Status mayMerge(const ShardAssignment& stays, const ShardAssignment& ends)
+{
+    if (stays.stage == ends.stage) return {};
+    return Error{Errc::kInvalid, nameOf(stays.shard) + " and " + nameOf(ends.shard)
+                                     + " cannot be merged: they belong to stages "
+                                     + std::to_string(stays.stage) + " and "
+                                     + std::to_string(ends.stage)
+                                     + ": choose two shards of one stage; see `stages`"};
 }
 
 AssignmentEntry makeBootstrap(std::uint32_t nodes, std::uint32_t shards, RoutingMode routing,
-                              IntervalPolicySetting policy)
+                              IntervalPolicySetting policy, std::uint32_t stages)
 {
     FS_CHECK(nodes > 0 && shards > 0 && shards <= kSlotCount);
     AssignmentEntry entry;
@@ -251,15 +310,8 @@ AssignmentEntry makeBootstrap(std::uint32_t nodes, std::uint32_t shards, Routing
     entry.nodes = nodes;
     entry.actor = "start";
     entry.reason = "first start of this data directory";
-    for (std::uint32_t i = 0; i < shards; ++i) {
-        ShardAssignment shard;
-        shard.shard = ShardId{i};
-        shard.slots = {{firstSlotOf(i, shards), firstSlotOf(i + 1, shards)}};
-        shard.node = NodeId{i % nodes};
-        shard.box = BoxId{i % nodes};
-        shard.epoch = Epoch{1};
-        entry.shards.push_back(shard);
-    }
+    for (std::uint32_t stage = 0; stage <= stages; ++stage)
+        addStage(entry, stage, slotsOfStage(stage, stages), stages > 0 && stage == 0 ? 1 : shards);
     return entry;
 }
 
@@ -334,12 +386,7 @@ void applyEntry(AssignmentState& state, const AssignmentEntry& entry)
     remember(state, entry);
     switch (entry.kind) {
         case AssignmentEntryKind::kBootstrap:
-            state.routing = entry.routing;
-            state.policy = entry.policy;
-            state.balance = entry.balance;
-            state.nodes = entry.nodes;
-            for (const ShardAssignment& shard : entry.shards)
-                state.shards[shard.shard] = shard;
+            applyBootstrap(state, entry);
             break;
         case AssignmentEntryKind::kAssign:
             if (entry.nodes != 0) state.nodes = entry.nodes;
@@ -353,9 +400,8 @@ void applyEntry(AssignmentState& state, const AssignmentEntry& entry)
             }
             break;
         case AssignmentEntryKind::kInterval:
-            for (const ShardAssignment& change : entry.shards) {
+            for (const ShardAssignment& change : entry.shards)
                 state.shards[change.shard].intervalOverrideMs = change.intervalOverrideMs;
-            }
             break;
         case AssignmentEntryKind::kStandby:
             for (const ShardAssignment& change : entry.shards)

@@ -128,7 +128,8 @@ void applyAssignment(ControlState& state, const AssignmentEntry& entry)
     if (entry.kind == AssignmentEntryKind::kEnded) {
         for (const ShardAssignment& ended : entry.shards) {
             const CheckpointInfo* last = state.checkpoints.newest(ended.shard);
-            if (last != nullptr) state.assignment.recordsOfEnded += last->recordsApplied;
+            if (last != nullptr && ended.stage == 0)
+                state.assignment.recordsOfEnded += last->recordsApplied;
             state.checkpoints.forget(ended.shard);
         }
     }
@@ -325,8 +326,10 @@ void takeHead(ControlState& state, const ControlSnapshot& head)
     state.assignment.routing = head.routing;
     state.assignment.policy = head.policy;
     state.assignment.nodes = head.nodes;
-    for (const ShardAssignment& shard : head.shards)
+    for (const ShardAssignment& shard : head.shards) {
         state.assignment.shards[shard.shard] = shard;
+        state.assignment.stages = std::max(state.assignment.stages, shard.stage);
+    }
     for (const ShardAssignment& shard : head.ended)
         state.assignment.ended[shard.shard] = shard;
     state.assignment.recordsOfEnded = head.recordsOfEnded;

@@ -40,17 +40,41 @@ void OfferedMeter::measureRecords(const EdgeReport& report)
         nanos += weight * load.nanosPerRecord;
         waiting_.backlog += static_cast<double>(load.tick.backlog) / kOneNode;
     }
-    if (nanos > 0) nanosPerRecord_ = nanos / weights;
-    if (records > 0) bytesPerRecord_ = bytes / records;
+    if (view_.assignment.stages > 0) {
+        measureStages(report);
+    } else {
+        if (nanos > 0) nanosPerRecord_ = nanos / weights;
+        if (records > 0) bytesPerRecord_ = bytes / records;
+    }
     waiting_.sourceLag = static_cast<double>(report.offer.waiting) * nanosPerRecord_ / 1e9;
+}
+
+// A source record costs as much as the rows that it causes in all stages. Those arrive later, and
+// in bursts after a window, so the mean covers many reports.
+void OfferedMeter::measureStages(const EdgeReport& report)
+{
+    constexpr double kKept = 0.99;
+    constexpr ShardId kSource{0};
+    const ShardTick& source = view_.edge.of(kSource).tick;
+    std::erase_if(rows_, [this](const auto& one) { return view_.owner(one.first) == nullptr; });
+    double nanos = 0;
+    for (const EdgeShardReport& entry : report.shards) {
+        double& rows = rows_[entry.tick.shard];
+        rows = rows * (source.records > 0 ? kKept : 1) + entry.tick.records;
+        nanos += rows * loads_.of(entry.tick.shard).nanosPerRecord;
+    }
+    if (nanos > 0 && rows_[kSource] > 0) nanosPerRecord_ = nanos / rows_[kSource];
+    if (source.records > 0) bytesPerRecord_ = static_cast<double>(source.bytes) / source.records;
 }
 
 double OfferedMeter::takeClosingWork(Instant now, const EdgeReport& report)
 {
-    if (report.source.streamTimeMs == kNoTime) return 0;
+    if (report.source.streamTimeMs == kNoTime && report.stages.empty()) return 0;
     closings_.onStreamTime(report.source.streamTimeMs, now);
+    closings_.onWatermarks(report.stages, now);
     double seconds = 0;
     for (const auto& [id, shard] : view_.assignment.shards) {
+        closings_.setStage(id, shard.stage);
         if (const NodeShardReport* entry = view_.reported(id))
             closings_.onReport(id, entry->timers);
         // The first report that a new leader gets covers the owner's whole life.

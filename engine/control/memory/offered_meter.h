@@ -6,6 +6,7 @@
 #include "engine/control/view/load_tracker.h"
 
 #include <deque>
+#include <map>
 #include <optional>
 
 namespace foreshard {
@@ -42,6 +43,7 @@ private:
     };
 
     void measureRecords(const EdgeReport& report);
+    void measureStages(const EdgeReport& report);
     double takeClosingWork(Instant now, const EdgeReport& report);
     std::optional<Span> takeOffer(const EdgeReport& report);
     Ppm meanCpu() const;
@@ -56,6 +58,7 @@ private:
     double nanosPerRecord_ = 0;
     double bytesPerRecord_ = 0;
     KnownWork waiting_;
+    std::map<ShardId, double> rows_;  // of a pipeline: arrivals, with less weight for older ones
 };
 
 }  // namespace foreshard

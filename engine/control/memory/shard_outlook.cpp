@@ -66,7 +66,8 @@ std::vector<ShardShares> ShardOutlook::usualShares(Minute now) const
 
 void ShardOutlook::distribute(ShardPeak& peak) const
 {
-    if (view_.assignment.routing == RoutingMode::kKeyed)
+    // A profile does not know how much more a row of one stage costs than a row of another.
+    if (view_.assignment.routing == RoutingMode::kKeyed && view_.assignment.stages == 0)
         peak.profile = history_.usualProfile(peak.minute);
     std::map<std::uint32_t, int> sharers;  // `isolate --over` gives a slot to several shards
     for (const auto& [id, shard] : view_.assignment.shards)

@@ -154,6 +154,7 @@ std::optional<Balancer::Draft> relief(const ControlView& view, const LoadTracker
     const EdgeShardReport& edge = view.edge.of(shard);
     const ShardAssignment& owner = *view.owner(shard);
     if (countOf(owner.slots) < 2) return std::nullopt;  // it is as small as it gets
+    if (view.assignment.logsSource(owner)) return std::nullopt;
     if (edge.hottestSlotPpm < kOneKeyPpm) {
         const std::optional<NodeId> idlest = planner.idlestNode();
         if (!idlest) return std::nullopt;
@@ -162,6 +163,7 @@ std::optional<Balancer::Draft> relief(const ControlView& view, const LoadTracker
         return Balancer::Draft{PlanCommand{std::move(split)}, after,
                                "split " + std::to_string(shard.value)};
     }
+    if (view.assignment.stages > 0) return std::nullopt;  // a stage cannot spread a key
     // Only a whole key can be named.
     const Bytes& key = edge.hottestKey;
     if (key.empty() || key.size() >= kHottestKeyBytesMax) return std::nullopt;

@@ -16,6 +16,11 @@ constexpr Nanos kShardLeadMargin = 5s;  // for the balancer's pauses
 constexpr Nanos kIntervalLead = 2s;
 constexpr Minute kOutlookPeriods = 12;
 
+std::size_t workingShards(const AssignmentState& assignment)
+{
+    return assignment.shards.size() - (assignment.stages > 0 ? 1 : 0);
+}
+
 }  // namespace
 
 Lookahead::Lookahead(PeakPlanner::Parts parts, LoadTracker& loads, const Planner& planner,
@@ -116,7 +121,7 @@ std::optional<Preparation> Lookahead::prepare(Instant now, const ShardPeak& peak
 std::optional<Preparation> Lookahead::splitForNodes() const
 {
     const AssignmentState& assignment = parts_.view.assignment;
-    if (assignment.shards.size() >= wantedNodes_ || !mayReslot(assignment).ok())
+    if (workingShards(assignment) >= wantedNodes_ || !mayReslot(assignment).ok())
         return std::nullopt;
     const Result<std::vector<PlanStep>> steps = planner_.rescale(wantedNodes_);
     if (!steps.ok() || steps->empty()) return std::nullopt;
@@ -140,7 +145,7 @@ std::optional<Preparation> Lookahead::splitForNodes() const
 
 bool Lookahead::allowsMerges() const
 {
-    return log_.waiting().empty() && parts_.view.assignment.shards.size() > wantedNodes_;
+    return log_.waiting().empty() && workingShards(parts_.view.assignment) > wantedNodes_;
 }
 
 }  // namespace foreshard

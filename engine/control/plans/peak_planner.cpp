@@ -72,6 +72,7 @@ std::optional<Preparation> PeakPlanner::split(std::uint32_t wantedNodes) const
     for (const auto& [id, load] : peak_.shards) {
         const ShardAssignment& shard = *parts_.view.owner(id);
         if (load < limit || !rises(id) || countOf(shard.slots) < 2) continue;
+        if (parts_.view.assignment.logsSource(shard)) continue;
         PlanStep step{PlanStepKind::kSplit, id, shard.node};
         double leaving = std::max(0.5, parts_.view.edge.of(id).hottestSlotPpm / 1e6);
         if (!peak_.profile.empty()) {

@@ -64,6 +64,20 @@ Result<PlanCommands::Outcome> withEachStep(Result<PlanCommands::Outcome> outcome
     return outcome;
 }
 
+Status mayIsolate(const AssignmentState& assignment, const IsolateCommand& isolate)
+{
+    constexpr std::uint32_t kOverMax = 64;
+    if (assignment.stages > 0) {
+        return Error{Errc::kUnsupported,
+                     "isolate is not available for a SQL job: each stage has its own key: "
+                     "split the busy shard instead"};
+    }
+    if (isolate.over <= kOverMax) return {};
+    return Error{Errc::kInvalid, "isolate: " + std::to_string(isolate.over)
+                                     + " shards are too many for one key: use 1 to "
+                                     + std::to_string(kOverMax)};
+}
+
 }  // namespace
 
 std::optional<Result<PlanCommands::Outcome>> PlanCommands::take(Instant now, const Command& command,
@@ -176,8 +190,9 @@ Result<PlanCommands::Outcome> PlanCommands::split(SplitCommand split) const
                              {PlanStepKind::kSplit, split.shard, split.to, std::move(split.slots)});
     if (hot) {
         outcome.text += "; " + std::to_string(hottest / 10'000)
-                        + " % of its load comes from one or a few keys and cannot be split: "
-                          "`isolate KEY --over 2` spreads a key over shards";
+                        + " % of its load comes from one or a few keys and cannot be split";
+        if (view_.assignment.stages == 0)
+            outcome.text += ": `isolate KEY --over 2` spreads a key over shards";
     }
     return outcome;
 }
@@ -192,11 +207,7 @@ Result<PlanCommands::Outcome> PlanCommands::merge(const MergeCommand& merge) con
 
 Result<PlanCommands::Outcome> PlanCommands::isolate(const IsolateCommand& isolate) const
 {
-    constexpr std::uint32_t kOverMax = 64;
-    if (isolate.over > kOverMax)
-        return Error{Errc::kInvalid, "isolate: " + std::to_string(isolate.over)
-                                         + " shards are too many for one key: use 1 to "
-                                         + std::to_string(kOverMax)};
+    FS_TRY_STATUS(mayIsolate(view_.assignment, isolate));
     const std::uint32_t slot = slotOfHash(keyHash(isolate.key));
     const std::vector<SlotRange> slots = {{slot, slot + 1}};
     std::vector<const ShardAssignment*> owners;
@@ -382,9 +393,11 @@ Result<PlanCommands::Outcome> PlanCommands::rescale(std::uint32_t shards) const
                          + " is still changing shards: wait until it finishes, or cancel it"};
     }
     FS_TRY(std::vector<PlanStep> steps, planner_.rescale(shards));
-    if (steps.empty()) return Outcome{"there are already " + count(shards, "shard")};
+    const std::string wanted =
+        count(shards, "shard") + (view_.assignment.stages > 0 ? " per stage" : "");
+    if (steps.empty()) return Outcome{"there are already " + wanted};
     FS_TRY_STATUS(mayReslot(view_.assignment));  // or the first step would end the plan
-    return opened(std::move(steps), "rescale to " + count(shards, "shard"));
+    return opened(std::move(steps), "rescale to " + wanted);
 }
 
 Result<PlanCommands::Outcome> PlanCommands::plan(const PlanCommand& plan) const
@@ -402,6 +415,11 @@ Result<PlanCommands::Outcome> PlanCommands::plan(const PlanCommand& plan) const
             if (named && view_.owner(id) == nullptr)
                 return Error{Errc::kNotFound, nameOf(id) + ": no such shard: see `shards`"};
         }
+        const ShardAssignment* shard = view_.owner(step.shard);
+        if (shard == nullptr || step.kind == PlanStepKind::kMove) continue;
+        FS_TRY_STATUS(step.kind == PlanStepKind::kSplit
+                          ? maySplit(view_.assignment, *shard)
+                          : mayMerge(*shard, *view_.owner(step.ends)));
     }
     if (plan.steps.empty()) return Error{Errc::kInvalid, "the plan has no steps: add at least one"};
     return opened(plan.steps, namesOf(plan.steps));

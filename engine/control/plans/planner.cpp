@@ -214,19 +214,27 @@ Result<std::vector<PlanStep>> Planner::rescale(std::uint32_t shards) const
                                          + " shards: each shard needs at least one slot: use 1 to "
                                          + std::to_string(kSlotCount)};
     }
-    const auto& all = view_.assignment.shards;
-    const auto now = static_cast<std::uint32_t>(std::count_if(
-        all.begin(), all.end(), [](const auto& one) { return !one.second.into.there(); }));
-    return now < shards ? splits(shards - now) : merges(now - shards);
+    std::map<std::uint32_t, std::uint32_t> counts;  // by stage
+    for (const auto& [id, shard] : view_.assignment.shards)
+        if (!shard.into.there() && !view_.assignment.logsSource(shard)) ++counts[shard.stage];
+    NodeLoads nodes = open(nodeLoads());
+    std::vector<PlanStep> steps;
+    for (const auto& [stage, now] : counts) {
+        const std::vector<PlanStep> more =
+            now < shards ? splits(stage, shards - now, nodes) : merges(stage, now - shards);
+        steps.insert(steps.end(), more.begin(), more.end());
+    }
+    return steps;
 }
 
-std::vector<PlanStep> Planner::splits(std::uint32_t more) const
+std::vector<PlanStep> Planner::splits(std::uint32_t stage, std::uint32_t more,
+                                      NodeLoads& nodes) const
 {
     // Into how many parts each is cut: always the one whose parts are the heaviest.
     std::map<ShardId, std::uint32_t> parts;
     std::set<std::pair<double, ShardId>> heavy;
     for (const auto& [id, shard] : view_.assignment.shards) {
-        if (shard.into.there() || countOf(shard.slots) < 2) continue;
+        if (shard.stage != stage || shard.into.there() || countOf(shard.slots) < 2) continue;
         parts[id] = 1;
         heavy.emplace(loadOf(id).p50, id);
     }
@@ -236,7 +244,6 @@ std::vector<PlanStep> Planner::splits(std::uint32_t more) const
         if (++parts[id] < countOf(view_.assignment.shards.at(id).slots))
             heavy.emplace(loadOf(id).p50 / parts[id], id);
     }
-    NodeLoads nodes = open(nodeLoads());
     std::vector<PlanStep> steps;
     for (const auto& [id, count] : parts) {
         const ShardAssignment& shard = view_.assignment.shards.at(id);
@@ -257,7 +264,7 @@ std::vector<PlanStep> Planner::splits(std::uint32_t more) const
     return steps;
 }
 
-std::vector<PlanStep> Planner::merges(std::uint32_t fewer) const
+std::vector<PlanStep> Planner::merges(std::uint32_t stage, std::uint32_t fewer) const
 {
     std::set<std::pair<double, ShardId>> light;
     std::map<std::uint32_t, ShardId> single;  // by their only slot
@@ -267,7 +274,7 @@ std::vector<PlanStep> Planner::merges(std::uint32_t fewer) const
         return loadOf(shard.shard).p50 + (countOf(shard.slots) == 1 ? kIsolated : 0);
     };
     for (const auto& [id, shard] : view_.assignment.shards) {
-        if (shard.into.there()) continue;
+        if (shard.stage != stage || shard.into.there()) continue;
         // Those that share a slot can be merged with each other only, until one has it alone.
         const auto known = countOf(shard.slots) == 1
                                ? single.try_emplace(shard.slots.front().first, id).first

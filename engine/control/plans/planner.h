@@ -31,7 +31,8 @@ public:
     // Moves from the busiest to the idlest node, while that brings them closer; none: they are.
     // Shards that `stay` were moved a moment ago.
     std::vector<PlanStep> rebalance(const std::map<ShardId, Instant>& stay = {}) const;
-    // Splits of the busiest or merges of the idlest shards, until there are `shards`.
+    // Splits of the busiest or merges of the idlest shards, until there are `shards`; in a
+    // pipeline, until each stage has that many.
     Result<std::vector<PlanStep>> rescale(std::uint32_t shards) const;
 
     PlanForecast forecast(const std::vector<PlanStep>& steps, const StepFigures& usual) const;
@@ -62,8 +63,8 @@ private:
     NodeLoads open(NodeLoads nodes) const;
     // How much of the load a split takes away.
     double leavingShare(const ShardAssignment& shard, const PlanStep& step) const;
-    std::vector<PlanStep> splits(std::uint32_t more) const;
-    std::vector<PlanStep> merges(std::uint32_t fewer) const;
+    std::vector<PlanStep> splits(std::uint32_t stage, std::uint32_t more, NodeLoads& nodes) const;
+    std::vector<PlanStep> merges(std::uint32_t stage, std::uint32_t fewer) const;
 
     const ControlView& view_;
     const LoadTracker& loads_;

@@ -88,6 +88,7 @@ Assign assignFor(const ControlView& view, const ShardAssignment& owner, std::uin
     assign.suspects = view.suspects.behind(id, restored);
     assign.fence = view.fence(id);
     assign.seam = seamOf(view, owner);
+    assign.stage = owner.stage;
     return assign;
 }
 

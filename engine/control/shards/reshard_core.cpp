@@ -147,6 +147,7 @@ Result<AssignmentEntry> ReshardCore::split(const SplitCommand& split) const
     begins.node = ownership_.standbys().movesFollow() ? stays.node : split.to;
     begins.box = BoxId{begins.node.value};
     begins.epoch = Epoch{1};
+    begins.stage = stays.stage;
     beginEpoch(stays);
     if (shares) stays.shared = stays.slots;
     begins.parent = {split.shard, stays.epoch};

@@ -6,11 +6,28 @@ namespace foreshard {
 
 void ClosingForecast::onStreamTime(std::int64_t streamTimeMs, Instant now)
 {
+    addTime(0, streamTimeMs, now);
+}
+
+void ClosingForecast::onWatermarks(const std::vector<EdgeStageReport>& stages, Instant now)
+{
+    for (std::uint32_t i = 0; i < stages.size(); ++i)
+        addTime(i + 1, stages[i].watermarkMs, now);
+}
+
+void ClosingForecast::setStage(ShardId shard, std::uint32_t stage)
+{
+    if (stage > 0) shards_[shard].stage = stage;
+}
+
+void ClosingForecast::addTime(std::uint32_t stage, std::int64_t timeMs, Instant now)
+{
     constexpr Nanos kLately = 3s;
-    if (streamTimeMs == kNoTime) return;
-    times_.emplace_back(now, streamTimeMs);
-    while (times_.size() > 2 && now - times_.front().first > kLately)
-        times_.pop_front();
+    if (timeMs == kNoTime) return;
+    Times& times = times_[stage];
+    times.emplace_back(now, timeMs);
+    while (times.size() > 2 && now - times.front().first > kLately)
+        times.pop_front();
 }
 
 void ClosingForecast::onReport(ShardId id, const TimerReport& timers)
@@ -31,11 +48,13 @@ void ClosingForecast::onReport(ShardId id, const TimerReport& timers)
 Ppm ClosingForecast::of(ShardId id, std::int32_t horizonMs) const
 {
     const Shard* const shard = times_.empty() ? nullptr : shards_.find(id);
-    if (shard == nullptr || shard->timers.sample.empty()) return 0;
-    const auto now = static_cast<double>(times_.back().second);
-    const double passed = toMillis(times_.back().first - times_.front().first);
+    if (shard == nullptr || shard->timers.sample.empty() || !times_.contains(shard->stage))
+        return 0;
+    const Times& times = times_.at(shard->stage);
+    const auto now = static_cast<double>(times.back().second);
+    const double passed = toMillis(times.back().first - times.front().first);
     const double speed =
-        passed > 0 ? (now - static_cast<double>(times_.front().second)) / passed : 0;
+        passed > 0 ? (now - static_cast<double>(times.front().second)) / passed : 0;
     const std::vector<std::int64_t>& sample = shard->timers.sample;
     const auto due = std::count_if(sample.begin(), sample.end(), [&](std::int64_t ms) {
         return static_cast<double>(ms) <= now + speed * horizonMs;

@@ -57,9 +57,15 @@ void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentStat
         if (!assignment.shards.contains(shard.tick.shard)) continue;
         const NodeShardReport* owner = reported(shard.tick.shard);
         ArrivalMarks& marks = shards_[shard.tick.shard];
-        marks.update(now, shard.lastN, shard.recordsIn, owner == nullptr ? 0 : owner->applied);
+        // A pipeline lags by the source records that were read since its slowest shard caught up.
+        const bool staged = assignment.stages > 0;
+        marks.update(now, shard.lastN, staged ? totals.read : shard.recordsIn,
+                     owner == nullptr ? 0 : owner->applied);
         lag = std::max(lag, marks.oldestAge(now));
-        flow_.unappliedRecords += std::min(marks.waitingRecords(), shard.bufferedRecords);
+        if (staged)
+            flow_.unappliedRecords = std::max(flow_.unappliedRecords, marks.waitingRecords());
+        else
+            flow_.unappliedRecords += std::min(marks.waitingRecords(), shard.bufferedRecords);
         if (owner != nullptr && owner->outputsFull) ++flow_.shardsBlocked;
     }
     // The unfinished last line of a followed file is not lag.

@@ -165,6 +165,7 @@ PredictRequest LoadTracker::onEdgeReport(const EdgeReport& report,
         return number_ - nodes_.at(entry.first).heardAtTick > kGoneAfterTicks;
     });
     closings_.onStreamTime(report.source.streamTimeMs, now);
+    closings_.onWatermarks(report.stages, now);
     if (std::exchange(newCosts_, false) && options_.measuresSpeeds) speeds_.measure(costs_);
     ticksAReport_ = slowPace(owner.size());
     for (const EdgeShardReport& entry : report.shards) {
@@ -250,6 +251,7 @@ void LoadTracker::decide(const AssignmentState& assignment, Instant now)
     for (const auto& [id, shard] : assignment.shards) {
         ShardLoad& load = loads_[id];
         load.ahead = forecasts_.forecast(id, now);
+        closings_.setStage(id, shard.stage);
         addClosing(id, load);
         if (!options_.forecasts)
             load.ahead.fill({id, load.rate.load, load.rate.load, load.rate.load});
