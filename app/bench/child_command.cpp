@@ -36,8 +36,12 @@ Result<CommandCost> measureCommand(std::vector<std::string> arguments,
     rusage usage{};
     while (wait4(child, &status, 0, &usage) < 0 && errno == EINTR) {
     }
+    const auto seconds = [](timeval time) {
+        return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+    };
     if (status == 0)
-        return CommandCost{meter.elapsedSeconds(), static_cast<double>(usage.ru_maxrss) / 1024};
+        return CommandCost{meter.elapsedSeconds(), static_cast<double>(usage.ru_maxrss) / 1024,
+                           seconds(usage.ru_utime) + seconds(usage.ru_stime)};
     std::ifstream output(outputPath);
     std::string last;
     for (std::string text; std::getline(output, text);)

@@ -9,6 +9,7 @@ namespace foreshard {
 struct CommandCost {
     double seconds = 0;
     double peakMegabytes = 0;
+    double cpuSeconds = 0;
 };
 
 // The command's output replaces the file `outputPath`. kIo if the command fails.

@@ -1,6 +1,7 @@
 // `foreshard bench NAME`: figures beside the limits they were measured against in the same run.
 #include "app/bench/bench.h"
 #include "app/bench/capacity/capacity_bench.h"
+#include "app/bench/nexmark/nexmark_bench.h"
 #include "app/cli/commands.h"
 #include "app/settings/add_option.h"
 
@@ -42,7 +43,8 @@ void addBenchCommand(CLI::App& app, int& exitCode)
     std::string names;
     for (const std::string& name : benchNames())
         names += (names.empty() ? "" : "|") + name;
-    addOption(*command, "name " + names + "|capacity", options->name, "the benchmark to run")
+    addOption(*command, "name " + names + "|capacity|nexmark", options->name,
+              "the benchmark to run")
         ->required();
     command->add_option("--seconds", options->seconds,
                         "duration of each part (default: 3); growth, drills: scales the sizes");
@@ -66,16 +68,25 @@ void addBenchCommand(CLI::App& app, int& exitCode)
               "capacity, reshard: recorded load to replay (CSV with a header)");
     const auto capacity = std::make_shared<CapacityBenchOptions>();
     addCapacityBenchOptions(*command, *capacity);
+    const auto nexmark = std::make_shared<NexmarkOptions>();
+    addOption(*command, "--events N", nexmark->events,
+              "nexmark: number of events (default: 2000000)");
+    addOption(*command, "--query NAME", nexmark->queries,
+              "nexmark: only this query, q0 to q22; repeatable");
+    addOption(*command, "--generate DIR", nexmark->generateInto,
+              "nexmark: only write the events and the SQL jobs to this folder");
     command->add_flag("--json", options->json, "print one JSON document");
-    command->callback([options, capacity, &exitCode] {
+    command->callback([options, capacity, nexmark, &exitCode] {
         ProgressLine progress("bench " + options->name,
                               options->name == "capacity" ? "steps" : "parts", errorScreen());
         options->watch = progress.watch();
         capacity->traces = options->traces;
         capacity->json = options->json;
         capacity->watch = options->watch;
-        const Result<std::string> report =
-            options->name == "capacity" ? runCapacityBench(*capacity) : runBench(*options);
+        const Result<std::string> report = options->name == "capacity" ? runCapacityBench(*capacity)
+                                           : options->name == "nexmark"
+                                               ? runNexmarkBench(*nexmark, *options)
+                                               : runBench(*options);
         progress.clear();
         exitCode = report.ok() ? printOut(*report) : reportError(report.error());
     });

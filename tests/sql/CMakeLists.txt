@@ -1,0 +1,1 @@
+fs_add_python_tests()
