@@ -7,6 +7,7 @@
 #include "engine/env/repository.h"
 #include "engine/model/addresses.h"
 #include "engine/operator/operator_set.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 
 namespace foreshard {
 namespace {
@@ -47,7 +48,7 @@ Status MachineNode::prepare(MachineDoor& door, const NodeJob& job)
     if (disk_.repository() == nullptr)
         FS_TRY_STATUS(
             bindRepository(disk_, options_.dataDirectory, job.repository, options_.cluster));
-    FS_TRY(operator_, makeOperator(job.schema));
+    FS_TRY(operator_, makeJobOperator(job.schema));
     witness_->clear();
     WitnessSlot* const slot = &witness_->slot(options_.id);
     CrashHandler::watchThisThread(slot);

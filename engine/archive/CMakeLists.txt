@@ -3,4 +3,5 @@ fs_add_module(engine_archive
         query_driver.cpp merged_replay.cpp rejects.cpp replay_source.cpp row_reparser.cpp result_table.cpp results.cpp results_order.cpp shard_replay.cpp source_heads.cpp
         query_scope.cpp stored_batch.cpp stored_tail.cpp table_builder.cpp verify.cpp
     DEPENDS fs_engine_box fs_engine_checkpoint fs_engine_control_log fs_engine_source fs_engine_sharding fs_engine_operator
+        fs_engine_pipeline_stage
     PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::SODIUM nlohmann_json::nlohmann_json)

@@ -7,6 +7,7 @@
 #include "engine/archive/table_builder.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/operator/operator_set.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/wire/record_codec.h"
 
 #include <algorithm>
@@ -385,7 +386,7 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
 Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory)
 {
     FS_TRY(const StreamSchema schema, schemaOf(disk, dataDirectory));
-    return makeOperator(schema);
+    return makeJobOperator(schema);
 }
 
 Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,

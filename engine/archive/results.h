@@ -20,18 +20,23 @@ class OperatorSet;
 struct OperatorPlan;
 
 // The results of one operator, sorted by key in byte order, and the rows of a key by time; a top
-// list by rank. Borrows its operator.
+// list by rank. A pipeline's view is sorted by all its columns. Borrows its operator.
 class ResultTable {
 public:
-    // `member`: which of an OperatorSet; final rows that have expired by `streamTimeMs` are left
-    // out.
+    // `member`: which of an OperatorSet, or the stage of a view. Final rows that have expired by
+    // `streamTimeMs` are left out.
     ResultTable(const KeyedOperator& keyed, std::vector<std::unique_ptr<KeyedState>> shards,
                 std::size_t member = 0, std::int64_t streamTimeMs = kNoTime);
 
-    // "key", or the fields of a key that has several; then columns().
+    // "key", or the fields of a key that has several; then columns(). A view has no key.
     const std::vector<std::string>& header() const { return header_; }
-    const std::vector<std::string>& columns() const { return operator_->columns(); }
+    const std::vector<std::string>& columns() const
+    {
+        return isView() ? header_ : operator_->columns();
+    }
+    bool isView() const { return operator_->isPipeline(); }
     std::size_t size() const { return rows_.size(); }
+    // Of a view: a binary sort key.
     BytesView key(std::size_t row) const { return rows_[row].key; }
     // Of columns(). Texts live as long as the table.
     void cells(std::size_t row, std::vector<Cell>& out) const;
@@ -52,6 +57,7 @@ public:
 
 private:
     void addRows(const OperatorSet& set, std::size_t member, std::int64_t streamTimeMs);
+    void addViewRows(std::size_t stage);
     void keepTop(const OperatorPlan& plan);
 
     const KeyedOperator* operator_;
@@ -88,10 +94,13 @@ Status selectRows(ResultTable& table, const RowSelection& selection);
 // The operator that the data directory was made with.
 Result<std::unique_ptr<KeyedOperator>> operatorOf(Disk& disk, const DataDirectory& dataDirectory);
 
+// The views of a pipeline, in the order of the SQL; empty for other jobs.
+std::vector<std::string> viewNamesOf(const KeyedOperator& keyed);
+
 struct ResultQuery {
     std::optional<Offset> asOf;
     std::optional<Bytes> key;  // the rows of this key only, if there are any
-    std::string name = {};     // of the operator; empty: the first one
+    std::string name = {};     // of the operator or view; empty: the first one
     RowSelection rows = {};
 };
 

@@ -2,6 +2,7 @@
 
 #include "engine/operator/operator_set.h"
 #include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/pipeline/stage_snapshots.h"
 
 #include <algorithm>
@@ -43,7 +44,7 @@ NodeOptions EngineParts::nodeOptions(NodeId id)
 
 Status EngineParts::start()
 {
-    FS_TRY(operator_, makeOperator(options_.edge.schema));
+    FS_TRY(operator_, makeJobOperator(options_.edge.schema));
     options_.control.operators = operatorsIn(*operator_);
     options_.control.mergesKeys = mergesKeys(*operator_);
     FS_TRY(const auto plan, sql::planOf(options_.edge.schema));

@@ -186,6 +186,9 @@ struct LocateHit {
     std::uint64_t records = 0;  // matching records in that frame
     CheckpointId checkpoint;    // the oldest checkpoint that contains the frame; 0: none yet
     Bytes line = {};            // of each, as it was read; cut at kLineBytes
+    // Not 0: the hit is rows that the record caused in the input of this stage of a pipeline.
+    std::uint32_t stage = 0;
+    std::string stageName = {};
     static constexpr std::size_t kLineBytes = 400;
 };
 

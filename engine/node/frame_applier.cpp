@@ -2,6 +2,7 @@
 
 #include "engine/model/key_hashes.h"
 #include "engine/operator/keyed_state.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/wire/column_codec.h"
 
 namespace foreshard {
@@ -11,6 +12,7 @@ struct FrameApplier::Scratch {
     KeyedState::FrameScratch keys;
     std::vector<RecordClass> classes;
     Bytes moreValues;
+    std::uint32_t latencyWeight = 0;
 };
 
 FrameApplier::FrameApplier(const OperatorSpec& spec, CostMeter& costs)
@@ -22,9 +24,12 @@ FrameApplier::~FrameApplier() = default;
 
 std::optional<FrameApplier::Done> FrameApplier::apply(const SharedFrame& frame, const Shard& shard)
 {
+    if (shard.outputs.stage() > 0) return applyToStage(frame, shard);
     // The envelope's checksum held, so records that do not decode were encoded wrongly here.
     const Status decoded = decodeRecords(frame.records, scratch_->records);
     FS_CHECK(decoded.ok());
+    if (shard.state.keyed().isPipeline()) return countSourceRecords();
+    scratch_->latencyWeight = frame.header.records;
     scratch_->records.classify(scratch_->classes);
     if (shard.state.keyed().takesFrames() && !spec_.work && !shard.guard.watches(frame.header)) {
         begin(frame.header, shard);
@@ -32,6 +37,34 @@ std::optional<FrameApplier::Done> FrameApplier::apply(const SharedFrame& frame, 
     }
     begin(frame.header, shard);
     return applyOneByOne(shard);
+}
+
+std::uint32_t FrameApplier::latencyWeight() const { return scratch_->latencyWeight; }
+
+FrameApplier::Done FrameApplier::countSourceRecords()
+{
+    const RecordColumns& records = scratch_->records;
+    auto count = static_cast<std::uint32_t>(records.size());
+    for (std::size_t row = 0; row < std::min(records.size(), records.kinds.stored()); ++row)
+        if (!records.isData(row)) --count;
+    scratch_->latencyWeight = 0;
+    costs_.begin();
+    costs_.add(kOtherRecords, count);
+    return {count};
+}
+
+FrameApplier::Done FrameApplier::applyToStage(const SharedFrame& frame, const Shard& shard)
+{
+    const sql::PipelineOperator& pipeline = *sql::pipelineOf(shard.state.keyed());
+    const std::uint32_t stage = shard.outputs.stage();
+    Result<sql::FrameOutput> output = pipeline.applyStageFrame(
+        shard.state, stage, frame.header, frame.records, shard.outputs.rows() != nullptr);
+    FS_CHECK(output.ok());
+    shard.outputs.setPacked(output->rows, std::move(output->packed));
+    const auto rows = static_cast<std::uint32_t>(output->rowsIn);
+    scratch_->latencyWeight = pipeline.destinationOf(stage) == sql::Destination::kEdge ? 0 : rows;
+    costs_.begin();
+    return {rows, spec_.declaredCost(RecordView{}) * rows, output->timersFired};
 }
 
 void FrameApplier::begin(const FrameHeader& header, const Shard& shard)

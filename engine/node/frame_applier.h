@@ -24,8 +24,9 @@ public:
         ShardOutputs& outputs;
     };
     struct Done {
-        std::uint64_t records = 0;  // data records that were applied
-        Nanos declaredCost{0};      // see OperatorSpec
+        std::uint64_t records = 0;      // data records, or rows of a stage, that were applied
+        Nanos declaredCost{0};          // see OperatorSpec
+        std::uint64_t timersFired = 0;  // only by a stage of a pipeline
     };
 
     // Both outlive it.
@@ -34,10 +35,15 @@ public:
 
     // Nothing: a record has failed, as the guard says; the caller takes the frame back.
     std::optional<Done> apply(const SharedFrame& frame, const Shard& shard);
+    // How often the last frame counts in the latency. In a pipeline, only the rows of stages with
+    // an output count.
+    std::uint32_t latencyWeight() const;
 
 private:
     struct Scratch;
 
+    Done countSourceRecords();
+    Done applyToStage(const SharedFrame& frame, const Shard& shard);
     void begin(const FrameHeader& header, const Shard& shard);
     std::optional<Done> applyAtOnce(const Shard& shard);
     std::optional<Done> applyOneByOne(const Shard& shard);

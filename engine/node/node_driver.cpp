@@ -94,7 +94,7 @@ void NodeDriver::say(const char* to, const Message& message)
     if (std::holds_alternative<Recovered>(message)) ticks_.report = {};  // with the next tick
     if (!std::holds_alternative<Applied>(message)) {
         SharedBytes bytes = encode(message);
-        if (std::holds_alternative<OutputBatch>(message)) applying_.recent.addOutputs(bytes);
+        if (BytesView(to) == "sink") applying_.recent.addOutputs(bytes);
         return env_.network.send(address_, to, std::move(bytes));
     }
     // Each would wake the edge. Those of the frames that came together go together.
@@ -244,7 +244,7 @@ void NodeDriver::onAssign(const Assign& assign)
     for (const CheckpointInfo& info : assign.chain)
         bytes += info.bytes;
     auto load = [&disk = env_.disk, data = options_.dataDirectory, &keyed = *options_.keyed,
-                 chain = assign.chain, outputs = options_.outputs.on] {
+                 chain = assign.chain, outputs = options_.outputs.on || assign.stage > 0] {
         return restoreShard(disk, data, keyed, chain, outputs);
     };
     const Nanos pause = bytes > 0 ? options_.operatorSpec.declaredLoading() : Nanos{0};
@@ -264,6 +264,7 @@ void NodeDriver::beginBirth(const ShardAssignment& child, const CheckpointInfo& 
     Assign assign;
     assign.shard = child.shard;
     assign.epoch = child.epoch;
+    assign.stage = child.stage;
     assign.chain = {first};
     auto load = [&keyed = *options_.keyed, keys = first.keys, state] {
         RestoredShard restored;

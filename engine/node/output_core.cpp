@@ -43,20 +43,17 @@ void OutputCore::takenFromOther(FrameNo n)
     }
 }
 
-const OutputCore::Pending* OutputCore::next(Instant now)
+OutputCore::Pending* OutputCore::next(Instant now)
 {
     window_.goBackIfSilent(now);
     if (window_.itemsInFlight() == pending_.size() || !window_.open()) return nullptr;
-    const Pending& next = pending_[window_.itemsInFlight()];
+    Pending& next = pending_[window_.itemsInFlight()];
     if (next.n > released_ && !mutant(Mutant::kReleaseOutputEarly)) return nullptr;
     window_.sent(next.n, next.packed.size(), now);
     return &next;
 }
 
-bool OutputCore::wantsCheckpoint() const
-{
-    return bytes_ > bytesMax_ / 2 && !pending_.empty() && pending_.back().n > released_;
-}
+bool OutputCore::wantsCheckpoint() const { return bytes_ > bytesMax_ / 2 && waitsForCheckpoint(); }
 
 Bytes OutputCore::pack() const
 {

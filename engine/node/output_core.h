@@ -30,7 +30,10 @@ public:
         Bytes packed;
     };
 
-    OutputCore(SinkMode mode, std::uint64_t bytesMax) : mode_(mode), bytesMax_(bytesMax) {}
+    OutputCore(SinkMode mode, std::uint64_t bytesMax, std::uint64_t windowBytes = kWindowBytes)
+        : mode_(mode), bytesMax_(bytesMax), window_(windowBytes, {kPatienceMin, kPatienceMax})
+    {
+    }
 
     // The outputs of frame n. REQUIRES: rows > 0, and n is newer than any before.
     void add(FrameNo n, std::uint32_t rows, Bytes packed);
@@ -42,13 +45,16 @@ public:
     void takenFromOther(FrameNo n);
 
     // The next one to send now; null: none. It counts as sent. Valid until the next call.
-    const Pending* next(Instant now);
+    Pending* next(Instant now);
     // What the sink has confirmed: nothing up to here can be sent again.
     FrameNo floor() const { return pending_.empty() ? last_ : pending_.front().previous; }
 
     bool full() const { return bytes_ > bytesMax_; }
     // Too much waits for a checkpoint: one should be taken now.
     bool wantsCheckpoint() const;
+    bool waitsForCheckpoint() const { return !pending_.empty() && pending_.back().n > released_; }
+    // The newest frame that had outputs.
+    FrameNo last() const { return last_; }
     std::uint64_t bytes() const { return bytes_; }
     std::size_t count() const { return pending_.size(); }
 
@@ -61,7 +67,7 @@ private:
     std::uint64_t bytesMax_;
     std::deque<Pending> pending_;
     // What is in flight is the front of pending_.
-    SendWindow window_ = SendWindow(kWindowBytes, {kPatienceMin, kPatienceMax});
+    SendWindow window_;
     std::uint64_t bytes_ = 0;
     FrameNo last_ = 0;      // newest frame that had outputs
     FrameNo released_ = 0;  // newest frame whose outputs may leave

@@ -1,19 +1,30 @@
 #include "engine/node/shard_outputs.h"
 
+#include "engine/pipeline/stage/pipeline_operator.h"
+
 namespace foreshard {
 
-ShardOutputs::ShardOutputs(const OutputOptions& options, const std::vector<std::string>& columns,
-                           NodeId node, const Tenure& tenure, Send send, LatencyHistogram& latency)
-    : send_(std::move(send)), latency_(latency)
+ShardOutputs::ShardOutputs(const OutputOptions& options, const KeyedOperator& keyed, NodeId node,
+                           const Assign& assign, Send send, LatencyHistogram& latency)
+    : send_(std::move(send)), latency_(latency), stage_(assign.stage)
 {
-    if (!options.on) return;
-    owed_.reset(new Owed{{}, OutputCore(options.mode, options.pendingBytesMax), {}, {}});
+    const sql::PipelineOperator* const pipeline = sql::pipelineOf(keyed);
+    const auto to = pipeline != nullptr ? pipeline->destinationOf(stage_) : sql::Destination::kSink;
+    if (to == sql::Destination::kEdge) {
+        const std::uint64_t bytesMax = 2 * options.pendingBytesMax;
+        owed_.reset(new Owed{{}, OutputCore(SinkMode::kImmediate, bytesMax, bytesMax), true});
+    } else if (to == sql::Destination::kSink && options.on) {
+        owed_.reset(new Owed{{}, OutputCore(options.mode, options.pendingBytesMax)});
+    } else {
+        return;
+    }
     OutputBatch& head = owed_->head;
     head.node = node;
     head.stream = options.stream;
-    head.shard = tenure.shard;
-    head.epoch = tenure.epoch;
-    for (const std::string& column : columns)
+    head.shard = assign.shard;
+    head.epoch = assign.epoch;
+    if (pipeline != nullptr) head.columns = pipeline->columnLinesOf(stage_);
+    for (const std::string& column : keyed.columns())
         head.columns += (head.columns.empty() ? "" : "\n") + column;
 }
 
@@ -30,12 +41,18 @@ void ShardOutputs::begin()
     if (owed_) owed_->packer.clear();
 }
 
+void ShardOutputs::setPacked(std::uint32_t rows, Bytes packed)
+{
+    if (owed_) owed_->ofStage = {.rows = rows, .packed = std::move(packed)};
+}
+
 void ShardOutputs::applied(FrameNo n, Instant now, Instant dueAt)
 {
-    if (!owed_ || owed_->packer.count() == 0) return;
-    const std::uint32_t rows = owed_->packer.count();
-    owed_->core.add(n, rows, owed_->packer.take());
-    if (dueAt.nanos > 0) owed_->measured.push_back({n, rows, dueAt});
+    if (!owed_) return;
+    const std::uint32_t rows = owed_->packer.count() + std::exchange(owed_->ofStage.rows, 0);
+    if (rows == 0) return;
+    owed_->core.add(n, rows, stage_ > 0 ? std::move(owed_->ofStage.packed) : owed_->packer.take());
+    if (dueAt.nanos > 0 && !owed_->toEdge) owed_->measured.push_back({n, rows, dueAt});
     sendMore(now);
 }
 
@@ -44,6 +61,28 @@ void ShardOutputs::checkpointed(FrameNo n, Instant now)
     if (!owed_) return;
     owed_->core.checkpointed(n);
     sendMore(now);
+}
+
+bool ShardOutputs::wantsCheckpoint() const
+{
+    if (!owed_) return false;
+    return owed_->draining ? owed_->core.waitsForCheckpoint() : owed_->core.wantsCheckpoint();
+}
+
+bool ShardOutputs::drainForBoundary()
+{
+    if (!owed_ || stage_ == 0) return true;
+    owed_->draining = owed_->core.count() > 0;
+    return !owed_->draining;
+}
+
+void ShardOutputs::describe(NodeShardReport& report) const
+{
+    if (!owed_) return;
+    report.outputsPending = owed_->core.count();
+    report.outputBytes = owed_->core.bytes();
+    report.outputsFull = owed_->core.full();
+    report.outputFloor = owed_->core.floor();
 }
 
 Status ShardOutputs::onTaken(const OutputTaken& taken, Instant now)
@@ -71,14 +110,17 @@ void ShardOutputs::measureTaken(Instant now)
 void ShardOutputs::sendMore(Instant now)
 {
     if (!owed_ || mute_) return;
-    while (const OutputCore::Pending* next = owed_->core.next(now)) {
-        OutputBatch batch = owed_->head;
+    while (OutputCore::Pending* next = owed_->core.next(now)) {
+        Message message = owed_->head;
+        auto& batch = std::get<OutputBatch>(message);
         batch.n = next->n;
         batch.previous = next->previous;
         batch.floor = owed_->core.floor();
         batch.rows = next->rows;
-        batch.packed = next->packed;
-        send_("sink", batch);
+        // The message borrows the bytes.
+        batch.packed.swap(next->packed);
+        send_(owed_->toEdge ? "edge" : "sink", message);
+        batch.packed.swap(next->packed);
     }
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // ShardOutputs makes the outputs of one shard while its frames are applied, and hands them to the
-// sink; OutputCore decides what is sent and when. Without a sink every call does nothing. Lives on
-// the node's strand, inside its ShardRunner.
+// sink, or to the edge if they feed a later stage. OutputCore decides what is sent and when.
+// Without a receiver every call does nothing. Lives on the node's strand, inside its ShardRunner.
 #include "engine/base/ids.h"
 #include "engine/base/latency_histogram.h"
 #include "engine/env/env.h"
@@ -18,6 +18,8 @@
 
 namespace foreshard {
 
+class KeyedOperator;
+
 struct OutputOptions {
     bool on = false;
     SinkMode mode = SinkMode::kCommitted;
@@ -30,8 +32,8 @@ public:
     using Send = std::function<void(const char* to, const Message&)>;
 
     // `latency`: from when records were due to when the sink had their outputs; outlives it.
-    ShardOutputs(const OutputOptions& options, const std::vector<std::string>& columns, NodeId node,
-                 const Tenure& tenure, Send send, LatencyHistogram& latency);
+    ShardOutputs(const OutputOptions& options, const KeyedOperator& keyed, NodeId node,
+                 const Assign& assign, Send send, LatencyHistogram& latency);
 
     // Loads the outputs that the checkpoint at frame n holds: the sink had not confirmed them.
     Status restore(BytesView packed, FrameNo n, Instant now);
@@ -39,6 +41,9 @@ public:
     // frame is applied.
     void begin();
     RowTaker* rows() { return owed_ ? this : nullptr; }
+    // Instead of rows(), for a stage of a pipeline.
+    void setPacked(std::uint32_t rows, Bytes packed);
+    std::uint32_t stage() const { return stage_; }
     // `dueAt`: when the frame's first record was due; 0: nobody measures it.
     void applied(FrameNo n, Instant now, Instant dueAt = {});
 
@@ -56,10 +61,13 @@ public:
     void tick(Instant now) { sendMore(now); }
 
     bool full() const { return owed_ && owed_->core.full(); }
-    bool wantsCheckpoint() const { return owed_ && owed_->core.wantsCheckpoint(); }
-    FrameNo floor() const { return owed_ ? owed_->core.floor() : 0; }
-    std::uint64_t pendingBytes() const { return owed_ ? owed_->core.bytes() : 0; }
-    std::size_t pending() const { return owed_ ? owed_->core.count() : 0; }
+    bool wantsCheckpoint() const;
+    // The shard is at a reshard boundary. A pipeline's shard passes it only when all its outputs
+    // are confirmed, so that the next owner of a key cannot overtake them.
+    bool drainForBoundary();
+    // Applied::outputN.
+    FrameNo newestForEdge() const { return owed_ && owed_->toEdge ? owed_->core.last() : 0; }
+    void describe(NodeShardReport& report) const;
     Bytes pack() const { return owed_ ? owed_->core.pack() : Bytes{}; }
 
 private:
@@ -79,13 +87,17 @@ private:
     struct Owed {
         OutputBatch head;  // the fields that are the same in every batch
         OutputCore core;
-        OutputPacker packer;
-        std::deque<Measured> measured;  // those of core that were applied here
+        bool toEdge = false;
+        bool draining = false;
+        OutputPacker packer = {};
+        OutputCore::Pending ofStage = {};    // see setPacked()
+        std::deque<Measured> measured = {};  // those of core that were applied here
     };
 
     Send send_;
     LatencyHistogram& latency_;
     std::unique_ptr<Owed> owed_;
+    std::uint32_t stage_;
     bool mute_ = false;
 };
 

@@ -3,6 +3,7 @@
 #include "engine/base/crash_point.h"
 #include "engine/base/mutant.h"
 #include "engine/operator/keyed_state.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/wire/column_codec.h"
 
 #include <algorithm>
@@ -51,7 +52,7 @@ ShardRunner::ShardRunner(NodeContext& context, Assign assign)
             Nanos{std::chrono::milliseconds(assigned_.intervalMs)}, context.env.strand.now()),
       state_(std::make_unique<KeyedState>(context.keyed)),
       guard_(context.operatorSpec, context.watch, assigned_),
-      outputs_(context.outputs, context.keyed.columns(), context.node, assigned_, context.send,
+      outputs_(context.outputs, context.keyed, context.node, assigned_, context.send,
                context.outputLatency),
       began_(context.env.strand.now()),
       loaded_(began_)
@@ -101,8 +102,6 @@ Status ShardRunner::restore(RestoredShard restored)
     if (!assigned_.chain.empty()) {
         appliedOffset_ = assigned_.chain.back().offset;
         recordsApplied_ = assigned_.chain.back().recordsApplied;
-    }
-    if (context_.outputs.on && !assigned_.chain.empty()) {
         FS_TRY_STATUS(outputs_.restore(restored.outputs, assigned_.chain.back().n,
                                        context_.env.strand.now()));
     }
@@ -284,6 +283,7 @@ void ShardRunner::onTaken(const OutputTaken& taken)
 {
     const Status status = outputs_.onTaken(taken, context_.env.strand.now());
     if (!status.ok()) return context_.fail(status.error());
+    if (assigned_.stage > 0 && seam_->reachedBy(core_.appliedN())) passSeam();
     applyWaiting();
 }
 
@@ -313,6 +313,7 @@ void ShardRunner::onFrame(const SharedFrame& frame)
 bool ShardRunner::passSeam()
 {
     if (follows()) return false;  // the owner does what is due there
+    if (!outputs_.drainForBoundary()) return false;
     while (seam_->takes() && packed_ && !gone())
         packSome();
     if (seam_->passEarlier(*state_, assigned_.seam.since)) core_.reshaped();
@@ -383,6 +384,8 @@ void ShardRunner::applyWaiting()
         waiting_.pop_front();
         applyFrame(frame);
     }
+    if (assigned_.stage > 0 && !waiting_.empty())
+        context_.env.strand.post(lifetime_.guard([this] { applyWaiting(); }));
 }
 
 void ShardRunner::applyFrame(const SharedFrame& frame)
@@ -410,13 +413,13 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
         newestApplied_ = after;
         if (live && after >= frame.header.dueAt) {
             context_.latency.record((after - frame.header.dueAt).count() / 1000,
-                                    frame.header.records);
+                                    context_.applier.latencyWeight());
         }
         reportRecovery(after);
         crashPoint("frame.apply.after");
     }
-    context_.send("edge",
-                  Applied{assigned_, context_.node, core_.appliedN(), nextTimerMs(*state_)});
+    context_.send("edge", Applied{assigned_, context_.node, core_.appliedN(), nextTimerMs(*state_),
+                                  outputs_.newestForEdge()});
     crashPoint("applied.sent");
 }
 
@@ -476,6 +479,7 @@ bool ShardRunner::tryRecords(const SharedFrame& frame)
     passTime(frame.header);
     // Columnar frames show that every machine of the cluster can read row files.
     if (isColumnar(frame.records)) spillFinalRows(context_, assigned_, *state_);
+    timers_.fired += done->timersFired;
     recordsApplied_ += done->records;
     if (core_.state() == ShardState::kReplaying) replayed_ += done->records;
     if (done->declaredCost.count() > 0)
@@ -485,8 +489,8 @@ bool ShardRunner::tryRecords(const SharedFrame& frame)
 
 void ShardRunner::passTime(const FrameHeader& frame)
 {
-    if (frame.timers == 0) return;
-    timers_.streamTimeMs = frame.eventTimeMs;
+    if (frame.timers > 0) timers_.streamTimeMs = frame.eventTimeMs;
+    if (frame.timers == 0 || context_.keyed.isPipeline()) return;  // a stage fires its own
     // What closing costs is forecast by itself, and no part of what a record costs.
     const bool closes = nextTimerMs(*state_) <= frame.eventTimeMs;
     const Nanos records = closes ? context_.clock.lap() : Nanos{0};
@@ -527,12 +531,10 @@ NodeShardReport ShardRunner::report() const
     report.checkpointNanos = checkpointNanos_;
     report.intervalMs = static_cast<std::uint32_t>(
         duration_cast<std::chrono::milliseconds>(core_.interval()).count());
-    report.outputsPending = outputs_.pending();
-    report.outputBytes = outputs_.pendingBytes();
-    report.outputsFull = outputs_.full();
-    report.outputFloor = outputs_.floor();
+    outputs_.describe(report);
     report.unborn = seam_->isUnborn();
-    report.operators = state_->figures();
+    if (assigned_.stage > 0) report.stage = sql::stageFiguresOf(*state_);
+    if (!context_.keyed.isPipeline()) report.operators = state_->figures();
     report.timers = timers_;
     state_->timers().describe(report.timers);
     const bool lately = context_.env.strand.now() - newestApplied_ < kQuiet;

@@ -3,7 +3,7 @@ fs_add_module(engine_operator
     SOURCES aggregate_frames.cpp aggregate_operator.cpp cost_meter.cpp distinct_sketch.cpp exact_sum.cpp hang_watch.cpp key_table.cpp
         keyed_state.cpp keyed_state_frames.cpp operator_guard.cpp quantile_sketch.cpp stored_sum.cpp
         final_rows.cpp item_operator.cpp merged_keys.cpp operator_set.cpp record_operators.cpp sorted_items.cpp
-        operator_layout.cpp spilled_rows.cpp timer_queue.cpp window_grid.cpp window_operators.cpp
+        entry_store.cpp operator_layout.cpp spilled_rows.cpp timer_queue.cpp window_grid.cpp window_operators.cpp
     DEPENDS fs_engine_env fs_engine_wire)
 
 # Scripts and plug-ins: a target of their own, so that nothing else sees LuaJIT.

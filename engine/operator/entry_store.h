@@ -24,11 +24,21 @@ public:
     // an entry that is left like that may be forgotten.
     KeyEntry& open(BytesView key, std::uint64_t hash);
     // Must precede the first change of an entry from find().
-    void open(KeyEntry& entry);
+    void open(KeyEntry& entry)
+    {
+        if (!entry.touched) beginChange(entry);
+    }
     // The entry and its key become invalid at once.
     void erase(KeyEntry& entry);
-    // kNeverMs: no timer.
-    void setTimer(KeyEntry& entry, std::int64_t ms);
+    // kNeverMs: no timer. Opens the entry if the time changes.
+    void setTimer(KeyEntry& entry, std::int64_t ms)
+    {
+        if (ms != timer(entry)) changeTimer(entry, std::max(ms, kNoTime + 1));
+    }
+    // For the stage itself: sets the timer kNoTime, which precedes those of setTimer().
+    void setAlwaysDue(KeyEntry& entry) { changeTimer(entry, kNoTime); }
+    // The entry with the earliest timer, if that is at most `ms`. Ties are ordered by hash.
+    KeyEntry* nextDue(std::int64_t ms);
 
     static std::int64_t timer(const KeyEntry& entry)
     {
@@ -50,8 +60,13 @@ public:
     }
 
 private:
+    void beginChange(KeyEntry& entry);
+    void close(KeyEntry& entry);
+    void changeTimer(KeyEntry& entry, std::int64_t ms);
+
     KeyedState& state_;
     const KeyTable& table_;
+    std::vector<KeyEntry*> opened_;
 };
 
 }  // namespace foreshard

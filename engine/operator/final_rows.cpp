@@ -14,6 +14,12 @@ constexpr std::size_t kChunkBytes = 256U << 10U;
 constexpr std::uint8_t kCounts = 0xFF;  // in the place of a member
 constexpr std::uint8_t kRowFile = 0xFE;
 constexpr std::uint8_t kRowsReplaced = 0xFD;
+constexpr std::uint8_t kStageCounts = 0xFC;
+
+std::array<std::uint64_t*, 5> storedCountsOf(StageFigures& counts)
+{
+    return {&counts.rowsIn, &counts.rowsOut, &counts.late, &counts.unmatched, &counts.valueErrors};
+}
 
 // `write` appends the rest of the entry.
 template <class Write>
@@ -114,6 +120,19 @@ void FinalRows::put(BytesView key, const RowMark& mark, const std::vector<Cell>&
     log.keptUntilMs = std::max(log.keptUntilMs, mark.keptUntilMs);
 }
 
+void FinalRows::putPacked(BytesView key, BytesView rows)
+{
+    Log& log = logs_.front();
+    const std::size_t before = log.newest.size();
+    appendEntry(log.newest, key, [&] {
+        appendNumber(log.newest, std::uint8_t{0});
+        appendNumber(log.newest, kNeverMs);
+        log.newest += rows;
+    });
+    log.ofFrame += log.newest.size() - before;
+    log.keptUntilMs = kNeverMs;
+}
+
 void FinalRows::expire(std::int64_t streamTimeMs)
 {
     for (Log& log : logs_) {
@@ -212,6 +231,14 @@ Pieces FinalRows::pack(bool all)
             for (const std::uint64_t count : {figures.closed, figures.late, figures.dropped})
                 appendNumber(last, count);
     });
+    if (stageCounts_ != StageFigures{}) {
+        appendEntry(last, {}, [&] {
+            appendNumber(last, kStageCounts);
+            for (const std::uint64_t* count : storedCountsOf(stageCounts_))
+                appendNumber(last, *count);
+            last += stageCounts_.firstError;
+        });
+    }
     pieces.emplace_back(std::move(last));
     return pieces;
 }
@@ -228,6 +255,12 @@ Status FinalRows::load(BytesView key, BytesView rest)
             for (std::uint64_t* count : {&figures.closed, &figures.late, &figures.dropped})
                 *count = reader.take<std::uint64_t>();
         return reader.ok() && reader.rest().empty() ? Status{} : damaged();
+    }
+    if (member == kStageCounts) {
+        for (std::uint64_t* count : storedCountsOf(stageCounts_))
+            *count = reader.take<std::uint64_t>();
+        stageCounts_.firstError = reader.rest();
+        return reader.ok() ? Status{} : damaged();
     }
     if (member == kRowFile) {
         std::optional<SpilledRows> rows = unpackSpilled(reader);
@@ -263,6 +296,7 @@ void FinalRows::unite(const FinalRows& other)
 {
     for (std::size_t i = 0; i < figures_.size(); ++i)
         figures_[i].add(other.figures_[i]);
+    stageCounts_.add(other.stageCounts_);
     mergeSpilled(spilled_, other.spilled_);
     other.forEach([this](const Row& row) { append(row); });
 }

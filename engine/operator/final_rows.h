@@ -7,6 +7,7 @@
 #include "engine/base/shared_bytes.h"
 #include "engine/model/cell.h"
 #include "engine/model/operator_figures.h"
+#include "engine/model/stage_snapshot.h"
 #include "engine/operator/spilled_rows.h"
 
 #include <functional>
@@ -35,6 +36,8 @@ public:
     void takeBack();
     // A row that is kept until kNoTime is only counted.
     void put(BytesView key, const RowMark& mark, const std::vector<Cell>& cells);
+    // Keeps rows of a pipeline's view forever. Row::cells returns these bytes.
+    void putPacked(BytesView key, BytesView rows);
     // Rows leave by the chunk: readers look at keptUntilMs themselves.
     void expire(std::int64_t streamTimeMs);
 
@@ -62,6 +65,9 @@ public:
     void forEach(const std::function<void(const Row&)>& visit) const;
     // By member; without `open`.
     std::vector<OperatorFigures> figures() const;
+    // The counts of a pipeline's shard. They are never taken back.
+    StageFigures& stageCounts() { return stageCounts_; }
+    const StageFigures& stageCounts() const { return stageCounts_; }
 
 private:
     struct Chunk {
@@ -86,6 +92,7 @@ private:
     std::vector<OperatorFigures> figures_;
     std::vector<OperatorFigures> before_;  // the frame
     std::vector<Log> logs_;
+    StageFigures stageCounts_;
     SpilledList spilled_;
     std::size_t spilledPacked_ = 0;
 };

@@ -128,6 +128,9 @@ public:
     // The only member, where that goes by event time: its state, timer and count are the set's.
     virtual const KeyedOperator* soleTimedMember() const { return nullptr; }
 
+    // True for a sql::PipelineOperator, which applies its frames itself.
+    virtual bool isPipeline() const { return false; }
+
     // kCorrupt when no records lead to such a state: asked for everything that is restored.
     virtual Status check(const KeyStateView& state) const = 0;
 };

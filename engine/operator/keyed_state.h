@@ -137,6 +137,7 @@ public:
     }
 
 private:
+    friend class EntryStore;
     using Entry = KeyEntry;
     // Its fixed part and its rest are in undoBytes_, in the same order.
     struct Undo {

@@ -233,13 +233,14 @@ Result<std::unique_ptr<KeyedOperator>> makeOperator(const StreamSchema& schema)
 bool mergesKeys(const KeyedOperator& keyed)
 {
     const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
-    return set == nullptr || set->job().mergesKeys();
+    return set == nullptr ? !keyed.isPipeline() : set->job().mergesKeys();
 }
 
 std::vector<OperatorSnapshot> operatorsIn(const KeyedOperator& keyed)
 {
     if (const auto* const set = dynamic_cast<const OperatorSet*>(&keyed))
         return set->job().snapshots();
+    if (keyed.isPipeline()) return {};
     return {{"aggregate", "aggregate"}};
 }
 

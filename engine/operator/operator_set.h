@@ -59,7 +59,7 @@ private:
     Bytes initial_;
 };
 
-// The operator of a stream. kInvalid: see jobOf(); or a script or plug-in cannot be used.
+// For a job made of flags. kInvalid: see jobOf(); or a script or plug-in cannot be used.
 Result<std::unique_ptr<KeyedOperator>> makeOperator(const StreamSchema& schema);
 
 // Of what makeOperator() gives, be it a set or not: see Job.

@@ -4,6 +4,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/model/addresses.h"
 #include "engine/operator/operator_set.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/simulation/message_text.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -20,7 +21,7 @@ ClusterWatch::ClusterWatch(World& world, Disk& disk, DataDirectory dataDirectory
       dataDirectory_(std::move(dataDirectory)),
       shape_(shape),
       stream_(stream),
-      operator_(makeOperator(stream.schema).value()),
+      operator_(makeJobOperator(stream.schema).value()),
       ledger_(*operator_, stream.deadKeys),
       checkpoints_(violations_, *operator_, ledger_, disk_, dataDirectory_),
       memory_(violations_, shape_, stream_),

@@ -173,6 +173,8 @@ FS_DESCRIBE(LocateHit)
     FS_DETAIL(records, Records);
     FS_DETAIL(checkpoint, Checkpoint);
     FS_DETAIL(line, Line);
+    FS_DETAIL(stage, Stage);
+    FS_DETAIL(stageName, StageName);
 }
 
 FS_DESCRIBE(TailRow)

@@ -280,6 +280,8 @@ struct LocateHit {
   records @8 :UInt64;
   checkpoint @9 :UInt64;
   line @10 :Data;
+  stage @11 :UInt32;
+  stageName @12 :Text;
 }
 
 struct CommandReply {

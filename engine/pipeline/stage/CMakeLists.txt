@@ -1,2 +1,4 @@
-add_library(fs_engine_pipeline_stage INTERFACE)
-target_link_libraries(fs_engine_pipeline_stage INTERFACE fs_engine_pipeline_steps)
+# Runs a pipeline's stages on the state of a shard.
+fs_add_module(engine_pipeline_stage
+    SOURCES compiled_stage.cpp local_run.cpp overflow_queue.cpp pipeline_operator.cpp view_rows.cpp
+    DEPENDS fs_engine_pipeline_operators fs_engine_pipeline_table)

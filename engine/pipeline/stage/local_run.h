@@ -4,9 +4,18 @@
 
 namespace foreshard::sql {
 
+// These must not change the final rows.
+struct LocalOptions {
+    // After every frame, takes a checkpoint (full or delta) and continues from the restored state.
+    bool restores = false;
+    std::uint32_t timersPerFrame = UINT32_MAX;
+    std::size_t frameOutputBytes = SIZE_MAX;
+};
+
 class LocalRun {
 public:
-    static Result<std::unique_ptr<LocalRun>> start(const Plan& plan, const OpenLookup& open = {});
+    static Result<std::unique_ptr<LocalRun>> start(const Plan& plan, const OpenLookup& open = {},
+                                                   const LocalOptions& options = {});
     virtual ~LocalRun() = default;
 
     // One block: a batch for each source table, as SourceRows gives them. Stream times follow from
@@ -19,6 +28,9 @@ public:
     virtual RowBatch rows(std::size_t output) const = 0;
     virtual ValueErrors errors() const = 0;
     virtual std::uint64_t late() const = 0;
+    virtual std::uint64_t unmatched() const = 0;
+    // State entries of all stages, with the rows of changing outputs.
+    virtual std::uint64_t entries() const = 0;
 };
 
 }  // namespace foreshard::sql
