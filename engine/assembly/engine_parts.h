@@ -28,6 +28,7 @@ struct EngineOptions {
     NodeOptions node;
     OperatorSpec operatorSpec;    // of the nodes
     Nanos operatorTimeout = 10s;  // for one record; beyond that it counts as hung
+    std::size_t frameOutputBytes = 0;  // see PipelineOperator; small in simulations; 0: as usual
 };
 
 // Where the parts live, and what only the owner can do for them. All of it outlives the parts.

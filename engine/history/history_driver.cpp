@@ -110,6 +110,12 @@ void HistoryDriver::sample(std::shared_ptr<const ClusterSnapshot> snapshot)
         lifetime_.guard([this, snapshot = std::move(snapshot)] { samples_.push_back(*snapshot); }));
 }
 
+void HistoryDriver::sampleLast(ClusterSnapshot snapshot)
+{
+    ++waitingSamples_;
+    samples_.push_back(std::move(snapshot));
+}
+
 void HistoryDriver::flush()
 {
     if (!store_ || (entries_.empty() && samples_.empty())) return;

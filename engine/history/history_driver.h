@@ -41,6 +41,8 @@ public:
     void sample(std::shared_ptr<const ClusterSnapshot> snapshot);
     std::uint64_t lostEntries() const { return lostEntries_; }
     std::uint64_t lostSamples() const { return lostSamples_; }
+    // The destructor writes it. REQUIRES: the strand has stopped.
+    void sampleLast(ClusterSnapshot snapshot);
 
 private:
     void open();
