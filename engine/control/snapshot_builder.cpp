@@ -286,6 +286,12 @@ void SnapshotBuilder::addTotals(ClusterSnapshot& snapshot, bool firstLife) const
     // A node's report is newer than the edge's: what is applied was read.
     if (firstLife)
         snapshot.source.recordsIn = std::max(snapshot.source.recordsIn, snapshot.recordsApplied);
+    if (!options_.stages.empty()) {
+        // After a crash, later stages may still have to apply what stage 0 had counted.
+        const std::uint64_t earlier = snapshot.recordsApplied - figures_.recordsOfRun();
+        snapshot.recordsApplied =
+            std::max(stages_.recordsApplied(), options_.endedWell ? earlier : 0);
+    }
     snapshot.checkpointOverhead =
         busy == 0 ? 0 : static_cast<double>(checkpointing) / static_cast<double>(busy);
     snapshot.recordsPerSecond = figures_.recordsPerSecond();

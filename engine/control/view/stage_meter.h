@@ -3,6 +3,7 @@
 // drops rows or cannot compute values. Pure.
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
+#include "engine/control/view/stage_progress.h"
 
 #include <deque>
 
@@ -16,6 +17,8 @@ public:
     void tick(Instant now, Effects& effects);
     // Counts never fall, although a shard that recovers counts its rows again.
     const std::vector<StageSnapshot>& snapshots() const { return stages_; }
+    // Source records that have passed through every stage.
+    std::uint64_t recordsApplied() const { return progress_.records(); }
 
 private:
     struct Sum;
@@ -33,6 +36,7 @@ private:
     const LoadTracker& loads_;
     std::vector<StageSnapshot> stages_;
     std::vector<std::deque<Mark>> marks_;  // of the last seconds, for each stage
+    StageProgress progress_;
 };
 
 }  // namespace foreshard
