@@ -64,7 +64,7 @@ fs_add_module(engine_control_core
         view/node_table.cpp
         view/sink_monitor.cpp
         view/stage_meter.cpp
-        view/stage_progress.cpp
+        view/stage_probes.cpp
         view/tail_collector.cpp
     DEPENDS fs_engine_capacity fs_engine_control_log fs_engine_predict)
 # How it meets the world.

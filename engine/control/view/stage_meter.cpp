@@ -94,7 +94,7 @@ void StageMeter::measure(std::deque<Mark>& marks, const Mark& newest, StageSampl
 void StageMeter::tick(Instant now, Effects& effects)
 {
     if (stages_.empty()) return;
-    progress_.tick(view_, stages_);
+    probes_.tick(view_, stages_);
     std::vector<Sum> all = sums();
     for (std::size_t i = 0; i < all.size(); ++i) {
         StageSample& stage = stages_[i];

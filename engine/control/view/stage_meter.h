@@ -3,7 +3,7 @@
 // drops rows or cannot compute values. Pure.
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/control/view/stage_progress.h"
+#include "engine/control/view/stage_probes.h"
 
 #include <deque>
 
@@ -18,7 +18,7 @@ public:
     // Counts never fall, although a shard that recovers counts its rows again.
     const std::vector<StageSnapshot>& snapshots() const { return stages_; }
     // Source records that have passed through every stage.
-    std::uint64_t recordsApplied() const { return progress_.records(); }
+    std::uint64_t recordsApplied() const { return probes_.records(); }
 
 private:
     struct Sum;
@@ -36,7 +36,7 @@ private:
     const LoadTracker& loads_;
     std::vector<StageSnapshot> stages_;
     std::vector<std::deque<Mark>> marks_;  // of the last seconds, for each stage
-    StageProgress progress_;
+    StageProbes probes_;
 };
 
 }  // namespace foreshard

@@ -1,5 +1,5 @@
 #pragma once
-// StageProgress finds how many source records have passed through every stage of a pipeline. A
+// StageProbes finds how many source records have passed through every stage of a pipeline. A
 // probe starts with the count of stage 0 and visits the stages in order. At each stage it waits for
 // a fresh report of the edge, and then until the frames in that report are applied and the edge has
 // their outputs. Pure.
@@ -9,7 +9,7 @@
 
 namespace foreshard {
 
-class StageProgress {
+class StageProbes {
 public:
     void tick(const ControlView& view, std::span<const StageSnapshot> stages);
     // Lags by up to two reports of the edge for each stage.

@@ -1,10 +1,10 @@
-#include "engine/control/view/stage_progress.h"
+#include "engine/control/view/stage_probes.h"
 
 #include <algorithm>
 
 namespace foreshard {
 
-bool StageProgress::passes(Probe& probe, const ControlView& view, bool feeds)
+bool StageProbes::passes(Probe& probe, const ControlView& view, bool feeds)
 {
     // The next report may have been on its way when the probe arrived.
     if (view.edge.report().tick < probe.arrivedAt + 2) return false;
@@ -21,7 +21,7 @@ bool StageProgress::passes(Probe& probe, const ControlView& view, bool feeds)
     });
 }
 
-void StageProgress::tick(const ControlView& view, std::span<const StageSnapshot> stages)
+void StageProbes::tick(const ControlView& view, std::span<const StageSnapshot> stages)
 {
     constexpr std::size_t kProbesMax = 64;
     const EdgeReport& edge = view.edge.report();
