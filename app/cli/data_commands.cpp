@@ -83,11 +83,27 @@ struct ResultFlags {
     ResultQuery query;
     RowSelection rows;
     bool escapeFormulas = false;
+    std::string view;
 };
+
+void noteOtherResults(const ResultTable& table, const KeyedOperator& keyed)
+{
+    std::vector<std::string> all = viewNamesOf(keyed);
+    for (const OperatorSnapshot& one : table.operators())
+        all.push_back(one.name);
+    if (all.size() < 2) return;
+    std::string names;
+    for (const std::string& name : all)
+        names += (names.empty() ? "" : ", ") + printable(name);
+    const std::string kind = table.isView() ? "view" : "operator";
+    say("results: showing the first of the " + kind + "s " + names + ": select another with --"
+            + kind + " NAME",
+        Tone::kNote);
+}
 
 int results(const ResultFlags& flags)
 {
-    auto [data, format, query, rows, escapeFormulas] = flags;
+    auto [data, format, query, rows, escapeFormulas, view] = flags;
     if (escapeFormulas && format != "csv")
         return reportError(
             {Errc::kInvalid,
@@ -101,11 +117,15 @@ int results(const ResultFlags& flags)
         return reportError(attached.error());
     const auto keyed = operatorOf(disk, data);
     if (!keyed.ok()) return reportError(keyed.error().during("read the results in " + data));
+    if (!view.empty() && !(*keyed)->isPipeline())
+        return reportError({Errc::kInvalid, "results --view " + printable(view)
+                                                + ": only a SQL job has views: use --operator"});
+    if (!view.empty()) query.name = view;
     ProgressLine progress("results", "bytes", errorScreen());
     Result<ResultTable> table = readResults(disk, data, **keyed, query, progress.watch());
     progress.clear();
     if (!table.ok()) return reportError(table.error());
-    sayBeyond(*table, format);
+    if (!table->isView()) sayBeyond(*table, format);
     for (const OperatorSnapshot& one : table->operators()) {
         const bool asked =
             one.name == (query.name.empty() ? table->operators()[0].name : query.name);
@@ -123,14 +143,7 @@ int results(const ResultFlags& flags)
     }
     if (const Status chosen = selectRows(*table, rows); !chosen.ok())
         return reportError(chosen.error());
-    if (query.name.empty() && table->operators().size() > 1) {
-        std::string names;
-        for (const OperatorSnapshot& one : table->operators())
-            names += (names.empty() ? "" : ", ") + one.name;
-        say("results: showing the first of the operators " + names
-                + ": select another with --operator NAME",
-            Tone::kNote);
-    }
+    if (query.name.empty()) noteOtherResults(*table, **keyed);
     if (format == "jsonl") return printOut(formatJsonl(*table));
     if (onTerminal()) return printOut(formatCsv(*table, For::kTerminal));
     if (!escapeFormulas && hasFormula(*table))
@@ -412,6 +425,9 @@ void addDataCommands(CLI::App& app, int& exitCode)
               "only rows of this key; for a composite key: a,b");
     addOption(*command, "--operator NAME", flags->results.query.name,
               "operator to show, if there are several (the first)");
+    addOption(*command, "--view NAME", flags->results.view,
+              "materialized view of a SQL job to show (the first)")
+        ->excludes("--operator");
     addOption(*command, "--where EXPR", flags->results.rows.where,
               "only rows that match this SQL condition on the output columns");
     addOption(*command, "--order-by COLUMN", flags->results.rows.orderBy,

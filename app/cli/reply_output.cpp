@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <utility>
 
 namespace foreshard {
 
@@ -69,6 +70,9 @@ std::string replyJson(const CommandReply& reply, const DrillSnapshot* drill)
                                 {"records", hit.records},
                                 {"checkpoint", hit.checkpoint.value},
                                 {"line", hit.line}});
+        if (hit.stage == 0) continue;
+        json["hits"].back()["stage"] = hit.stage;
+        json["hits"].back()["stage_name"] = hit.stageName;
     }
     return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
@@ -76,21 +80,24 @@ std::string replyJson(const CommandReply& reply, const DrillSnapshot* drill)
 std::string hitLines(const CommandReply& reply)
 {
     constexpr std::size_t kLinesMax = 20;
+    std::uint32_t stage = 0;
     std::string lines;
     for (const LocateHit& hit : reply.hits) {
         if (&hit == reply.hits.data() + kLinesMax) {
             return lines + "and " + std::to_string(reply.hits.size() - kLinesMax)
                    + " more frames: see --json\n";
         }
+        if (hit.stage != std::exchange(stage, hit.stage))
+            lines += "stage " + std::to_string(stage) + ", " + printable(hit.stageName) + ":\n";
         char text[256];
         std::snprintf(text, sizeof text,
-                      "%-8s shard %u, box %u, frame %llu, offsets %llu..%llu (%llu records), "
+                      "%-8s shard %u, box %u, frame %llu, offsets %llu..%llu (%llu %s), "
                       "checkpoint %llu, at byte %llu of ",
                       hit.verified ? "verified" : "maybe", hit.shard.value, hit.box.value,
                       static_cast<unsigned long long>(hit.n),
                       static_cast<unsigned long long>(hit.firstOffset),
                       static_cast<unsigned long long>(hit.lastOffset),
-                      static_cast<unsigned long long>(hit.records),
+                      static_cast<unsigned long long>(hit.records), stage > 0 ? "rows" : "records",
                       static_cast<unsigned long long>(hit.checkpoint.value),
                       static_cast<unsigned long long>(hit.position));
         lines += text + shown(hit.file) + "\n";

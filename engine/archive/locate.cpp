@@ -1,9 +1,12 @@
 #include "engine/archive/locate.h"
 
+#include "engine/archive/proof_range.h"
 #include "engine/archive/results.h"
+#include "engine/archive/stage_search.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/model/plain_text.h"
 #include "engine/operator/keyed_state.h"
+#include "engine/pipeline/plan_codec.h"
 #include "engine/wire/record_codec.h"
 
 #include <algorithm>
@@ -17,19 +20,6 @@ bool matches(const RecordView& record, const LocateCommand& what)
 {
     return what.byKey ? record.kind == RecordKind::kData && record.key == what.key
                       : record.offset == what.offset;
-}
-
-LocateHit hitOf(const FrameEntry& frame, const Archive& archive, const ManifestCore& manifest)
-{
-    LocateHit hit;
-    hit.shard = frame.shard;
-    hit.box = frame.place.box;
-    hit.file = archive.pathOf(frame.place);
-    hit.position = frame.place.position;
-    hit.n = frame.n;
-    const CheckpointInfo* covering = manifest.covering(hit.shard, hit.n);
-    if (covering != nullptr) hit.checkpoint = covering->id;
-    return hit;
 }
 
 BytesView withoutLineEnd(BytesView line)
@@ -166,6 +156,19 @@ std::string takerOf(const AssignmentState& map, const std::string& key)
     return text.empty() ? text : text + (many == 1 ? " receives" : " receive") + " its records; ";
 }
 
+// Null for a job made of flags. Records can also be located without the schema.
+Result<std::shared_ptr<const sql::Plan>> planToFollow(Disk& disk, const DataDirectory& data,
+                                                      const LocateCommand& what)
+{
+    const Result<StreamSchema> schema = schemaOf(disk, data);
+    if (!schema.ok()) return std::shared_ptr<const sql::Plan>();
+    FS_TRY(auto plan, sql::planOf(*schema));
+    if (!plan || !what.byKey) return plan;
+    return Error{Errc::kInvalid, "locate key '" + printable(what.key)
+                                     + "': the records of a SQL job have no key: use --offset, or "
+                                       "`foreshard results --where`"};
+}
+
 }  // namespace
 
 Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
@@ -173,6 +176,7 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
 {
     FS_TRY(const Archive archive, Archive::open(disk, dataDirectory));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, dataDirectory));
+    FS_TRY(const auto plan, planToFollow(disk, dataDirectory, what));
     CommandReply reply;
     BoxCatalog catalog = archive.catalog();
     catalog.skipDeletedSegments();
@@ -184,16 +188,18 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
         ++reply.segmentsMaybe;
     }
     WorkCount work(watch);
+    std::uint64_t batch = 0;
     const auto search = [&](std::span<const FrameEntry> frames) {
         for (const FrameEntry& frame : frames) {
             if (!frameMayHold(frame, what)) continue;
-            LocateHit hit = hitOf(frame, archive, known.checkpoints);
+            LocateHit hit = hitOfFrame(frame, archive, known.checkpoints);
             const Result<Frame> read = archive.read(frame);
             work.did(frame.place.size);
             // A frame that cannot be read stays a "maybe": the filter matched, and nothing can
             // disprove it.
             if (read.ok() && !verifyHit(hit, *read, what)) continue;
             reply.hits.push_back(hit);
+            batch = frame.batch;
             if (reply.hits.size() == hitsMax) return false;
         }
         return true;
@@ -207,6 +213,8 @@ Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
             takerOf(known.assignment, what.key) + resultOf(disk, dataDirectory, what.key, work);
     }
     reply.message = summary(reply, what, archive, reply.hits.size() < hitsMax, result);
+    if (plan)
+        FS_TRY_STATUS(StageSearch(*plan, archive, known, work).follow(what.offset, batch, reply));
     return reply;
 }
 

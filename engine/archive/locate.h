@@ -9,6 +9,7 @@ namespace foreshard {
 
 // The reply's hits are in stream order, at most `hitsMax`; its message says in words what was
 // found, and for a key its current result. `watch` is told in bytes, and never where the end is.
+// In a pipeline, the hits of the stages follow; see StageSearch.
 inline constexpr std::size_t kLocateHitsMax = 1000;
 Result<CommandReply> locate(Disk& disk, const DataDirectory& dataDirectory,
                             const LocateCommand& what, std::size_t hitsMax = kLocateHitsMax,

@@ -1,10 +1,15 @@
 #include "engine/archive/output_replay.h"
 
+#include "engine/archive/stage_replay.h"
 #include "engine/archive/table_builder.h"
 #include "engine/checkpoint/checkpoint_store.h"
 #include "engine/model/plain_text.h"
 #include "engine/operator/keyed_state.h"
 #include "engine/operator/operator_set.h"
+#include "engine/pipeline/stage/compiled_stage.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
+#include "engine/pipeline/stage/view_rows.h"
+#include "engine/pipeline/table/output_rows.h"
 #include "engine/wire/output_codec.h"
 #include "engine/wire/record_codec.h"
 
@@ -100,6 +105,7 @@ public:
     {
         packer_.add(offset, key, row);
     }
+    OutputPacker& packer() { return packer_; }
     OutputBatch batch(ShardId shard, FrameNo n)
     {
         OutputBatch batch;
@@ -136,6 +142,35 @@ Result<OutputBatch> applyFrame(KeyedState& state, const Frame& frame, const Arch
     if (header.timers > 0)
         state.passTime(header.eventTimeMs, header.lastOffset, &rows, header.timers);
     return rows.batch(header.shard, header.n);
+}
+
+Result<OutputBatch> outputsOfStageFrame(KeyedState& state, std::uint32_t stage, const Frame& frame)
+{
+    const sql::PipelineOperator& pipeline = *sql::pipelineOf(state.keyed());
+    FS_TRY(sql::FrameOutput output,
+           pipeline.applyStageFrame(state, stage, frame.header, frame.records));
+    OutputBatch batch = Rows().batch(frame.header.shard, frame.header.n);
+    batch.rows = output.rows;
+    batch.packed = std::move(output.packed);
+    return batch;
+}
+
+Result<OutputBatch> outputsOfView(KeyedState& state, std::uint32_t stage,
+                                  const CheckpointInfo& saved)
+{
+    const sql::Output& output = *sql::pipelineOf(state.keyed())->compiled(stage).output();
+    const std::string task = "write " + printable(output.name) + " from checkpoints: ";
+    if (!output.materialized)
+        return Error{Errc::kUnsupported,
+                     task + "INSERT INTO keeps no rows: omit --from-checkpoints"};
+    if (EntryStore(state).nextDue(kNoTime) != nullptr)
+        return Error{Errc::kBusy, task + "the engine stopped during a large output, whose rest "
+                                         "would be written twice: omit --from-checkpoints"};
+    Rows rows;
+    sql::readView(state, output.columns, [&](const sql::RowBatch& some) {
+        sql::packSinkRows(output, some, rows.packer());
+    });
+    return rows.batch(saved.shard, saved.n);
 }
 
 // Makes outputs of the results of one key and operator.
@@ -219,7 +254,9 @@ Status OutputReplay::checkFrames(const Archive& archive) const
 
 Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& work) const
 {
-    const auto isNeeded = [this](const FrameEntry& frame) {
+    const std::set<ShardId> ofStage = shardsOfStage(known_.assignment, stage_);
+    const auto isNeeded = [&](const FrameEntry& frame) {
+        if (keyed_.isPipeline() && !ofStage.contains(frame.shard)) return false;
         const auto owner = known_.assignment.shards.find(frame.shard);
         // Another shard may have saved what this one had at its seam.
         const bool passedOn =
@@ -235,8 +272,9 @@ Status OutputReplay::all(const Archive& archive, const Take& take, WorkCount& wo
     return archive.catalog().forEachInOrder({}, [&](const FrameEntry& entry) -> Status {
         if (!isNeeded(entry)) return {};
         FS_TRY(const Frame frame, archive.read(entry));
-        FS_TRY(OutputBatch batch,
-               applyFrame(lineage.stateAt(entry.shard, entry.epoch), frame, archive));
+        KeyedState& state = lineage.stateAt(entry.shard, entry.epoch);
+        FS_TRY(OutputBatch batch, keyed_.isPipeline() ? outputsOfStageFrame(state, stage_, frame)
+                                                      : applyFrame(state, frame, archive));
         if (batch.rows > 0 && batch.n <= lastOf(batch.shard)) FS_TRY_STATUS(take(std::move(batch)));
         work.did(entry.place.size);
         return {};
@@ -260,7 +298,7 @@ Status OutputReplay::results(Disk& disk, const DataDirectory& dataDirectory,
 {
     for (const auto& [id, shard] : known_.assignment.shards) {
         const CheckpointInfo* const newest = known_.checkpoints.newest(id);
-        if (newest == nullptr) continue;
+        if (newest == nullptr || shard.stage != stage_) continue;
         KeyedState state(keyed_);
         const auto load = [&state](const CheckpointData& data) { return state.load(data.state); };
         // The keys of a shard that ends are in the other one's checkpoint.
@@ -272,7 +310,9 @@ Status OutputReplay::results(Disk& disk, const DataDirectory& dataDirectory,
             FS_TRY_STATUS(loadSpilledRows(disk, dataDirectory, rows, all));
         all.finalRows().unite(state.finalRows());
         state.finalRows() = std::move(all.finalRows());
-        FS_TRY_STATUS(take(resultsOf(state, layout, *newest)));
+        FS_TRY(OutputBatch batch, stage_ > 0 ? outputsOfView(state, stage_, *newest)
+                                             : resultsOf(state, layout, *newest));
+        FS_TRY_STATUS(take(std::move(batch)));
     }
     return {};
 }

@@ -14,9 +14,9 @@ public:
     // Gets shard, n, rows and packed; its error ends the replay.
     using Take = std::function<Status(OutputBatch)>;
 
-    // Borrows all of them.
-    OutputReplay(const KeyedOperator& keyed, const ControlState& known)
-        : keyed_(keyed), known_(known)
+    // Borrows both. Of a pipeline, only the outputs of `stage` are regenerated.
+    OutputReplay(const KeyedOperator& keyed, const ControlState& known, std::uint32_t stage = 0)
+        : keyed_(keyed), known_(known), stage_(stage)
     {
     }
 
@@ -37,6 +37,7 @@ private:
 
     const KeyedOperator& keyed_;
     const ControlState& known_;
+    std::uint32_t stage_;
 };
 
 }  // namespace foreshard

@@ -1,6 +1,11 @@
 #include "engine/archive/results.h"
 #include "engine/model/spreadsheet_text.h"
 #include "engine/operator/operator_set.h"
+#include "engine/pipeline/operators/sort_key.h"
+#include "engine/pipeline/stage/compiled_stage.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
+#include "engine/pipeline/stage/view_rows.h"
+#include "engine/pipeline/table/output_rows.h"
 #include "engine/wire/output_codec.h"
 
 #include <algorithm>
@@ -38,10 +43,14 @@ ResultTable::ResultTable(const KeyedOperator& keyed,
                          std::int64_t streamTimeMs)
     : operator_(&keyed),
       shards_(std::move(shards)),
-      keys_(keyed, pointersTo(shards_)),
+      keys_(keyed, keyed.isPipeline() ? pointersTo({}) : pointersTo(shards_)),
       header_{"key"},
       operators_(operatorsIn(keyed))
 {
+    if (keyed.isPipeline()) {
+        addViewRows(member);
+        return;
+    }
     for (std::size_t i = 0; i < operators_.size(); ++i) {
         if (streamTimeMs != kNoTime)
             operators_[i].watermarkMs = streamTimeMs - operators_[i].latenessMs;
@@ -81,6 +90,33 @@ void ResultTable::addRows(const OperatorSet& set, std::size_t member, std::int64
     }
     timed_ = plan.timed();
     if (timed_) sortByKey();
+}
+
+void ResultTable::addViewRows(std::size_t stage)
+{
+    view_ = sql::pipelineOf(*operator_)->compiled(static_cast<std::uint32_t>(stage)).output();
+    header_.clear();
+    for (const sql::Field& field : view_->columns)
+        header_.push_back(field.name);
+    const std::vector<sql::SortKey> order = sql::viewOrder(view_->columns);
+    std::vector<Cell> cells(header_.size());
+    Bytes bytes;
+    const auto add = [&](const sql::RowBatch& batch) {
+        ByteArena texts;
+        for (std::size_t row = 0; row < batch.size(); ++row) {
+            for (std::size_t i = 0; i < cells.size(); ++i)
+                cells[i] = sql::cellOf(batch.columns[i], row, texts);
+            bytes.clear();
+            sql::appendSortKey(batch, row, order, bytes);
+            const std::size_t keyBytes = bytes.size();
+            packCells(bytes, cells);
+            const BytesView both = packed_.store(bytes);
+            rows_.push_back({both.substr(0, keyBytes), {nullptr, both.substr(keyBytes)}});
+        }
+    };
+    for (; !shards_.empty(); shards_.pop_back())
+        sql::readView(*shards_.back(), view_->columns, add);
+    sortByKey();
 }
 
 void ResultTable::append(const ResultTable& other)
@@ -140,7 +176,7 @@ void ResultTable::line(std::size_t row, Line& out) const
     cells(row, out.cells);
     const std::size_t parts = header_.size() - columns().size();
     out.cells.insert(out.cells.begin(), parts, key(row));
-    if (parts == 1) return;
+    if (parts <= 1) return;
     out.keyParts = splitList(key(row));
     out.keyParts.resize(parts);
     for (std::size_t i = 0; i < parts; ++i)
@@ -169,9 +205,12 @@ std::string formatCsv(const ResultTable& table, For reader)
     for (std::size_t row = 0; row < table.size(); ++row) {
         table.line(row, line);
         for (const Cell& cell : line.cells) {
-            const auto* text = std::get_if<BytesView>(&cell);
+            const auto* const json = std::get_if<JsonText>(&cell);
+            const auto* text = json != nullptr ? &json->text : std::get_if<BytesView>(&cell);
             out.append(text == nullptr ? csvCell(cell) : field(*text)) += ',';
         }
+        // CSV readers skip an empty line.
+        if (line.cells.size() == 1 && out.ends_with("\n,")) out.insert(out.size() - 1, "\"\"");
         out.back() = '\n';
     }
     return out;

@@ -1,10 +1,13 @@
 #include "engine/archive/results.h"
 
 #include "engine/archive/archive.h"
+#include "engine/archive/output_replay.h"
 #include "engine/archive/proof_range.h"
 #include "engine/archive/query_scope.h"
 #include "engine/archive/shard_replay.h"
+#include "engine/archive/stage_replay.h"
 #include "engine/archive/table_builder.h"
+#include "engine/archive/view_query.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/operator/operator_set.h"
 #include "engine/pipeline/stage/pipeline_operator.h"
@@ -103,6 +106,8 @@ void noteSplits(std::map<ShardId, ShardReplay>& replays, const AssignmentState& 
     }
 }
 
+using ApplyFrames = std::function<Status(KeyedState&, std::span<const ShardReplay::Pending>)>;
+
 // The states of all shards at one offset, each key in one of them; see ShardSeam.
 class StatesAt {
 public:
@@ -115,7 +120,8 @@ public:
     }
 
     Result<std::vector<std::unique_ptr<KeyedState>>> read(Disk& disk,
-                                                          const DataDirectory& dataDirectory)
+                                                          const DataDirectory& dataDirectory,
+                                                          const ApplyFrames& apply)
     {
         for (const auto& [id, shard] : shards_) {
             FS_TRY(const bool taken, isTaken(disk, dataDirectory, id));
@@ -136,8 +142,7 @@ public:
             states.front()->unite(*states.back());
         std::sort(frames.begin(), frames.end(),
                   [](const auto& a, const auto& b) { return a.frame < b.frame; });
-        for (const ShardReplay::Pending& one : frames)
-            FS_TRY_STATUS(shards_.at(one.frame->shard).apply(*states.front(), one, to_));
+        FS_TRY_STATUS(apply(*states.front(), frames));
         return states;
     }
 
@@ -264,6 +269,7 @@ public:
              const ControlState& known, const WorkWatch& watch)
         : request_(request), archive_(archive), known_(known), work_(watch)
     {
+        if (stage() > 0) ofStage_ = shardsOfStage(known.assignment, stage());
     }
 
     Result<ResultTable> run()
@@ -275,23 +281,54 @@ public:
             if (Result<ResultTable> table = byGroups(groups); isFinal(table)) return table;
         }
         Result<ShardStates> states =
-            statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to()));
+            statesOfAll(framesToReplay(archive_, known_.checkpoints, request_.to(), ofStage_));
         if (!states.ok()) states = statesOfAll(archive_.allFrames());
         const bool mayReplay = states.ok() || request_.query.asOf;
         Result<ResultTable> table = build(std::move(states));
         if (isFinal(table)) return table;
         if (mayReplay) {
-            Result<ResultTable> replayed = build(
-                replayAll(request_.keyed, archive_, request_.wantedKeys(), request_.to(), work_));
+            Result<ResultTable> replayed = build(fromFirstFrame());
             if (isFinal(replayed)) return replayed;
         }
         if (table.error().code != Errc::kGap) return table;
+        if (stage() > 0)
+            return Error{Errc::kGap,
+                         table.error().message + ": restore the data directory from a backup"};
         return Error{Errc::kGap, table.error().message + ": "
                                      + firstThatCanBeHad(request_.disk, request_.data, shards_,
                                                          archive_.end())};
     }
 
 private:
+    // 0 for a job made of flags.
+    std::uint32_t stage() const
+    {
+        return request_.keyed.isPipeline() ? static_cast<std::uint32_t>(request_.member) : 0;
+    }
+
+    Status apply(KeyedState& state, std::span<const ShardReplay::Pending> frames)
+    {
+        if (stage() > 0) return replayStage(state, stage(), frames, archive_, work_);
+        for (const ShardReplay::Pending& one : frames)
+            FS_TRY_STATUS(shards_.at(one.frame->shard).apply(state, one, request_.to()));
+        return {};
+    }
+
+    Result<ShardStates> fromFirstFrame()
+    {
+        if (stage() == 0)
+            return replayAll(request_.keyed, archive_, request_.wantedKeys(), request_.to(), work_);
+        FS_TRY_STATUS(OutputReplay(request_.keyed, known_).checkFrames(archive_));
+        FS_TRY_STATUS(use(archive_.allFrames()));
+        std::vector<ShardReplay::Pending> frames;
+        for (const FrameEntry& frame : frames_)
+            if (ofStage_.contains(frame.shard)) frames.push_back({&frame});
+        ShardStates states;
+        states.push_back(std::make_unique<KeyedState>(request_.keyed));
+        FS_TRY_STATUS(apply(*states.front(), frames));
+        return states;
+    }
+
     ShardGroups groupsToRead() const
     {
         if (request_.query.asOf || (!request_.wantedKeys() && !request_.isLimited())) return {};
@@ -303,6 +340,9 @@ private:
         FS_TRY(frames_, std::move(frames));
         shards_ = replays({request_.keyed, archive_, known_.checkpoints, work_},
                           request_.wantedKeys(), frames_);
+        if (stage() > 0)
+            std::erase_if(shards_,
+                          [this](const auto& one) { return !ofStage_.contains(one.first); });
         return {};
     }
 
@@ -326,7 +366,7 @@ private:
         return builder.finish();
     }
 
-    Result<std::unique_ptr<KeyedState>> stateOf(const ShardAssignment& owner) const
+    Result<std::unique_ptr<KeyedState>> stateOf(const ShardAssignment& owner)
     {
         const ShardReplay& shard = shards_.at(owner.shard);
         FS_TRY(ShardReplay::Replayed replayed,
@@ -334,8 +374,7 @@ private:
         if (replayed.start.slotsSince < owner.slotsSince
             || (owner.parent.there() && replayed.start.id.value == 0))
             return Error{Errc::kGap, "no checkpoint follows the last split or merge"};
-        for (const ShardReplay::Pending& frame : replayed.pending)
-            FS_TRY_STATUS(shard.apply(*replayed.state, frame, request_.to()));
+        FS_TRY_STATUS(apply(*replayed.state, replayed.pending));
         return std::move(replayed.state);
     }
 
@@ -348,7 +387,7 @@ private:
         }
         if (work_.watched()) work_.expect(bytesFor(shards_, request_.to()));
         return StatesAt(shards_, known_.assignment, request_.to())
-            .read(request_.disk, request_.data);
+            .read(request_.disk, request_.data, std::bind_front(&QueryRun::apply, this));
     }
 
     Result<ResultTable> build(Result<ShardStates> states) const
@@ -363,6 +402,7 @@ private:
     const Archive& archive_;
     const ControlState& known_;
     WorkCount work_;
+    std::set<ShardId> ofStage_;
     std::vector<FrameEntry> frames_;
     std::map<ShardId, ShardReplay> shards_;  // point into frames_
 };
@@ -373,9 +413,10 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
                             const WorkWatch& watch = {})
 {
     TableBuilder::Request request{disk, dataDirectory, keyed, query};
-    FS_TRY(request.member, memberOf(keyed, query.name));
+    FS_TRY(request.member,
+           keyed.isPipeline() ? stageOfView(keyed, query) : memberOf(keyed, query.name));
     if (!query.asOf) FS_TRY_STATUS(archive.endHolds());
-    if (!mergesKeys(keyed)) {
+    if (!mergesKeys(keyed) && !keyed.isPipeline()) {
         FS_TRY(request.streamTimeMs, streamTimeAt(archive, request.to()));
     }
     return QueryRun(request, archive, known, watch).run();
@@ -405,7 +446,7 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
             FS_TRY_STATUS(checkReaches(known, first, dataDirectory.controlLog()));
         }
     }
-    if (asOf && *asOf > archive.end()) {
+    if (asOf && *asOf > archive.end() && !keyed.isPipeline()) {
         return Error{Errc::kGap, "state as of offset " + std::to_string(*asOf) + ": the stream in "
                                      + dataDirectory.path() + " ends at "
                                      + std::to_string(archive.end())

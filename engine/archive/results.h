@@ -16,6 +16,9 @@
 
 namespace foreshard {
 
+namespace sql {
+struct Output;
+}
 class OperatorSet;
 struct OperatorPlan;
 
@@ -34,7 +37,8 @@ public:
     {
         return isView() ? header_ : operator_->columns();
     }
-    bool isView() const { return operator_->isPipeline(); }
+    bool isView() const { return view_ != nullptr; }
+    const sql::Output& view() const { return *view_; }  // REQUIRES: isView()
     std::size_t size() const { return rows_.size(); }
     // Of a view: a binary sort key.
     BytesView key(std::size_t row) const { return rows_[row].key; }
@@ -68,6 +72,7 @@ private:
     std::vector<MergedKeys::Row> rows_;  // without a fixed part, the rest is packed cells
     ByteArena packed_;
     bool timed_ = false;
+    const sql::Output* view_ = nullptr;
 };
 
 // "count desc", "key", "max(price)": a column as the header names it, lowest first unless `desc`

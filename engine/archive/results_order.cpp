@@ -1,5 +1,6 @@
 // Which rows of a table are wanted, and which come first.
 #include "engine/archive/results.h"
+#include "engine/archive/view_query.h"
 #include "engine/expression/expression.h"
 #include "engine/format/field_values.h"
 #include "engine/format/nearest_name.h"
@@ -34,6 +35,23 @@ Rank rankOf(const Cell& cell, bool ofKey)
     if (text == nullptr) return {};
     const std::optional<double> number = ofKey ? std::nullopt : parseNumber(*text);
     return number ? Rank{0, *number} : Rank{1, 0, Bytes(*text)};
+}
+
+std::vector<Rank> ranksOf(const ResultTable& table, const ResultOrder& order)
+{
+    std::vector<Rank> ranks;
+    if (table.isView()) {
+        for (Bytes& key : viewSortKeys(table, order.column))
+            ranks.push_back(key.empty() ? Rank{} : Rank{1, 0, std::move(key)});
+        return ranks;
+    }
+    ResultTable::Line line;
+    const bool ofKey = order.column < table.header().size() - table.columns().size();
+    for (std::size_t row = 0; row < table.size(); ++row) {
+        table.line(row, line);
+        ranks.push_back(rankOf(line.cells[order.column], ofKey));
+    }
+    return ranks;
 }
 
 bool comesFirst(const Rank& a, const Rank& b, bool descending)
@@ -100,6 +118,7 @@ FieldText fieldOf(const Cell& cell, std::string& room)
 Status keepWhere(ResultTable& table, const std::string& text)
 {
     const std::string task = "--where " + printable(text);
+    if (table.isView()) return filterView(table, text).during(task);
     const std::vector<std::string>& header = table.header();
     FS_TRY(Expression expression,
            Expression::compile(withQuotedColumns(withWholeTimes(text), header)).during(task));
@@ -140,7 +159,10 @@ Result<ResultOrder> parseOrder(const std::string& text, const std::vector<std::s
         order.descending = direction.size() == kDescending.size();
         break;
     }
-    const auto found = std::find(header.begin(), header.end(), name);
+    auto found = std::find(header.begin(), header.end(), name);
+    if (found == header.end())
+        found = std::ranges::find_if(
+            header, [name](const std::string& column) { return equalIgnoringCase(column, name); });
     order.column = static_cast<std::size_t>(found - header.begin());
     if (found != header.end()) return order;
     std::string known;
@@ -155,13 +177,7 @@ void arrange(ResultTable& table, const ResultOrder& order, std::size_t most)
     std::vector<std::size_t> rows(table.size());
     std::iota(rows.begin(), rows.end(), std::size_t{0});
     most = std::min(most, rows.size());
-    std::vector<Rank> ranks;
-    ResultTable::Line line;
-    const bool ofKey = order.column < table.header().size() - table.columns().size();
-    for (const std::size_t row : rows) {
-        table.line(row, line);
-        ranks.push_back(rankOf(line.cells[order.column], ofKey));
-    }
+    const std::vector<Rank> ranks = ranksOf(table, order);
     std::partial_sort(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(most), rows.end(),
                       [&](std::size_t a, std::size_t b) {
                           if (comesFirst(ranks[a], ranks[b], order.descending)) return true;

@@ -42,9 +42,12 @@ Status TableBuilder::add(ShardStates group)
         if (mergesKeys(request_.keyed)) break;
         do
             state->beginFrame();
-        while (state->passTime(request_.streamTimeMs, request_.to(), nullptr, kTimersAtOnce) > 0);
+        while (!request_.keyed.isPipeline()
+               && state->passTime(request_.streamTimeMs, request_.to(), nullptr, kTimersAtOnce)
+                      > 0);
         for (const SpilledRows& rows : state->finalRows().spilled())
-            if (rows.member == request_.member) FS_TRY_STATUS(addRowFile(rows));
+            if (request_.keyed.isPipeline() || rows.member == request_.member)
+                FS_TRY_STATUS(addRowFile(rows));
     }
     if (request_.isLimited()) return keepBest(std::move(group));
     std::move(group.begin(), group.end(), std::back_inserter(states_));

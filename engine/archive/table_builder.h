@@ -18,7 +18,7 @@ public:
         const DataDirectory& data;
         const KeyedOperator& keyed;
         const ResultQuery& query;
-        std::size_t member = 0;
+        std::size_t member = 0;  // see ResultTable
         std::int64_t streamTimeMs = kNoTime;
 
         Offset to() const { return query.asOf.value_or(UINT64_MAX); }

@@ -12,6 +12,8 @@
 #include "engine/journal/clean_seal.h"
 #include "engine/journal/journal.h"
 #include "engine/model/job.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/stage_frame.h"
 #include "engine/source/source_fingerprint.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/record_codec.h"
@@ -185,7 +187,10 @@ private:
         if (!bytes.ok()) return problem(path, 0, bytes.error().message);
         report_.bytes += bytes->size();
         const Result<StreamSchema> schema = decodeSchema(*bytes);
-        if (!schema.ok()) problem(path, 0, schema.error().message);
+        if (!schema.ok()) return problem(path, 0, schema.error().message);
+        const auto plan = sql::planOf(*schema);
+        if (!plan.ok()) return problem(path, 0, plan.error().message);
+        plan_ = *plan;
     }
 
     void checkFingerprint()
@@ -240,7 +245,8 @@ private:
     {
         const Result<StreamSchema> schema = schemaOf(disk_, data_);
         if (!schema.ok()) return {};
-        if (const Result<Job> job = jobOf(*schema); !job.ok() || job->reachMs() == 0) return {};
+        const Result<Job> job = jobOf(*schema);
+        if (!job.ok() || (job->reachMs() == 0 && !job->isPipeline())) return {};
         const auto keyed = operatorOf(disk_, data_);
         if (!keyed.ok()) return {};
         std::set<std::string> names;
@@ -308,6 +314,7 @@ private:
             }
             n = frame.n;
             checkEpoch(frame);
+            checkStageFrame(*archive, frame);
             return Status{};
         });
         // kNotFound: the retention of a running engine was faster.
@@ -353,6 +360,22 @@ private:
         // One line for each epoch that is lost, not for each of its frames.
         if (!reaches.ok() && lost_.insert({frame.shard, frame.epoch}).second)
             problemAtLogEnd(reaches.error().message);
+    }
+
+    void checkStageFrame(const Archive& archive, const FrameEntry& entry)
+    {
+        if (!plan_ || !control_) return;
+        const auto owner = control_->assignment.shards.find(entry.shard);
+        if (owner == control_->assignment.shards.end() || owner->second.stage == 0) return;
+        const Result<Frame> frame = archive.read(entry);
+        if (!frame.ok()) return;  // the scan of its file has reported the damage
+        const std::size_t stage = owner->second.stage;
+        sql::StageFrame rows;
+        if (stage > plan_->stages.size()
+            || !sql::decodeStageFrame(frame->records, plan_->stages[stage - 1], rows).ok())
+            problem(data_.schema(), 0,
+                    "the job's plan does not match frame " + std::to_string(entry.n) + " of "
+                        + nameOf(entry.shard) + ": restore this file from a backup");
     }
 
     // Every letter must hold the record that lies at its place in the boxes.
@@ -401,6 +424,7 @@ private:
     WorkCount work_;
     std::uint64_t boxBytes_ = 0;
     VerifyReport report_;
+    std::shared_ptr<const sql::Plan> plan_;
     std::optional<ControlState> control_;  // read behind the frames; empty: it cannot be read
     std::set<std::pair<ShardId, Epoch>> lost_;
 };
