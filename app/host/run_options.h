@@ -66,6 +66,7 @@ struct RunWords {
     std::string sqlFolder;  // where its relative paths start; empty: the working directory
     std::vector<std::string> unnest;
     std::string envelope;
+    std::string storedPlan;  // encoded; replaces the compiled one, so that a cluster's edges agree
 
     bool hasSql() const { return !sql.empty() || !sqlFile.empty(); }
 };

@@ -385,9 +385,6 @@ Job withPipeline(Job job, const StreamSchema& schema)
     plan.kind = OperatorKind::kPipeline;
     plan.code = text.code;
     plan.spanMs = plan.everyMs = numberAfter(text.text, "&reach=");
-    for (const std::string& field : text.texts)
-        plan.places.texts.push_back(placeField(job.fields.texts, field));
-    job.fields.required = false;
     job.stages = stageCountOf(schema);
     job.idleMs = numberAfter(text.text, "&idle=");
     return job;
