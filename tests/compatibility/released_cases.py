@@ -72,6 +72,8 @@ class ReleasedTest(unittest.TestCase):
         self.assertEqual(self.read("d/FORMAT"), STAMP)
         self.call("verify")
         self.assertEqual(self.call("results").stdout, self.read("results.csv"))
+        for view in self.folder.glob("*.view"):
+            self.assertEqual(self.call("results", "--view", view.stem).stdout, view.read_text())
         if (self.folder / "partial").exists():
             begin = self.call("rebuild", code=3).stderr.split("--from ")[1].split()[0]
             self.assertEqual(self.call("rebuild", "--from", begin).stdout.splitlines(),

@@ -4,7 +4,8 @@ Usage: write_archive.py FORESHARD ARCHIVE.tar.xz [CASE...]
 
 A case is a folder with the data directory `d`, the input `in.csv`, the flags `args`, and the
 `results.csv` of an uninterrupted run. `sink.count` has the number of lines that its sink must end
-with, and `partial` marks a stream whose start retention has removed.
+with, and `partial` marks a stream whose start retention has removed. `NAME.view` has the results
+of a further view of a SQL job.
 """
 import dataclasses
 import pathlib
@@ -20,6 +21,24 @@ ROWS = 3000
 STREAM = "--source csv:in.csv --key customer --nodes 2 --shards 4 --policy fixed:200"
 QUIET = ["--predictor", "off", "--until-end"]
 SINK = "--value total --sink jsonl:out.jsonl"
+# Windows, top-N, a join, OVER, an append-only view and a changing one.
+PIPELINE = """CREATE TABLE orders (at TIMESTAMP, customer TEXT, region TEXT, item TEXT,
+    total DECIMAL(10, 2), WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (uri = 'csv:in.csv');
+CREATE VIEW minutes AS
+    SELECT customer, window_end, count(DISTINCT item) AS items, sum(total) AS total
+    FROM hop(orders, at, INTERVAL '1' MINUTE, INTERVAL '2' MINUTE)
+    GROUP BY customer, window_start, window_end;
+CREATE VIEW best AS SELECT * FROM (
+    SELECT *, row_number() OVER (PARTITION BY customer ORDER BY total DESC, window_end) AS place
+    FROM minutes) ranked WHERE place <= 3;
+CREATE VIEW visits AS SELECT customer, count(*) AS orders
+    FROM session(orders, at, INTERVAL '20' SECOND) GROUP BY customer, window_start, window_end;
+CREATE MATERIALIZED VIEW summary AS
+    SELECT items, count(*) AS pairs, max(total) AS most, sum(orders) AS orders
+    FROM best JOIN visits USING (customer) GROUP BY items;
+CREATE MATERIALIZED VIEW recent AS SELECT at, sum(total) OVER (
+    PARTITION BY item ORDER BY at ROWS BETWEEN 2 PRECEDING AND CURRENT ROW) AS total FROM orders;
+"""
 
 
 @dataclasses.dataclass
@@ -28,6 +47,8 @@ class Case:
     killed: bool = False
     first_run: str = ""  # flags of the archived run only
     command: str = ""  # for `ctl`, before the archived run is killed
+    sql: str = ""  # replaces STREAM
+    views: tuple[str, ...] = ()  # besides the first
 
 
 CASES = {
@@ -52,6 +73,8 @@ CASES = {
                              "--operator window:sliding?size=20s&every=300ms", killed=True),
     "savepoint-killed": Case(SINK, killed=True, first_run="--listen ipc://ctl",
                              command="savepoint create 0 early"),
+    "pipeline-killed": Case("--sql job.sql --nodes 2 --shards 2 --policy fixed:200", killed=True,
+                            sql=PIPELINE, views=("recent",)),
     "sessions": Case("--time at --value total --members 3 "
                      "--operator window:session?gap=20s&lateness=5s"),
 }
@@ -69,7 +92,7 @@ def input_text() -> str:
 
 def arguments_of(case: Case) -> list[str]:
     own = case.flags.split()
-    stream = STREAM.split()
+    stream = [] if case.sql else STREAM.split()
     kept = [word for pair in zip(stream[::2], stream[1::2]) if pair[0] not in own for word in pair]
     return kept + own
 
@@ -96,10 +119,15 @@ def write_case(program: str, folder: pathlib.Path, case: Case) -> None:
     arguments = arguments_of(case)
     for place in (folder, reference):
         (place / "in.csv").write_text(input_text())
+        if case.sql:
+            (place / "job.sql").write_text(case.sql)
     (folder / "args").write_text("\n".join(arguments) + "\n")
     run(program, reference, arguments, killed=False)
     (folder / "results.csv").write_bytes(
         subprocess.check_output([program, "results", "--data", reference / "d"]))
+    for view in case.views:
+        (folder / f"{view}.view").write_bytes(subprocess.check_output(
+            [program, "results", "--data", reference / "d", "--view", view]))
     for sink in (reference / "out.jsonl", reference / "out.csv"):
         if sink.exists():
             (folder / "sink.count").write_text(f"{len(sink.read_bytes().splitlines())}\n")

@@ -1,0 +1,2 @@
+fs_add_test(tst_stage_state SOURCES tst_stage_state.cpp DEPENDS fs_engine_pipeline_stage fs_engine_sql)
+fs_add_test(tst_stage_node SOURCES tst_stage_node.cpp DEPENDS fs_engine_node fs_engine_env_sim)
