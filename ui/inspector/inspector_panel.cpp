@@ -94,9 +94,7 @@ InspectorPanel::InspectorPanel(EngineBridge& bridge, const Theme& theme, QWidget
     applyTheme();
     connect(pages_, &QStackedWidget::currentChanged, this, &InspectorPanel::contentChanged);
     fadeWhileLost(*this, bridge_);
-    // Queued, because the bridge announces a return to the present before it shows the present.
-    connect(&bridge_, &EngineBridge::pausedChanged, this, &InspectorPanel::refresh,
-            Qt::QueuedConnection);
+    connect(&bridge_, &EngineBridge::figuresChanged, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::linkChanged, this, [this] { refresh(); });
     connect(&bridge_, &EngineBridge::selectionChanged, this, &InspectorPanel::refresh);
     refresh();

@@ -4,7 +4,6 @@
 // thread only.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
-#include "ui/widgets/staggered_refresh.h"
 
 #include <QWidget>
 
@@ -81,7 +80,6 @@ private:
     QPushButton* cordon_ = nullptr;
     QPushButton* kill_ = nullptr;
     QList<QPushButton*> changing_;  // those that change something
-    StaggeredRefresh turn_{bridge_, [this] { refresh(); }, StaggeredRefresh::Turn::kInspector};
 };
 
 }  // namespace foreshard::ui

@@ -241,9 +241,8 @@ void EventsView::showCounts()
     const auto listed = static_cast<std::uint64_t>(recoveries_->rowCount());
     const SnapshotPtr& snapshot = bridge_.snapshot();
     const std::uint64_t done = std::max(listed, snapshot ? snapshot->recoveriesDone : 0);
-    const QString tab = done == 0 ? tr("Recoveries") : tr("Recoveries (%1)").arg(formatCount(done));
-    // Even an unchanged text would lay out and repaint the whole page.
-    if (tab != tabs_->tabText(1)) tabs_->setTabText(1, tab);
+    tabs_->setTabText(1,
+                      done == 0 ? tr("Recoveries") : tr("Recoveries (%1)").arg(formatCount(done)));
 }
 
 Status EventsView::exportCsv(const QString& path) const

@@ -4,7 +4,7 @@
 // on another thread.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
-#include "ui/widgets/staggered_refresh.h"
+#include "ui/views/chart_turn.h"
 
 #include <QDeadlineTimer>
 #include <QWidget>
@@ -50,7 +50,7 @@ private:
     void drawLines();
 
     EngineBridge& bridge_;
-    StaggeredRefresh turn_{bridge_, [this] { drawLines(); }};
+    ChartTurn turn_{bridge_, [this] { drawLines(); }};
     std::vector<OperatorSnapshot> operators_;  // that are shown
     std::size_t chosen_ = 0;
     WallMillis cursorMs_ = 0;

@@ -3,7 +3,7 @@
 // for, and which lines are no records, and why.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
-#include "ui/widgets/staggered_refresh.h"
+#include "ui/views/chart_turn.h"
 
 #include <QWidget>
 
@@ -39,7 +39,7 @@ private:
     void drawRate();
 
     EngineBridge& bridge_;
-    StaggeredRefresh turn_{bridge_, [this] { drawRate(); }};
+    ChartTurn turn_{bridge_, [this] { drawRate(); }};
     QStackedWidget* pages_ = nullptr;
     FigureList* source_ = nullptr;
     FigureList* sink_ = nullptr;

@@ -3,7 +3,6 @@
 #include "ui/theme/tokens.h"
 
 #include <QPainter>
-#include <QWidget>
 
 #include <cmath>
 
@@ -26,9 +25,6 @@ void PlainCellDelegate::paint(QPainter* painter, const QStyleOptionViewItem& opt
     painter->setPen(ink.isValid() ? ink.value<QBrush>().color()
                                   : option.palette.color(QPalette::Text));
     const QRect room = option.rect.adjusted(space::kInCard, 0, -2 * space::kInCard, 0);
-    const int height = (option.widget != nullptr ? option.widget->rect() : option.rect).height();
-    const qsizetype rowsShown = height / space::kRowHeight + 2;
-    texts_.setMaxCost(2 * rowsShown * index.model()->columnCount());
     const QStaticText& shown = laidOut(text, font, room.width(), option.textElideMode);
     const QSizeF size = shown.size();
     const bool right = side.isValid() && (side.toInt() & Qt::AlignRight) != 0;

@@ -16,17 +16,16 @@ public:
 
     void paint(QPainter* painter, const QStyleOptionViewItem& option,
                const QModelIndex& index) const override;
-    // At most twice the cells of the rows that fit in the table.
-    qsizetype cachedTexts() const { return texts_.size(); }
 
 private:
     using Key = std::pair<QString, std::pair<int, std::size_t>>;  // text, room, font
+    static constexpr int kTextsKept = 4000;
 
     const QStaticText& laidOut(const QString& text, const QFont& font, int room,
                                Qt::TextElideMode elide) const;
 
     // Most cells say the same as before.
-    mutable QCache<Key, QStaticText> texts_;
+    mutable QCache<Key, QStaticText> texts_{kTextsKept};
 };
 
 }  // namespace foreshard::ui

@@ -55,6 +55,7 @@ ShardLanes::ShardLanes(Kind kind, EngineBridge& bridge, const Theme& theme, QWid
     setProperty("role", QStringLiteral("panel"));
     setAccessibleName(kind == Kind::kOwner ? tr("Owner of each shard over time")
                                            : tr("Records since each shard's checkpoint"));
+    connect(&bridge_, &EngineBridge::figuresChanged, this, &ShardLanes::refresh);
     connect(&bridge_, &EngineBridge::selectionChanged, this, &ShardLanes::refresh);
 }
 

@@ -3,7 +3,6 @@
 // than it has room for, it shows those around the selected one. A click selects.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/theme/theme.h"
-#include "ui/widgets/staggered_refresh.h"
 
 #include <QFrame>
 
@@ -42,7 +41,6 @@ private:
     Kind kind_;
     EngineBridge& bridge_;
     const Theme& theme_;
-    StaggeredRefresh turn_{bridge_, [this] { refresh(); }};
 };
 
 }  // namespace foreshard::ui

@@ -1,3 +1,3 @@
-if(TARGET fs_scripted_link)
-    fs_add_test(tst_widgets SOURCES tst_widgets.cpp DEPENDS fs_scripted_link fs_ui_widgets)
+if(TARGET fs_ui_widgets)
+    fs_add_test(tst_widgets SOURCES tst_widgets.cpp DEPENDS fs_ui_widgets)
 endif()

@@ -1,11 +1,8 @@
 // The pieces pages are put together of: what they say, and their bounds.
-#include "tests/support/scripted_link.h"
 #include "ui/theme/theme.h"
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/hit_lanes.h"
-#include "ui/widgets/plain_cell_delegate.h"
 #include "ui/widgets/plain_table.h"
-#include "ui/widgets/staggered_refresh.h"
 
 #include <QStandardItemModel>
 #include <QtTest>
@@ -70,44 +67,6 @@ private Q_SLOTS:
         QVERIFY(!table->showGrid());
         QCOMPARE(table->editTriggers(), QAbstractItemView::NoEditTriggers);
         QVERIFY(table->verticalHeader()->isHidden());
-    }
-
-    void plainTable_withChangingFigures_cachesOnlyWhatItHasRoomFor()
-    {
-        QStandardItemModel model(1, 1);
-        QWidget page;
-        QTableView* table = makePlainTable(&model, QStringLiteral("Rows"), &page);
-        table->setFixedSize(200, 4 * space::kRowHeight);
-        for (int i = 0; i < 50; ++i) {
-            model.setData(model.index(0, 0), i);
-            table->grab();
-        }
-        QCOMPARE(table->findChild<PlainCellDelegate*>()->cachedTexts(), 12);
-    }
-
-    void staggeredRefresh_drawsEachPartInItsOwnTick_unlessPaused()
-    {
-        ScriptedLink link;
-        EngineBridge bridge(link);
-        link.advance(100);
-        QTRY_VERIFY(bridge.snapshot() && bridge.live());
-        QByteArray drawn;
-        StaggeredRefresh charts(bridge, [&drawn] { drawn += 'c'; });
-        StaggeredRefresh inspector(
-            bridge, [&drawn] { drawn += 'i'; }, StaggeredRefresh::Turn::kInspector);
-        Q_EMIT bridge.figuresChanged();
-        for (int tick = 0; tick < 3; ++tick) {
-            drawn += '.';
-            Q_EMIT bridge.snapshotChanged(bridge.snapshot());
-        }
-        QCOMPARE(drawn, ".c.i.");
-        drawn.clear();
-        Q_EMIT bridge.figuresChanged();  // no snapshot follows
-        QTRY_VERIFY(drawn.contains('c') && drawn.contains('i'));
-        bridge.setPaused(true);
-        drawn.clear();
-        Q_EMIT bridge.figuresChanged();
-        QCOMPARE(drawn, "ci");
     }
 
     void emptyLabel_isSoft_andWraps()
