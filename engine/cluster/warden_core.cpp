@@ -42,7 +42,9 @@ WardenCore::Verdict WardenCore::judge(NodeId node, std::uint32_t incarnation, st
                        [&](const Recovered& m) { return own(m, m.shard, "control"); },
                        [&](const RestoreFailed& m) { return own(m, m.shard, "control"); },
                        [&](const Poisoned& m) { return own(m, m.letter.place.shard, "control"); },
-                       [&](const OutputBatch& m) { return own(m, m.shard, "sink"); },
+                       [&](const OutputBatch& m) {
+                           return own(m, m.shard, "sink") || own(m, m.shard, "edge");
+                       },
                        [&](const NodeReport& m) {
                            return m.node == node && m.incarnation == incarnation && to == "control"
                                   && all(m.shards) && all(m.followers);

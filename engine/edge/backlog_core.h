@@ -73,6 +73,13 @@ public:
         return found == work_.end() ? 0 : found->second.nanos;
     }
 
+    // The shard's newest frame that does not count any more.
+    FrameNo settledN(ShardId shard) const
+    {
+        const auto found = settled_.find(shard);
+        return found == settled_.end() ? 0 : found->second;
+    }
+
     std::uint64_t bytes() const { return bytes_; }
     std::uint64_t bytesAtStart() const { return atStart_; }
 

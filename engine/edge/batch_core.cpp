@@ -91,6 +91,7 @@ BatchCore::Cut BatchCore::take(CutBlock block, std::int64_t beforeMs)
         const FrameLoad& load = block.loads[i];
         shard.arrivals.add(load);
         out.nanos.push_back(load.nanos);
+        if (header.records == 0) continue;  // a stage frame
         for (const std::uint32_t records : load.records)
             out.dataRecords += records;
     }
@@ -169,6 +170,7 @@ void stampFrames(std::vector<BoxFrame>& frames, const BoxCore& boxes, const Batc
     // the highest shard.
     SourcePosition withoutCursor = stamp.sourceAfter;
     withoutCursor.cursor.clear();
+    withoutCursor.stageProgress.clear();
     FrameHeader* highest = nullptr;
     for (BoxFrame& frame : frames) {
         FrameHeader& header = frame.frame.header;
@@ -177,6 +179,7 @@ void stampFrames(std::vector<BoxFrame>& frames, const BoxCore& boxes, const Batc
         header.sourceAfter = withoutCursor;
         if (highest == nullptr || header.shard >= highest->shard) highest = &header;
         header.wallMs = stamp.wallMs;
+        if (header.dueAt != Instant{}) continue;  // a stage frame has that of its rows
         const auto before = static_cast<std::int64_t>(header.firstOffset - stamp.firstOffset);
         header.dueAt = stamp.due.first + stamp.due.every * before;
     }

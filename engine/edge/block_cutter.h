@@ -5,12 +5,15 @@
 #include "engine/box/box_frame.h"
 #include "engine/model/load.h"
 #include "engine/model/record_columns.h"
+#include "engine/pipeline/value_context.h"
 #include "engine/sharding/sharder.h"
 
 #include <memory>
 #include <vector>
 
 namespace foreshard {
+
+class StageCutter;
 
 // The edge's tables at one moment.
 struct Routing {
@@ -20,6 +23,9 @@ struct Routing {
     bool timed = false;            // records get stream times
     bool asRows = false;           // the frames will be rewritten in format 2, which is larger
     bool compress = false;         // the frames get a compressed form for the disk
+    // Of a pipeline: what cuts its blocks, and the arrival time of their rows.
+    const StageCutter* stages = nullptr;
+    std::int64_t arrivalMs = 0;
 };
 
 // The data records of one frame.
@@ -53,6 +59,10 @@ struct CutBlock {
     std::vector<SlotSample> samples;
     BlockTimes times;
     std::shared_ptr<const Sharder> sharder;  // that routed it
+    // Of a pipeline. After a failure, the frames are incomplete.
+    Status status = {};
+    std::vector<sql::ValueErrors> valueErrors = {};  // by stage
+    std::int64_t arrivalMs = 0;
 };
 
 // Turns the stream times that the source allows into their running maximum.

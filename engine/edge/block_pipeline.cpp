@@ -1,6 +1,7 @@
 #include "engine/edge/block_pipeline.h"
 
 #include "engine/base/crash_point.h"
+#include "engine/edge/stages/stage_cutter.h"
 
 #include <algorithm>
 #include <utility>
@@ -38,7 +39,14 @@ void BlockPipeline::read(Routing routing)
 {
     FS_CHECK(!reading_);
     reading_ = true;
+    readArrivalMs_ = routing.arrivalMs;
     workers_->run([this, routing = std::move(routing)] { readBlock(routing); });
+}
+
+std::int64_t BlockPipeline::oldestArrivalMs() const
+{
+    if (!blocks_.empty()) return blocks_.front().arrivalMs;
+    return reading_ ? readArrivalMs_ : kNeverMs;
 }
 
 void BlockPipeline::readBlock(const Routing& routing)
@@ -66,15 +74,18 @@ void BlockPipeline::readBlock(const Routing& routing)
 
 void BlockPipeline::cut(const std::shared_ptr<Block>& block, const Routing& routing)
 {
-    block->batch.parsed.readFields();
-    block->cut = cutBlock(block->batch.parsed.records, routing);
+    ParsedBatch& parsed = block->batch.parsed;
+    parsed.readFields();
+    block->cut = routing.stages != nullptr ? routing.stages->cutSource(parsed, routing)
+                                           : cutBlock(parsed.records, routing);
     strand_.post(lifetime_.guard([this, done = block.get()] { onCut(done); }));
 }
 
 void BlockPipeline::onRead(ReadNews news, std::shared_ptr<Block> block)
 {
-    if (block) blocks_.push_back({std::move(block), news.records == 0, news.records == 0});
-    times_.noteRead(news.records == 0);
+    const bool empty = news.records == 0;
+    if (block) blocks_.push_back({std::move(block), empty, empty, readArrivalMs_});
+    times_.noteRead(empty);
     reading_ = false;
     for (const Strand::Task& task : std::exchange(betweenReads_, {}))
         betweenReads(task);
@@ -131,9 +142,18 @@ void BlockPipeline::cutAgain(Routing routing)
 {
     FS_CHECK(front() != nullptr);
     blocks_.front().finished = false;
+    routing.arrivalMs = blocks_.front().arrivalMs;
     workers_->run([this, block = blocks_.front().block, routing = std::move(routing)] {
         cut(block, routing);
     });
+}
+
+bool BlockPipeline::discard()
+{
+    if (reading_ || !reader_.replayable() || !std::ranges::all_of(blocks_, &Entry::finished))
+        return false;
+    blocks_.clear();
+    return true;
 }
 
 }  // namespace foreshard

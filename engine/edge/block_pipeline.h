@@ -56,11 +56,13 @@ public:
     // that producers push into, may only be touched then.
     void betweenReads(Strand::Task task);
 
-    std::size_t workers() const { return workers_->count(); }
+    Workers& workers() { return *workers_; }
     // That were read and not taken yet.
     std::size_t blocks() const { return blocks_.size(); }
     // REQUIRES: !reading().
     void read(Routing routing);
+    // Routing::arrivalMs of the oldest block that was not taken; kNeverMs if there is none.
+    std::int64_t oldestArrivalMs() const;
 
     // Checks the event times of the oldest block. `over`: nothing more will be read. True if
     // front() has a block that may be taken.
@@ -73,12 +75,15 @@ public:
     std::shared_ptr<Block> take();
     // The routes have changed since the block was cut.
     void cutAgain(Routing routing);
+    // Drops all blocks, provided that no worker has one and the next run can read them again.
+    bool discard();
 
 private:
     struct Entry {
         std::shared_ptr<Block> block;
         bool finished = false;
         bool checked = false;
+        std::int64_t arrivalMs = 0;
     };
 
     // On a worker.
@@ -98,6 +103,7 @@ private:
     std::deque<Entry> blocks_;
     std::vector<Strand::Task> betweenReads_;
     bool reading_ = false;
+    std::int64_t readArrivalMs_ = 0;
 };
 
 }  // namespace foreshard

@@ -8,7 +8,7 @@
 #include "engine/edge/ingest.h"
 #include "engine/edge/intake.h"
 #include "engine/edge/replica_link.h"
-#include "engine/format/source_uri.h"
+#include "engine/format/source_kinds.h"
 #include "engine/model/data_directory.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -23,6 +23,16 @@ namespace {
 constexpr Nanos kTick = 100ms;
 constexpr std::uint64_t kRetentionTicks = 50;
 constexpr std::uint64_t kWatchTicks = 10;  // files are looked after once a second
+
+Status passToStages(StageDriver& stages, Message& message)
+{
+    if (auto* batch = std::get_if<OutputBatch>(&message)) return stages.onOutput(std::move(*batch));
+    if (const auto* applied = std::get_if<Applied>(&message)) stages.onApplied(*applied);
+    if (const auto* truncate = std::get_if<Truncate>(&message)) stages.onTruncate(*truncate);
+    // The node has ignored any confirmation that came in another epoch.
+    if (const auto* subscribe = std::get_if<Subscribe>(&message)) stages.confirm(subscribe->shard);
+    return {};
+}
 
 }  // namespace
 
@@ -51,7 +61,7 @@ Status EdgeDriver::start()
                       },
                       [this] { sayDrained(); }});
     for (const ShardId shard : started.shards)
-        ingest_->know(shard);
+        ingest_->batches().know(shard);
     FS_TRY_STATUS(openIntake());
     FS_TRY_STATUS(ingest_->open(intake_ ? &intake_->queue() : nullptr));
     FS_TRY_STATUS(env_.network.open(
@@ -65,8 +75,7 @@ Status EdgeDriver::start()
 
 Status EdgeDriver::openIntake()
 {
-    const Result<SourceUri> uri = parseSourceUri(options_.schema.source);
-    if (!uri.ok() || uri->kind != SourceKind::kPushed) return {};  // the source says what is wrong
+    if (!sourceOfKind(options_.schema, SourceKind::kPushed)) return {};
     intake_ = std::make_unique<Intake>(
         env_, [this](Strand::Task task) { ingest_->betweenReads(std::move(task)); });
     if (replica_) intake_->onLoss([this](const std::string& text) { options_.replica->say(text); });
@@ -92,7 +101,7 @@ void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
             [this, from, message] { env_.network.send("edge", from, message); });
     const Result<EnvelopeHead> head = peekEnvelope(message);
     if (!head.ok() || !maySay(from, "edge", static_cast<WireType>(head->type))) return;
-    const Result<Message> decoded = decode(message);
+    Result<Message> decoded = decode(message);
     // The sender repeats a damaged message if it matters.
     if (!decoded.ok() || !speaksForItself(from, *decoded)) return;
     std::visit(Overloaded{
@@ -105,11 +114,15 @@ void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
                    [this](const Truncate& m) { delivery_->onTruncate(m); },
                    [this](const Retain& m) { delivery_->onRetain(m); },
                    [this](const HoldFrames& m) { boxes_->retention().holds().set(m); },
-                   [this](const RecordCosts& m) { ingest_->price(m.costs); },
+                   [this](const RecordCosts& m) { ingest_->batches().price(m.costs); },
                    [this](const Stop&) { ingest_->stop(); },
                    [](const auto&) {},  // meant for other receivers
                },
                *decoded);
+    if (StageDriver* const stages = ingest_->stages()) {
+        if (const Status status = passToStages(*stages, *decoded); !status.ok())
+            fail(status.error());
+    }
     sayDrained();
 }
 
@@ -177,7 +190,7 @@ void EdgeDriver::sendReport(Instant now)
         entry.nextOffset = core.nextOffset(shard);
         const BoxCore::Buffered buffered = core.buffered(shard);
         entry.bufferedBytes = buffered.bytes;
-        entry.bufferedRecords = buffered.records;
+        entry.bufferedRecords += buffered.records;
     }
     env_.network.send("edge", "control", encode(report));
 }

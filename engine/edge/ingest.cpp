@@ -46,13 +46,14 @@ std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
     return options.batchBytes + shards * kFrameOverheadBytes;
 }
 
-Routing routingOf(const BatchCore& batches, const StreamTimeCore& time, const EdgeOptions& options,
-                  bool compress)
+void acknowledge(BlockPipeline& pipeline, const SourcePosition& after)
 {
-    Routing routing = batches.routing(time.on());
-    routing.asRows = options.mayWriteColumns && !options.mayWriteColumns();
-    routing.compress = compress && !routing.asRows;
-    return routing;
+    pipeline.betweenReads([&pipeline, after] { pipeline.reader().durable(after); });
+}
+
+bool hasEventTime(const sql::Plan& plan)
+{
+    return std::ranges::any_of(plan.sources, [](auto& one) { return one.timeColumn.has_value(); });
 }
 
 }  // namespace
@@ -78,15 +79,33 @@ Status Ingest::open(PushQueue* pushed)
     FS_TRY_STATUS(pipeline_.open(boxes_, pushed));
     notes_.begin(options_.schema.source, position_.nextOffset);
     FS_TRY(const Job job, jobOf(options_.schema));
-    time_ = StreamTimeCore(job.reachMs(), position_);
-    if (time_.on()) bringTime();
+    FS_TRY(stages_, StageDriver::open({env_, options_, boxes_.core(), backlog_, batches_,
+                                       pipeline_.workers(), [this] { pollStages(); }},
+                                      position_));
+    if (!stages_ || hasEventTime(stages_->cutter().plan()))
+        time_ = StreamTimeCore(job.reachMs(), position_);
+    if (time_.on() || stages_) bringTime();
     return {};
+}
+
+Routing Ingest::routing()
+{
+    Routing tables = batches_.routing(time_.on());
+    tables.asRows = options_.mayWriteColumns && !options_.mayWriteColumns();
+    tables.compress = boxes_.span().last < compressUntil_ && !tables.asRows;
+    if (!stages_) return tables;
+    tables.stages = &stages_->cutter();
+    tables.arrivalMs = stages_->arrivalMs();
+    return tables;
 }
 
 Status Ingest::assign(const RouteTable& routes)
 {
     FS_TRY_STATUS(batches_.assign(routes));
-    time_.assign(routes);
+    if (stages_)
+        FS_TRY_STATUS(stages_->assign(routes));
+    else
+        time_.assign(routes);
     routed_ = true;
     spaceAsked_ = {};  // the last answer may be old
     reading_.gather = routes.shards.size() >= kManyShards ? kGatherForMany : kGather;
@@ -116,18 +135,24 @@ void Ingest::goOn()
     if (boxes_.batchesInFlight() >= options_.compressFromBatches)
         compressUntil_ = boxes_.span().last + kCompressedBatches;
     if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
-    // A sharder that counts keys must see one block after the other.
-    Routing routing = routingOf(batches_, time_, options_, boxes_.span().last < compressUntil_);
+    Routing tables = routing();
+    if (stages_ && tables.asRows) return readSoon(kTimeEvery);  // stages need format 3
     const std::size_t blocks = pipeline_.needsLookahead() ? 0 : pipeline_.blocks();
-    const std::size_t blocksMax = routing.sharder->isSequential() ? 1 : pipeline_.workers() + 1;
+    // A sharder that counts keys must see one block after the other.
+    const std::size_t blocksMax =
+        tables.sharder->isSequential() ? 1 : pipeline_.workers().count() + 1;
     if (pipeline_.reading() || blocks >= blocksMax) return;
+    // Waiting for the batches of later stages would add their syncs to every record's latency.
+    const bool onlyStages =
+        stages_ && blocks == 0 && reading_.lastBatch + batchesInFlight() <= boxes_.span().last;
+    const std::uint64_t backlog = backlog_.bytes() + blocks * blockBytesOf(tables, options_);
     const ReadState state{routed_,
                           halted_,
                           isOver(),
                           reading_.holds,
-                          reading_.keepsUp,
+                          reading_.keepsUp && !onlyStages,
                           batchesInFlight() + blocks,
-                          backlog_.bytes() + blocks * blockBytesOf(routing, options_)};
+                          stages_ && stages_->overflows() ? UINT64_MAX : backlog};
     switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;
@@ -138,7 +163,7 @@ void Ingest::goOn()
             return readSoon(kIdle);
         case ReadStep::kRead:
         case ReadStep::kWrite:
-            return pipeline_.read(std::move(routing));
+            return pipeline_.read(std::move(tables));
     }
 }
 
@@ -186,15 +211,43 @@ void Ingest::appendBlocks()
 {
     while (!halted_ && pipeline_.checkFront(isOver()) && batchesInFlight() < kBatchesInFlightMax) {
         const CutBlock& cut = pipeline_.front()->cut;
-        if (!cut.frames.empty() && !batches_.isCurrent(cut))
-            return pipeline_.cutAgain(
-                routingOf(batches_, time_, options_, boxes_.span().last < compressUntil_));
+        if (!cut.status.ok()) {
+            const Error& error = cut.status.error();
+            if (error.code != Errc::kUnavailable) return heard_.fail(error);
+            if (stopped_ && pipeline_.discard()) break;
+            if (!stages_->sourceRetry().failed(error, env_.strand.now())) return;
+            return pipeline_.cutAgain(routing());
+        }
+        if (!cut.frames.empty() && !batches_.isCurrent(cut)) return pipeline_.cutAgain(routing());
         if (const Status status = append(*pipeline_.take()); !status.ok())
             return heard_.fail(status.error());
         if (!readScheduled_) readSoon(Nanos{0});
     }
     if (!halted_ && !readScheduled_ && pipeline_.needsLookahead()) readSoon(kIdle);
+    if (stages_ && isOver()) return pollStages();
     if (heard_.finished && isOver()) heard_.finished();
+}
+
+StageDriver::Input Ingest::stageInput() const
+{
+    const bool reads = pipeline_.reading() || pipeline_.blocks() > 0 || reading_.holds;
+    return {time_.nowMs(), pipeline_.oldestArrivalMs(), time_.hasEnded(), isOver() && !reads};
+}
+
+void Ingest::pollStages()
+{
+    if (!routed_ || halted_) return;
+    const Routing tables = routing();
+    Status status = stages_->advance(stageInput(), tables);
+    const std::uint64_t inFlight = batchesInFlight();
+    // A stop may use the disk's reserve, because it has to drain the stages.
+    if (status.ok() && inFlight < kBatchesInFlightMax && stages_->wantsBatch(tables, inFlight == 0)
+        && !reading_.holds && (stopped_ || !spaceIsLow())) {
+        position_.cursor = Bytes(withoutRowOrigins(position_.cursor));
+        status = append({}, {env_.strand.now()}, position_.nextOffset - 1);
+    }
+    if (!status.ok()) return heard_.fail(status.error().during("pass rows to the next stage"));
+    if (heard_.finished && stages_->finished()) heard_.finished();
 }
 
 Status Ingest::append(BlockPipeline::Block& block)
@@ -208,11 +261,17 @@ Status Ingest::append(BlockPipeline::Block& block)
         if (block.cut.times.latestMs != kNoTime) reading_.quiet.noteData();
         notes_.taken(batch.parsed);
         position_ = batch.after;
+        position_.stageProgress.clear();  // a reprocessed stream has that of the old job
         time_.note(position_);
     }
     notes_.ended(batch.end);
     if (batch.end && !options_.keepOpen) time_.end();
     if (!hasRecords) return {};
+    reading_.lastBatch = boxes_.span().last + 1;
+    if (stages_) {
+        stages_->sourceRetry().succeeded();
+        stages_->noteBlock(block.cut);
+    }
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
     reading_.offer.noteBlock(batch.parsed.records, cut.dataRecords);
     if (options_.mayWriteColumns && !options_.mayWriteColumns()) rewriteAsRows(cut.frames);
@@ -222,6 +281,7 @@ Status Ingest::append(BlockPipeline::Block& block)
 
 bool Ingest::finished() const
 {
+    if (stages_) return stages_->finished();
     if (pipeline_.reading() || pipeline_.blocks() > 0 || reading_.holds) return false;
     return stopped_ || (notes_.hasEnded() && time_.settled());
 }
@@ -229,11 +289,16 @@ bool Ingest::finished() const
 void Ingest::bringTime()
 {
     env_.strand.postAfter(kTimeEvery, lifetime_.guard([this] { bringTime(); }));
-    if (!routed_ || halted_ || stopped_ || batchesInFlight() >= kBatchesInFlightMax) return;
+    if (!routed_ || halted_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();
     const std::int64_t quietMs = pipeline_.blocks() == 0 ? reading_.quiet.quietMs() : 0;
-    if (options_.idleMs > 0 && quietMs >= options_.idleMs)
+    if (!stopped_ && options_.idleMs > 0 && quietMs >= options_.idleMs)
         time_.idle(quietMs, env_.strand.wallNow() - options_.idleMs);
+    if (stages_) {
+        appendBlocks();  // a lookup may be due again
+        return pollStages();
+    }
+    if (stopped_) return;
     const std::vector<ShardId> shards = time_.waiting(now, backlog_.bytes() == 0);
     if (shards.empty() || backlog_.bytes() > options_.backlogBytesMax || spaceIsLow()) return;
     time_.note(position_);
@@ -245,13 +310,17 @@ void Ingest::bringTime()
 
 Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
 {
+    if (stages_) {
+        time_.note(position_);
+        stages_->fill(cut, due.first, stageInput(), position_);
+    }
     stampFrames(cut.frames, boxes_.core(), {position_, env_.strand.wallNow(), due, first});
     std::vector<std::pair<ShardId, FrameNo>> frames;
     frames.reserve(cut.frames.size());
     Appended appended{cut.dataRecords, position_, {}};
     const Instant now = env_.strand.now();
     for (BoxFrame& frame : cut.frames) {
-        time_.grant(frame.frame.header, now);
+        if (!stages_) time_.grant(frame.frame.header, now);
         const ShardId shard = frame.frame.header.shard;
         frames.emplace_back(shard, frame.frame.header.n);
         const bool again = !appended.shards.empty() && appended.shards.back() == shard;
@@ -279,8 +348,9 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
     if (!status.ok()) return heard_.fail(status.error().during("make a batch durable"));
     crashPoint("batch.durable");
     notes_.durable(batch.records, batch.after);
-    if (!options_.acknowledgesEarly()) acknowledge(batch.after);
+    if (!options_.acknowledgesEarly()) acknowledge(pipeline_, batch.after);
     heard_.durable(batch.after.byte, batch.shards);
+    if (stages_) stages_->onDurable();
     crashPoint("batch.delivered");
     if (!readScheduled_) readSoon(Nanos{0});
 }
@@ -288,14 +358,9 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
 void Ingest::onDisk(const SourcePosition& after)
 {
     if (halted_) return;  // it will never reach the second copy
-    acknowledge(after);
+    acknowledge(pipeline_, after);
     heard_.onDisk(after.byte);
     if (!readScheduled_) readSoon(Nanos{0});
-}
-
-void Ingest::acknowledge(const SourcePosition& after)
-{
-    pipeline_.betweenReads([this, after] { pipeline_.reader().durable(after); });
 }
 
 std::uint64_t Ingest::batchesInFlight() const
@@ -308,7 +373,11 @@ void Ingest::tick(Instant now)
 {
     if (!reading_.holds) static_cast<void>(spaceIsLow());  // else writing it reports the problem
     notes_.openRow(reading_.openRowLine, now);
-    if (finished()) rememberSource();
+    if (!finished()) return;
+    const Status status = pipeline_.reader().save();
+    // Not vital: without the saved fingerprint the next start compares less.
+    if (status.ok() || status.error().code == Errc::kNoSpace) return;
+    heard_.fail(status.error().during("store the source's fingerprint"));
 }
 
 void Ingest::closeTick(Nanos span, EdgeReport& report)
@@ -317,14 +386,7 @@ void Ingest::closeTick(Nanos span, EdgeReport& report)
     report.offer = reading_.offer.report(env_.strand.now(), notes_.hasEnded());
     report.source.blockedNanos = reading_.blocked.count();
     report.offer.busy = batches_.busiest();
-}
-
-void Ingest::rememberSource()
-{
-    const Status status = pipeline_.reader().save();
-    // Not vital: without the saved fingerprint the next start compares less.
-    if (status.ok() || status.error().code == Errc::kNoSpace) return;
-    heard_.fail(status.error().during("store the source's fingerprint"));
+    if (stages_) stages_->closeTick(report);
 }
 
 }  // namespace foreshard

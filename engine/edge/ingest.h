@@ -14,6 +14,7 @@
 #include "engine/edge/read_gate.h"
 #include "engine/edge/source_notes.h"
 #include "engine/edge/space_watch.h"
+#include "engine/edge/stages/stage_driver.h"
 #include "engine/edge/stream_time_core.h"
 #include "engine/env/env.h"
 #include "engine/model/message.h"
@@ -43,10 +44,7 @@ public:
 
     // Opens the source behind what the boxes have. `pushed`: see openSource().
     Status open(PushQueue* pushed);
-    // The shard is in the reports from now on.
-    void know(ShardId shard) { batches_.know(shard); }
-    // What records cost from now on.
-    void price(const std::vector<RecordCost>& costs) { batches_.price(costs); }
+    BatchCore& batches() { return batches_; }
     // Takes the table over and reads on; errors as BatchCore::assign().
     Status assign(const RouteTable& routes);
     // Nothing more is read; what was read is still written.
@@ -62,12 +60,15 @@ public:
     // See BlockPipeline.
     void betweenReads(Strand::Task task) { pipeline_.betweenReads(std::move(task)); }
     void heard(const Applied& applied) { time_.heard(applied); }
+    // Null unless the job is a pipeline.
+    StageDriver* stages() const { return stages_.get(); }
     const SourceSnapshot& report() const { return notes_.report(); }
     // Adds what arrived in a tick that took `span`, and what the source has offered.
     void closeTick(Nanos span, EdgeReport& report);
 
 private:
     bool isOver() const { return stopped_ || reading_.ended; }
+    Routing routing();
     void readSoon(Nanos delay);
     void goOn();
     // True when the disk has no room for more input; says so in the report.
@@ -79,6 +80,9 @@ private:
     Status append(BatchCore::Cut cut, const SourceTiming& due, Offset first);
     // Sends frames of time to the shards that wait for them, again and again.
     void bringTime();
+    StageDriver::Input stageInput() const;
+    // Writes a batch for the stages if they need one before the next block.
+    void pollStages();
     // What a batch brought, for when it is durable.
     struct Appended {
         std::uint64_t records = 0;
@@ -87,11 +91,8 @@ private:
     };
     void onDurable(const Status& status, const Appended& batch);
     void onDisk(const SourcePosition& after);
-    void acknowledge(const SourcePosition& after);
     // Those that reading waits for.
     std::uint64_t batchesInFlight() const;
-    // What was taken of the source, for a later run to compare.
-    void rememberSource();
 
     struct Reading {
         Nanos gather{0};       // from a batch of few records to the next read
@@ -99,6 +100,7 @@ private:
         bool holds = false;    // see SourceReader::Read::heldFor
         bool ended = false;    // the last block was read
         std::uint64_t openRowLine = 0;
+        std::uint64_t lastBatch = 0;       // the newest with a block
         std::optional<Instant> blockedAt;  // by backpressure
         Nanos blocked{0};
         QuietTimer quiet;
@@ -123,6 +125,7 @@ private:
     bool readScheduled_ = false;
     bool stopped_ = false;
     bool halted_ = false;
+    std::unique_ptr<StageDriver> stages_;  // outlives the workers of pipeline_
     BlockPipeline pipeline_;
 };
 

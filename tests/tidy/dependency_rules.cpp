@@ -76,6 +76,9 @@ void addPipeline(FolderTable& table)
     table["lookup"] = layers;
     table["lookup"].insert({"env", "env/real", "source", "sqlite", "sink", "sink/real"});
     table["edge"].insert(layers.begin(), layers.end());
+    table["edge/stages"] = table["edge"];
+    table["edge/stages"].insert("edge");
+    table["edge"].insert("edge/stages");
     add("pipeline/operators", {"operator"});
     add("pipeline/stage", {});
     add("sql", {});

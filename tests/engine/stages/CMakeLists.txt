@@ -1,0 +1,1 @@
+fs_add_test(tst_stage_cores SOURCES tst_stage_cores.cpp DEPENDS fs_engine_edge)
