@@ -33,6 +33,7 @@ std::vector<std::pair<std::string, Message>> wordsOf(NodeId node, ShardId shard)
             {"control", Recovered{tenure, node}},
             {"control", RestoreFailed{tenure, node, {}, Errc::kCorrupt, {}}},
             {"control", report},
+            {"edge", outputs},
             {"sink", outputs}};
 }
 
