@@ -269,8 +269,8 @@ void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
     });
     ctl.add_subcommand("events", "list events since control started; `history` has earlier ones")
         ->callback([flags, &exitCode] { exitCode = show(*flags, "events"); });
-    for (const char* part :
-         {"shards", "nodes", "raft", "checkpoints", "plans", "proposals", "drills", "operators"}) {
+    for (const char* part : {"shards", "nodes", "raft", "checkpoints", "plans", "proposals",
+                             "drills", "operators", "stages"}) {
         ctl.add_subcommand(part, part == std::string("raft")
                                      ? "show the control log and its members"
                                      : std::string("list the ") + part)

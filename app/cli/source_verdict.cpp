@@ -105,6 +105,14 @@ Status checkOperators(const ClusterSnapshot& last, const RowLimit& late)
             "the operator failed on most records, " + to_string(last.deadLetters) + " of "
                 + to_string(last.deadLetters + last.recordsApplied)
                 + ": it does not match the stream: correct it, and use a new data directory"};
+    for (const StageSnapshot& stage : last.stages) {
+        if (!late.isPassed(stage.figures.late, stage.figures.rowsIn)) continue;
+        return Error{Errc::kIo,
+                     "stage " + to_string(stage.number) + ": " + to_string(stage.figures.late)
+                         + " of " + to_string(stage.figures.rowsIn)
+                         + " rows were late, more than --max-late " + late.text
+                         + ": increase the interval of WATERMARK FOR, and run with --reprocess"};
+    }
     for (const OperatorSnapshot& one : last.operators) {
         if (!late.isPassed(one.figures.late, last.recordsApplied)) continue;
         return Error{Errc::kIo, "operator " + one.name + ": " + to_string(one.figures.late) + " of "

@@ -119,6 +119,14 @@ void announce(Strand& strand, EngineParts& parts, EventSeverity severity, EventC
         250ms, [=, &strand, &parts] { announce(strand, parts, severity, code, text, noted); });
 }
 
+// The picture of a stopped directory takes its stages' figures from the last sample.
+void sampleStages(EngineParts& parts, HistoryDriver& history)
+{
+    ControlDriver* control = parts.control();
+    ClusterSnapshot last = control == nullptr ? ClusterSnapshot{} : control->snapshot();
+    if (!last.stages.empty()) history.sampleLast(std::move(last));
+}
+
 }  // namespace
 
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
@@ -223,6 +231,7 @@ bool EngineHost::close()
     background_.advisor.callOff();
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
+    if (history_.writer && state() == EngineState::kDone) sampleStages(*parts_, *history_.writer);
     if (disk_) disk_->endWork();
     // No strand runs any more, so the parts may be destroyed on this thread; the doors follow.
     const bool began = parts_ && parts_->began();

@@ -82,10 +82,10 @@ Result<double> loadOfOneRecord(const ClusterSnapshot& status)
     double records = 0;
     double nanos = 0;
     for (const ShardSnapshot& shard : status.shards) {
-        records += static_cast<double>(shard.recordsIn);
+        if (shard.stage == 0) records += static_cast<double>(shard.recordsIn);
         nanos += static_cast<double>(shard.recordsIn) * shard.nanosPerRecord;
     }
-    if (nanos > 0) return nanos / records * status.capacity.clockSpeed / 60e9;
+    if (nanos > 0 && records > 0) return nanos / records * status.capacity.clockSpeed / 60e9;
     return Error{Errc::kBusy,
                  "cannot convert records to load: the engine has not measured the cost of a record "
                  "yet: wait for input, or use --unit nodes with --scale"};

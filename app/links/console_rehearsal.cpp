@@ -38,7 +38,7 @@ RecordedLoads loadsOf(const ClusterSnapshot& now, const ui::SnapshotHistory& his
             if (std::exchange(last, age / 1000) == age / 1000) continue;
             seconds[last][shard.id] = {
                 virtualNode(now, shard.node), static_cast<double>(one->actual) / kOneNode,
-                shard.hottestKey, static_cast<double>(shard.hottestShare) / 1e6};
+                shard.hottestKey, static_cast<double>(shard.hottestShare) / 1e6, shard.stage};
         }
     }
     for (auto second = seconds.rbegin(); second != seconds.rend(); ++second)

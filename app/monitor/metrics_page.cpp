@@ -191,6 +191,36 @@ void addOperator(Families& out, const OperatorSnapshot& one)
             seconds(one.lagMs), labels);
 }
 
+void addStage(Families& out, const StageSnapshot& stage)
+{
+    const Labels labels = {{"stage", std::to_string(stage.number)}, {"name", labelOf(stage.name)}};
+    const StageFigures& figures = stage.figures;
+    out.add("foreshard_stage_shards", "Shards of the stage.", stage.shards, labels);
+    out.add("foreshard_stage_input_rows", "Input rows of the whole stream.", figures.rowsIn,
+            labels);
+    out.add("foreshard_stage_output_rows", "Output rows of the whole stream.", figures.rowsOut,
+            labels);
+    out.add("foreshard_stage_late_rows", "Rows that were dropped as late.", figures.late, labels);
+    out.add("foreshard_stage_unmatched_retractions", "Ignored retractions of unknown rows.",
+            figures.unmatched, labels);
+    out.add("foreshard_stage_value_errors", "Values that could not be computed and became NULL.",
+            figures.valueErrors, labels);
+    out.add("foreshard_stage_state_entries", "Entries in the state.", figures.stateEntries, labels);
+    out.add("foreshard_stage_state_bytes", "Serialized size of the state.", figures.stateBytes,
+            labels);
+    out.add("foreshard_stage_load_ratio", "Incoming load; 1 is a node's capacity.",
+            ofOneNode(stage.load), labels);
+    out.add("foreshard_stage_backpressure_ratio",
+            "Share of time spent waiting for the next stage or the sink.",
+            ofOneNode(stage.backpressure), labels);
+    out.add("foreshard_stage_latency_seconds",
+            "Latency of the newest rows from the source to the slowest shard.",
+            static_cast<double>(stage.latencyMicros) / 1e6, labels);
+    if (stage.watermarkMs == kNoTime) return;
+    out.add("foreshard_stage_watermark_timestamp_seconds", "The watermark of the slowest shard.",
+            seconds(stage.watermarkMs), labels);
+}
+
 void addSink(Families& out, const SinkSnapshot& sink)
 {
     if (sink.uri.empty()) return;
@@ -307,6 +337,8 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     if (std::ranges::count(snapshot.shards, ShardState::kRestoring, &ShardSnapshot::state) == 0) {
         for (const OperatorSnapshot& one : snapshot.operators)
             addOperator(out, one);
+        for (const StageSnapshot& stage : snapshot.stages)
+            addStage(out, stage);
     }
     addSink(out, snapshot.sink);
     addTotals(out, snapshot);

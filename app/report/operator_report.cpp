@@ -1,5 +1,6 @@
 #include "app/report/operator_report.h"
 
+#include "app/report/stage_report.h"
 #include "engine/archive/archive.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/model/job.h"
@@ -94,7 +95,7 @@ nlohmann::ordered_json operatorsJson(const ClusterSnapshot& snapshot)
 std::string operatorLines(const ClusterSnapshot& snapshot)
 {
     using std::to_string;
-    std::string text;
+    std::string text = stageTable(snapshot);
     for (const OperatorSnapshot& one : snapshot.operators) {
         const OperatorFigures& figures = one.figures;
         text += "operator "
@@ -147,7 +148,7 @@ std::string lateText(const OperatorSnapshot& one)
 
 std::vector<std::string> operatorWarnings(const ClusterSnapshot& snapshot)
 {
-    std::vector<std::string> warnings;
+    std::vector<std::string> warnings = stageWarnings(snapshot);
     const SourceSnapshot& source = snapshot.source;
     if (source.recordsFiltered > 0 && source.recordsIn == 0)
         warnings.push_back("--where filtered out all " + std::to_string(source.recordsFiltered)

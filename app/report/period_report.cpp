@@ -1,6 +1,7 @@
 #include "app/report/period_report.h"
 
 #include "app/report/report_json.h"
+#include "app/report/stage_report.h"
 
 #include <iomanip>
 #include <nlohmann/json.hpp>
@@ -67,6 +68,8 @@ std::string periodJson(const HistoryPeriod& period, WallRange range)
                            {"term", one.term},
                            {"leader", one.leader}});
         if (!one.flow.measured) samples.back()["lag_ms"] = nullptr;
+        for (const StageSample& stage : one.stages)
+            samples.back()["stages"].push_back(stageSampleJson(stage));
     }
     auto outages = nlohmann::ordered_json::array();
     for (const Outage& one : period.outages)

@@ -6,6 +6,7 @@
 #include "app/report/plan_report.h"
 #include "app/report/savepoint_report.h"
 #include "app/report/source_report.h"
+#include "app/report/stage_report.h"
 #include "app/report/text_line.h"
 #include "engine/model/plain_text.h"
 #include "engine/model/policy_text.h"
@@ -60,6 +61,9 @@ bool sinkHasAll(const ClusterSnapshot& snapshot)
         return shard.state == ShardState::kLive
                && shard.recordsApplied >= shard.lastCheckpoint.recordsApplied;
     };
+    if (!snapshot.stages.empty() && !snapshot.shards.empty()
+        && snapshot.recordsApplied < snapshot.shards.front().recordsApplied)
+        return false;  // rows are still on their way between stages
     return snapshot.sink.pendingBytes == 0 && snapshot.sink.problem.empty()
            && std::ranges::all_of(snapshot.shards, hasReported);
 }
@@ -104,6 +108,7 @@ Json shardJson(const ShardSnapshot& shard, WallMillis now)
                  {"records_applied", shard.recordsApplied},
                  {"applied_n", shard.applied},
                  {"applied_offset", shard.appliedOffset}};
+    json["stage"] = shard.stage;
     json["last_checkpoint"] = nullptr;
     if (shard.hasCheckpoint) {
         json["last_checkpoint"] = checkpointJson(shard.lastCheckpoint);
@@ -299,6 +304,7 @@ Json fullJson(const ClusterSnapshot& s)
     json["planner"] = nameOf(s.balance);
     json["proposals"] = proposalsJson(s);
     json["operators"] = operatorsJson(s);
+    json["stages"] = stagesJson(s);
     json["drills"] = drillsJson(s);
     json["savepoints"] = savepointsJson(s);
     json["policy"] = textOf(s.policy);
@@ -358,7 +364,9 @@ std::string shardLines(const ClusterSnapshot& s)
         line("%5s %5s %6s %-10s %-7s %11s %9s %8s %10s %9s %9s %12s %8s %10s\n", "shard", "node",
              "epoch", "state", "class", "predicted", "actual", "rec/s", "kB/s", "us/rec",
              "interval", "buffered", "recovery", "applied");
+    if (!s.stages.empty()) out.insert(0, "stage ");
     for (const ShardSnapshot& shard : s.shards) {
+        if (!s.stages.empty()) out += line("%5u ", shard.stage);
         const bool measured = shard.recordsApplied > 0;
         const double micros = shard.nanosPerRecord / 1000;
         const std::string cost = measured ? line("%.*f", micros < 100 ? 2 : 0, micros) : "-";
@@ -555,6 +563,7 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
     if (part == "plans") return planLines(s);
     if (part == "proposals") return proposalLines(s);
     if (part == "operators") return operatorLines(s);
+    if (part == "stages") return stageLines(s);
     if (part == "capacity") return capacityLines(s.capacity);
     if (part == "drills") return drillLines(s);
     return statusText(s);
@@ -570,7 +579,7 @@ std::string summaryLine(const ClusterSnapshot& s)
                                 : line("%.1f ms", static_cast<double>(latency.p99) / 1000.0);
     return line(
         "%s: %llu records applied, %.0f records/s%s, p99 %s%s, %llu rejected%s, "
-        "%llu checkpoints, %llu moves, %llu recoveries",
+        "%llu checkpoints, %llu moves, %llu recoveries%s",
         nameOf(s.state), static_cast<unsigned long long>(s.recordsApplied),
         over ? s.recordsPerSecondOfRun : s.recordsPerSecond, over ? " over the run" : "",
         p99.c_str(),
@@ -581,7 +590,7 @@ std::string summaryLine(const ClusterSnapshot& s)
         s.source.startOffset > 0 ? " since start-up" : "",
         static_cast<unsigned long long>(s.checkpointCount),
         static_cast<unsigned long long>(s.movesDone),
-        static_cast<unsigned long long>(s.recoveriesDone));
+        static_cast<unsigned long long>(s.recoveriesDone), stageLossSummary(s).c_str());
 }
 
 }  // namespace foreshard

@@ -6,6 +6,8 @@
 #include "engine/control/log/savepoints.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/stage_snapshots.h"
 #include "engine/wire/codec.h"
 
 #include <algorithm>
@@ -47,6 +49,11 @@ void addHistory(HistoryPicture& told, ClusterSnapshot& snapshot)
     for (const MoveSnapshot& move : snapshot.moves)
         snapshot.movesDone += move.phase == MovePhase::kDone ? 1U : 0U;
     snapshot.events = std::move(told.events);
+    if (told.stages.size() != snapshot.stages.size()) return;
+    for (std::size_t i = 0; i < told.stages.size(); ++i) {
+        snapshot.stages[i].figures = told.stages[i].figures;
+        snapshot.stages[i].watermarkMs = told.stages[i].watermarkMs;
+    }
 }
 
 // Did the last run end because its source did, and not because somebody stopped it?
@@ -81,6 +88,7 @@ ShardSnapshot shardOf(const ShardId id, const ShardAssignment& owner, const Chec
     ShardSnapshot shard;
     shard.id = id;
     shard.slots = owner.slots;
+    shard.stage = owner.stage;
     shard.node = owner.node;
     shard.box = owner.box;
     shard.epoch = owner.epoch;
@@ -115,7 +123,11 @@ Status addShards(const Archive& archive, const ManifestCore& manifest,
         shards[frame.shard].bufferedRecords += frame.records;
     }
     for (auto& [id, shard] : shards) {
-        snapshot.recordsApplied += shard.recordsApplied;
+        if (shard.stage == 0) snapshot.recordsApplied += shard.recordsApplied;
+        if (shard.stage > 0 && shard.stage <= snapshot.stages.size()) {
+            shard.recordsIn = shard.recordsApplied;  // the index does not count rows
+            if (!shard.slots.empty()) ++snapshot.stages[shard.stage - 1].shards;
+        }
         if (shard.node.value < assignment.nodes) ++snapshot.nodes[shard.node.value].shards;
         snapshot.shards.push_back(std::move(shard));
     }
@@ -161,8 +173,11 @@ void addFromFiles(Disk& disk, const Archive& archive, const AssignmentState& ass
     snapshot.source.nextOffset = archive.end();
     if (const auto schema = disk.readWhole(DataDirectory(snapshot.dataDirectory).schema());
         schema.ok()) {
-        if (const Result<StreamSchema> known = decodeSchema(*schema); known.ok())
+        if (const Result<StreamSchema> known = decodeSchema(*schema); known.ok()) {
             snapshot.source.uri = known->source;
+            if (const auto plan = sql::planOf(*known); plan.ok() && *plan)
+                snapshot.stages = sql::stageSnapshots(**plan);
+        }
     }
     for (const CatalogSegment& segment : archive.catalog().segments())
         snapshot.boxBytes += segment.summary.frameBytes;

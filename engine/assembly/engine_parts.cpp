@@ -56,6 +56,9 @@ Status EngineParts::start()
         }
         options_.control.operators.clear();
         options_.control.stages = sql::stageSnapshots(*plan);
+        if (options_.frameOutputBytes != 0) {
+            FS_TRY(operator_, sql::PipelineOperator::make(*plan, options_.frameOutputBytes));
+        }
     }
     // The edge reads the control log before control appends to it, so it goes first.
     FS_TRY_STATUS(seats_.run(*seats_.edge, [this] {

@@ -205,9 +205,11 @@ Status HistoryReader::addShards(WallMillis after, Samples& samples)
            database_->number("SELECT count(*) FROM pragma_table_info('sample_shard') "
                              "WHERE name='hottest_key'"));
     const std::string hottest = known > 0 ? ", hottest_key, " + ppmOf("hottest_share") : "";
+    FS_TRY(const bool staged, database_->hasColumn("sample_shard", "stage"));
     FS_TRY(SqliteStatement rows,
            newestRows("shard, node, " + ppmOf("predicted") + ", " + ppmOf("actual")
-                          + ", interval_ms, buffered_bytes, buffered_records" + hottest,
+                          + ", interval_ms, buffered_bytes, buffered_records" + hottest
+                          + (staged ? ", stage" : ""),
                       "sample_shard", after));
     while (true) {
         FS_TRY(const bool another, rows.step());
@@ -226,6 +228,7 @@ Status HistoryReader::addShards(WallMillis after, Samples& samples)
         if (known > 0) {
             shard.hottestKey = rows.text(8);
             shard.hottestShare = static_cast<Ppm>(rows.number(9));
+            if (staged) shard.stage = static_cast<std::uint32_t>(rows.number(10));
         }
         for (NodeSnapshot& node : sample->second.nodes) {
             if (node.id != shard.node) continue;

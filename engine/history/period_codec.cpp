@@ -33,8 +33,13 @@ void eachMember(Codec& codec, T& m)
     } else if constexpr (kIsA<T, ClusterSample>) {
         all(m.wallMs, m.recordsPerSecond, m.bytesPerSecond, m.bufferedBytes, m.latency.p50,
             m.latency.p99, m.term, m.commit, m.leader, m.nextOffset, m.recordsFiltered,
-            m.streamTimeMs, m.operators, m.awayMs, m.behind, m.sourceLag, m.flow, m.load,
-            m.nodesUp);
+            m.streamTimeMs, m.operators, m.awayMs, m.behind, m.sourceLag, m.flow, m.load, m.nodesUp,
+            m.stages);
+    } else if constexpr (kIsA<T, StageSample>) {
+        all(m.figures, m.rowsInPerSecond, m.rowsOutPerSecond, m.watermarkMs, m.latencyMicros,
+            m.backpressure, m.load, m.shards);
+    } else if constexpr (kIsA<T, StageFigures>) {
+        all(m.rowsIn, m.rowsOut, m.late, m.unmatched, m.valueErrors, m.stateEntries, m.stateBytes);
     } else if constexpr (kIsA<T, FlowSnapshot>) {
         all(m.measured, m.readPerSecond, m.writtenPerSecond, m.lagMs, m.unreadRecords,
             m.unappliedRecords, m.sourceBlocked, m.shardsBlocked);

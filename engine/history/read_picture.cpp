@@ -148,6 +148,8 @@ HistoryPicture readHistoryPicture(const std::string& path)
         return picture;
     const auto newest = (*reader)->database().number("SELECT max(wall_ms) FROM sample_total");
     if (newest.ok()) picture.samplesUntilMs = *newest;
+    const auto last = readSamples((*reader)->database(), {{picture.samplesUntilMs}}, {});
+    if (last.ok() && !last->cluster.empty()) picture.stages = last->cluster.back().stages;
     return picture;
 }
 

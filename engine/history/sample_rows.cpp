@@ -44,7 +44,8 @@ SampleLayout layoutOf(SampleTable table)
                      {"state"},
                      {"records_per_second"},
                      {"bytes_per_second"},
-                     {"recovery_ms"}}};
+                     {"recovery_ms"},
+                     {"stage"}}};
         case SampleTable::kNode:
             return {"sample_node",
                     {{"wall_ms"},
@@ -80,7 +81,8 @@ SampleLayout layoutOf(SampleTable table)
                      {"lag_ms"},
                      {"unread_records"},
                      {"source_blocked_ppm"},
-                     {"shards_blocked"}}};
+                     {"shards_blocked"},
+                     {"stages", "TEXT"}}};
     }
     return {};
 }
@@ -150,6 +152,43 @@ std::vector<OperatorSample> operatorsOfJson(const std::string& text)
     return operators;
 }
 
+std::string stagesJson(const std::vector<StageSample>& stages)
+{
+    if (stages.empty()) return {};
+    auto json = nlohmann::json::array();
+    for (const StageSample& one : stages) {
+        const StageFigures& of = one.figures;
+        json.push_back({of.firstError, of.rowsIn, of.rowsOut, of.late, of.unmatched, of.valueErrors,
+                        of.stateEntries, of.stateBytes, std::llround(one.rowsInPerSecond),
+                        std::llround(one.rowsOutPerSecond), one.watermarkMs, one.latencyMicros,
+                        one.backpressure, one.load, one.shards});
+    }
+    return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::vector<StageSample> stagesOfJson(const std::string& text)
+{
+    constexpr std::size_t kStagesMax = 32;
+    if (text.empty()) return {};
+    const auto json = nlohmann::json::parse(text, nullptr, false);
+    if (!json.is_array() || json.size() > kStagesMax) return {};
+    std::vector<StageSample> stages;
+    const auto isInteger = [](const nlohmann::json& one) { return one.is_number_integer(); };
+    for (const auto& cells : json) {
+        if (!cells.is_array() || cells.size() < 15 || !cells[0].is_string()
+            || !std::all_of(cells.begin() + 1, cells.end(), isInteger))
+            return {};
+        std::size_t next = 0;
+        const auto read = [&](auto&... targets) { (cells[next++].get_to(targets), ...); };
+        StageSample& one = stages.emplace_back();
+        StageFigures& of = one.figures;
+        read(of.firstError, of.rowsIn, of.rowsOut, of.late, of.unmatched, of.valueErrors,
+             of.stateEntries, of.stateBytes, one.rowsInPerSecond, one.rowsOutPerSecond,
+             one.watermarkMs, one.latencyMicros, one.backpressure, one.load, one.shards);
+    }
+    return stages;
+}
+
 Status eachSampleRow(Sqlite& database, SampleTable table, const std::vector<SampleMoment>& moments,
                      const std::function<void(ColumnCursor)>& take)
 {
@@ -185,6 +224,9 @@ void readTotal(HistoryPeriod& period, ColumnCursor row)
     FlowSnapshot& flow = one.flow;
     row.read(flow.readPerSecond, flow.writtenPerSecond, flow.lagMs, flow.unreadRecords,
              flow.sourceBlocked, flow.shardsBlocked);
+    std::string stages;
+    row.read(stages);
+    one.stages = stagesOfJson(stages);
     flow.unappliedRecords = one.behind;
     flow.measured = !operators.empty();  // both are missing in the rows of earlier releases
 }
@@ -293,7 +335,7 @@ Status insertSample(SqliteStatement& insert, WallMillis wallMs, const ShardSnaps
         insert.bindNull().bindNull();
     bindIntegers(insert, one.p10, one.p90, shard.loadClass, shard.state,
                  std::llround(one.recordsPerSecond), std::llround(one.bytesPerSecond),
-                 one.recoveryEstimateMs);
+                 one.recoveryEstimateMs, shard.stage);
     return insert.run();
 }
 
@@ -319,6 +361,8 @@ Status insertSample(SqliteStatement& insert, const ClusterSnapshot& snapshot)
     const FlowSnapshot& flow = one.flow;
     bindIntegers(insert, std::llround(flow.readPerSecond), std::llround(flow.writtenPerSecond),
                  flow.lagMs, flow.unreadRecords, flow.sourceBlocked, flow.shardsBlocked);
+    const std::string stages = stagesJson(one.stages);
+    insert.bind(stages);
     return insert.run();
 }
 

@@ -65,6 +65,9 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
     for (const OperatorSnapshot& one : snapshot.operators)
         if (total.operators.size() < Job::kOperatorsMax)
             total.operators.push_back({one.watermarkMs, one.lagMs, one.figures});
+    total.stages.assign(snapshot.stages.begin(), snapshot.stages.end());
+    // The shards of a pipeline count rows.
+    if (!total.stages.empty()) total.behind = snapshot.flow.unappliedRecords;
     return total;
 }
 

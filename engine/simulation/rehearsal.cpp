@@ -52,6 +52,7 @@ public:
             shard.node = NodeId{load.node.value % recorded.nodes};
             shard.box = BoxId{shard.node.value};
             shard.epoch = Epoch{1};
+            shard.stage = load.stage;
             shards_.push_back(std::move(shard));
             ++index;
         }
@@ -386,7 +387,8 @@ RecordedLoads recordedLoads(const std::vector<ClusterSnapshot>& samples)
         std::map<ShardId, RecordedLoad>& second = loads.seconds.emplace_back();
         for (const ShardSnapshot& shard : sample.shards)
             second[shard.id] = {shard.node, static_cast<double>(shard.actual) / kOneNode,
-                                shard.hottestKey, static_cast<double>(shard.hottestShare) / 1e6};
+                                shard.hottestKey, static_cast<double>(shard.hottestShare) / 1e6,
+                                shard.stage};
     }
     return loads;
 }

@@ -28,6 +28,7 @@ struct RecordedLoad {
     double load = 0;          // of a node's capacity
     Bytes hottestKey = {};    // as in ShardSnapshot; may be empty
     double hottestShare = 0;  // of what arrives for the shard
+    std::uint32_t stage = 0;  // control applies the rules for stages, but no rows pass between them
 };
 struct RecordedLoads {
     std::uint32_t nodes = 0;
