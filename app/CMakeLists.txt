@@ -8,6 +8,7 @@ if(NOT FORESHARD_SANITIZE)
 endif()
 
 fs_compile_quickly()
+add_subdirectory(sql)
 add_subdirectory(host)
 add_subdirectory(settings)
 add_subdirectory(report)

@@ -6,6 +6,7 @@
 #include "app/report/machine_report.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
+#include "app/settings/config_line.h"
 #include "engine/base/hex.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/directory/sink_binding.h"
@@ -15,8 +16,9 @@
 #include "engine/env/real/private_file.h"
 #include "engine/env/repository.h"
 #include "engine/etcd/etcd_probe.h"
-#include "engine/format/source_uri.h"
+#include "engine/format/source_kinds.h"
 #include "engine/model/endpoint.h"
+#include "engine/model/job.h"
 #include "engine/model/plain_text.h"
 #include "engine/repository/open_repository.h"
 #include "engine/sink/real/targets.h"
@@ -41,6 +43,7 @@ struct ClusterFlags {
     std::string roles;
     Roster roster;  // of `init`: where things are
     std::string ack = "replicated";
+    std::string sql;
     std::string token;
     std::string name;  // of who leaves
     std::uint32_t hours = kUsualHours;
@@ -71,10 +74,15 @@ Result<Machine> machineOf(const ClusterFlags& flags, MachineRoles usual)
 Result<Bytes> readSettings(const ClusterFlags& flags)
 {
     const std::string path = flags.configFile();
+    const Bytes sql =
+        flags.sql.empty()
+            ? ""
+            : "[run]\n" + formatConfigLine("sql", {ConfigValue::Kind::kString, {flags.sql}});
+    if (path.empty() && !sql.empty()) return withSqlText(sql);
     if (path.empty())
         return Error{Errc::kInvalid,
                      "no job is configured: pass --config FILE, with the flags of `foreshard run` "
-                     "in its [run] section"};
+                     "in its [run] section, or --sql FILE"};
     FS_TRY(const Bytes whole, PosixDisk().readWhole(path));
     std::istringstream lines(whole);
     Bytes settings;
@@ -85,7 +93,7 @@ Result<Bytes> readSettings(const ClusterFlags& flags)
         if (bare.starts_with('[')) inRun = bare.starts_with("[run]");
         settings += (inRun ? line : "") + '\n';
     }
-    return settings;
+    return withSqlText(settings + sql);
 }
 
 Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster& roster)
@@ -107,6 +115,9 @@ Status tryFirstRows(const StreamSchema& schema)
     constexpr std::size_t kBytes = 64U << 10U;
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
     std::error_code unknown;
+    if (sourceOfKind(schema, SourceKind::kKafka) || sourceOfKind(schema, SourceKind::kNats)
+        || sourceOfKind(schema, SourceKind::kPushed))
+        return {};
     if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))
         return {};
     PosixDisk disk;
@@ -191,6 +202,8 @@ Status init(ClusterFlags& flags)
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY_STATUS(checkInitialShards(engine.control));
     FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
+    if (isPipeline(engine.edge.schema))
+        addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);
     tryBucket(blank);
     FS_TRY_STATUS(tryEtcd(blank));
     FS_TRY(Machine first, machineOf(flags, *parseRoles("edge,node")));
@@ -286,6 +299,7 @@ Status settings(ClusterFlags& flags)
     PosixDisk disk;
     FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
     FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(options), 0));
+    if (!before.storedPlan.empty()) addStoredPlan(here.roster.settings, before.storedPlan);
     FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
     say(inForce == here.roster.settings ? "these settings are already in effect"
                                         : "the engine restarts with these settings");
@@ -387,6 +401,8 @@ void addClusterCommand(CLI::App& app, int& exitCode)
         CLI::App* command = cluster->add_subcommand(name, help);
         addOption(*command, "--data DIR", flags->folder.path, "data directory of this machine")
             ->required();
+        if (work == init || work == settings)
+            addOption(*command, "--sql FILE", flags->sql, "the job as SQL statements");
         if (work != init && work != status)
             addOption(*command, "--timeout SECONDS", flags->timeout,
                       "seconds to wait for a leader (default: 30)")

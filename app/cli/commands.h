@@ -19,6 +19,7 @@ class HistoryReader;
 struct WireSecurity;
 
 void addRunCommand(CLI::App& app, int& exitCode);
+void addExplainCommand(CLI::App& app, int& exitCode);
 void addDataCommands(CLI::App& app, int& exitCode);  // results, rebuild, locate, verify
 void addDeadletterCommand(CLI::App& app, int& exitCode);
 void addPredictCommands(CLI::App& app, int& exitCode);  // predict train, predict eval, predictor

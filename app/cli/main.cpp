@@ -162,6 +162,7 @@ int main(int argc, char** argv)
         "damaged data, 5 refused.");
     int exitCode = 0;
     addRunCommand(app, exitCode);
+    addExplainCommand(app, exitCode);
     addDataCommands(app, exitCode);
     addRejectCommands(app, exitCode);
     addDeadletterCommand(app, exitCode);

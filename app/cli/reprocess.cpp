@@ -18,6 +18,7 @@
 #include "engine/history/history_reset.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/migration/migration.h"
+#include "engine/model/job.h"
 #include "engine/model/job_rules.h"
 #include "engine/source/file_set_source.h"
 
@@ -53,6 +54,13 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
     FS_TRY(change.stored, schemaOf(disk, data));
     // Whether the source is the same, the directory decides as it does for any run.
     const StreamSchema& wanted = options.edge.schema;
+    const auto name = &NamedSource::name;
+    if (isPipeline(wanted)
+        && !std::ranges::equal(wanted.sources, change.stored.sources, {}, name, name))
+        return Error{Errc::kInvalid,
+                     "the query reads other tables than the stored job: only stored rows can be "
+                     "reprocessed: read the same tables and declare them in the same order, or use "
+                     "another --data"};
     StreamSchema readdressed = change.stored;
     readdressed.source = wanted.source;
     readdressed.sources.resize(wanted.sources.size());
@@ -131,8 +139,8 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
 {
     const DataDirectory folder = buildFolderOf(words.data);
     FS_TRY(const ControlState known, SingleControlLog::read(disk, words.data));
-    if (words.shards == 0)
-        words.shards = static_cast<std::uint32_t>(known.assignment.shards.size());
+    if (words.shards == 0 && isPipeline(stored) == isPipeline(schema))
+        words.shards = shardsPerStage(stored, known.assignment.shards.size());
     if (words.nodes == 0) words.nodes = known.assignment.nodes;
     const auto explicitWords = [](std::vector<std::string> all) {
         std::erase_if(all, [](const std::string& word) {
@@ -142,12 +150,13 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     };
     for (const std::string& note : detectSourceFormats(disk, folder.path(), schema))
         say(note, Tone::kNote);
-    if (hasCurrentRules(stored) && explicitWords(stored.dialect) == explicitWords(schema.dialect))
+    if (hasCurrentRules(stored) && !isPipeline(schema)
+        && explicitWords(stored.dialect) == explicitWords(schema.dialect))
         schema = underStoredRules(schema, stored);
     RunWords build;
     build.data = folder.path();
     build.predictor = "off";
-    if (hasSink) build.sinks = {"jsonl:" + folder.at("outputs.jsonl")};
+    if (hasSink && !isPipeline(schema)) build.sinks = {"jsonl:" + folder.at("outputs.jsonl")};
     for (const auto member : {&RunWords::policy, &RunWords::routing, &RunWords::balance,
                               &RunWords::onPoison, &RunWords::fileOrder})
         build.*member = words.*member;
@@ -209,6 +218,7 @@ Status rebuildAndSwitch(Disk& disk, const RunWords& words, const EngineHostOptio
     const bool hasSink = options.sink.kind != SinkUri::Kind::kNull;
     FS_TRY(EngineHostOptions build,
            buildOptions(disk, words, change.stored, options.edge.schema, hasSink));
+    build.edge.openLookup = options.edge.openLookup;
     ReplayProgress progress;
     ReplayRequest replay{disk, data, archive, change.stored, build.edge.schema, progress};
     replay.finishAtEnd = words.untilEnd;

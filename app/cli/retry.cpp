@@ -236,6 +236,11 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     PosixDisk disk;
     const std::string& data = words.changes.data;
     FS_TRY(const StreamSchema stored, schemaOf(disk, data));
+    if (isPipeline(stored))
+        return Error{
+            Errc::kUnsupported,
+            "the rejected rows of a SQL job cannot be retried: its tables define how rows are "
+            "read: correct the table's types or options, and use `foreshard run --reprocess`"};
     FS_TRY(const Archive archive, Archive::open(disk, data));
     Batches batches;
     FS_TRY(RetryOutcome outcome, collect(archive, stored, words, batches));

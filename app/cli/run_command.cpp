@@ -1,4 +1,5 @@
 // `foreshard run`: an engine in this process, until the source ends or somebody stops it.
+// `foreshard explain`: the plan of such a run.
 #include "app/cli/commands.h"
 #include "app/cli/error_lines.h"
 #include "app/cli/predictor_watch.h"
@@ -6,6 +7,7 @@
 #include "app/cli/run_progress.h"
 #include "app/cli/run_settings.h"
 #include "app/cli/source_verdict.h"
+#include "app/host/pipeline_options.h"
 #include "app/host/run_options.h"
 #include "app/host/scenario_player.h"
 #include "app/monitor/engine_monitor.h"
@@ -13,6 +15,8 @@
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
+#include "app/sql/job_explanation.h"
+#include "engine/archive/proof_range.h"
 #include "engine/directory/format_detection.h"
 #include "engine/directory/source_guard.h"
 #include "engine/directory/unused_directory.h"
@@ -327,6 +331,13 @@ std::string noRestartReason(const std::string& source)
            + " cannot be read again: supply the same input from the beginning";
 }
 
+std::string noRestartReason(const StreamSchema& schema)
+{
+    for (const NamedSource& source : schema.sources)
+        if (std::string reason = noRestartReason(source.uri); !reason.empty()) return reason;
+    return noRestartReason(schema.source);
+}
+
 Result<EngineHostOptions> optionsOf(RunFlags& flags)
 {
     takeFirstSource(flags.words);
@@ -334,9 +345,14 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.maxRejects));
     FS_TRY(flags.lateLimit, RowLimit::parse("--max-late", flags.maxLate));
     FS_TRY_STATUS(useScenario(flags.words));
+    if (flags.words.hasSql()) {
+        FS_TRY(flags.words.sql, sqlTextOf(flags.words));
+    }
     FS_TRY(EngineHostOptions options, engineOptions(flags.words));
+    PosixDisk disk;
+    if (flags.words.hasSql() && (flags.change.reprocess || tookNoStream(disk, flags.words.data)))
+        FS_TRY_STATUS(probeLookups(flags.words));
     if (const Status shards = checkInitialShards(options.control); !shards.ok()) {
-        PosixDisk disk;
         if (tookNoStream(disk, flags.words.data)) return shards.error();
     }
     return options;
@@ -373,14 +389,15 @@ int run(RunFlags& flags)
     // A service has no end, and other lines say more.
     const bool seen = flags.words.untilEnd && !flags.summary && !flags.verbose;
     const auto progress = std::make_shared<RunProgress>(
-        flags.words.source, seen ? errorScreen() : ProgressLine::Screen{});
+        options->edge.schema.sources.empty() ? options->edge.schema.source : flags.words.source,
+        seen ? errorScreen() : ProgressLine::Screen{});
     const auto errors = std::make_shared<ErrorLog>(progress);
     options->control.log = logFor(flags, errors);
     const Status report = flags.report.empty() || flags.report == "-"
                               ? Status{}
                               : refuseTheSource(options->edge.schema, flags.report, "report");
     if (!report.ok()) return reportError(report.error());
-    options->noRestart = noRestartReason(options->edge.schema.source);
+    options->noRestart = noRestartReason(options->edge.schema);
     PosixDisk disk;
     for (const std::string& note :
          detectSourceFormats(disk, flags.words.data, options->edge.schema))
@@ -451,6 +468,18 @@ void addDoorOptions(CLI::App& command, RunFlags& flags)
     addListenOptions(command, flags.words.security);
 }
 
+Result<StreamSchema> schemaToExplain(RunWords words)
+{
+    takeFirstSource(words);
+    FS_TRY_STATUS(useScenario(words));
+    if (words.hasSql() || !words.source.empty()) return streamSchema(words);
+    if (words.data.empty())
+        return Error{Errc::kInvalid, "there is no job to explain: use --sql, --source or --data"};
+    FS_TRY_STATUS(checkDataFolder(words.data));
+    PosixDisk disk;
+    return schemaOf(disk, words.data);
+}
+
 }  // namespace
 
 void addRunCommand(CLI::App& app, int& exitCode)
@@ -473,6 +502,22 @@ void addRunCommand(CLI::App& app, int& exitCode)
                       "print a status line every second on standard error");
     command->add_flag("-v,--verbose", flags->verbose, "log every state change on standard error");
     command->callback([flags, &exitCode] { exitCode = run(*flags); });
+}
+
+void addExplainCommand(CLI::App& app, int& exitCode)
+{
+    const auto words = std::make_shared<RunWords>();
+    CLI::App* command = app.add_subcommand("explain", "print a job's stages without running it");
+    addJobOptions(*command, *words);
+    command->get_option("--source")->required(false);
+    command->get_option("--data")->required(false)->description(
+        "explain the job that is stored in this data directory");
+    const CLI::Option* json = command->add_flag("--json")->description("print one JSON document");
+    command->callback([words, json, &exitCode] {
+        const Result<StreamSchema> schema = schemaToExplain(*words);
+        const auto text = schema.ok() ? explainJob(*schema, json->as<bool>()) : schema.error();
+        exitCode = text.ok() ? printOut(*text) : reportError(text.error());
+    });
 }
 
 }  // namespace foreshard

@@ -1,7 +1,11 @@
 #include "app/cli/run_settings.h"
 
 #include "app/cli/commands.h"
+#include "app/host/pipeline_options.h"
 #include "app/settings/config_file.h"
+#include "engine/base/hex.h"
+#include "engine/pipeline/table/sql_words.h"
+#include "engine/pipeline/table/stored_plan.h"
 
 #include <algorithm>
 #include <array>
@@ -13,6 +17,7 @@ namespace {
 // Of one process, or of its end: machines have their own.
 constexpr std::array<std::string_view, 6> kOfOneProcess = {"data",       "nodes",       "members",
                                                            "members-at", "checkpoints", "scenario"};
+constexpr std::string_view kPlanLine = "\n#stored-plan=";
 
 }  // namespace
 
@@ -40,7 +45,36 @@ Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unu
     Result<RunWords> words = parseEngineOptions(wanted);
     if (!words.ok()) return refuse(words.error().message);
     words->currentRules = settings.ends_with(kCurrentRulesLine);
+    if (const std::size_t at = settings.rfind(kPlanLine); at != Bytes::npos) {
+        const BytesView rest = BytesView(settings).substr(at + kPlanLine.size());
+        words->storedPlan = fromHex(rest.substr(0, rest.find('\n')));
+    }
     return words;
+}
+
+Result<Bytes> withSqlText(const Bytes& settings)
+{
+    std::istringstream lines(settings);
+    Bytes result;
+    for (std::string line; std::getline(lines, line); result += line + '\n') {
+        const Result<ConfigLine> parsed = parseConfigLine(line, 0);
+        if (!parsed.ok() || parsed->value.texts.empty()
+            || (parsed->key != "sql" && parsed->key != "query"))
+            continue;
+        RunWords words;
+        (parsed->key == "sql" ? words.sqlFile : words.sql) = parsed->value.texts.front();
+        FS_TRY(const std::string text, sqlTextOf(words));
+        if (const std::string option = sql::optionWithPassword(text); !option.empty())
+            return Error{Errc::kInvalid, "the table option '" + option + "' contains a password: every machine would store it: write ${NAME} in its place, and set that environment variable on the edges"};
+        line =
+            formatConfigLine("query", {ConfigValue::Kind::kString, {sql::withoutComments(text)}});
+    }
+    return result;
+}
+
+void addStoredPlan(Bytes& settings, const std::string& plan)
+{
+    settings.insert(settings.rfind(kCurrentRulesLine), Bytes(kPlanLine) + toHex(plan) + '\n');
 }
 
 }  // namespace foreshard

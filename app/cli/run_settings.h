@@ -11,6 +11,13 @@ namespace foreshard {
 // Ends the settings of a cluster whose job has the current rules, so that all its edges agree.
 inline constexpr char kCurrentRulesLine[] = "#rules=2";
 
+// Replaces `sql = FILE` by the file's statements, which the other machines need too. kInvalid:
+// they contain a password.
+Result<Bytes> withSqlText(const Bytes& settings);
+// Adds a pipeline's encoded plan, so that every edge runs the same one whatever its version.
+// REQUIRES: `settings` ends with kCurrentRulesLine.
+void addStoredPlan(Bytes& settings, const std::string& plan);
+
 // `unused` gets the keys that mean nothing in a cluster; may be null. kInvalid names line and key.
 Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unused = nullptr);
 

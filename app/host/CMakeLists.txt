@@ -3,7 +3,8 @@ fs_add_module(app_host
     SOURCES engine_doors.cpp engine_host.cpp engine_sink_door.cpp model_cage.cpp model_keys.cpp
         predictor_model.cpp producer.cpp program_paths.cpp run_options.cpp scenario_player.cpp
         wire_keys.cpp autoscale_options.cpp clock_option.cpp daily_peak.cpp load_transfer.cpp
-    DEPENDS fs_engine_assembly fs_engine_directory fs_engine_history fs_engine_predict_training
+        pipeline_options.cpp
+    DEPENDS fs_app_sql fs_engine_assembly fs_engine_directory fs_engine_history fs_engine_predict_training
         fs_engine_predict_capacity
     PRIVATE_DEPENDS fs_engine_capacity fs_engine_broker_source fs_engine_sink_real nlohmann_json::nlohmann_json)
 target_compile_definitions(fs_app_host PRIVATE FORESHARD_VERSION="${PROJECT_VERSION}")

@@ -4,7 +4,7 @@
 #include "app/host/predictor_model.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/member_binding.h"
-#include "engine/directory/sink_binding.h"
+#include "engine/directory/sink_output.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
@@ -12,7 +12,7 @@
 #include "engine/env/real/process_stats.h"
 #include "engine/env/real/worker_pool.h"
 #include "engine/env/repository.h"
-#include "engine/format/source_uri.h"
+#include "engine/format/source_kinds.h"
 #include "engine/history/history_store.h"
 #include "engine/model/data_directory.h"
 #include "engine/predict/torch_forecaster.h"
@@ -162,7 +162,8 @@ Status EngineHost::openAlone()
 Status EngineHost::openSinkDoor()
 {
     if (options_.sink.kind != SinkUri::Kind::kZmq) return {};
-    FS_TRY(const auto stream, describeForSink(*disk_, sinkSettingsOf(options_), directory_.stream));
+    FS_TRY(const auto stream, describeForSink(*disk_, sinkSettingsOf(options_), directory_.stream,
+                                              options_.sink.output));
     Network& network = options_.machine ? *options_.machine->network : *network_;
     FS_TRY(sinkDoor_, foreshard::openSinkDoor(network, options_.control.dataDirectory, stream));
     return {};
@@ -383,10 +384,10 @@ Status EngineHost::listenForMembers()
 // When the edge takes what they push.
 Status EngineHost::listenForProducers()
 {
-    FS_TRY(const SourceUri source, parseSourceUri(options_.edge.schema.source));
+    const auto source = sourceOfKind(options_.edge.schema, SourceKind::kPushed);
     const bool replaced = options_.edge.doors && options_.edge.doors->openInstead;
-    if (source.kind != SourceKind::kPushed || replaced) return {};
-    return network_->listen(source.path, kSourceDoor, producerBounds());
+    if (!source || replaced) return {};
+    return network_->listen(source->path, kSourceDoor, producerBounds());
 }
 
 // Before control, which watches them from its first tick.
@@ -486,12 +487,12 @@ Status EngineHost::startSink()
     if (sink.kind == SinkUri::Kind::kZmq)
         return network_->dial(sink.target, "sink", "control", PeerRole::kSink);
     const SinkSettings settings = sinkSettingsOf(options_);
-    FS_TRY(const StreamDescription stream, describeForSink(*disk_, settings, directory_.stream));
+    FS_TRY(const auto streams, describeForSinks(*disk_, settings, directory_.stream));
     sinkStrand_ = std::make_unique<StrandThread>("fs-sink");
     sinkEnv_ = envOn(*sinkStrand_);
     return runOn(*sinkEnv_, [&] {
         SinkDriver::Options options;
-        options.open = std::bind_front(openTargets, settings.sinks, stream, options_.control.log);
+        options.open = std::bind_front(openTargets, settings.sinks, streams, options_.control.log);
         options.onFailure = [this](const Error& e) { stateChanged(EngineState::kFailed, &e); };
         sink_ = std::make_unique<SinkDriver>(*sinkEnv_, std::move(options));
         return sink_->start();

@@ -3,14 +3,17 @@
 #include "app/host/clock_option.h"
 #include "app/host/daily_peak.h"
 #include "app/host/model_keys.h"
+#include "app/host/pipeline_options.h"
 #include "app/host/program_paths.h"
 #include "engine/broker/broker_source.h"
 #include "engine/broker/feed_options.h"
 #include "engine/directory/sink_name.h"
+#include "engine/directory/sink_output.h"
 #include "engine/directory/stream_words.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_file_tree.h"
 #include "engine/format/row_shaper.h"
+#include "engine/format/source_kinds.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/endpoint.h"
 #include "engine/model/event_time.h"
@@ -217,17 +220,18 @@ IntervalPolicySetting fitted(IntervalPolicySetting policy, std::uint64_t retainB
 
 Status openDoors(const RunWords& words, EdgeOptions& edge)
 {
-    FS_TRY(const SourceUri uri, parseSourceUri(edge.schema.source));
-    if (uri.kind == SourceKind::kPushed && words.untilEnd) {
+    FS_TRY_STATUS(parseSourceUri(edge.schema.source));
+    const std::optional<SourceUri> pushed = sourceOfKind(edge.schema, SourceKind::kPushed);
+    if (pushed && words.untilEnd) {
         return Error{Errc::kInvalid,
-                     "--until-end with " + words.source
+                     "--until-end with zmq:" + pushed->path
                          + ": a producer source has no end: remove the flag, and stop the "
                            "engine with SIGTERM"};
     }
     const std::optional<FileOrder> order = named<FileOrder>(words.fileOrder);
     if (!order && !words.fileOrder.empty())
         return invalid("--file-order", words.fileOrder, "event-time, name, time or found");
-    if (order == FileOrder::kEventTime && edge.schema.timeField.empty())
+    if (order == FileOrder::kEventTime && edge.schema.timeField.empty() && !isPipeline(edge.schema))
         return invalid("--file-order", words.fileOrder, "it together with --time");
     edge.doors = std::make_shared<SourceDoors>();
     edge.doors->files = makePosixFileTree();
@@ -236,8 +240,10 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
     edge.doors->follow = words.follow;
     edge.doors->adopt = words.adoptSource;
     // Only the door has the passwords: the schema is stored and shown.
-    edge.doors->openBroker = [given = splitName(words.source).second](const auto& request) {
-        return openBrokerSource(given, request);
+    std::vector<std::string> given = words.moreSources;
+    given.insert(given.begin(), words.source);
+    edge.doors->openBroker = [given](const SourceRequest& request) {
+        return openBrokerSource(splitName(given.at(request.help.only.value_or(0))).second, request);
     };
     return {};
 }
@@ -246,7 +252,8 @@ Status chooseSinks(const RunWords& words, EngineHostOptions& options)
 {
     std::vector<SinkUri> all;
     for (const std::string& text : words.sinks) {
-        FS_TRY(const SinkUri sink, resolveSinkUri(text));
+        FS_TRY(SinkUri sink, resolveSinkUri(text));
+        FS_TRY_STATUS(chooseOutput(options.edge.schema, sink));
         const auto refuse = [&sink](const std::string& why) {
             return Error{Errc::kInvalid, "--sink " + sink.uri + ": " + why};
         };
@@ -348,6 +355,10 @@ Status useScenario(RunWords& words)
 
 Result<StreamSchema> streamSchema(const RunWords& words)
 {
+    if (buildsPipeline(words)) {
+        FS_TRY(const SqlJob job, pipelineOf(words));
+        return job.schema;
+    }
     if (!words.aggregates.empty() && !words.value.empty()) {
         return Error{Errc::kInvalid,
                      "--agg and --value conflict: both define the aggregates: use only one; "
@@ -374,6 +385,7 @@ Result<StreamSchema> streamSchema(const RunWords& words)
 
 Result<EngineHostOptions> engineOptions(const RunWords& words)
 {
+    if (buildsPipeline(words)) return pipelineOptions(words);
     FS_TRY(const StreamSchema schema, streamSchema(words));
     return engineOptions(words, schema);
 }
@@ -433,7 +445,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
     options.nodesGiven = words.nodes != 0;
     options.shardsGiven = words.shards != 0;
     FS_TRY_STATUS(chooseNodes(words, control));
-    control.shards = words.shards == 0 ? 16 : words.shards;
+    control.shards = words.shards != 0 ? words.shards : isPipeline(schema) ? 4 : 16;
     control.policy = fitted(control.policy, words.retain, control.nodes);
     if (control.shards > kSlotCount) {
         return invalid("--shards", std::to_string(control.shards),

@@ -3,7 +3,7 @@
 #include "app/machine/machine_folder.h"
 #include "app/provision/provisioner_spec.h"
 #include "engine/cluster/roster_core.h"
-#include "engine/format/source_uri.h"
+#include "engine/format/source_kinds.h"
 
 #include <utility>
 
@@ -26,8 +26,7 @@ Result<EngineHostOptions> clusterEngineOptions(RunWords words, const Roster& ros
     FS_TRY(const ProvisionerSpec provisioner,
            parseProvisioner(std::exchange(words.provisioner, "local")));
     FS_TRY(EngineHostOptions options, engineOptions(words));
-    FS_TRY(const SourceUri source, parseSourceUri(options.edge.schema.source));
-    if (source.kind == SourceKind::kStandardInput)
+    if (sourceOfKind(options.edge.schema, SourceKind::kStandardInput))
         return Error{Errc::kInvalid,
                      "standard input cannot fail over to another machine: use a broker, zmq: or "
                      "files as the source"};

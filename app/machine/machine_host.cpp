@@ -12,7 +12,7 @@
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
-#include "engine/format/source_uri.h"
+#include "engine/format/source_kinds.h"
 
 #include <future>
 #include <thread>
@@ -249,9 +249,9 @@ Status MachineHost::openEdge()
     const std::string& data = options_.folder.path;
     FS_TRY(const EngineHostOptions engine, engineOptions(roster));
     FS_TRY_STATUS(bindEdgeDirectory(*disk_, engine, roster));
-    FS_TRY(const SourceUri source, parseSourceUri(engine.edge.schema.source));
-    if (source.kind == SourceKind::kPushed) {
-        const std::string& endpoint = options_.producers.empty() ? source.path : options_.producers;
+    if (const auto source = sourceOfKind(engine.edge.schema, SourceKind::kPushed)) {
+        const std::string& endpoint =
+            options_.producers.empty() ? source->path : options_.producers;
         FS_TRY_STATUS(wires_->listen(endpoint, kProducersDoor, producerBounds()));
     }
     if (roster.replica.empty()) return {};

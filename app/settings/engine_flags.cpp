@@ -21,8 +21,9 @@ void addStreamOptions(CLI::App& command, RunWords& words)
             "the input. FILE may be compressed, a folder, 'logs/*.csv', or - (standard input). "
             "zmq: receives from `foreshard produce`. synth:NAME?rate=R&count=N&seed=S generates "
             "records. kafka:BROKERS/TOPIC[,TOPIC] and nats:URL/STREAM read a broker, with "
-            "?format=json|csv|bytes|lines, start=latest, on-loss=skip, settings=FILE. For several "
-            "files, repeat with NAME=URI")
+            "?format=json|csv|bytes|lines|avro|protobuf, registry=URL, start=latest, on-loss=skip, "
+            "settings=FILE. For several "
+            "sources, repeat with NAME=URI")
             ->allow_extra_args(false)
             ->required();
     std::string names;
@@ -58,6 +59,26 @@ void addStreamOptions(CLI::App& command, RunWords& words)
                      "resume from a source that was moved or renamed");
 }
 
+void addPipelineOptions(CLI::App& command, RunWords& words)
+{
+    const auto replaceSource = [source = command.get_option("--source")](const std::string&) {
+        source->required(false);
+    };
+    addOption(command, "--sql FILE", words.sqlFile,
+              "the job as SQL statements, instead of --source and the flags that describe a job")
+        ->each(replaceSource);
+    addOption(command, "--query SQL", words.sql, "like --sql, with the statements as the value")
+        ->each(replaceSource)
+        ->excludes("--sql");
+    addOption(command, "--unnest FIELD", words.unnest,
+              "process each element of this JSON array as a row: --unnest items --key items.sku; "
+              "repeatable")
+        ->allow_extra_args(false);
+    addOption(command, "--envelope debezium", words.envelope,
+              "read change events, so that updates and deletes correct the aggregates")
+        ->check(CLI::IsMember({"debezium"}));
+}
+
 // What is done with them.
 void addOperatorOptions(CLI::App& command, RunWords& words)
 {
@@ -81,7 +102,8 @@ void addOperatorOptions(CLI::App& command, RunWords& words)
         "NAME=OPERATOR. window:tumbling?size=60s, window:sliding?size=60s&every=10s, "
         "window:session?gap=30s, each with &early=1s and &agg=LIST; topk?k=10 ranks keys, with "
         "&by=COLUMN and &size=1h; topk?k=3&of=FIELD ranks each key's records; distinct?of=FIELD; "
-        "dedup?within=10m; join?within=60s&kind=inner|left. &lateness=10s waits for out-of-order "
+        "dedup?within=10m; join?within=60s&kind=inner|left|right|full, or with before= and after= "
+        "instead of within=. &lateness=10s waits for out-of-order "
         "records, &keep=7d limits how long results are kept, &select=F,G selects output fields. "
         "&idle=1m closes windows on a quiet stream. A size may be in w, mo or y, with &zone= and "
         "&offset=. "
@@ -171,11 +193,17 @@ void addWaitTargetOptions(CLI::App& command, AutoscaleWords& words)
               "for autoscaling: the share of records that may exceed --max-wait (1%)");
 }
 
-void addEngineOptions(CLI::App& command, RunWords& words)
+void addJobOptions(CLI::App& command, RunWords& words)
 {
     addStreamOptions(command, words);
+    addPipelineOptions(command, words);
     addOption(command, "--data DIR", words.data, "data directory")->required();
     addOperatorOptions(command, words);
+}
+
+void addEngineOptions(CLI::App& command, RunWords& words)
+{
+    addJobOptions(command, words);
     addOption(command, "--on-poison skip|stop", words.onPoison,
               "action when the operator fails 3 times on a record (default: skip): write it to the "
               "dead-letter log, or stop the engine");
@@ -185,7 +213,9 @@ void addEngineOptions(CLI::App& command, RunWords& words)
         ->check(CLI::Range(0.05, 86'400.0));
     command.add_option("--nodes", words.nodes, "number of nodes (default: 4)")
         ->check(CLI::Range(1U, 256U));
-    command.add_option("--shards", words.shards, "shards (default: 16)")
+    command
+        .add_option("--shards", words.shards,
+                    "shards (default: 16); with SQL, per stage (default: 4)")
         ->check(CLI::Range(1U, kSlotCount));
     addMemberOptions(command, words);
     addAutoscaleOptions(command, words.autoscale);

@@ -12,6 +12,8 @@ namespace foreshard {
 
 // The flags of `run` that say what the engine does; `words` outlives `command`.
 void addEngineOptions(CLI::App& command, RunWords& words);
+// Only --data and those that define the job.
+void addJobOptions(CLI::App& command, RunWords& words);
 void addWaitTargetOptions(CLI::App& command, AutoscaleWords& words);
 // After the parse, all sources are in `moreSources`.
 void takeFirstSource(RunWords& words);

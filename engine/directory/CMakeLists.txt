@@ -2,8 +2,9 @@
 fs_add_module(engine_directory
     SOURCES data_format.cpp format_detection.cpp job_meaning.cpp job_switch.cpp member_binding.cpp
         open_directory.cpp rebuilt_stream.cpp
-        repository_binding.cpp resink.cpp sink_binding.cpp sink_change.cpp sink_name.cpp source_binding.cpp
+        repository_binding.cpp resink.cpp sink_binding.cpp sink_change.cpp sink_name.cpp
+        sink_output.cpp source_binding.cpp
         source_guard.cpp stream_words.cpp unused_directory.cpp
     DEPENDS fs_engine_archive fs_engine_env_zmq fs_engine_repository fs_engine_sink
     PRIVATE_DEPENDS fs_engine_broker_source fs_engine_migration fs_engine_node
-        fs_engine_sink_real)
+        fs_engine_pipeline_stage fs_engine_pipeline_table fs_engine_sink_real)

@@ -16,22 +16,15 @@ namespace {
 
 constexpr std::size_t kSampleBytes = 128U << 10U;
 
-// The largest file of a set has the most evidence.
 Result<DetectedForms> sampleSource(const StreamSchema& schema, std::size_t source)
 {
     FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
     FS_TRY(const SourceUri uri, parseSourceUri(own.source));
     if (uri.kind != SourceKind::kFile || uri.format == RecordFormatKind::kLines || uri.path == "-")
         return DetectedForms{};
-    const auto tree = makePosixFileTree();
-    const FilePattern pattern = FilePattern::of(*tree, uri.path);
-    FS_TRY(FileTree::Listing listing, tree->list(pattern.folders));
-    std::erase_if(listing.files, [&](const FileFacts& one) { return !pattern.matches(one.path); });
-    if (listing.files.empty()) return DetectedForms{};
-    FS_TRY(auto file, tree->open(std::ranges::max(listing.files, {}, &FileFacts::size)));
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
-    TextInput input(std::move(file), {dialect.encoding}, true);
-    FS_TRY(const Bytes text, readExactly(input, 0, kSampleBytes));
+    FS_TRY(const Bytes text, sampleOfFiles(uri.path, dialect.encoding, kSampleBytes));
+    if (text.empty()) return DetectedForms{};
     return detectForms(schema, source, text, text.size() < kSampleBytes);
 }
 
@@ -41,6 +34,7 @@ std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data
                                              StreamSchema& schema)
 {
     std::vector<std::string> messages;
+    if (isPipeline(schema)) return messages;  // its tables declare their formats
     if (disk.readWhole(DataDirectory(data).schema()).ok() && !holdsNothing(disk, data))
         return messages;
     const bool several = !schema.sources.empty();
@@ -59,6 +53,18 @@ std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data
             messages.push_back(where + doubt);
     }
     return messages;
+}
+
+Result<Bytes> sampleOfFiles(const std::string& path, const std::string& encoding, std::size_t bytes)
+{
+    const auto tree = makePosixFileTree();
+    const FilePattern pattern = FilePattern::of(*tree, path);
+    FS_TRY(FileTree::Listing listing, tree->list(pattern.folders));
+    std::erase_if(listing.files, [&](const FileFacts& one) { return !pattern.matches(one.path); });
+    if (listing.files.empty()) return Bytes();
+    FS_TRY(auto file, tree->open(std::ranges::max(listing.files, {}, &FileFacts::size)));
+    TextInput input(std::move(file), {encoding}, true);
+    return readExactly(input, 0, bytes);
 }
 
 }  // namespace foreshard

@@ -13,4 +13,8 @@ namespace foreshard {
 std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data,
                                              StreamSchema& schema);
 
+// The start of the largest file that `path` matches, decoded. Empty if there is no such file.
+Result<Bytes> sampleOfFiles(const std::string& path, const std::string& encoding,
+                            std::size_t bytes);
+
 }  // namespace foreshard

@@ -5,6 +5,8 @@
 #include "engine/format/field_values.h"
 #include "engine/model/job.h"
 #include "engine/model/job_rules.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/table/stored_plan.h"
 
 #include <algorithm>
 #include <iterator>
@@ -49,7 +51,7 @@ auto meaningOfOperator(const OperatorPlan& plan)
     return std::tuple(plan.name, plan.kind, calls, plan.spanMs, plan.everyMs, plan.alignment,
                       plan.latenessMs, plan.earlyMs, plan.keepMs, plan.top,
                       calls.empty() ? plan.by : "", plan.left, selected, plan.file, plan.config,
-                      plan.code);
+                      plan.code, plan.right, plan.beforeMs, plan.afterMs);
 }
 
 auto meaningOfSource(const StreamSchema& own, Dialect dialect)
@@ -79,10 +81,13 @@ Result<bool> compareMeanings(const StreamSchema& one, const StreamSchema& other)
 {
     FS_TRY(const Job first, currentJobOf(one));
     FS_TRY(const Job second, currentJobOf(other));
-    if (first.sources != second.sources
-        || !std::ranges::equal(first.operators, second.operators, {}, meaningOfOperator,
-                               meaningOfOperator))
-        return false;
+    FS_TRY(const auto firstPlan, sql::planOf(one));
+    FS_TRY(const auto secondPlan, sql::planOf(other));
+    const bool sameOperators = firstPlan && secondPlan
+                                   ? sql::isSameQuery(*firstPlan, *secondPlan)
+                                   : std::ranges::equal(first.operators, second.operators, {},
+                                                        meaningOfOperator, meaningOfOperator);
+    if (first.sources != second.sources || !sameOperators) return false;
     for (std::size_t i = 0; i < std::max<std::size_t>(1, first.sources.size()); ++i) {
         FS_TRY(const StreamSchema ownFirst, schemaOfSource(one, i));
         FS_TRY(const StreamSchema ownSecond, schemaOfSource(other, i));
@@ -132,6 +137,13 @@ StreamSchema resumedJob(StreamSchema stored, const StreamSchema& wanted)
         update(stored.sources[i].options, wanted.sources[i].options);
     }
     return stored;
+}
+
+std::uint32_t shardsPerStage(const StreamSchema& schema, std::size_t total)
+{
+    const auto shards = static_cast<std::uint32_t>(total);
+    const std::uint32_t stages = stageCountOf(schema);
+    return stages == 0 || shards == 0 ? shards : std::max(1U, (shards - 1) / stages);
 }
 
 }  // namespace foreshard

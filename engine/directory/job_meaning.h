@@ -18,4 +18,7 @@ bool differsInLimitsOnly(const StreamSchema& stored, const StreamSchema& wanted)
 // what may change between runs. REQUIRES: both have the same meaning, except for their addresses.
 StreamSchema resumedJob(StreamSchema stored, const StreamSchema& wanted);
 
+// The value of --shards that corresponds to a total. A pipeline's stage 0 does not count.
+std::uint32_t shardsPerStage(const StreamSchema& schema, std::size_t total);
+
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/data_format.h"
+#include "engine/directory/job_meaning.h"
 #include "engine/directory/member_binding.h"
 #include "engine/directory/repository_binding.h"
 #include "engine/directory/source_binding.h"
@@ -10,6 +11,7 @@
 #include "engine/env/real/posix_disk.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/model/data_directory.h"
+#include "engine/model/job.h"
 
 #include <algorithm>
 #include <sys/resource.h>
@@ -48,22 +50,23 @@ void compressBoxes(PosixDisk& disk, const DataDirectory& data, const std::functi
 
 Status checkShardCount(const DirectorySettings& wanted, const AssignmentState& state)
 {
-    if (!wanted.shards || *wanted.shards == state.shards.size()) return {};
+    const std::uint32_t shards = shardsPerStage(wanted.job.schema, state.shards.size());
+    if (!wanted.shards || *wanted.shards == shards) return {};
     const std::string& data = wanted.job.dataDirectory;
-    const std::string has = std::to_string(state.shards.size());
+    const std::string has =
+        std::to_string(shards) + (isPipeline(wanted.job.schema) ? " shards per stage" : " shards");
     const std::string asked = std::to_string(*wanted.shards);
     // Shards that were split or merged are as many as there are, whatever the first start said.
     const auto isResharded = [](const auto& one) { return one.second.slotsSince != Epoch{}; };
     if (std::ranges::none_of(state.shards, isResharded)) {
-        return Error{Errc::kInvalid, data + " has " + has + " shards, not " + asked
+        return Error{Errc::kInvalid, data + " has " + has + ", not " + asked
                                          + ": the shard count is stored with the data: omit "
                                            "--shards, and change the count with `foreshard ctl "
                                            "rescale "
                                          + asked + "`"};
     }
     if (wanted.log)
-        wanted.log(LogLevel::kError,
-                   data + " keeps its " + has + " shards: `ctl rescale` changes that");
+        wanted.log(LogLevel::kError, data + " keeps its " + has + ": `ctl rescale` changes that");
     return {};
 }
 
@@ -82,7 +85,7 @@ Status bindDirectory(Disk& disk, Random& random, const DirectorySettings& wanted
     FS_TRY(directory.stream, bindSink(disk, job, wanted.cluster.value_or(fresh)));
     if (state.shards.empty()) return {};
     FS_TRY_STATUS(checkShardCount(wanted, state));
-    directory.shards = static_cast<std::uint32_t>(state.shards.size());
+    directory.shards = shardsPerStage(job.schema, state.shards.size());
     directory.nodes = state.nodes;
     // The boxes of removed nodes still hold frames.
     FS_TRY(const std::vector<std::string> boxes, disk.list(DataDirectory(data).boxes()));

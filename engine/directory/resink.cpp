@@ -6,6 +6,7 @@
 #include "engine/directory/repository_binding.h"
 #include "engine/directory/sink_binding.h"
 #include "engine/directory/sink_name.h"
+#include "engine/directory/sink_output.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/posix_io.h"
@@ -13,8 +14,8 @@
 #include "engine/env/real/system_random.h"
 #include "engine/env/zmq/zmq_network.h"
 #include "engine/migration/sink_frames.h"
-#include "engine/operator/operator_layout.h"
-#include "engine/operator/operator_set.h"
+#include "engine/model/job.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/sink/closed_files.h"
 #include "engine/sink/real/file_publisher.h"
 #include "engine/sink/real/targets.h"
@@ -249,12 +250,12 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
     const DataDirectory data = options.data;
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY_STATUS(refuseTheSource(schema, uri));
-    FS_TRY(const Job job, jobOf(schema));
-    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(schema));
+    FS_TRY(const SinkOutput rows, sinkOutputOf(schema, uri.output));
+    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeJobOperator(schema));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
-    OutputLayout layout = layoutOf(job, *keyed);
+    OutputLayout layout = rows.layout;
     layout.byShard = known.assignment.routing == RoutingMode::kClass;
-    const OutputReplay replay(*keyed, known);
+    const OutputReplay replay(*keyed, known, rows.stage);
     std::optional<Archive> archive;
     // A start that its sink has refused has left neither shards nor boxes.
     if (filling.content == SinkFilling::Content::kOutputs && !known.assignment.shards.empty()) {
@@ -295,7 +296,7 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     const DataDirectory data = options.data;
     PosixDisk disk;
     disk.keepPrivate(options.data);
-    FS_TRY_STATUS(schemaOf(disk, data));
+    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const std::shared_ptr<void> lock,
            disk.lock(data.lock()).during("use data directory " + options.data));
     // Only then are checkpoints read.
@@ -305,9 +306,12 @@ Result<ResinkReport> resink(const ResinkOptions& options)
         return Error{Errc::kInvalid, data.path()
             + " has no outputs: it was created without --sink: add one with "
 "`foreshard run --sink`"};
-    FS_TRY(const SinkUri uri, targetOf(options, bound.at(0)));
+    FS_TRY(SinkUri uri, targetOf(options, bound.at(0)));
+    FS_TRY_STATUS(chooseOutput(schema, uri));
     const auto named =
         std::ranges::find_if(bound, [&](auto& one) { return isSameSink(one.second.uri, uri.uri); });
+    if (named == bound.end() && bound.size() > 1 && isPipeline(schema))
+        return Error{Errc::kInvalid, uri.uri + " is not one of the job's sinks: it is unclear which one to replace: change the table or --sink, and `foreshard run` fills the new sink"};
     auto [slot, binding] = *(named == bound.end() ? bound.begin() : named);
     const bool apart = binding.uri.starts_with("zmq:");
     SinkFilling filling{binding.stream, binding.stream};

@@ -4,11 +4,10 @@
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/resink.h"
 #include "engine/directory/sink_name.h"
+#include "engine/directory/sink_output.h"
 #include "engine/directory/source_guard.h"
 #include "engine/model/data_directory.h"
 #include "engine/node/output_core.h"
-#include "engine/operator/operator_layout.h"
-#include "engine/operator/operator_set.h"
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_file.h"
 #include "engine/wire/codec.h"
@@ -94,9 +93,8 @@ Result<std::uint64_t> ownerOfSink(Disk& disk, const SinkSettings& options, const
 {
     if (sink.kind == SinkUri::Kind::kFile) return sinkStreamOf(disk, sink.target);
     if (isOnDisk(sink) && !disk.open(sink.target, OpenMode::kAppend).ok()) return std::uint64_t{0};
-    FS_TRY(const Job job, jobOf(options.schema));
-    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(options.schema));
-    FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, layoutOf(job, *keyed)));
+    FS_TRY(const SinkOutput rows, sinkOutputOf(options.schema, sink.output));
+    FS_TRY(const std::unique_ptr<Store> store, makeStore(sink, rows.layout));
     FS_TRY_STATUS(store->connect());
     FS_TRY(const std::string text, store->read());
     FS_TRY(const StoreProgress progress, text.empty() ? StoreProgress{} : parseProgress(text));
@@ -140,17 +138,15 @@ Result<StreamDescription> describeForSink(Disk& disk, const SinkSettings& option
                                           std::uint64_t stream, const std::string& output)
 {
     const std::string& data = options.dataDirectory;
-    FS_TRY(const Job job, jobOf(options.schema));
-    FS_TRY(const std::unique_ptr<KeyedOperator> keyed, makeOperator(options.schema));
+    FS_TRY(const SinkOutput rows, sinkOutputOf(options.schema, output));
     FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
-    StreamDescription description{stream, layoutOf(job, *keyed), {}};
-    description.layout.output = output;
+    StreamDescription description{stream, rows.layout, {}};
     const AssignmentState& map = known.assignment;
     description.layout.byShard =
         (map.shards.empty() ? options.routing : map.routing) == RoutingMode::kClass;
     for (const auto& [id, shard] : map.shards) {
         const CheckpointInfo* const newest = known.checkpoints.newest(id);
-        if (newest == nullptr) continue;
+        if (newest == nullptr || shard.stage != rows.stage) continue;
         // Damage is for the node that restores the shard to deal with.
         const Result<Bytes> packed = CheckpointStore::loadOutputs(disk, data, *newest);
         OutputCore outputs(SinkMode::kCommitted, 0);

@@ -48,6 +48,19 @@ StreamSchema withFilesOf(StreamSchema schema, const StreamSchema& other)
     return schema;
 }
 
+std::string pipelineDifference(const StreamSchema& stored, const StreamSchema& wanted, bool moved)
+{
+    if (!moved && sourcesOf(stored) == sourcesOf(wanted))
+        return " was created with a different query or table definition: its state does not fit "
+               "this one: add --reprocess to rebuild the state from the stored rows, or use "
+               "another --data; `foreshard explain --data` shows the stored job";
+    return " has read " + sourcesOf(stored) + ", not " + sourcesOf(wanted)
+           + ": the directory belongs to a different job: "
+           + (moved ? "if the source was moved or renamed, pass --adopt-source once; otherwise "
+                    : "")
+           + "use another --data";
+}
+
 Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stored,
                    const StreamSchema& wanted, bool adopt)
 {
@@ -61,6 +74,8 @@ Status checkStream(Disk& disk, const std::string& data, const StreamSchema& stor
         if (adopt) return disk.writeWhole(path, known + placesOf(wanted));
     }
     const std::string mixed = ": the directory belongs to a different job: ";
+    if (isPipeline(stored) || isPipeline(wanted))
+        return Error{Errc::kInvalid, data + pipelineDifference(stored, wanted, moved)};
     if (moved)
         return Error{Errc::kInvalid, data + " was created with --source "
             + sourcesOf(stored, " --source ") + mixed

@@ -48,11 +48,16 @@ std::string describe(const StreamSchema& schema)
 
 bool isSameStream(StreamSchema stored, const StreamSchema& wanted)
 {
-    const Result<SourceUri> before = parseSourceUri(stored.source);
-    const Result<SourceUri> now = parseSourceUri(wanted.source);
-    const bool pushed = before.ok() && now.ok() && before->kind == SourceKind::kPushed
-                        && now->kind == SourceKind::kPushed && before->format == now->format;
-    if (pushed || isSameFeed(stored.source, wanted.source)) stored.source = wanted.source;
+    const auto readdress = [](std::string& own, const std::string& given) {
+        const Result<SourceUri> before = parseSourceUri(own);
+        const Result<SourceUri> now = parseSourceUri(given);
+        const bool pushed = before.ok() && now.ok() && before->kind == SourceKind::kPushed
+                            && now->kind == SourceKind::kPushed && before->format == now->format;
+        if (pushed || isSameFeed(own, given)) own = given;
+    };
+    readdress(stored.source, wanted.source);
+    for (std::size_t i = 0; i < std::min(stored.sources.size(), wanted.sources.size()); ++i)
+        readdress(stored.sources[i].uri, wanted.sources[i].uri);
     return hasSameMeaning(stored, underStoredRules(wanted, stored));
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
-#include <cstdio>
+#include <cstdlib>
 #include <utility>
 
 namespace foreshard {
@@ -16,10 +16,22 @@ std::string isoMoment(std::int64_t ms)
     const std::chrono::year_month_day day{
         std::chrono::sys_days(std::chrono::days(midnight / kDayMs))};
     const auto rest = static_cast<int>(ms - midnight);
-    char text[64];
-    std::snprintf(text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", int{day.year()},
-                  unsigned{day.month()}, unsigned{day.day()}, rest / 3'600'000, rest / 60'000 % 60,
-                  rest / 1000 % 60, rest % 1000);
+    // Sinks call this for every row, and snprintf would take most of their time.
+    std::string text = "0000-00-00T00:00:00.000Z";
+    const auto put = [&text](std::size_t end, auto number) {
+        for (; number > 0; number /= 10)
+            text[--end] = static_cast<char>('0' + number % 10);
+    };
+    const int year{day.year()};
+    put(4, std::abs(year) % 10'000);
+    put(7, unsigned{day.month()});
+    put(10, unsigned{day.day()});
+    put(13, rest / 3'600'000);
+    put(16, rest / 60'000 % 60);
+    put(19, rest / 1000 % 60);
+    put(23, rest % 1000);
+    if (year < 0) text[0] = '-';
+    if (year < -999 || year > 9999) text.replace(0, 4, std::to_string(year));
     return text;
 }
 

@@ -79,6 +79,7 @@ public:
         : FrameOperator(plan, ItemLayout{8, 2, 1})
     {
         addColumns(sources[0] + ".event_time", 0);
+        leftColumns_ = columns_.size();
         addColumns(sources[1] + ".event_time", 1);
     }
 
@@ -87,7 +88,7 @@ public:
     {
         const std::int64_t time = record.eventTimeMs();
         const std::size_t side = record.source() == 0 ? 0 : 1;
-        const bool isKept = plan_.left && side == 0;
+        const bool isKept = isOuter(side);
         if (isNullKey(plan_, record.key())) return isKept ? putUnmatched(record, out) : void();
         if (isLate(record)) {
             out->put({RowKind::kLate}, {});
@@ -98,8 +99,9 @@ public:
         own.insert(at, time);
         own.setBytes(at, packSelected(record, side));
         SortedItems others(layout_, state, 1 - side);
-        for (std::size_t i = others.from(time - plan_.spanMs);
-             i < others.size() && others.order(i) <= time + plan_.spanMs; ++i) {
+        const std::int64_t lastMs = time + (side == 0 ? plan_.afterMs : plan_.beforeMs);
+        for (std::size_t i = others.from(time - (side == 0 ? plan_.beforeMs : plan_.afterMs));
+             i < others.size() && others.order(i) <= lastMs; ++i) {
             *own.bodyToWrite(at) = *others.bodyToWrite(i) = 1;
             std::vector<Cell>& row = scratchRow();
             if (side == 0) append(own, at, row);
@@ -117,27 +119,34 @@ public:
 
     void onTime(const KeyState& state, std::int64_t ms, Emitter* out) const override
     {
-        SortedItems left(layout_, state);
         // One row a call, however many records have the same time: the engine decides how many fit.
-        for (bool put = false; plan_.left && left.size() > 0 && left.order(0) + stay(ms) <= ms;
-             left.erase(0, 1)) {
-            if (*left.body(0) != 0) continue;
-            if (std::exchange(put, true)) return;
-            std::vector<Cell>& row = scratchRow();
-            append(left, 0, row);
-            row.resize(columns_.size());
-            putFinal(out, ms, row);
+        bool put = false;
+        for (const std::size_t side : {0U, 1U}) {
+            if (!isOuter(side)) continue;
+            SortedItems own(layout_, state, side);
+            for (; own.size() > 0 && own.order(0) + stay(ms) <= ms; own.erase(0, 1)) {
+                if (*own.body(0) != 0) continue;
+                if (std::exchange(put, true)) return;
+                std::vector<Cell>& row = scratchRow();
+                row.resize(side * leftColumns_);
+                append(own, 0, row);
+                row.resize(columns_.size());
+                putFinal(out, ms, row);
+            }
         }
         expire(state, ms);
     }
 
 private:
+    bool isOuter(std::size_t side) const { return side == 0 ? plan_.left : plan_.right; }
     template <class Record>
     void putUnmatched(const Record& record, Emitter* out) const
     {
         std::vector<Cell>& row = scratchRow();
+        const std::size_t side = record.source() == 0 ? 0 : 1;
+        row.resize(side * leftColumns_);
         row.emplace_back(EventTime{record.eventTimeMs()});
-        select(record, 0, row);
+        select(record, side, row);
         row.resize(columns_.size());
         putFinal(out, record.streamTimeMs(), row);
     }
@@ -146,6 +155,8 @@ private:
         row.emplace_back(EventTime{items.order(i)});
         unpackCells(items.bytes(i), row);
     }
+
+    std::size_t leftColumns_ = 0;
 };
 
 // The items are the times of the records that have passed.

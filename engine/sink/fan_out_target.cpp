@@ -7,13 +7,20 @@ namespace {
 
 class FanOutTarget final : public SinkTarget {
 public:
-    explicit FanOutTarget(std::vector<std::unique_ptr<SinkTarget>> targets)
-        : targets_(std::move(targets))
+    explicit FanOutTarget(std::vector<std::unique_ptr<SinkTarget>> targets,
+                          std::vector<std::string> outputs = {})
+        : targets_(std::move(targets)), outputs_(std::move(outputs))
     {
         for (const auto& target : targets_)
             name_ += (name_.empty() ? "" : " or ") + target->name();
     }
 
+    SinkTarget* partFor(const std::string& columnLines) override
+    {
+        for (std::size_t i = 0; i < outputs_.size(); ++i)
+            if (outputs_[i] == outputNameOf(columnLines)) return targets_[i].get();
+        return outputs_.empty() ? this : nullptr;
+    }
     const std::string& name() const override { return name_; }
     void describe(const StreamDescription& description) override
     {
@@ -24,11 +31,11 @@ public:
     bool whole() const override { return std::ranges::all_of(targets_, &SinkTarget::whole); }
     SinkStatus status() const override
     {
-        SinkStatus all{UINT64_MAX, UINT64_MAX, 0, {}};
+        SinkStatus all{UINT64_MAX, outputs_.empty() ? UINT64_MAX : 0, 0, {}};
         for (const auto& target : targets_) {
             SinkStatus one = target->status();
             all.stream = std::min(all.stream, one.stream);
-            all.rows = std::min(all.rows, one.rows);
+            all.rows = outputs_.empty() ? std::min(all.rows, one.rows) : all.rows + one.rows;
             all.bytes += one.bytes;
             if (all.problem.empty()) all.problem = std::move(one.problem);
         }
@@ -81,6 +88,7 @@ private:
     }
 
     std::vector<std::unique_ptr<SinkTarget>> targets_;
+    std::vector<std::string> outputs_;  // of each target; empty: all get every row
     std::string name_;
 };
 
@@ -90,6 +98,18 @@ std::unique_ptr<SinkTarget> fanOut(std::vector<std::unique_ptr<SinkTarget>> targ
 {
     if (targets.size() == 1) return std::move(targets.front());
     return std::make_unique<FanOutTarget>(std::move(targets));
+}
+
+std::unique_ptr<SinkTarget> fanOutByOutput(TargetsByOutput targets)
+{
+    if (targets.contains("")) return fanOut(std::move(targets[""]));
+    std::vector<std::unique_ptr<SinkTarget>> parts;
+    std::vector<std::string> outputs;
+    for (auto& [output, own] : targets) {
+        outputs.push_back(output);
+        parts.push_back(fanOut(std::move(own)));
+    }
+    return std::make_unique<FanOutTarget>(std::move(parts), std::move(outputs));
 }
 
 }  // namespace foreshard

@@ -11,4 +11,8 @@ namespace foreshard {
 // REQUIRES: at least one target.
 std::unique_ptr<SinkTarget> fanOut(std::vector<std::unique_ptr<SinkTarget>> targets);
 
+// The same for each output of a pipeline, by its name. A job made of flags has the empty name.
+using TargetsByOutput = std::map<std::string, std::vector<std::unique_ptr<SinkTarget>>>;
+std::unique_ptr<SinkTarget> fanOutByOutput(TargetsByOutput targets);
+
 }  // namespace foreshard

@@ -1,6 +1,7 @@
 #include "engine/sink/row_text.h"
 
 #include "engine/base/crc32c.h"
+#include "engine/model/output_layout.h"
 #include "engine/model/plain_text.h"
 #include "engine/model/spreadsheet_text.h"
 #include "engine/wire/output_codec.h"
@@ -13,11 +14,32 @@
 namespace foreshard {
 namespace {
 
-constexpr BytesView kCsvHeader = "shard,n,i,of,offset,key,";
-constexpr BytesView kCsvHeaderEnd = ",crc\n";
+// The fields around the cells. In a pipeline their names leave all usual column names free.
+struct RowFraming {
+    BytesView csvHeader;
+    BytesView csvHeaderEnd;
+    std::array<BytesView, 4> jsonNames;  // before shard, n, i and of
+    BytesView jsonCrc;
+    std::array<BytesView, 7> reserved;
+};
+constexpr RowFraming kOperatorRows{"shard,n,i,of,offset,key,",
+                                   ",crc\n",
+                                   {"{\"shard\":", ",\"n\":", ",\"i\":", ",\"of\":"},
+                                   ",\"crc\":\"",
+                                   {"shard", "n", "i", "of", "offset", "key", "crc"}};
+constexpr RowFraming kPipelineRows{"_shard,_n,_i,_of,",
+                                   ",_crc\n",
+                                   {"{\"_shard\":", ",\"_n\":", ",\"_i\":", ",\"_of\":"},
+                                   ",\"_crc\":\"",
+                                   {"_shard", "_n", "_i", "_of", "_crc"}};
+constexpr std::array<BytesView, 4> kCsvSeparators = {"", ",", ",", ","};
 constexpr std::size_t kCrcDigits = 8;
-constexpr BytesView kJsonCrc = ",\"crc\":\"";
 constexpr BytesView kJsonEnd = "\"}\n";
+
+const RowFraming& framingOf(BytesView columns)
+{
+    return columns.starts_with(kOutputMark) ? kPipelineRows : kOperatorRows;
+}
 
 Bytes hex(std::uint32_t value)
 {
@@ -70,7 +92,8 @@ std::size_t rowLength(SinkFormat format, BytesView text)
 // Underscores are appended to a name that the row already has.
 std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
 {
-    static constexpr BytesView kFixed[] = {"shard", "n", "i", "of", "offset", "key", "crc"};
+    const auto& reserved = framingOf(columns).reserved;
+    columns = cellNamesOf(columns);
     const auto written = [format](BytesView name) {
         return format == SinkFormat::kCsv ? csvField(name) : ',' + jsonString(name) + ':';
     };
@@ -78,7 +101,7 @@ std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
     for (std::size_t at = 0; at <= columns.size();) {
         const std::size_t end = std::min(columns.find('\n', at), columns.size());
         Bytes name(columns.substr(at, end - at));
-        if (std::ranges::count(kFixed, BytesView(name)) > 0) name += '_';
+        if (std::ranges::count(reserved, BytesView(name)) > 0) name += '_';
         Bytes text = written(name);
         while (std::ranges::count(names, text) > 0)
             text = written(name += '_');
@@ -88,14 +111,19 @@ std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
     return names;
 }
 
-void appendJson(Bytes& out, const OutputBatch& batch, std::uint32_t i, const OutputRow& row,
-                const std::vector<Bytes>& names)
+void appendDigits(Bytes& out, std::integral auto number)
 {
-    out += "{\"shard\":" + std::to_string(batch.shard.value) + ",\"n\":" + std::to_string(batch.n)
-           + ",\"i\":" + std::to_string(i) + ",\"of\":" + std::to_string(batch.rows)
-           + ",\"offset\":" + std::to_string(row.offset) + ",\"key\":" + jsonString(row.key);
+    std::array<char, 20> digits{};
+    const char* const end = std::to_chars(digits.begin(), digits.end(), number).ptr;
+    out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
+}
+
+void appendJson(Bytes& out, const OutputRow& row, bool keyed, const std::vector<Bytes>& names)
+{
+    if (keyed)
+        out += ",\"offset\":" + std::to_string(row.offset) + ",\"key\":" + jsonString(row.key);
     for (std::size_t cell = 0; cell < row.cells.size(); ++cell)
-        out += names[cell] + jsonCell(row.cells[cell]);
+        out.append(names[cell]).append(jsonCell(row.cells[cell]));
 }
 
 Bytes csvText(BytesView text, FormulaCells* formulas)
@@ -106,23 +134,38 @@ Bytes csvText(BytesView text, FormulaCells* formulas)
     return csvField(text);
 }
 
-void appendCsv(Bytes& out, const OutputBatch& batch, std::uint32_t i, const OutputRow& row,
-               FormulaCells* formulas)
+// Without an early exit, so that the compiler can check many bytes at once.
+bool isPlainCsv(BytesView text)
 {
-    out += std::to_string(batch.shard.value) + ',' + std::to_string(batch.n) + ','
-           + std::to_string(i) + ',' + std::to_string(batch.rows) + ',' + std::to_string(row.offset)
-           + ',' + csvText(row.key, formulas);
+    std::uint8_t special = 0;
+    for (const char c : text)
+        special |= static_cast<std::uint8_t>((c == ',') | (c == '"') | (c == '\n') | (c == '\r'));
+    return special == 0 && !text.empty() && !startsFormula(text);
+}
+
+void appendCsv(Bytes& out, const OutputRow& row, bool keyed, FormulaCells* formulas)
+{
+    if (keyed) out += ',' + std::to_string(row.offset) + ',' + csvText(row.key, formulas);
     for (const Cell& cell : row.cells) {
+        out += ',';
         const auto* const text = std::get_if<BytesView>(&cell);
-        out += ',' + (text != nullptr ? csvText(*text, formulas) : csvCell(cell));
+        const auto* const exact = std::get_if<ExactNumber>(&cell);
+        if (exact != nullptr && exact->scale == 0)
+            appendDigits(out, exact->digits);
+        else if (text == nullptr)
+            out += csvCell(cell);
+        else if (isPlainCsv(*text))
+            out += *text;
+        else
+            out += text->empty() && !keyed ? "\"\"" : csvText(*text, formulas);
     }
 }
 
-void appendCrc(Bytes& out, std::size_t begin, SinkFormat format)
+void appendCrc(Bytes& out, std::size_t begin, SinkFormat format, const RowFraming& framing)
 {
     const Bytes crc = hex(crc32c(BytesView(out).substr(begin)));
     if (format == SinkFormat::kJsonl) {
-        out.append(kJsonCrc).append(crc).append(kJsonEnd);
+        out.append(framing.jsonCrc).append(crc).append(kJsonEnd);
     } else {
         out.append(",").append(crc).append("\n");
     }
@@ -133,16 +176,17 @@ void appendCrc(Bytes& out, std::size_t begin, SinkFormat format)
 Bytes sinkHeader(SinkFormat format, BytesView columns)
 {
     if (format == SinkFormat::kJsonl) return {};
-    Bytes header(kCsvHeader);
+    Bytes header(framingOf(columns).csvHeader);
     for (const Bytes& name : namesIn(columns, format))
         header += name + ',';
     header.pop_back();
-    return header.append(kCsvHeaderEnd);
+    return header.append(framingOf(columns).csvHeaderEnd);
 }
 
 bool isSinkHeader(BytesView line)
 {
-    return line.starts_with(kCsvHeader) && line.ends_with(kCsvHeaderEnd);
+    const RowFraming& framing = line.starts_with('_') ? kPipelineRows : kOperatorRows;
+    return line.starts_with(framing.csvHeader) && line.ends_with(framing.csvHeaderEnd);
 }
 
 Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch, FormulaCells* formulas)
@@ -153,15 +197,22 @@ Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch, FormulaCells
     OutputRow row;
     std::uint32_t i = 0;
     const std::vector<Bytes> names = namesIn(batch.columns, format);
+    const RowFraming& framing = framingOf(batch.columns);
+    const bool keyed = &framing == &kOperatorRows;
+    const auto& words = format == SinkFormat::kJsonl ? framing.jsonNames : kCsvSeparators;
+    const Bytes frame = Bytes(words[0]) + std::to_string(batch.shard.value) + Bytes(words[1])
+                        + std::to_string(batch.n) + Bytes(words[2]);
+    const Bytes count = Bytes(words[3]) + std::to_string(batch.rows);
     while (rows.next(row)) {
         if (row.cells.size() != names.size()) break;
         const std::size_t begin = out.size();
-        ++i;
+        appendDigits(out += frame, ++i);
+        out += count;
         if (format == SinkFormat::kJsonl)
-            appendJson(out, batch, i, row, names);
+            appendJson(out, row, keyed, names);
         else
-            appendCsv(out, batch, i, row, formulas);
-        appendCrc(out, begin, format);
+            appendCsv(out, row, keyed, formulas);
+        appendCrc(out, begin, format, framing);
     }
     FS_TRY_STATUS(rows.status());
     if (i == batch.rows && i > 0) return out;
@@ -181,7 +232,10 @@ Result<SinkRow> readRow(SinkFormat format, BytesView text)
         return Error{Errc::kGap, "the row is incomplete: the write was torn: truncate it"};
     const BytesView line = text.substr(0, length);
     const bool json = format == SinkFormat::kJsonl;
-    const BytesView before = json ? kJsonCrc : BytesView(",");
+    const RowFraming& framing =
+        line.starts_with(kPipelineRows.jsonNames[0]) ? kPipelineRows : kOperatorRows;
+    const auto& words = json ? framing.jsonNames : kCsvSeparators;
+    const BytesView before = json ? framing.jsonCrc : BytesView(",");
     const BytesView behind = json ? kJsonEnd : BytesView("\n");
     const std::size_t tail = before.size() + kCrcDigits + behind.size();
     if (length <= tail || !line.ends_with(behind)) return noRow;
@@ -191,13 +245,13 @@ Result<SinkRow> readRow(SinkFormat format, BytesView text)
     RowReader reader(body);
     SinkRow row;
     row.bytes = length;
-    reader.word(json ? "{\"shard\":" : "");
+    reader.word(words[0]);
     row.shard.value = reader.number<std::uint32_t>();
-    reader.word(json ? ",\"n\":" : ",");
+    reader.word(words[1]);
     row.n = reader.number<std::uint64_t>();
-    reader.word(json ? ",\"i\":" : ",");
+    reader.word(words[2]);
     row.i = reader.number<std::uint32_t>();
-    reader.word(json ? ",\"of\":" : ",");
+    reader.word(words[3]);
     row.of = reader.number<std::uint32_t>();
     if (!reader.ok() || row.i == 0 || row.i > row.of) return noRow;
     return row;

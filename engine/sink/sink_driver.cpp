@@ -55,49 +55,52 @@ void SinkDriver::fail(const Error& error)
     failed_ = true;
 }
 
-Status SinkDriver::check(const OutputBatch& batch)
+Status SinkDriver::check(const SinkTarget& target, const OutputBatch& batch)
 {
-    const std::uint64_t stream = target_->status().stream;
+    const std::uint64_t stream = target.status().stream;
     if (stream != 0 && stream != batch.stream) {
-        return Error{Errc::kInvalid, "sink " + target_->name()
+        return Error{Errc::kInvalid, "sink " + target.name()
                                          + " contains the outputs of another data directory: "
                                            "the outputs would be mixed: use a separate sink for "
                                            "this one"};
     }
-    if (stream != 0 && target_->columns() != batch.columns) {
+    if (stream != 0 && target.columns() != batch.columns) {
         return Error{
             Errc::kInvalid,
-            "sink " + target_->name()
+            "sink " + target.name()
                 + " contains rows with different columns: the rows would be mixed: use a "
                   "separate sink for these rows"};
     }
-    return checkHolds(batch.shard, target_->has(batch.shard), batch.floor)
-        .during("sink " + target_->name());
+    return checkHolds(batch.shard, target.has(batch.shard), batch.floor)
+        .during("sink " + target.name());
 }
 
 void SinkDriver::onBatch(const std::string& from, const OutputBatch& batch)
 {
-    if (!target_->isOpen()) return;
-    Waiting to{from, batch.node, batch.epoch, 0};
-    if (const Status status = check(batch); !status.ok()) return answer(batch.shard, to, status);
-    if (target_->status().stream == 0) {
-        const Status bound = target_->bind(batch.stream, batch.columns);
+    Waiting to{from, batch.node, batch.epoch, batch.n, target_->partFor(batch.columns)};
+    if (to.target == nullptr) return answer(batch.shard, to);
+    SinkTarget& target = *to.target;
+    if (!target.isOpen()) return;
+    to.confirmed = target.durable(batch.shard);
+    if (const Status status = check(target, batch); !status.ok())
+        return answer(batch.shard, to, status);
+    if (target.status().stream == 0) {
+        const Status bound = target.bind(batch.stream, batch.columns);
         const bool noSpace = !bound.ok() && bound.error().code == Errc::kNoSpace;
         if (noSpace) return;  // the batch is sent again
         if (!bound.ok()) return fail(bound.error());
     }
-    if (!target_->admits(batch.shard, batch.epoch)) return;  // of an earlier owner
-    const FrameNo has = target_->has(batch.shard);
-    to.confirmed = target_->durable(batch.shard);
+    if (!target.admits(batch.shard, batch.epoch)) return;  // of an earlier owner
+    const FrameNo has = target.has(batch.shard);
     waiting_[batch.shard] = to;
     // A repeated batch, or one is missing before it: the answer tells the sender where to go on.
     if (batch.n <= has || batch.previous > has) return answer(batch.shard, to);
-    if (target_->bytesUnderWay() <= kUnderWayMax) target_->append(batch);
+    if (target.bytesUnderWay() <= kUnderWayMax) target.append(batch);
 }
 
 void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)
 {
-    OutputTaken taken{{shard, to.epoch}, to.node, target_->durable(shard), {}};
+    OutputTaken taken{{shard, to.epoch}, to.node, to.confirmed, {}};
     if (!status.ok()) taken.failure = status.error();
     env_.network.send(kName, to.from, encode(taken));
 }
@@ -105,7 +108,7 @@ void SinkDriver::answer(ShardId shard, const Waiting& to, const Status& status)
 void SinkDriver::confirmDurable()
 {
     for (auto& [shard, to] : waiting_) {
-        const FrameNo durable = target_->durable(shard);
+        const FrameNo durable = to.target->durable(shard);
         if (durable == to.confirmed) continue;
         to.confirmed = durable;
         answer(shard, to);

@@ -44,13 +44,14 @@ private:
         NodeId node;
         Epoch epoch;
         FrameNo confirmed = 0;
+        SinkTarget* target = nullptr;  // the part of target_ that has the shard's rows
     };
 
     void onMessage(const std::string& from, const Bytes& message);
     void onAsk(const std::string& from);
     void onBatch(const std::string& from, const OutputBatch& batch);
     // Why the batch can never be taken; ok when it can.
-    Status check(const OutputBatch& batch);
+    static Status check(const SinkTarget& target, const OutputBatch& batch);
     void answer(ShardId shard, const Waiting& to, const Status& status = {});
     void confirmDurable();
     void sayProblem();

@@ -19,6 +19,9 @@ public:
 
     virtual ~SinkTarget() = default;
 
+    // The part that takes rows with these OutputBatch::columns; null: they are to be discarded.
+    virtual SinkTarget* partFor(const std::string& /*columns*/) { return this; }
+
     // For people; without a password.
     virtual const std::string& name() const = 0;
     // May come any number of times.

@@ -53,12 +53,13 @@ Status parseParameters(SinkUri& uri, const Scheme& scheme, std::string_view quer
         at += part.size() + 1;
         const std::string_view name = part.substr(0, part.find('='));
         const bool taken =
-            scheme.server || name == "mode"
+            scheme.server || name == "mode" || name == "view"
             || std::count(scheme.parameters.begin(), scheme.parameters.end(), name) > 0;
         if (!taken || name.empty() || name == part
             || !uri.parameters.emplace(name, part.substr(name.size() + 1)).second)
             return wrong;
     }
+    if (const auto view = uri.parameters.extract("view")) uri.output = view.mapped();
     const auto mode = uri.parameters.extract("mode");
     if (!mode || mode.mapped() == nameOf(SinkMode::kCommitted)) return {};
     if (mode.mapped() != nameOf(SinkMode::kImmediate)) return wrong;

@@ -98,7 +98,8 @@ Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& pro
     const std::vector<std::vector<SqlStatement>> byTable = tables_.insertion(batches);
     StoreProgress before{.marks = progress.marks};
     for (std::size_t i = 0; i < byTable.size(); ++i)
-        if (!byTable[i].empty()) progress.marks[filledMark(i)] = 1;
+        if (!byTable[i].empty() && tables_.all()[i].effect != RowEffect::kChanges)
+            progress.marks[filledMark(i)] = 1;
     FS_TRY_STATUS(connection_->beginTransaction());
     FS_TRY_STATUS(replaceProgress(progressText(progress)));
     FS_TRY_STATUS(compare(before));

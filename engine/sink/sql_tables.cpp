@@ -1,9 +1,9 @@
 #include "engine/sink/sql_tables.h"
 
-#include "engine/base/overloaded.h"
 #include "engine/model/job.h"
-#include "engine/model/key_hash.h"
 #include "engine/model/plain_text.h"
+#include "engine/sink/pipeline_table.h"
+#include "engine/sink/sql_values.h"
 #include "engine/wire/output_codec.h"
 
 #include <algorithm>
@@ -13,41 +13,12 @@
 namespace foreshard {
 namespace {
 
+using namespace sql_values;
 using From = SqlTable::From;
 using Column = SqlTable::Column;
 using Values = std::vector<SqlValue>;
 
-constexpr std::size_t kValuesAtOnce = 2000;
 constexpr std::size_t kTableBytesMax = 57;  // PostgreSQL's 63, less what the name of an index adds
-
-// RFC 3629, and no NUL.
-bool isStorable(BytesView text)
-{
-    while (!text.empty()) {
-        const unsigned lead = static_cast<unsigned char>(text.front());
-        const std::size_t length = lead < 0x80U ? 1 : lead < 0xE0U ? 2 : lead < 0xF0U ? 3 : 4;
-        const bool broken = length > 1 && printable(text.substr(0, length)).starts_with("\\x");
-        if (lead == 0 || broken) return false;
-        text.remove_prefix(length);
-    }
-    return true;
-}
-
-std::string storable(BytesView text)
-{
-    return isStorable(text) ? std::string(text) : printable(text);
-}
-
-// What has to be changed gets its hash behind it, so that different texts stay different.
-std::string distinctText(BytesView text, std::size_t bytesMax)
-{
-    if (text.size() <= bytesMax && isStorable(text)) return std::string(text);
-    const std::string hash = '#' + std::to_string(textHash(text));
-    std::string head = storable(text).substr(0, bytesMax - std::min(bytesMax, hash.size()));
-    while (!isStorable(head))
-        head.pop_back();
-    return head + hash;
-}
 
 std::string lowered(std::string text)
 {
@@ -71,6 +42,7 @@ void makeNamesDistinct(SqlTable& table, const SqlDialect& dialect)
         if (column->name.starts_with('_')) settle(*column);
     for (Column& column : table.columns)
         if (!column.name.starts_with('_')) settle(column);
+    std::ranges::for_each(table.wholeKeys, settle);
     for (std::size_t i = 0; i < table.keyColumns; ++i)
         settle(table.wholeKeys.emplace_back(
             Column{"_whole_" + table.columns[i].name, From::kWholeKey, CellType::kText, i}));
@@ -147,36 +119,11 @@ BytesView textOf(const Cell& cell)
     return text == nullptr ? BytesView{} : *text;
 }
 
-SqlValue valueOf(const Cell& cell, CellType type)
-{
-    const auto orText = [&](SqlValue value) {
-        return type == CellType::kText ? SqlValue(csvCell(cell)) : value;
-    };
-    return std::visit(
-        Overloaded{[](std::monostate) { return SqlValue{}; },
-                   [](BytesView text) { return SqlValue(storable(text)); },
-                   [&](std::uint64_t whole) { return orText(static_cast<std::int64_t>(whole)); },
-                   [](JsonText json) { return SqlValue(storable(json.text)); },
-                   [](Boolean truth) { return SqlValue(std::int64_t{truth.value}); },
-                   [&](ExactNumber exact) {
-                       return exact.scale == 0 ? SqlValue(exact.digits) : SqlValue(csvCell(cell));
-                   },
-                   [&](Number number) { return orText(number.value); },
-                   [&](EventTime time) { return orText(std::chrono::milliseconds(time.ms)); }},
-        cell);
-}
-
 struct Output {
     const OutputBatch* batch = nullptr;
     std::uint32_t i = 0;
     OutputRow row = {};
 };
-
-bool isShortened(BytesView text, std::size_t bytesMax)
-{
-    if (text.size() > bytesMax) return true;
-    return !isStorable(text) && !distinctText(text, bytesMax).starts_with(storable(text));
-}
 
 bool shortensKey(const SqlTable& table, BytesView key, const SqlDialect& dialect)
 {
@@ -213,6 +160,7 @@ Values valuesOf(const SqlTable& table, const Output& output, const SqlDialect& d
                 return static_cast<std::int64_t>(output.batch->n);
             case From::kRow:
                 return std::int64_t{output.i};
+            case From::kHash:
             case From::kCell:
                 break;
         }
@@ -245,17 +193,6 @@ void keepNewest(std::vector<Output>& outputs, const SqlTable& table, const Outpu
     outputs.clear();
     for (auto& [key, output] : newest)
         outputs.push_back(std::move(output));
-}
-
-// What `word` gives for each, with commas; empty ones are left out.
-template <class Range, class Word>
-std::string listOf(const Range& range, Word word)
-{
-    std::string list;
-    for (const auto& item : range)
-        if (const std::string text = word(item); !text.empty())
-            list.append(list.empty() ? "" : ",").append(text);
-    return list;
 }
 
 std::string namesOf(const SqlTable& table, std::size_t count, const std::string& prefix = {})
@@ -352,19 +289,6 @@ std::vector<SqlStatement> statementsFor(const SqlTable& table, const std::vector
     return statements;
 }
 
-// Only PostgreSQL shortens keys. ADD COLUMN IF NOT EXISTS would lock out readers every time.
-SqlStatement addIfMissing(const SqlTable& table, const Column& column)
-{
-    const std::string body = "BEGIN PERFORM " + sqlName(column.name) + " FROM "
-                             + sqlName(table.name)
-                             + " LIMIT 0; EXCEPTION WHEN undefined_column THEN ALTER TABLE "
-                             + sqlName(table.name) + " ADD " + sqlName(column.name) + " text; END";
-    std::string quote = "$$";
-    while (body.find(quote) != std::string::npos)
-        quote.insert(1, 1, 'q');
-    return {"DO " + quote + body + ' ' + quote};
-}
-
 std::vector<SqlStatement> statementsWithWholeKeys(SqlTable table,
                                                   const std::vector<Output>& outputs,
                                                   const SqlDialect& dialect)
@@ -398,7 +322,9 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
                                 const SqlDialect& dialect)
 {
     SqlTables made;
-    if (log) {
+    if (!layout.output.empty()) {
+        made.tables_.push_back(pipelineTable(layout.operators.front(), name, log));
+    } else if (log) {
         made.tables_.push_back(logTable(layout, name));
     } else {
         for (const OperatorLayout& one : layout.operators)
@@ -424,6 +350,7 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
 
 std::vector<std::string> SqlTables::creation(const SqlTable& table) const
 {
+    if (!layout_.output.empty()) return pipelineTableCreation(table, dialect_);
     const auto declaration = [this](const Column& column) {
         return sqlName(column.name)
             .append(" ")
@@ -456,6 +383,7 @@ std::size_t SqlTables::tableOf(const OutputRow& row) const
 std::vector<std::vector<SqlStatement>> SqlTables::insertion(
     std::span<const OutputBatch> batches) const
 {
+    if (!layout_.output.empty()) return {pipelineTableChanges(tables_.front(), batches, dialect_)};
     std::vector<std::vector<Output>> outputs(tables_.size());
     for (const OutputBatch& batch : batches) {
         OutputUnpacker rows(batch.packed);

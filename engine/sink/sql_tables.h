@@ -23,11 +23,13 @@ struct SqlStatement {
 };
 
 struct SqlDialect {
-    std::array<std::string_view, 4> types;        // by CellType
+    std::array<std::string_view, 8> types;        // by CellType
     bool numbersValues = false;                   // $1, $2 stand for them, else ?
     std::size_t keyBytesMax = SIZE_MAX;           // that an index takes
     std::size_t nameBytesMax = SIZE_MAX;          // of a column
     std::vector<std::string> systemColumns = {};  // that every table has
+    std::string rowId = "_rowid_";
+    bool castsText = false;  // decimals, booleans and dates are sent as text, and need a cast
 
     // Adds the value; gives what stands for it in the text.
     std::string add(SqlStatement& statement, SqlValue value) const;
@@ -44,7 +46,8 @@ struct SqlTable {
         kOffset,
         kShard,
         kFrame,
-        kRow
+        kRow,
+        kHash  // of all cells of a pipeline's row
     };
     struct Column {
         std::string name;

@@ -44,7 +44,11 @@ private:
 
 bool makesSense(const OutputLayout& layout)
 {
+    if (!layout.output.empty())
+        return layout.operators.size() == 1 && !layout.operators[0].columns.empty()
+               && !layout.cells.empty();
     const auto fits = [&layout](const OperatorLayout& one) {
+        if (one.effect == RowEffect::kChanges) return false;
         if (one.effect == RowEffect::kAppends || one.effect == RowEffect::kReplacesKey) return true;
         return one.columns.size() >= 2 && (layout.timed || one.effect == RowEffect::kRanks);
     };
@@ -90,6 +94,10 @@ Bytes packDescription(const StreamDescription& description)
         put(out, shard.value);
         put(out, n);
     }
+    if (layout.output.empty()) return out;
+    put(out, layout.output);
+    for (const OutputColumn& column : layout.operators.front().columns)
+        put(out, column.primary ? 1U : 0U);
     return out;
 }
 
@@ -105,10 +113,10 @@ std::optional<StreamDescription> unpackDescription(BytesView message)
     in.list([&] { layout.cells.push_back(in.text()); });
     in.list([&] { layout.keyColumns.push_back(in.text()); });
     in.list([&] {
-        OperatorLayout one{in.text(), in.upTo(RowEffect::kRanks), in.number()};
+        OperatorLayout one{in.text(), in.upTo(RowEffect::kChanges), in.number()};
         in.list([&] {
             one.columns.push_back(
-                {in.text(), in.upTo(CellType::kTime), in.upTo(layout.cells.size() - 1)});
+                {in.text(), in.upTo(CellType::kJson), in.upTo(layout.cells.size() - 1)});
         });
         layout.operators.push_back(std::move(one));
     });
@@ -116,6 +124,12 @@ std::optional<StreamDescription> unpackDescription(BytesView message)
         const ShardId shard{in.upTo(UINT32_MAX)};
         description.confirmed[shard] = in.number();
     });
+    if (!in.done() && layout.operators.size() == 1) {
+        layout.output = in.text();
+        for (OutputColumn& column : layout.operators.front().columns)
+            column.primary = in.upTo(true);
+        if (layout.output.empty()) return std::nullopt;
+    }
     if (!in.done() || description.stream == 0 || !makesSense(layout)) return std::nullopt;
     return description;
 }

@@ -185,7 +185,8 @@ return kTable;
 const FolderTable& allowedProgramFolders()
 {
     static const FolderTable kTable = {
-        {"host", {}},
+        {"sql", {}},
+        {"host", {"sql"}},
         {"settings", {"host"}},
         {"manual", {}},
         {"report", {}},
@@ -198,7 +199,7 @@ const FolderTable& allowedProgramFolders()
         {"machine", {"provision", "host", "report", "monitor"}},
         {"cli",
          {"host", "settings", "manual", "report", "bench", "bench/capacity", "bench/nexmark",
-          "monitor", "machine"}},
+          "monitor", "machine", "sql"}},
         {"console/jobs", {"host", "settings", "links"}},
         {"console", {"host", "console/jobs", "manual", "report", "links"}},
     };

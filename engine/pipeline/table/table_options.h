@@ -9,7 +9,9 @@ namespace foreshard::sql {
 
 // The URI and the dialect options, without a name. kInvalid suggests a correction.
 Result<NamedSource> sourceOfTable(const Options& options);
-// null: for a blackhole.
-Result<std::string> sinkOfTable(const Options& options);
+// The option `idle`; 0 if there is none.
+Result<std::int64_t> idleOfTable(const Options& options);
+// null: for a blackhole. `name` is the default for the table in a database.
+Result<std::string> sinkOfTable(const Options& options, const std::string& name = "results");
 
 }  // namespace foreshard::sql

@@ -112,7 +112,8 @@ Bytes headOf(const std::string& path)
 bool beginsAsSinkFile(const std::string& path)
 {
     const Bytes head = headOf(path);
-    return head.starts_with("{\"shard\":") || head.starts_with("shard,n,i,of,offset,key,");
+    return head.starts_with("{\"shard\":") || head.starts_with("shard,n,i,of,offset,key,")
+           || head.starts_with("{\"_shard\":") || head.starts_with("_shard,_n,_i,_of,");
 }
 
 FilePublisher::FilePublisher(const std::string& sinkPath, std::string suffix, LogSink log,

@@ -1,8 +1,7 @@
 #include "engine/sink/real/kafka_store.h"
 
 #include "engine/broker/kafka_client.h"
-#include "engine/sink/row_text.h"
-#include "engine/wire/output_codec.h"
+#include "engine/sink/keyed_messages.h"
 
 #include <algorithm>
 #include <array>
@@ -215,8 +214,10 @@ private:
 
 class KafkaStore final : public Store {
 public:
-    explicit KafkaStore(BrokerAddress address)
-        : address_(std::move(address)), progressTopic_(address_.target + ".foreshard")
+    KafkaStore(BrokerAddress address, OutputLayout layout)
+        : layout_(std::move(layout)),
+          address_(std::move(address)),
+          progressTopic_(address_.target + ".foreshard")
     {
     }
 
@@ -304,13 +305,11 @@ public:
         transaction_ = std::to_string(progress.writer) + '.' + std::to_string(progress.commits);
         FS_TRY_STATUS(outcome(rd_kafka_begin_transaction(producer_->get())));
         for (const OutputBatch& batch : batches) {
-            FS_TRY(const Bytes text, rowsText(SinkFormat::kJsonl, batch));
-            const std::vector<BytesView> lines = splitAt(text, '\n');
-            OutputUnpacker rows(batch.packed);
-            OutputRow row;
-            for (std::size_t i = 0; rows.next(row); ++i)
-                FS_TRY_STATUS(send(address_.target, row.key, lines[i]));
-            progress.marks[kOffsets] += batch.rows;
+            FS_TRY(const std::vector<KeyedMessage> messages, keyedMessagesOf(layout_, batch));
+            for (const auto& [key, value] : messages)
+                FS_TRY_STATUS(send(address_.target, key ? BytesView(*key) : BytesView(),
+                                   value ? BytesView(*value) : BytesView()));
+            progress.marks[kOffsets] += messages.size();
         }
         // So even a reader of all that is uncommitted sees no progress ahead of its rows.
         FS_TRY_STATUS(outcome(rd_kafka_flush(producer_->get(), kCommitPatienceMs)));
@@ -406,6 +405,7 @@ private:
         }
     }
 
+    OutputLayout layout_;
     BrokerAddress address_;
     std::string progressTopic_;
     std::optional<TopicClient> reader_;
@@ -417,9 +417,9 @@ private:
 
 }  // namespace
 
-std::unique_ptr<Store> kafkaStore(BrokerAddress address)
+std::unique_ptr<Store> kafkaStore(BrokerAddress address, OutputLayout layout)
 {
-    return std::make_unique<KafkaStore>(std::move(address));
+    return std::make_unique<KafkaStore>(std::move(address), std::move(layout));
 }
 
 }  // namespace foreshard

@@ -9,6 +9,6 @@
 namespace foreshard {
 
 // Opens nothing yet. REQUIRES: `address` is from withSettingsFile().
-std::unique_ptr<Store> kafkaStore(BrokerAddress address);
+std::unique_ptr<Store> kafkaStore(BrokerAddress address, OutputLayout layout);
 
 }  // namespace foreshard

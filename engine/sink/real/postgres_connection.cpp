@@ -63,11 +63,14 @@ public:
 
     SqlDialect dialect() const override
     {
-        return {{"bigint", "double precision", "text", "timestamptz"},
+        return {{"bigint", "double precision", "text", "timestamptz", "numeric", "boolean", "date",
+                 "text"},
                 true,
                 2000,
                 63,
-                {"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"}};
+                {"tableoid", "xmin", "cmin", "xmax", "cmax", "ctid"},
+                "ctid",
+                true};
     }
 
     Status connect() override

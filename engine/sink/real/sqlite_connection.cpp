@@ -25,7 +25,10 @@ class SqliteConnection final : public SqlConnection {
 public:
     explicit SqliteConnection(std::string path) : path_(std::move(path)) {}
 
-    SqlDialect dialect() const override { return {{"INTEGER", "REAL", "TEXT", "TEXT"}}; }
+    SqlDialect dialect() const override
+    {
+        return {{"INTEGER", "REAL", "TEXT", "TEXT", "NUMERIC", "INTEGER", "TEXT", "TEXT"}};
+    }
 
     Status connect() override
     {

@@ -176,7 +176,7 @@ Result<std::unique_ptr<Store>> makeStore(const SinkUri& uri, const OutputLayout&
     }
     FS_TRY(BrokerAddress address, brokerOf(uri));
     FS_TRY(address, withSettingsFile(std::move(address)));
-    return uri.kind == Kind::kKafka ? kafkaStore(std::move(address))
+    return uri.kind == Kind::kKafka ? kafkaStore(std::move(address), layout)
                                     : natsStore(std::move(address));
 }
 
@@ -191,15 +191,16 @@ Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env
 }
 
 Result<std::unique_ptr<SinkTarget>> openTargets(const std::vector<SinkUri>& uris,
-                                                const StreamDescription& description,
+                                                const std::vector<StreamDescription>& descriptions,
                                                 const LogSink& log, Env& env,
                                                 const SinkTarget::Events& events)
 {
-    std::vector<std::unique_ptr<SinkTarget>> targets;
-    for (const SinkUri& uri : uris) {
-        FS_TRY(targets.emplace_back(), openTarget({uri, description, log}, env, events));
+    TargetsByOutput targets;
+    for (std::size_t i = 0; i < uris.size(); ++i) {
+        FS_TRY(targets[descriptions[i].layout.output].emplace_back(),
+               openTarget({uris[i], descriptions[i], log}, env, events));
     }
-    return fanOut(std::move(targets));
+    return fanOutByOutput(std::move(targets));
 }
 
 }  // namespace foreshard

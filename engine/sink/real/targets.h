@@ -34,7 +34,7 @@ Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env
                                                SinkTarget::Events events);
 // The same for several sinks, as one target. REQUIRES: at least one.
 Result<std::unique_ptr<SinkTarget>> openTargets(const std::vector<SinkUri>& uris,
-                                                const StreamDescription& description,
+                                                const std::vector<StreamDescription>& descriptions,
                                                 const LogSink& log, Env& env,
                                                 const SinkTarget::Events& events);
 

@@ -1,0 +1,137 @@
+#include "app/host/pipeline_options.h"
+
+#include "app/sql/flag_query.h"
+#include "engine/format/field_values.h"
+#include "engine/lookup/lookup_tables.h"
+#include "engine/model/job.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/table/plan_schema.h"
+#include "engine/pipeline/table/stored_plan.h"
+
+#include <fstream>
+#include <utility>
+
+namespace foreshard {
+namespace {
+
+Status checkFlagsBesideSql(const RunWords& words)
+{
+    const struct {
+        bool absent;
+        std::string flag;
+        const char* instead;
+    } flags[] = {
+        {words.scenario.empty(), "scenario", "CREATE TABLE"},
+        {words.source.empty() && words.moreSources.empty(), "source", "CREATE TABLE"},
+        {words.key.empty(), "key", "GROUP BY"},
+        {words.time.empty(), "time", "WATERMARK FOR"},
+        {words.type.empty(), "type", "a column"},
+        {words.value.empty(), "value", "SELECT"},
+        {words.aggregates.empty(), "agg", "SELECT"},
+        {words.lets.empty(), "let", "SELECT"},
+        {words.operators.empty(), "operator", "SELECT"},
+        {words.where.empty(), "where", "WHERE"},
+        {words.unnest.empty(), "unnest", "UNNEST"},
+        {words.pattern.empty(), "pattern", "a table option"},
+        {words.envelope.empty(), "envelope", "a table option"},
+        {words.sourceOptions.empty(), "set", "a table option"},
+        {words.dialect.empty(), words.dialect.empty() ? "" : splitName(words.dialect[0]).first,
+         "a table option"},
+    };
+    for (const auto& [absent, flag, instead] : flags)
+        if (!absent)
+            return Error{
+                Errc::kInvalid,
+                "--" + flag
+                    + " conflicts with SQL: the statements define the job: remove the flag, and "
+                      "use "
+                    + instead};
+    return {};
+}
+
+Result<SqlJob> compileStatements(const RunWords& words)
+{
+    FS_TRY_STATUS(checkFlagsBesideSql(words));
+    FS_TRY(const std::string text, sqlTextOf(words));
+    return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, nullptr,
+                         words.sqlFolder);
+}
+
+Result<SqlJob> compileFlags(RunWords words)
+{
+    const std::vector<std::string> unnest = std::exchange(words.unnest, {});
+    const std::string envelope = std::exchange(words.envelope, {});
+    FS_TRY(StreamSchema flags, streamSchema(words));
+    flags.source = splitName(words.source).second;
+    FS_TRY(const std::string text, queryOfFlags(flags, unnest, envelope));
+    Result<SqlJob> job = compileSqlJob(text);
+    if (job.ok()) return job;
+    // A position in SQL that the user has not written would not help.
+    const std::string& message = job.error().message;
+    return Error{job.error().code,
+                 std::string(unnest.empty() ? "--envelope" : "--unnest")
+                     + " runs the flags as SQL: " + message.substr(message.find(' ') + 1)};
+}
+
+}  // namespace
+
+Result<std::string> sqlTextOf(const RunWords& words)
+{
+    constexpr std::size_t kSqlBytesMax = 1U << 20U;
+    if (!words.sql.empty()) return words.sql;
+    std::ifstream file(words.sqlFile, std::ios::binary);
+    std::string text(kSqlBytesMax + 1, '\0');
+    file.read(text.data(), std::ssize(text));
+    text.resize(static_cast<std::size_t>(file.gcount()));
+    if (file.eof() && !text.empty()) return std::string(withoutByteOrderMark(text));
+    const bool isStatement = words.sqlFile.find_first_of(";(") != std::string::npos;
+    if (isStatement)
+        return Error{Errc::kInvalid, "--sql takes the name of a file: pass SQL text with --query"};
+    return Error{
+        Errc::kInvalid,
+        "--sql " + words.sqlFile
+            + ": the file is missing, unreadable, empty or larger than 1 MiB: check its path"};
+}
+
+Result<SqlJob> pipelineOf(const RunWords& words)
+{
+    FS_TRY(SqlJob job, words.hasSql() ? compileStatements(words) : compileFlags(words));
+    job.schema.recordBytesMax = words.recordMax;
+    if (words.storedPlan.empty()) return job;
+    FS_TRY(const sql::Plan stored, sql::decodePlan(words.storedPlan));
+    const std::vector<NamedSource> unnamed(stored.sources.size());
+    job.schema.operators = sql::schemaOfPlan(stored, unnamed, jobOf(job.schema)->idleMs).operators;
+    return job;
+}
+
+Result<EngineHostOptions> pipelineOptions(RunWords words)
+{
+    FS_TRY(SqlJob job, pipelineOf(words));
+    words.source = job.sources.front();
+    words.moreSources.assign(job.sources.begin() + 1, job.sources.end());
+    std::erase(words.sinks, SinkUri{}.uri);
+    words.sinks.insert(words.sinks.begin(), job.sinks.begin(), job.sinks.end());
+    FS_TRY(EngineHostOptions options, engineOptions(words, job.schema));
+    // The engine runs the stored plan, which has neither passwords nor current addresses.
+    std::map<std::string, sql::Options> tables;
+    for (const sql::LookupStep* lookup : sql::lookupsOf(job.plan))
+        tables[lookup->table] = lookup->options;
+    options.edge.openLookup = [tables](sql::LookupStep step) {
+        if (tables.contains(step.table)) step.options = tables.at(step.table);
+        return sql::openLookup(step);
+    };
+    return options;
+}
+
+Status probeLookups(const RunWords& words)
+{
+    if (!words.hasSql()) return {};
+    FS_TRY(SqlJob job, pipelineOf(words));
+    for (const sql::LookupStep* lookup : sql::lookupsOf(job.plan)) {
+        Status read = sql::probeLookup(*lookup);
+        if (!read.ok() && read.error().code != Errc::kUnavailable) return read;
+    }
+    return {};
+}
+
+}  // namespace foreshard

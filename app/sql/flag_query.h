@@ -1,0 +1,12 @@
+#pragma once
+// Writes the SQL for a job whose flags include --unnest or --envelope. Pure.
+#include "engine/base/result.h"
+#include "engine/model/record.h"
+
+namespace foreshard {
+
+// `flags` is the job without those two. kInvalid names a flag that SQL cannot express.
+Result<std::string> queryOfFlags(const StreamSchema& flags, const std::vector<std::string>& unnest,
+                                 const std::string& envelope);
+
+}  // namespace foreshard

@@ -1,0 +1,120 @@
+#include "app/sql/sql_job.h"
+
+#include "app/sql/column_inference.h"
+#include "engine/broker/feed_options.h"
+#include "engine/env/real/environment.h"
+#include "engine/format/dialect.h"
+#include "engine/lookup/lookup_tables.h"
+#include "engine/model/job.h"
+#include "engine/model/plain_text.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/table/output_rows.h"
+#include "engine/pipeline/table/plan_schema.h"
+#include "engine/pipeline/table/stored_plan.h"
+#include "engine/pipeline/table/table_options.h"
+#include "engine/sink/real/targets.h"
+
+namespace foreshard {
+namespace {
+
+Status expandVariables(std::string& value)
+{
+    for (std::size_t at = value.find("${"); value.find('}', at) != std::string::npos;) {
+        const std::string name = value.substr(at + 2, value.find('}', at) - at - 2);
+        const std::string_view content = environmentValue(name.c_str());
+        if (content.empty())
+            return Error{Errc::kInvalid, "the environment variable " + printable(name)
+                                             + " is not set: export it before starting the job"};
+        value.replace(at, name.size() + 3, content);
+        at = value.find("${", at + content.size());
+    }
+    return {};
+}
+
+// Where the option's value names a file; npos if it does not.
+std::size_t pathStart(const std::string& name, const std::string& value)
+{
+    if (name == "path" || name == "settings") return 0;
+    for (const BytesView scheme : {"csv:", "json:", "jsonl:", "lines:", "sqlite:"})
+        if (name == "uri" && value.starts_with(scheme)) return scheme.size();
+    return std::string::npos;
+}
+
+Result<sql::Options> resolvedOptions(sql::Options options, const std::string& folder)
+{
+    for (auto& [name, value] : options) {
+        FS_TRY_STATUS(expandVariables(value));
+        const std::size_t at = pathStart(name, value);
+        if (!folder.empty() && at < value.size() && value[at] != '/' && value.substr(at) != "-")
+            value.insert(at, folder + '/');
+    }
+    return options;
+}
+
+Status checkTableOptions(const sql::Options& options, sql::TableUse use)
+{
+    if (use == sql::TableUse::kLookup) return sql::checkLookupOptions(options);
+    if (use == sql::TableUse::kSink) {
+        FS_TRY(const std::string sink, sql::sinkOfTable(options));
+        FS_TRY_STATUS(resolveSinkUri(sink));
+        return {};
+    }
+    StreamSchema schema;
+    FS_TRY(schema.sources.emplace_back(), sql::sourceOfTable(options));
+    const std::string& text = schema.sources.front().uri;
+    if (isBrokerUri(text)) FS_TRY_STATUS(parseFeedOptions(text));
+    FS_TRY(const SourceUri uri, parseSourceUri(text));
+    FS_TRY(const Dialect dialect, dialectOf(schema));
+    return checkDialect(dialect, uri.format);
+}
+
+Result<SqlJob> jobOfPlan(sql::Plan plan)
+{
+    SqlJob job;
+    std::vector<NamedSource> sources;
+    std::int64_t idleMs = 0;
+    for (const sql::SourceTable& table : plan.sources) {
+        FS_TRY(sources.emplace_back(), sql::sourceOfTable(table.options));
+        job.sources.push_back(sources.back().uri);
+        sources.back().uri = withoutSecrets(job.sources.back());
+        FS_TRY(const std::int64_t ownIdleMs, sql::idleOfTable(table.options));
+        idleMs = std::max(idleMs, ownIdleMs);
+    }
+    if (sources.empty()) return Error{Errc::kInvalid, "the job reads no table: add a FROM clause"};
+    for (const sql::Output& output : plan.outputs) {
+        if (output.materialized || !sql::goesToSink(output)) continue;
+        FS_TRY(std::string sink, sql::sinkOfTable(output.options, output.name));
+        if (output.name.find_first_of("?&") != std::string::npos)
+            return Error{Errc::kInvalid, "the name of a sink table contains ? or &: rename it"};
+        sink += sink.find('?') == std::string::npos ? "?view=" : "&view=";
+        job.sinks.push_back(sink + output.name);
+    }
+    job.schema = sql::schemaOfPlan(sql::redactedPlan(plan), std::move(sources), idleMs);
+    FS_TRY_STATUS(jobOf(job.schema));
+    FS_TRY_STATUS(sql::planOf(job.schema));
+    job.plan = std::move(plan);
+    return job;
+}
+
+}  // namespace
+
+Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
+                             sql::TextPosition* errorAt, const std::string& folder)
+{
+    sql::CompileOptions compile{origin};
+    compile.checkTable = [&folder](const sql::Options& written, sql::TableUse use) -> Status {
+        FS_TRY(const sql::Options options, resolvedOptions(written, folder));
+        return checkTableOptions(options, use);
+    };
+    compile.inferColumns = [&folder](const sql::Options& written) -> Result<sql::Fields> {
+        FS_TRY(const sql::Options options, resolvedOptions(written, folder));
+        return inferTableColumns(options);
+    };
+    FS_TRY(sql::Plan plan, sql::compileSql(text, compile, errorAt));
+    for (sql::Options* options : sql::tableOptionsOf(plan)) {
+        FS_TRY(*options, resolvedOptions(*options, folder));
+    }
+    return jobOfPlan(std::move(plan)).during(origin);
+}
+
+}  // namespace foreshard

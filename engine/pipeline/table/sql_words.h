@@ -1,0 +1,21 @@
+#pragma once
+// Splits SQL into words without parsing it, to compare and redact a job's text. Pure.
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace foreshard::sql {
+
+// Names, numbers, quoted texts and single symbols, as views of `text`. Comments are left out,
+// except hints.
+std::vector<std::string_view> wordsOfSql(std::string_view text);
+
+std::string lowerCaseWord(std::string_view word);
+// Without the quotes around it, if it has any.
+std::string unquotedWord(std::string_view word);
+std::string quotedWord(std::string_view text, char quote);
+
+// Comments become spaces, so that every word keeps its line and column.
+std::string withoutComments(std::string_view text);
+
+}  // namespace foreshard::sql
