@@ -8,6 +8,8 @@
 #include "engine/format/readable.h"
 #include "engine/model/more_values.h"
 #include "engine/model/plain_text.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/steps/source_rows.h"
 
 namespace foreshard {
 namespace {
@@ -44,7 +46,7 @@ const char* reasonOf(const RejectedRow& row)
     return row.record.kind == RecordKind::kData ? "late" : rejectReasonName(row.record.reason);
 }
 
-std::string rowText(const RejectedRow& row)
+std::string rowText(const RejectedRow& row, const std::string& detail = {})
 {
     constexpr std::size_t kShownBytes = 400;
     std::string text = "offset " + std::to_string(row.record.offset);
@@ -52,15 +54,17 @@ std::string rowText(const RejectedRow& row)
         text += (row.lines > 1 ? ", lines " + std::to_string(row.line) + '-' : ", line ")
                 + std::to_string(row.line + row.lines - 1);
     if (!row.origin.empty()) text += " of " + printable(row.origin);
-    return text + ": " + reasonOf(row) + ": " + readable(lineOf(row.record), kShownBytes) + '\n';
+    return text + ": " + reasonOf(row) + ": " + readable(lineOf(row.record), kShownBytes) + '\n'
+           + (detail.empty() ? "" : "  " + printable(detail) + '\n');
 }
 
-std::string rowJson(const RejectedRow& row)
+std::string rowJson(const RejectedRow& row, const std::string& detail = {})
 {
     return "\n{\"offset\":" + std::to_string(row.record.offset)
            + ",\"origin\":" + jsonString(row.origin) + ",\"line\":" + std::to_string(row.line)
            + ",\"lines\":" + std::to_string(row.lines) + ",\"reason\":" + jsonString(reasonOf(row))
-           + ",\"text\":" + jsonString(lineOf(row.record)) + '}';
+           + ",\"text\":" + jsonString(lineOf(row.record))
+           + (detail.empty() ? "" : ",\"detail\":" + jsonString(detail)) + '}';
 }
 
 std::string countsJson(const Counts& counts)
@@ -108,6 +112,11 @@ Status list(const Flags& flags)
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
     if (flags.late) return listLate(flags, archive, schema);
+    FS_TRY(const auto plan, sql::planOf(schema));
+    sql::SourceRows tables;
+    if (plan) {
+        FS_TRY(tables, sql::SourceRows::make(*plan, schema));
+    }
     Counts counts;
     std::uint64_t rows = 0;
     std::uint64_t retried = 0;
@@ -117,7 +126,9 @@ Status list(const Flags& flags)
         if (!row.rowStart || flags.words.reason.value_or(reason) != reason) return {};
         ++(row.retriedAt ? retried : counts[reason]);
         if (row.retriedAt || ++rows > flags.limit) return {};
-        return print(flags.json ? (rows > 1 ? "," : "") + rowJson(row) : rowText(row));
+        const std::string detail = plan ? tables.explain(row.record, row.header) : "";
+        return print(flags.json ? (rows > 1 ? "," : "") + rowJson(row, detail)
+                                : rowText(row, detail));
     }));
     if (flags.json)
         return print("],\n\"by_reason\":" + countsJson(counts)

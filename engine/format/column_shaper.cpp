@@ -1,7 +1,7 @@
 #include "engine/format/column_shaper.h"
 
 #include "engine/format/field_values.h"
-#include "engine/format/short_numbers.h"
+#include "engine/format/short_times.h"
 #include "engine/format/utf8.h"
 #include "engine/model/plain_text.h"
 #include "engine/wire/little_endian.h"
@@ -83,7 +83,7 @@ void ColumnShaper::shape(const RowRun& run, ParsedBatch& out)
 
     if (plan_.key.size() == 1)
         readKeys(target);
-    else
+    else if (!plan_.key.empty())
         joinKeys(target);
     if (!timesFirst) readTimes(target);
     readTexts(plan_.type, UINT8_MAX, out.records.types, target);
@@ -165,9 +165,10 @@ void ColumnShaper::readTimes(const Target& target)
     std::int64_t* const streamTimes = timed ? target.cellsOf(records.streamTimes) : nullptr;
     const bool usualForms = plan_.forms.hasPlainTimes();
     std::int64_t plainMinute = kNoTime;
-    forFastRows(target.paths, [=, &plainMinute, &forms = plan_.forms](std::size_t row) {
+    ShortTimes usual;
+    forFastRows(target.paths, [=, &usual, &plainMinute, &forms = plan_.forms](std::size_t row) {
         std::int64_t ms = 0;
-        if (!usualForms || !readShortEpoch(from[row], ms)) {
+        if (!usualForms || !usual.read(from[row], ms)) {
             const auto time = isNull(from[row]) ? std::nullopt : forms.time(from[row]);
             if (!time) return false;
             ms = *time;
@@ -217,8 +218,9 @@ void ColumnShaper::readTexts(std::size_t place, std::size_t bytesMax, SparseColu
     if (place == ColumnPlan::kAbsent) return;
     const BytesView* const from = columns_[place].data();
     BytesView* const texts = target.cellsOf(to);
+    const bool emptyIsNull = !plan_.key.empty();
     forFastRows(target.paths, [=](std::size_t row) {
-        texts[row] = from[row].empty() ? kNullText : from[row];
+        texts[row] = emptyIsNull && from[row].empty() ? kNullText : from[row];
         return from[row].size() <= bytesMax;
     });
 }

@@ -43,7 +43,7 @@ struct ColumnPlan {
     std::vector<TimeCopy> timeCopies;
     std::vector<Step> lets;
     std::optional<Step> where;
-    std::vector<std::size_t> key, numbers, texts;
+    std::vector<std::size_t> key, numbers, texts;  // a SQL table has only texts
     std::size_t time = kAbsent;
     std::size_t type = kAbsent;
     TimeUse timeUse = TimeUse::kNone;
@@ -54,7 +54,7 @@ struct ColumnPlan {
 
 class ColumnShaper {
 public:
-    // REQUIRES: plan.forms.hasPlainNumbers().
+    // REQUIRES: plan.forms.hasPlainNumbers(), if the plan has numbers or expressions.
     explicit ColumnShaper(ColumnPlan plan);
 
     // The fields that the format must extract, and a column for each of them.

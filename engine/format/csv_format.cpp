@@ -248,6 +248,9 @@ Result<std::size_t> CsvFormat::findValue(const std::string& wanted,
 {
     const bool essential = std::ranges::count(keyFields_, wanted) > 0 || wanted == schema_.timeField
                            || wanted == schema_.valueField || wanted == schema_.typeField;
+    if (values_.isTableField(wanted, TableFields::Kind::kEnvelope)
+        && columnsNamed(wanted, names).empty())
+        return kAbsentCsvField;
     if (dialect_.unionByName && !essential && columnsNamed(wanted, names).empty()) {
         placeField(missing_, wanted);
         return kAbsentCsvField;
@@ -263,7 +266,9 @@ Status CsvFormat::findValues(const std::vector<std::string>& names)
     ofKey_.clear();
     for (std::size_t i = 0; i < values_.count(); ++i) {
         FS_TRY(valueColumns_.emplace_back(), findValue(values_.name(i), names));
-        ofKey_.push_back(values_.shapes() && std::ranges::count(keyFields_, values_.name(i)) > 0);
+        ofKey_.push_back(
+            values_.isTable()
+            || (values_.shapes() && std::ranges::count(keyFields_, values_.name(i)) > 0));
     }
     inputColumns_.clear();
     for (std::size_t i = 0; shaper_ && i < shaper_->inputNames().size(); ++i) {
@@ -387,7 +392,7 @@ RejectReason CsvFormat::parse(BytesView raw, RecordView& record, ParsedBatch& ou
     if (const RejectReason reason = syntax_.split(line, fields_); reason != RejectReason::kNone)
         return reason;
     const auto isBare = [](const CsvField& field) { return !field.quoted && field.text.empty(); };
-    if (dialect_.detectsLayout && std::ranges::all_of(fields_, isBare))
+    if (dialect_.detectsLayout && !values_.isTable() && std::ranges::all_of(fields_, isBare))
         return RejectReason::kBlankLine;
     if (fields_.size() < columns_) return RejectReason::kTooFewFields;
     const bool emptyOne = fields_.size() == columns_ + 1 && !fields_.back().quoted

@@ -157,6 +157,7 @@ Result<DetectedForms> detectCsv(const StreamSchema& schema, std::size_t source, 
     if (dialect.timeFormats.empty() && std::ranges::count(columns, own.timeField) > 0)
         detectDates(sampleOf(rows, *header, dialect, {own.timeField}), found);
     std::erase_if(columns, [&](const std::string& name) {
+        if (fields.isTable()) return !fields.isTableField(name, TableFields::Kind::kNumber);
         const auto isIn = [&name](const auto& list) { return std::ranges::count(list, name) > 0; };
         return !isIn(job.fields.numbers)
                && (isIn(job.fields.texts) || isIn(keyFieldsOf(own)) || name == own.timeField

@@ -151,11 +151,16 @@ struct NameKey {
 class NamePattern {
 public:
     NamePattern() = default;
-    explicit NamePattern(const std::string& name)
+    NamePattern(const std::string& name, bool anyCase)
     {
         if (name.size() >= sizeof bytes_ || name.find_first_of("\"\\") != std::string::npos) return;
         std::memcpy(bytes_.data(), (name + '"').data(), name.size() + 1);
         std::memset(mask_.data(), 0xFF, name.size() + 1);
+        for (std::size_t i = 0; anyCase && i < name.size(); ++i) {
+            const Word caseBit = name[i] >= 'a' && name[i] <= 'z' ? Word{0x20} << i % 8 * 8 : 0;
+            bytes_[i / 8] &= ~caseBit;
+            mask_[i / 8] &= ~caseBit;
+        }
     }
     bool matches(const char* at) const
     {
@@ -193,10 +198,11 @@ struct PathNode {
         const auto item = items.find(index);
         return item == items.end() ? nullptr : item->second;
     }
-    void setMembers(const std::map<std::string, PathNode*>& byName);
+    void setMembers(const std::map<std::string, PathNode*>& byName, bool anyCase);
 
     std::size_t column = kNoColumn;
     std::uint64_t seenInRow = 0;  // serial number of the last row that had this field
+    bool verbatim = false;
     unsigned hashBits = 0;
     std::vector<Member> members;  // linear probing, with spare slots instead of wrapping around
     std::map<std::size_t, PathNode*> items;
@@ -204,7 +210,7 @@ struct PathNode {
     std::array<const Member*, 256> guesses{};
 };
 
-void PathNode::setMembers(const std::map<std::string, PathNode*>& byName)
+void PathNode::setMembers(const std::map<std::string, PathNode*>& byName, bool anyCase)
 {
     if (byName.empty()) return;
     hashBits = static_cast<unsigned>(std::bit_width(byName.size())) + 2;
@@ -216,9 +222,10 @@ void PathNode::setMembers(const std::map<std::string, PathNode*>& byName)
         std::size_t slot = key.hash(hashBits);
         while (members[slot].node != nullptr)
             ++slot;
-        members[slot] = {NamePattern(name), key, name, node};
+        members[slot] = {NamePattern(name, anyCase), key, name, node};
         guesses[static_cast<unsigned char>(padded.front())] = &members[slot];
     }
+    if (anyCase) std::copy(&guesses['a'], &guesses['z'] + 1, &guesses['A']);
 }
 
 // The n of "[n]", spelled as JsonScan spells it.
@@ -235,16 +242,16 @@ std::optional<std::size_t> itemIndex(BytesView step)
 // longer path that it is a prefix of: "a.b" is reached through "a" and as one member of the root.
 class PathGraph {
 public:
-    explicit PathGraph(const std::vector<std::string>& paths)
+    PathGraph(const std::vector<std::string>& paths, const JsonRules& rules) : anyCase_(rules.table)
     {
         for (std::size_t column = 0; column < paths.size(); ++column)
-            add(paths[column], column);
+            add(paths[column], column, rules.isVerbatim(column));
         std::map<std::string, PathNode*> all;
         for (auto& [path, node] : nodes_) {
             link(path, node);
             all[path] = &node;
         }
-        root_.setMembers(all);
+        root_.setMembers(all, anyCase_);
     }
     PathGraph(const PathGraph&) = delete;
     PathGraph& operator=(const PathGraph&) = delete;
@@ -260,8 +267,9 @@ public:
     }
 
 private:
-    void add(const std::string& path, std::size_t column)
+    void add(std::string path, std::size_t column, bool verbatim)
     {
+        if (anyCase_) std::ranges::transform(path, path.begin(), JsonRules::folded);
         if (path.empty()) return;
         for (std::size_t end = 0; end < path.size(); ++end) {
             if (path[end] == '.' || path[end] == '[') nodes_.try_emplace(path.substr(0, end));
@@ -269,6 +277,7 @@ private:
         PathNode& node = nodes_[path];
         if (node.column == kNoColumn) {
             node.column = column;
+            node.verbatim = verbatim;
         } else {
             repeats_.emplace_back(node.column, column);
         }
@@ -282,9 +291,10 @@ private:
             if (step.starts_with('.')) byName[step.substr(1)] = &longer->second;
             if (const auto index = itemIndex(step)) node.items[*index] = &longer->second;
         }
-        node.setMembers(byName);
+        node.setMembers(byName, anyCase_);
     }
 
+    bool anyCase_;
     PathNode root_;
     PathNode unwanted_;
     std::map<std::string, PathNode> nodes_;
@@ -308,7 +318,10 @@ public:
         ByteArena* arena = nullptr;
     };
 
-    explicit Reader(const std::vector<std::string>& paths) : graph_(paths) {}
+    Reader(const std::vector<std::string>& paths, const JsonRules& rules)
+        : graph_(paths, rules), table_(rules.table)
+    {
+    }
     void read(const Block& block);
 
 private:
@@ -321,12 +334,15 @@ private:
     Token readObject(Token token, const PathNode& node, std::size_t depth);
     Token readArray(Token token, const PathNode& node, std::size_t depth);
     Token readValue(const char* text, Token token, PathNode* node, std::size_t depth);
-    Token readField(const char* text, Token token, PathNode& node);
+    Token readField(const char* text, Token token, PathNode& node, std::size_t depth);
+    Token readAsWritten(Token token, const PathNode& node, std::size_t depth);
     std::optional<PathNode*> findMember(const PathNode& node, BytesView name);
     bool decode(BytesView& body);
     void markSlow(std::size_t row);
 
     PathGraph graph_;
+    bool table_;
+    Bytes folded_;  // the last name that was looked up, with padding
     std::unique_ptr<simdjson::internal::dom_parser_implementation> parser_;
     Bytes padded_;   // copy of a chunk that has too few readable bytes after it
     Bytes decoded_;  // the last string that had escapes, with padding
@@ -467,7 +483,7 @@ JsonColumns::Reader::Token JsonColumns::Reader::readArray(Token token, const Pat
 [[gnu::always_inline]] inline JsonColumns::Reader::Token JsonColumns::Reader::readValue(
     const char* text, Token token, PathNode* node, std::size_t depth)
 {
-    if (node != nullptr && node->column != kNoColumn) return readField(text, token, *node);
+    if (node != nullptr && node->column != kNoColumn) return readField(text, token, *node, depth);
     const char* const at = text + token[0];
     if (*at == '"') return token + 1;
     if (*at != '{' && *at != '[') {
@@ -484,13 +500,13 @@ JsonColumns::Reader::Token JsonColumns::Reader::readArray(Token token, const Pat
 }
 
 [[gnu::always_inline]] inline JsonColumns::Reader::Token JsonColumns::Reader::readField(
-    const char* text, Token token, PathNode& node)
+    const char* text, Token token, PathNode& node, std::size_t depth)
 {
     if (std::exchange(node.seenInRow, rowSerial_) == rowSerial_) return nullptr;
     const char* const at = text + token[0];
     const char* const next = text + token[1];
     BytesView& field = block_.columns[node.column][row_];
-    if (*at == '"') {
+    if (*at == '"' && !node.verbatim) {
         BytesView body = stringBody(at, next);
         if (hasBackslash(body)) {
             if (!decode(body)) return nullptr;
@@ -501,9 +517,21 @@ JsonColumns::Reader::Token JsonColumns::Reader::readArray(Token token, const Pat
     } else if (const char* const end = isShortInteger(at, next) ? next : numberEnd(at, next)) {
         field = {chunk_ + token[0], static_cast<std::size_t>(end - at)};
     } else if (tokenText(at, next) != "null") {
-        return nullptr;
+        return table_ && depth < kDepthMax ? readAsWritten(token, node, depth) : nullptr;
     }
     return token + 1;
+}
+
+[[gnu::noinline]] JsonColumns::Reader::Token JsonColumns::Reader::readAsWritten(
+    Token token, const PathNode& node, std::size_t depth)
+{
+    const char* const at = text_ + *token;
+    const Token end = *at == '{'   ? readObject(token + 1, node, depth + 1)
+                      : *at == '[' ? readArray(token + 1, node, depth + 1)
+                                   : readValue(text_, token, nullptr, depth);
+    if (end == nullptr || end[-1] == lastBrace_) return nullptr;
+    block_.columns[node.column][row_] = {chunk_ + *token, tokenText(at, text_ + *end).size()};
+    return end;
 }
 
 // Null if the member is not wanted; no value if its name cannot be decoded.
@@ -511,7 +539,10 @@ JsonColumns::Reader::Token JsonColumns::Reader::readArray(Token token, const Pat
                                                                            BytesView name)
 {
     if (hasBackslash(name) && !decode(name)) return std::nullopt;
-    return node.findMember(name);
+    if (!table_) return node.findMember(name);
+    if (folded_.size() < name.size() + kPadding) folded_.resize(name.size() + kPadding);
+    std::ranges::transform(name, folded_.begin(), JsonRules::folded);
+    return node.findMember({folded_.data(), name.size()});
 }
 
 // Replaces the body of a string in text_ with its decoded text, which is valid until the next call.
@@ -534,8 +565,11 @@ void JsonColumns::Reader::markSlow(std::size_t row)
         column[row] = kNullText;
 }
 
-JsonColumns::JsonColumns(std::vector<std::string> paths) : paths_(std::move(paths)) {}
-JsonColumns::JsonColumns(const JsonColumns& other) : paths_(other.paths_) {}
+JsonColumns::JsonColumns(std::vector<std::string> paths, JsonRules rules)
+    : paths_(std::move(paths)), rules_(std::move(rules))
+{
+}
+JsonColumns::JsonColumns(const JsonColumns& other) : paths_(other.paths_), rules_(other.rules_) {}
 JsonColumns::JsonColumns(JsonColumns&& other) noexcept = default;
 JsonColumns& JsonColumns::operator=(const JsonColumns& other) { return *this = JsonColumns(other); }
 JsonColumns& JsonColumns::operator=(JsonColumns&& other) noexcept = default;
@@ -548,7 +582,7 @@ void JsonColumns::read(std::span<const BytesView> rows, std::size_t readableAfte
     for (TextColumn& column : columns)
         column.assign(rows.size(), kNullText);
     if (rows.empty()) return;
-    if (!reader_) reader_ = std::make_unique<Reader>(paths_);
+    if (!reader_) reader_ = std::make_unique<Reader>(paths_, rules_);
     const char* const readableEnd = endOf(rows.back()) + std::min(readableAfter, kPadding);
     reader_->read({rows, readableEnd, paths, columns, &arena});
 }

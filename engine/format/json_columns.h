@@ -3,6 +3,7 @@
 // a row is either read as JsonScan would read it, or left to the row parser. Pure.
 #include "engine/base/byte_arena.h"
 #include "engine/base/bytes.h"
+#include "engine/format/json_scan.h"
 #include "engine/model/text_column.h"
 
 #include <cstddef>
@@ -17,7 +18,7 @@ namespace foreshard {
 class JsonColumns {
 public:
     // Paths as in JsonScan. The column of an empty path is all NULL; a path may be listed twice.
-    explicit JsonColumns(std::vector<std::string> paths);
+    explicit JsonColumns(std::vector<std::string> paths, JsonRules rules = {});
     JsonColumns(const JsonColumns& other);
     JsonColumns(JsonColumns&& other) noexcept;
     JsonColumns& operator=(const JsonColumns& other);
@@ -39,6 +40,7 @@ private:
     class Reader;
 
     std::vector<std::string> paths_;
+    JsonRules rules_;
     std::unique_ptr<Reader> reader_;  // created by the first read()
 };
 

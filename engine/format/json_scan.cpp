@@ -2,6 +2,7 @@
 
 #include "engine/format/field_values.h"
 
+#include <algorithm>
 #include <bit>
 #include <cstring>
 #include <utility>
@@ -137,8 +138,9 @@ const char* quoteOrEscape(const char* at, const char* end)
     return at;
 }
 
-void keep(JsonScan::Captured& one, JsonScan::Found found, BytesView text)
+void keep(JsonScan::Captured& one, JsonScan::Found found, BytesView text, bool verbatim)
 {
+    if (verbatim && found == JsonScan::Found::kText) text = {text.data() - 1, text.size() + 2};
     one.twice = one.found != JsonScan::Found::kNothing;
     one.found = found;
     one.text = text;
@@ -147,11 +149,24 @@ void keep(JsonScan::Captured& one, JsonScan::Found found, BytesView text)
 
 }  // namespace
 
-JsonScan::JsonScan(std::vector<std::string> paths)
-    : paths_(std::move(paths)), captured_(paths_.size())
+JsonScan::JsonScan(std::vector<std::string> paths, JsonRules rules)
+    : paths_(std::move(paths)), rules_(std::move(rules)), captured_(paths_.size())
 {
     for (const std::string& path : paths_)
         indexed_ = indexed_ || path.find('[') != std::string::npos;
+}
+
+inline bool JsonScan::claims(std::size_t path, BytesView name)
+{
+    if (paths_[path].size() != name.size() || name.empty()) return false;
+    const bool exact = paths_[path] == name;
+    if (!rules_.table) return exact;
+    if (!exact && !std::ranges::equal(paths_[path], name, {}, JsonRules::folded, JsonRules::folded))
+        return false;
+    Captured& one = captured_[path];
+    if (one.found != Found::kNothing && one.exactName && !exact) return false;
+    if (std::exchange(one.exactName, exact) != exact) one.found = Found::kNothing;
+    return true;
 }
 
 void JsonScan::reset()
@@ -205,7 +220,7 @@ bool JsonScan::readPlain()
         if (!readPlainString(value)) found = readLiteral(value);
         if (found == Found::kNothing) return false;
         for (std::size_t i = 0; i < paths_.size(); ++i) {
-            if (paths_[i] == name && !name.empty()) keep(captured_[i], found, value);
+            if (claims(i, name)) keep(captured_[i], found, value, rules_.isVerbatim(i));
         }
         skipBlanks();
     } while (accept(','));
@@ -254,7 +269,7 @@ void JsonScan::close()
     arrays_ -= levels_.back().array && !indexed_ ? 1U : 0U;
     const std::size_t begin = levels_.back().begin;
     for (std::size_t i = 0; arrays_ == 0 && !path_.empty() && i < paths_.size(); ++i)
-        if (paths_[i] == path_) captured_[i].text = text_.substr(begin, at_ - begin);
+        if (claims(i, path_)) captured_[i].text = text_.substr(begin, at_ - begin);
     levels_.pop_back();
     expect_ = Expect::kNext;
 }
@@ -357,10 +372,10 @@ bool JsonScan::capture(Found found, BytesView text, bool escaped)
 {
     if (arrays_ > 0) return true;
     for (std::size_t i = 0; i < paths_.size(); ++i) {
-        if (paths_[i].empty() || paths_[i] != path_) continue;
+        if (!claims(i, path_)) continue;
         Captured& one = captured_[i];
-        keep(one, found, text);
-        if (!escaped) continue;
+        keep(one, found, text, rules_.isVerbatim(i));
+        if (!escaped || rules_.isVerbatim(i)) continue;
         one.storage.clear();
         if (!appendDecoded(one.storage, text)) return false;
         one.text = one.storage;

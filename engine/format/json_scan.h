@@ -12,6 +12,17 @@
 
 namespace foreshard {
 
+// How the fields of a SQL table are read.
+struct JsonRules {
+    // Names match in any ASCII letter case, but the exact spelling has priority. JsonColumns also
+    // reads booleans, objects and arrays.
+    bool table = false;
+    std::vector<bool> verbatim = {};  // by path: a string keeps its quotes and escapes
+
+    bool isVerbatim(std::size_t path) const { return path < verbatim.size() && verbatim[path]; }
+    static char folded(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c; }
+};
+
 class JsonScan {
 public:
     enum class Found : std::uint8_t {
@@ -27,11 +38,12 @@ public:
         bool decoded = false;  // `text` lies here until the next line; else it is part of the line
         BytesView text;        // of a number: its literal. Means nothing with kNothing and kNull
         std::string storage;
+        bool exactName = false;
         bool isPlain() const { return found == Found::kText || found == Found::kNumber; }
     };
 
     // Dotted, with [0] for the first item of an array; an empty one is not looked for.
-    explicit JsonScan(std::vector<std::string> paths);
+    explicit JsonScan(std::vector<std::string> paths, JsonRules rules = {});
 
     // False: the line is no JSON object, or what was asked for is text that cannot be read.
     bool read(BytesView line);
@@ -51,6 +63,8 @@ private:
         kNext  // a comma, or the end
     };
 
+    // Whether the member `name` supplies this path. An exact name replaces an inexact one.
+    bool claims(std::size_t path, BytesView name);
     void reset();
     bool readPlain();
     bool readPlainString(BytesView& text);
@@ -67,6 +81,7 @@ private:
     bool capture(Found found, BytesView text, bool escaped = false);
 
     std::vector<std::string> paths_;
+    JsonRules rules_;
     std::vector<Captured> captured_;
     BytesView text_;
     std::size_t at_ = 0;

@@ -95,11 +95,13 @@ public:
         : items_(items),
           hasTime_(!schema.timeField.empty()),
           values_(std::move(values)),
-          scan_(paths(schema, values_)),
+          scan_(paths(schema, values_), rules(kValue)),
           seen_(std::make_shared<ValuesSeen>(values_.count())),
           shaper_(items ? std::nullopt : values_.columnShaper(schema, EmptyFields::kMissing)),
-          columns_(shaper_ ? shaper_->inputNames() : std::vector<std::string>{})
+          columns_(shaper_ ? shaper_->inputNames() : std::vector<std::string>{}, rules(0))
     {
+        for (std::size_t i = 0; i < values_.count(); ++i)
+            seen_->each[i] = values_.isTableField(values_.name(i), TableFields::Kind::kEnvelope);
     }
 
     RowEnd findEnd(BytesView pending, ScanState& state, Beyond beyond) const override
@@ -135,6 +137,15 @@ private:
         for (std::size_t i = 0; i < values.count(); ++i)
             paths.push_back(values.name(i));
         return paths;
+    }
+    // `first` is the path of the first value.
+    JsonRules rules(std::size_t first) const
+    {
+        JsonRules made{values_.isTable(), std::vector<bool>(first)};
+        for (std::size_t i = 0; i < values_.count(); ++i)
+            made.verbatim.push_back(
+                values_.isTableField(values_.name(i), TableFields::Kind::kJson));
+        return made;
     }
     RejectReason readPlainValue(double& value) const;
     std::optional<BytesView> valueText(std::size_t i) const;

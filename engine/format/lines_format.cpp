@@ -1,6 +1,7 @@
 // Free text lines. With a pattern (RE2, found anywhere in the line, bytes taken as Latin-1 so that
 // any byte may come) the named groups are the fields; without one the whole line, its end left
 // off, is the key and the value is 1. A value "-" counts as 0: Apache's logs write no bytes so.
+#include "engine/format/csv_header.h"
 #include "engine/format/field_values.h"
 #include "engine/format/nearest_name.h"
 #include "engine/format/record_format.h"
@@ -208,13 +209,15 @@ Result<Pattern> compile(const std::string& text)
     return Pattern(std::move(pattern));
 }
 
-Result<int> findGroup(const re2::RE2& pattern, const std::string& wanted)
+Result<int> findGroup(const re2::RE2& pattern, const std::string& wanted, bool anyCase)
 {
     const auto& groups = pattern.NamedCapturingGroups();
     if (const auto found = groups.find(wanted); found != groups.end()) return found->second;
     std::vector<std::string> names;
     for (const auto& [name, number] : groups)
         names.push_back(name);
+    if (const auto similar = columnsNamed(wanted, names); anyCase && similar.size() == 1)
+        return groups.at(names[similar.front()]);
     return Error{Errc::kInvalid,
                  "group '" + wanted + "' not found: the pattern " + nameAdvice(wanted, names)
                      + (names.empty() ? ": write it as (?P<" + wanted + ">...)" : "")};
@@ -264,7 +267,7 @@ Result<std::unique_ptr<RecordFormat>> makeLinesFormat(const StreamSchema& schema
     for (const auto& [name, number] : fields) {
         const bool isKey = number == &groups.key;
         if (name->empty() && !isKey) continue;
-        FS_TRY(*number, findGroup(*pattern, name->empty() ? "key" : *name));
+        FS_TRY(*number, findGroup(*pattern, name->empty() ? "key" : *name, values.isTable()));
     }
     return Made(std::make_unique<LinesFormat>(std::move(pattern), start, std::move(groups),
                                               std::move(values)));

@@ -1,6 +1,7 @@
 #include "engine/format/row_shaper.h"
 
 #include "engine/format/field_values.h"
+#include "engine/format/table_fields.h"
 #include "engine/format/value_fields.h"
 #include "engine/model/job_rules.h"
 #include "engine/model/plain_text.h"
@@ -37,34 +38,51 @@ Result<RowShaper> RowShaper::make(const StreamSchema& schema, std::size_t source
     shaper.nullKeyIsEmpty_ =
         empty == EmptyFields::kEmptyText || std::ranges::any_of(job.operators, keepsNullKeys);
     FS_TRY_STATUS(shaper.addSteps(own, job.fields.derived));
-    const auto place = [&](const std::string& name) {
-        for (std::size_t i = 0; i < job.sources.size(); ++i) {
-            if (!name.starts_with(job.sources[i] + '.')) continue;
-            return i == source
-                       ? shaper.placeOf(name.substr(job.sources[i].size() + 1), shaper.lets_.size())
-                       : kAbsent;
-        }
-        return shaper.placeOf(name, shaper.lets_.size());
-    };
-    for (const std::string& name : keyFieldsOf(own))
-        shaper.key_.push_back(shaper.placeOf(name, shaper.lets_.size()));
-    if (!own.timeField.empty()) shaper.time_ = place(own.timeField);
+    if (const std::optional<TableFields> table = TableFields::of(schema, source))
+        shaper.placeTable(table->names, mayHaveEventTime(schema, source) ? own.timeField : "");
+    else
+        shaper.placeFields(job, own, source);
     std::vector<Step>& lets = shaper.lets_;
     if (shaper.time_ < lets.size()) lets[shaper.time_].forTime = true;
     for (auto let = lets.rbegin(); let != lets.rend(); ++let)
         for (const std::size_t used : let->places)
             if (let->forTime && used < lets.size()) lets[used].forTime = true;
-    if (!own.typeField.empty()) shaper.type_ = place(own.typeField);
-    for (const std::string& name : job.fields.numbers)
-        shaper.numbers_.push_back(place(name));
-    for (const std::string& name : job.fields.texts)
-        shaper.texts_.push_back(place(name));
-    shaper.required_ = job.fields.required && shaper.numbers_.front() != kAbsent;
     shaper.row_.resize(shaper.lets_.size() + shaper.inputs_.size());
     for (std::size_t i = 0; i < lets.size(); ++i)
         lets[i].kept = i == shaper.type_ || std::ranges::count(shaper.key_, i) > 0
                        || std::ranges::count(shaper.texts_, i) > 0;
     return shaper;
+}
+
+void RowShaper::placeFields(const Job& job, const StreamSchema& own, std::size_t source)
+{
+    const auto place = [&](const std::string& name) {
+        for (std::size_t i = 0; i < job.sources.size(); ++i) {
+            if (!name.starts_with(job.sources[i] + '.')) continue;
+            return i == source ? placeOf(name.substr(job.sources[i].size() + 1), lets_.size())
+                               : kAbsent;
+        }
+        return placeOf(name, lets_.size());
+    };
+    for (const std::string& name : keyFieldsOf(own))
+        key_.push_back(placeOf(name, lets_.size()));
+    if (!own.timeField.empty()) time_ = place(own.timeField);
+    if (!own.typeField.empty()) type_ = place(own.typeField);
+    for (const std::string& name : job.fields.numbers)
+        numbers_.push_back(place(name));
+    for (const std::string& name : job.fields.texts)
+        texts_.push_back(place(name));
+    required_ = job.fields.required && numbers_.front() != kAbsent;
+}
+
+void RowShaper::placeTable(const std::vector<std::string>& names, const std::string& timeField)
+{
+    for (const std::string& name : names)
+        texts_.push_back(placeOf(name, lets_.size()));
+    if (timeField.empty())
+        timeUse_ = TimeUse::kNone;
+    else
+        time_ = placeOf(timeField, lets_.size());
 }
 
 double RowShaper::keptBytesEstimate(double rowBytes) const
@@ -261,7 +279,7 @@ RejectReason RowShaper::shape(RecordView& record, ByteArena& arena)
         }
     }
     if (reason == kFine) reason = evaluateLets(false, arena);
-    if (reason == kFine) reason = readKey(record, arena);
+    if (reason == kFine && !key_.empty()) reason = readKey(record, arena);
     if (reason == kFine) reason = readEventTime(record);
     if (reason != kFine) return reason;
     if (at(type_)) record.type = *at(type_);
@@ -289,6 +307,13 @@ RejectReason RowShaper::readKey(RecordView& record, ByteArena& arena)
 
 RejectReason RowShaper::readValues(RecordView& record, ByteArena& arena)
 {
+    if (key_.empty()) {  // in a table, an empty text is not NULL
+        packed_.clear();
+        for (const std::size_t place : texts_)
+            packValue(packed_, at(place));
+        record.moreValues = arena.store(packed_);
+        return RejectReason::kNone;
+    }
     if (required_ && trimmed(at(numbers_.front()).value_or("")).empty())
         return RejectReason::kValueMissing;
     return readFields(record, arena, packed_, {numbers_.size(), texts_.size()}, [&](std::size_t i) {

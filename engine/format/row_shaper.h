@@ -58,6 +58,8 @@ private:
     };
     static constexpr std::size_t kAbsent = ColumnPlan::kAbsent;
 
+    void placeFields(const Job& job, const StreamSchema& own, std::size_t source);
+    void placeTable(const std::vector<std::string>& names, const std::string& timeField);
     Status addSteps(const StreamSchema& schema, const std::vector<std::string>& derived);
     Result<Expression> compile(const std::string& text) const;
     // In row_, for who comes behind so many lets.
@@ -86,7 +88,7 @@ private:
     std::vector<ColumnPlan::TimeCopy> timeCopies_;
     bool timeUnreadable_ = false;
     bool nullKeyIsEmpty_ = false;  // else the row is rejected
-    std::vector<std::size_t> key_, numbers_, texts_;
+    std::vector<std::size_t> key_, numbers_, texts_;  // a SQL table has only texts
     std::size_t time_ = kAbsent;
     std::size_t type_ = kAbsent;
     std::int64_t plainMinute_ = kNoTime;  // see FieldForms::repeatsAfter()

@@ -19,7 +19,8 @@ std::optional<ColumnShaper> ValueFields::columnShaper(const StreamSchema& schema
 {
     if (shaper_) {
         ColumnPlan plan = shaper_->columnPlan();
-        if (!plan.forms.hasPlainNumbers()) return std::nullopt;
+        const bool onlyTexts = plan.key.empty() && plan.lets.empty() && !plan.where;
+        if (!plan.forms.hasPlainNumbers() && !onlyTexts) return std::nullopt;
         return ColumnShaper(std::move(plan));
     }
     ColumnPlan plan;

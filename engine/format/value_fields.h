@@ -4,6 +4,7 @@
 #include "engine/format/field_values.h"
 #include "engine/format/parsed_batch.h"
 #include "engine/format/row_shaper.h"
+#include "engine/format/table_fields.h"
 #include "engine/model/aggregates.h"
 #include "engine/model/more_values.h"
 
@@ -47,6 +48,7 @@ public:
     static Result<ValueFields> of(const StreamSchema& schema, std::size_t source, EmptyFields empty)
     {
         ValueFields values;
+        values.table_ = TableFields::of(schema, source);
         if (RowShaper::isNeeded(schema)) {
             FS_TRY(values.shaper_, RowShaper::make(schema, source, empty));
             values.list_.texts = values.shaper_->inputs();
@@ -68,6 +70,11 @@ public:
     // read() finds key, time and type as well, among these fields; their texts must live as long as
     // the record.
     bool shapes() const { return shaper_.has_value(); }
+    bool isTable() const { return table_.has_value(); }
+    bool isTableField(const std::string& field, TableFields::Kind kind) const
+    {
+        return table_ && table_->has(field, kind);
+    }
     RowShaper* shaper() { return shaper_ ? &*shaper_ : nullptr; }
 
     // Every field that the source must provide, each once. REQUIRES: the schema given to of().
@@ -104,6 +111,7 @@ public:
 
 private:
     AggregateList list_;
+    std::optional<TableFields> table_;
     std::optional<RowShaper> shaper_;
     Bytes packed_;
 };

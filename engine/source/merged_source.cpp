@@ -2,6 +2,7 @@
 
 #include "engine/format/row_reader.h"
 #include "engine/format/source_uri.h"
+#include "engine/format/table_fields.h"
 #include "engine/model/job.h"
 #include "engine/source/pacer.h"
 #include "engine/source/source_doors.h"
@@ -20,6 +21,7 @@ struct Feed {
     SourcePosition position;  // behind what was taken; `latestMs` is its own
     TimeCheck check;
     SourcePart part;
+    bool timed = true;
     bool ended = false;
     std::optional<Instant> quietSince;
 
@@ -116,7 +118,8 @@ std::int64_t MergedSource::heldBackAtMs() const
     for (std::size_t i = 0; i < feeds_.size(); ++i) {
         const Feed& feed = feeds_[i];
         const bool idle = idleMs_ > 0 && (now_ - feed.quietSince.value_or(now_)) / 1ms >= idleMs_;
-        if (merge_.isDrained(i) && !feed.ended && !idle) ms = std::min(ms, feed.position.latestMs);
+        if (feed.timed && merge_.isDrained(i) && !feed.ended && !idle)
+            ms = std::min(ms, feed.position.latestMs);
     }
     return ms;
 }
@@ -186,6 +189,7 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
         FS_TRY(feed.source,
                openSource(schema, disk, feed.position, 0, &feed.stored, finishAtEnd, help));
         if (!feed.source->replayable()) return noFile;
+        feed.timed = mayHaveEventTime(schema, i);
         FS_TRY(feed.check, TimeCheck::of(schema, i));
         // After reprocessing, the cursor has the times of the old job.
         feed.check.setLatest(std::min(feed.position.latestMs, resumeAt.latestMs));

@@ -309,6 +309,7 @@ Result<Source::Batch> SynthSource::read(std::size_t bytesMax, Instant now)
     if (!zero_) zero_ = now - stream_->timeOf(position_.nextOffset);
     const auto ended = [&] { return options_.count > 0 && position_.nextOffset >= options_.count; };
     Batch batch;
+    if (values_.isTable()) batch.parsed.records.setFields(values_.fields());
     const std::size_t recordsMax = pacer_.allowed(now);
     const Offset first = position_.nextOffset;
     std::size_t bytes = 0;

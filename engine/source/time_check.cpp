@@ -2,6 +2,7 @@
 
 #include "engine/format/dialect.h"
 #include "engine/format/row_reader.h"
+#include "engine/format/table_fields.h"
 #include "engine/model/job.h"
 #include "engine/model/job_rules.h"
 
@@ -46,7 +47,7 @@ Result<TimeCheck> TimeCheck::of(const StreamSchema& schema, std::size_t source)
     FS_TRY(const Job job, jobOf(schema));
     FS_TRY(const Dialect dialect, dialectOf(schema, source));
     TimeCheck made;
-    if (job.reachMs() == 0) return made;
+    if (job.reachMs() == 0 || !mayHaveEventTime(schema, source)) return made;
     made.placesRepeated_ = hasCurrentRules(schema);
     for (const OperatorPlan& plan : job.operators)
         made.clockStepMs_ = std::max(made.clockStepMs_, plan.latenessMs);

@@ -71,7 +71,7 @@ void addPipeline(FolderTable& table)
     };
     add("pipeline", {});
     add("pipeline/scalar", {"expression", "format"});
-    add("pipeline/steps", {});
+    add("pipeline/steps", {"encoding"});
     add("pipeline/table", {});
     table["lookup"] = layers;
     table["lookup"].insert({"env", "env/real", "source", "sqlite", "sink", "sink/real"});
@@ -108,10 +108,11 @@ const FolderTable& allowedFolders()
             {"wire", {"base", "model"}},
             {"sharding", {"base", "model"}},
             {"delivery", {"base", "model"}},
+            {"encoding", {"base", "model", "wire"}},
             {"expression", {"base", "model"}},
             {"format", {"base", "model", "wire", "expression"}},
             {"source", {"base", "model", "env", "wire", "expression"}},
-            {"broker", {"base", "model", "env", "env/real", "wire", "source"}},
+            {"broker", {"base", "model", "env", "env/real", "wire", "source", "encoding"}},
             {"repository", {"base", "model", "env", "env/real", "wire", "source", "broker"}},
             {"sqlite", {"base"}},
             {"history", {"base", "model", "env", "sqlite", "wire"}},
