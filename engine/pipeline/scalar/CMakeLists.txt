@@ -1,2 +1,9 @@
-add_library(fs_engine_pipeline_scalar INTERFACE)
-target_link_libraries(fs_engine_pipeline_scalar INTERFACE fs_engine_pipeline)
+# SQL expressions: their types, and their evaluation on columns.
+pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
+fs_add_module(engine_pipeline_scalar
+    SOURCES casts.cpp comparisons.cpp evaluator.cpp function_table.cpp functions.cpp json_functions.cpp
+        json_view.cpp kernel.cpp number_functions.cpp pattern_functions.cpp scalar_text.cpp
+        text_functions.cpp text_memo.cpp time_fields.cpp time_format.cpp time_functions.cpp unicode_text.cpp
+        value_text.cpp
+    DEPENDS fs_engine_pipeline fs_engine_format
+    PRIVATE_DEPENDS PkgConfig::RE2 PkgConfig::CRYPTO)

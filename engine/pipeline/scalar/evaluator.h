@@ -9,6 +9,9 @@
 
 namespace foreshard::sql {
 
+// Whether a call computes its arguments after the first only for the rows that need them.
+bool isConditional(const Scalar& call);
+
 class Evaluator {
 public:
     static Result<Evaluator> compile(const Scalar& scalar);
