@@ -1,2 +1,6 @@
-add_library(fs_engine_lookup INTERFACE)
-target_link_libraries(fs_engine_lookup INTERFACE fs_engine_pipeline_steps)
+# The external tables of lookup joins.
+fs_add_module(engine_lookup
+    SOURCES cached_table.cpp csv_table.cpp keyed_rows.cpp lookup_address.cpp lookup_tables.cpp
+        postgres_rows.cpp sqlite_rows.cpp
+    DEPENDS fs_engine_pipeline_steps
+    PRIVATE_DEPENDS fs_engine_env_real fs_engine_sink_real fs_engine_sqlite PkgConfig::SQLITE)

@@ -13,7 +13,7 @@ namespace {
 
 // As a URI. A database without a log beside it has no writer: it is read as a file that does not
 // change, because even a reader of one in WAL mode would otherwise leave two files beside it.
-std::string readOnlyName(const std::string& path)
+std::string readOnlyName(const std::string& path, bool mayChange)
 {
     constexpr std::string_view kPlain = "/.-_~";
     std::string name = path.starts_with('/') ? "file://" : "file:";
@@ -30,7 +30,7 @@ std::string readOnlyName(const std::string& path)
     }
     sqlite3_vfs* files = sqlite3_vfs_find(nullptr);
     int written = 1;
-    if (files != nullptr)
+    if (files != nullptr && !mayChange)
         files->xAccess(files, (path + "-wal").c_str(), SQLITE_ACCESS_EXISTS, &written);
     return name + (written != 0 ? "" : "?immutable=1");
 }
@@ -136,7 +136,7 @@ Result<std::unique_ptr<Sqlite>> Sqlite::open(const std::string& path, Options op
     std::unique_ptr<Sqlite> database(new Sqlite(std::move(options)));
     const int flags = readOnly ? SQLITE_OPEN_READONLY | SQLITE_OPEN_URI
                                : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
-    const std::string name = readOnly ? readOnlyName(path) : path;
+    const std::string name = readOnly ? readOnlyName(path, database->options_.mayChange) : path;
     const int code =
         sqlite3_open_v2(name.c_str(), &database->database_, flags | SQLITE_OPEN_NOMUTEX, nullptr);
     if (code != SQLITE_OK) return database->error(code);

@@ -60,6 +60,7 @@ public:
         int lockWaitMs = 0;
         // Turns SQLite's primary result code and message into an error.
         std::function<Error(int code, const std::string& message)> explain;
+        bool mayChange = false;  // a read-only database may have a writer, even without a WAL
     };
 
     static Result<std::unique_ptr<Sqlite>> open(const std::string& path, Options options);

@@ -262,7 +262,7 @@ const std::vector<LibraryHome>& libraryHomes()
         {"SQLite",
          {"sqlite3"},
          {"engine/sqlite/", "engine/history/", "engine/expression/", "engine/sink/real/",
-          "tests/engine/history/", "tests/e2e/"}},
+          "engine/lookup/", "tests/engine/history/", "tests/e2e/"}},
         {"a broker's client",
          {"librdkafka/", "nats/"},
          {"engine/broker/", "engine/replica/", "engine/repository/", "engine/sink/real/",
@@ -276,14 +276,14 @@ const std::vector<LibraryHome>& libraryHomes()
           "latch>", "barrier>", "pthread.h>"},
          {"engine/env/real/", "engine/env/zmq/", "engine/broker/", "engine/etcd/",
           "engine/replica/", "engine/repository/", "engine/sink/real/",
-          "engine/directory/resink.cpp", "app/", "tests/"}},
+          "engine/directory/resink.cpp", "engine/lookup/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},
          {"engine/env/real/", "engine/env/zmq/", "engine/predict/torch/",
           "engine/operator/plugin_code.cpp", "engine/broker/broker_address.cpp",
-          "engine/sink/real/file_publisher.cpp", "engine/repository/folder_store.cpp",
-          "engine/migration/migration.cpp", "engine/directory/", "app/", "tests/",
-          "resources/examples/"}},
+          "engine/lookup/csv_table.cpp", "engine/sink/real/file_publisher.cpp",
+          "engine/repository/folder_store.cpp", "engine/migration/migration.cpp",
+          "engine/directory/", "app/", "tests/", "resources/examples/"}},
         {"chance", {"random>"}, {"engine/env/real/", "tests/"}},
     };
     return kHomes;
@@ -426,7 +426,7 @@ void checkPurity(const Files& files, Found& found)
         }
         if (inAny(file.path,
                   {"engine/env/real/", "engine/env/zmq/", "engine/predict/torch/", "engine/broker/",
-                   "engine/replica/", "engine/repository/", "engine/sink/real/"}))
+                   "engine/replica/", "engine/repository/", "engine/sink/real/", "engine/lookup/"}))
             continue;
         for (std::size_t i = 0; i < file.code.size(); ++i) {
             for (const auto word : kDoors) {

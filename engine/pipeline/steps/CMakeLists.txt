@@ -1,4 +1,4 @@
 # Typed rows of a source, and the stateless steps of a pipeline.
 fs_add_module(engine_pipeline_steps
-    SOURCES cell_reader.cpp change_events.cpp source_rows.cpp
+    SOURCES selection.cpp step_chain.cpp cell_reader.cpp change_events.cpp source_rows.cpp
     DEPENDS fs_engine_pipeline_scalar fs_engine_format fs_engine_encoding)
