@@ -97,25 +97,24 @@ Result<std::string> explainFlags(const StreamSchema& schema, bool json)
     const std::string& stage = job.operators.front().name;
     Document document, inputs;
     std::string sources;
-    std::string text = "stage 1 " + stage + ": " + summaryOf(job) + '\n';
+    std::string text = "\nStage " + stage + ": " + summaryOf(job) + '\n';
     for (std::size_t i = 0; i == 0 || i < schema.sources.size(); ++i) {
         FS_TRY(const StreamSchema own, schemaOfSource(schema, i));
         const std::string name = schema.sources.empty() ? "input" : schema.sources[i].name;
         document["sources"].push_back(
             {{"name", name}, {"uri", own.source}, {"time", own.timeField}});
         inputs.push_back({{"source", name}, {"key", keyFieldsOf(own)}});
-        sources += "source " + name + ": " + own.source + '\n';
-        if (!own.timeField.empty()) sources += "  event time: " + own.timeField + '\n';
-        text += "  from " + name + '\n';
+        sources += "Source " + name + ' ' + own.source;
+        sources += own.timeField.empty() ? "\n" : "; event time " + own.timeField + '\n';
+        text += "  input: " + name + "; key " + commaList(keyFieldsOf(own)) + '\n';
         if (!own.lets.empty()) text += "    compute " + commaList(own.lets) + '\n';
         if (!own.where.empty()) text += "    filter " + own.where + '\n';
-        text += "    key " + commaList(keyFieldsOf(own)) + '\n';
     }
     document["stages"].push_back(
         {{"name", stage}, {"summary", summaryOf(job)}, {"inputs", inputs}});
     for (const OperatorPlan& plan : job.operators) {
         document["outputs"].push_back({{"name", plan.name}, {"stage", stage}, {"kind", "results"}});
-        text += "  to results " + plan.name + '\n';
+        text += "  results: " + plan.name + '\n';
     }
     return json ? documentText(document) : sources + text;
 }

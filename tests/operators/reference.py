@@ -144,7 +144,7 @@ def dedup(records, within, lateness):
     return rows, late
 
 
-def join(database, records, within, lateness, kind):
+def join(database, records, within, lateness, kind, before=None):
     """`records` have a `side`; SQL does the joining. A pair needs its earlier record buffered."""
     marked = list(with_watermark(records, lateness))
     late = [r["line"] for r, mark in marked if r["ms"] < mark and "" not in r["key"]]
@@ -156,9 +156,9 @@ def join(database, records, within, lateness, kind):
     database.execute("CREATE INDEX near ON b (key, ms)")
     pairs = database.execute(
         f"SELECT a.number, b.number FROM a {kind} JOIN b ON a.key = b.key "
-        f"AND b.ms BETWEEN a.ms - {within} AND a.ms + {within} "
+        f"AND b.ms BETWEEN a.ms - {within if before is None else before} AND a.ms + {within} "
         f"AND iif(a.number < b.number, a.ms, b.ms) + {within} >= max(a.mark, b.mark)")
 
     def cells(i):
         return ["", ""] if i is None else [iso(records[i]["ms"]), records[i]["line"]]
-    return [[*records[a]["key"], *cells(a), *cells(b)] for a, b in pairs], late
+    return [[*records[b if a is None else a]["key"], *cells(a), *cells(b)] for a, b in pairs], late

@@ -189,9 +189,11 @@ class ExactOperators(ProgramTest):
         records = list(reference.filtered(merged, stream.counts))
         within, lateness = min(stream.unit // 5, 600 * SECOND), 2 * stream.patience * stream.unit
         self.check(flags + stream.flags, records, {
-            kind: (f"join?within={within}ms&lateness={lateness}ms&kind={kind}",
-                   *reference.join(sqlite3.connect(":memory:"), records, within, lateness, kind))
-            for kind in ("inner", "left")})
+            kind: (f"join?within={within}ms&lateness={lateness}ms&kind={kind}"
+                   + ("" if before is None else f"&before={before}ms"),
+                   *reference.join(sqlite3.connect(":memory:"), records, within, lateness, kind,
+                                   before))
+            for kind, before in (("inner", None), ("left", None), ("full", within // 3))})
         self.assertTrue(self.call("rebuild", "--data", "data", "--source", "b").stdout
                         == self.read("b"))
 
