@@ -146,6 +146,7 @@ std::string describe(const ClusterShape& shape)
                + drill.key;
     }
     all += " log=" + std::to_string(shape.logSnapshotBytesMin);
+    if (shape.frameOutputBytes != 0) all += " output=" + std::to_string(shape.frameOutputBytes);
     if (shape.members > 1) all += " members=" + std::to_string(shape.members);
     if (shape.piecesOfBytes != 0) all += " pieces=" + std::to_string(shape.piecesOfBytes);
     if (shape.standby != StandbyFor::kNone) all += std::string(" standby=") + nameOf(shape.standby);

@@ -46,6 +46,8 @@ struct ClusterShape {
     std::vector<NodePlace> places = {};     // see ControlOptions
     std::optional<Nanos> spreadAfter = {};  // likewise
     Nanos length{0};                        // of the time with faults
+    std::uint32_t shardsPerStage = 0;       // of a pipeline, whose `shards` is the total; else 0
+    std::size_t frameOutputBytes = 0;       // see EngineOptions
 };
 
 // `length`: 0 for the usual one.

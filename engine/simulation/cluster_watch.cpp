@@ -4,8 +4,9 @@
 #include "engine/base/overloaded.h"
 #include "engine/model/addresses.h"
 #include "engine/operator/operator_set.h"
-#include "engine/pipeline/stage/pipeline_operator.h"
+#include "engine/simulation/checkers/stage_checker.h"
 #include "engine/simulation/message_text.h"
+#include "engine/simulation/pipeline_stream.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 
@@ -21,7 +22,7 @@ ClusterWatch::ClusterWatch(World& world, Disk& disk, DataDirectory dataDirectory
       dataDirectory_(std::move(dataDirectory)),
       shape_(shape),
       stream_(stream),
-      operator_(makeJobOperator(stream.schema).value()),
+      operator_(operatorFor(stream, shape)),
       ledger_(*operator_, stream.deadKeys),
       checkpoints_(violations_, *operator_, ledger_, disk_, dataDirectory_),
       memory_(violations_, shape_, stream_),
@@ -60,7 +61,7 @@ void ClusterWatch::checkDisk(bool end)
     rebuild_.check(disk_, dataDirectory_, *archive, stream_.input, {shape_.retainBytes == 0, end});
     // Whatever seam a crash has left half passed. Dead records may not have been given up yet.
     const bool known = shape_.retainBytes == 0 && (end || stream_.deadKeys.empty());
-    if (known && !stream_.schema.operators.empty() && archive->end() > 1)
+    if (known && !stream_.pipeline && !stream_.schema.operators.empty() && archive->end() > 1)
         records_.checkOperators(disk_, dataDirectory_, stream_,
                                 end ? archive->end() / 2 : archive->end() - 1);
 }
@@ -74,6 +75,9 @@ void ClusterWatch::checkEnd()
 {
     replacement_.checkEnd();
     checkDisk(true);
+    if (stream_.pipeline)
+        return checkStages({ledger_.stages(), *operator_, stream_, shape_.sink}, disk_,
+                           dataDirectory_, violations_);
     records_.checkResults(disk_, dataDirectory_, stream_);
 }
 
@@ -148,6 +152,7 @@ void ClusterWatch::onFrame(const std::string& to, BytesView sealed, std::uint32_
 {
     const auto header = decodeFrameHeader(sealed);
     if (!header.ok()) return;
+    memory_.onFrame(sealed.size());
     events_.frame(header->shard, world_.localNow(), to, header->n);
     if (ledger_.find(header->shard, header->n) != nullptr) return records_.onRepeated(*header, crc);
     const auto frame = decodeFrame(sealed);
@@ -191,7 +196,10 @@ void ClusterWatch::onMessage(const Message& message)
                        ownership_.onCommitted(m);
                        checkpoints_.onCommitted(m);
                    },
-                   [this](const OutputBatch& m) { outputs_.onBatch(m); },
+                   [this](const OutputBatch& m) {
+                       if (stream_.pipeline) ledger_.stages().onOutput(m);
+                       outputs_.onBatch(m);
+                   },
                    [this](const OutputTaken& m) { outputs_.onTaken(m); },
                    [this](const ScrubRequest& m) { checkpoints_.onScrub(m); },
                    [this](const NodeReport& m) {

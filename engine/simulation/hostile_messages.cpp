@@ -69,6 +69,8 @@ public:
     void field(const Part& part, T& value, const A&)
     {
         const std::string_view name = part.name;
+        // The fields of pipelines use up no draws, so that older seeds keep their histories.
+        const SplitMix64 before = random_;
         if constexpr (std::is_same_v<T, std::string>) {
             value = name == "file" ? file() : failure();
         } else if (name == "incarnation") {
@@ -76,6 +78,7 @@ public:
         } else {
             invent(value);
         }
+        if (name.starts_with("stage") || name == "outputN") random_ = before;
     }
     template <class Words, class Code>
     void failure(const Part&, std::optional<Error>& value, const Words&, const Code&)

@@ -35,6 +35,7 @@ CommandBody drawPlan(Draw& draw, const ClusterShape& shape)
         case 2:
             return RebalanceCommand{};
         case 3:
+            if (shape.shardsPerStage > 0) return RescaleCommand{1 + draw.below(4)};
             return RescaleCommand{1 + draw.below(2ULL * shape.shards)};
         case 4:
             return CancelCommand{};
@@ -65,6 +66,9 @@ std::vector<PlannedCommand> drawReshards(std::uint64_t seed, Nanos span, const C
         if (draw.chance(600)) body = SplitCommand{shard, NodeId{draw.below(shape.nodes)}};
         drawn.push_back({at, std::move(body)});
     }
+    // Two shards at random are rarely of one stage.
+    for (std::uint32_t left = shape.shardsPerStage > 0 ? draw.below(4) : 0; left > 0; --left)
+        drawn.push_back({draw.moment(), RescaleCommand{1 + draw.below(3)}});
     return drawn;
 }
 

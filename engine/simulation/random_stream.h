@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 
@@ -20,6 +21,8 @@ struct ExpectedValue {
     std::int64_t max = 0;
 };
 
+struct DrawnPipeline;
+
 struct RandomStream {
     StreamSchema schema;
     std::string path;  // where the input belongs on the disk; "-" for standard input
@@ -30,6 +33,7 @@ struct RandomStream {
     // Of several sources, by path; `input` is what they are merged to then.
     std::map<std::string, Bytes> files;
     std::int64_t idleMs = 0;  // see EdgeOptions; such a source pauses now and then
+    std::shared_ptr<const DrawnPipeline> pipeline = {};  // null: the job is made of flags
 };
 
 // Csv, jsonl or lines with `rows` rows, now and then broken ones, quotes, CRLF, over-long lines, no

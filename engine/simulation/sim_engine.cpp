@@ -2,6 +2,7 @@
 
 #include "engine/env/workers.h"
 #include "engine/journal/clean_seal.h"
+#include "engine/simulation/pipeline_stream.h"
 #include "engine/simulation/scripted_forecaster.h"
 
 #include <utility>
@@ -48,12 +49,14 @@ EngineOptions SimEngine::engineOptions() const
     EngineOptions engine;
     engine.operatorSpec = shape.operatorSpec;
     engine.operatorTimeout = kOperatorTimeout;
+    engine.frameOutputBytes = shape.frameOutputBytes;
 
     EdgeOptions& edge = engine.edge;
     edge.schema = options_.schema;
     edge.ratePerSecond = shape.ratePerSecond;
     edge.finishAtEnd = !options_.replay;
     edge.doors = options_.replay;
+    edge.openLookup = simulatedLookup(options_.seed, 20);
     edge.idleMs = options_.idleMs;
     edge.wrapSource = options_.wrapSource;
     edge.boxes.segmentBytesMax = shape.segmentBytesMax;
@@ -82,7 +85,7 @@ EngineOptions SimEngine::engineOptions() const
     control.nodes = shape.nodes;
     control.places = shape.places;
     control.spreadAfter = shape.spreadAfter;
-    control.shards = shape.shards;
+    control.shards = shape.shardsPerStage > 0 ? shape.shardsPerStage : shape.shards;
     control.firstShards = options_.firstShards;
     control.forecasts = options_.forecasts;
     control.routing = shape.routing;

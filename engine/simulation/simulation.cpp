@@ -10,8 +10,10 @@
 #include "engine/simulation/cluster_shape.h"
 #include "engine/simulation/cluster_watch.h"
 #include "engine/simulation/explained_disk.h"
+#include "engine/simulation/fault_set.h"
 #include "engine/simulation/hostile_sender.h"
 #include "engine/simulation/operator_stream.h"
+#include "engine/simulation/pipeline_stream.h"
 #include "engine/simulation/planned_commands.h"
 #include "engine/simulation/random_stream.h"
 #include "engine/simulation/removed_segment.h"
@@ -44,26 +46,6 @@ constexpr Nanos kNoticeMax = 20s;
 constexpr Nanos kEndMax = 5s;
 constexpr std::size_t kTraceLines = 40;
 
-std::set<std::string> words(const std::string& text)
-{
-    std::set<std::string> found;
-    for (std::size_t begin = 0; begin <= text.size();) {
-        const std::size_t end = std::min(text.find(',', begin), text.size());
-        if (end > begin) found.insert(text.substr(begin, end - begin));
-        begin = end + 1;
-    }
-    return found;
-}
-
-void keepOnly(FaultPlan& plan, const std::set<std::string>& wanted)
-{
-    if (wanted.contains("all")) return;
-    if (!wanted.contains("network")) plan.network = {};
-    if (!wanted.contains("disk")) plan.disk = {};
-    std::erase_if(plan.events,
-                  [&](const FaultEvent& event) { return !wanted.contains(faultName(event.kind)); });
-}
-
 WorldOptions worldOptions(const SimulationOptions& options)
 {
     WorldOptions world;
@@ -72,9 +54,12 @@ WorldOptions worldOptions(const SimulationOptions& options)
     return world;
 }
 
-RandomStream drawStream(SplitMix64& random, std::uint64_t records, const SimulationOptions& options)
+RandomStream drawStream(SplitMix64& random, ClusterShape& shape, const SimulationOptions& options)
 {
-    if (words(options.faultSet).contains("operators")) return makeOperatorStream(random, records);
+    if (drawsPipeline(options)) return drawPipeline(random, shape, options);
+    const std::uint64_t records = shape.records;
+    if (faultWords(options.faultSet).contains("operators"))
+        return makeOperatorStream(random, records);
     RandomStream stream = makeRandomStream(random, records);
     drawAggregates(stream, options.seed);
     return stream;
@@ -91,9 +76,9 @@ public:
           build_(build),
           random_(options.seed ^ 0x72756EULL),
           shape_(drawShape(random_, options.length)),
-          stream_(build ? build->stream() : drawStream(random_, shape_.records, options)),
+          stream_(build ? build->stream() : drawStream(random_, shape_, options)),
           plan_(drawFaults(build ? ~options.seed - build->attempt() : options.seed, shape_.length)),
-          faults_(words(options.faultSet)),
+          faults_(faultWords(options.faultSet)),
           poisoned_(options.seed, shape_.nodes, stream_,
                     !build && (faults_.contains("all") || faults_.contains("poison"))),
           world_(options.seed, worldOptions(options)),
@@ -108,7 +93,7 @@ public:
         drawSink(shape_, options.seed);
         drawKeep(shape_, options.seed);
         drawLog(shape_, options.seed);
-        if (options.seed % 4 == 2) shape_.format2For = 3s;
+        if (options.seed % 4 == 2 && !stream_.pipeline) shape_.format2For = 3s;
         // States that are packed and loaded in many pieces, with frames between them.
         if (faults_.contains("pieces")) shape_.piecesOfBytes = 1U + options.seed % 300;
         if (faults_.contains("standby")) drawStandby(shape_, options.seed);
@@ -163,7 +148,7 @@ public:
         watch_.checkProgress(finished_);
         if (!watch_.failed() && (!build_ || build_->isBuilt())) checkEnd();
         const bool changes = faults_.contains("operators") && !build_ && options_.seed % 5 == 0;
-        if (!changes || shape_.retainBytes != 0) return report();
+        if (!changes || stream_.pipeline || shape_.retainBytes != 0) return report();
         return reprocess(report(), options_, operator_.disk, stream_, random_);
     }
 
@@ -543,6 +528,7 @@ SimulationReport Run::report()
     report_.shape = describe(shape_);
     for (const OperatorText& one : stream_.schema.operators)
         report_.shape += " " + one.text;
+    if (stream_.pipeline) report_.shape += " " + stream_.pipeline->query;
     if (stream_.idleMs > 0) report_.shape += " idle=" + std::to_string(stream_.idleMs) + "ms";
     report_.faultPlan = describe(plan_);
     return report_;
@@ -565,24 +551,6 @@ SimulationReport reprocess(SimulationReport all, const SimulationOptions& option
 }
 
 }  // namespace
-
-Status checkFaultSet(const std::string& faultSet)
-{
-    std::set<std::string> known = words(
-        "all,none,network,disk,commands,poison,reshard,plans,standby,members,pieces,scale,hostile,"
-        "crash-sink,remove-segment,replace-source,replace-control,operators,machines,savepoints");
-    for (const FaultKind kind : kFaultKinds)
-        known.insert(faultName(kind));
-    for (const std::string& word : words(faultSet)) {
-        if (known.contains(word)) continue;
-        std::string names;
-        for (const std::string& name : known)
-            names += (names.empty() ? "" : ", ") + name;
-        return Error{Errc::kInvalid,
-                     "fault set has '" + word + "': unknown fault: choose from " + names};
-    }
-    return {};
-}
 
 SimulationReport simulate(const SimulationOptions& options)
 {

@@ -54,6 +54,10 @@ void CheckpointChecker::checkContent(const CheckpointInfo& info)
         [&state](const CheckpointData& data) { return state.load(data.state); });
     if (!loaded.ok())
         return report(info.shard, "announced an unreadable checkpoint: " + loaded.error().message);
+    if (operator_.isPipeline()) {
+        if (info.kind == CheckpointKind::kFull) ledger_.stages().onCheckpoint(info, state);
+        return;
+    }
     const std::string wrong = ledger_.differs(info.shard, info.n, since, info.slotsSince, state);
     if (!wrong.empty())
         report(info.shard, "checkpoint at frame " + std::to_string(info.n) + " " + wrong);
@@ -163,6 +167,7 @@ void CheckpointChecker::checkRestorable(const std::vector<CheckpointInfo>& chain
         if (const Status status = state.load(part.state); !status.ok())
             return report(newest.shard, "cannot be restored: " + status.error().message);
     }
+    if (operator_.isPipeline()) return ledger_.stages().onCheckpoint(newest, state);
     const std::string wrong = ledger_.differs(newest.shard, newest.n, 0, newest.slotsSince, state);
     if (!wrong.empty())
         report(newest.shard, "restored at frame " + std::to_string(newest.n) + " " + wrong);

@@ -3,6 +3,7 @@
 #include "engine/base/check.h"
 #include "engine/model/plain_text.h"
 #include "engine/wire/record_codec.h"
+#include "engine/wire/stage_mark.h"
 
 #include <algorithm>
 #include <memory>
@@ -14,6 +15,7 @@ void FrameLedger::onRoutes(const RouteTable& routes)
 {
     if (routes.version <= version_) return;
     version_ = routes.version;
+    if (operator_.isPipeline()) return stages_.onRoutes(routes);
     for (const ShardAssignment& owner : routes.shards)
         owners_[owner.shard] = owner;
 }
@@ -99,9 +101,11 @@ void FrameLedger::add(const Frame& frame, std::uint32_t crc)
         if (record.kind == RecordKind::kData && !deadKeys_.contains(Bytes(record.key)))
             ++facts.recordsThrough;
     FS_CHECK(records.status().ok());
+    facts.recordsThrough += stageRowsOf(frame.records);
+    if (isStageFrame(frame.records)) stages_.frames.push_back(frame);
     if (held)
         shard.held.push_back(frame);
-    else
+    else if (!operator_.isPipeline())
         apply(frame, shard.keys.rbegin()->second);
     shard.frames.push_back(facts);
 }

@@ -5,6 +5,7 @@
 #include "engine/model/frame.h"
 #include "engine/model/message.h"
 #include "engine/operator/keyed_state.h"
+#include "engine/simulation/checkers/stage_ledger.h"
 
 #include <cstdint>
 #include <map>
@@ -50,6 +51,8 @@ public:
     // `slotsSince`: see CheckpointInfo.
     std::string differs(ShardId shard, FrameNo n, FrameNo since, Epoch slotsSince,
                         const KeyedState& state) const;
+    // Of a pipeline, whose states are checked at the end of the run instead.
+    StageLedger& stages() { return stages_; }
 
 private:
     struct Change {
@@ -77,6 +80,7 @@ private:
     std::map<ShardId, ShardAssignment> owners_;
     std::int64_t streamTimeMs_ = kNoTime;
     LogIndex version_ = 0;
+    StageLedger stages_;
 };
 
 // A key's result, for people.

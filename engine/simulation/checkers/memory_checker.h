@@ -24,9 +24,14 @@ public:
     {
     }
 
+    void onFrame(std::uint64_t bytes) { largestFrame_ = std::max(largestFrame_, bytes); }
     // Each limit may be passed by the one batch or frame that filled it.
     void check(const EdgeDriver::MemoryUse& use)
     {
+        // The input does not bound the size of a pipeline's frames and batches.
+        if (stream_.pipeline)
+            return within("sent and not confirmed", use.inFlightBytes,
+                          shape_.windowBytes + largestFrame_);
         // After a start, frames that were applied but are in no checkpoint wait again: the backlog
         // may begin above the limit, and nothing is read until it is below.
         within("not applied", use.backlogBytes,
@@ -78,6 +83,7 @@ private:
     const ClusterShape& shape_;
     const RandomStream& stream_;
     std::uint64_t frameHead_;
+    std::uint64_t largestFrame_ = 0;
 };
 
 }  // namespace foreshard::sim

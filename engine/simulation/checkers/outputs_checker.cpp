@@ -1,6 +1,7 @@
 #include "engine/simulation/checkers/outputs_checker.h"
 
 #include "engine/model/plain_text.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/sink/row_text.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/output_codec.h"
@@ -33,10 +34,17 @@ void OutputsChecker::expect(std::string path, SinkFormat format, SinkMode mode,
 
 Bytes OutputsChecker::columns() const
 {
-    Bytes all;
+    Bytes all = pipelineColumns_;
     for (const std::string& column : operator_.columns())
         all += (all.empty() ? "" : "\n") + column;
     return all;
+}
+
+bool OutputsChecker::feedsEdge(ShardId shard)
+{
+    const sql::PipelineOperator* pipeline = sql::pipelineOf(operator_);
+    return pipeline != nullptr
+           && pipeline->destinationOf(owners_[shard].stage) == sql::Destination::kEdge;
 }
 
 void OutputsChecker::onRoutes(const RouteTable& routes)
@@ -80,7 +88,7 @@ void OutputsChecker::passSeam(ShardId id, Epoch epoch)
 
 void OutputsChecker::onFrame(const Frame& frame)
 {
-    if (!on()) return;
+    if (!on() || operator_.isPipeline()) return;
     if (takesOver(frame.header.shard, frame.header.epoch))
         return shardOf(frame.header.shard).held.push_back(frame);
     passSeam(frame.header.shard, frame.header.epoch);
@@ -140,6 +148,13 @@ void OutputsChecker::onListed(ShardId shard, FrameNo n)
 
 void OutputsChecker::onBatch(const OutputBatch& batch)
 {
+    if (feedsEdge(batch.shard)) return;
+    if (on() && operator_.isPipeline()) {
+        pipelineColumns_ = batch.columns;
+        std::vector<Output>& outputs = shardOf(batch.shard).outputs;
+        if (outputs.empty() || outputs.back().n < batch.n)
+            outputs.push_back({batch.n, rowsText(format_, batch).value()});
+    }
     const std::vector<Frame>& held = shardOf(batch.shard).held;
     if (!held.empty() && batch.n >= held.front().header.n) applyHeld(batch.shard);
     if (!on() || mode_ != SinkMode::kCommitted) return;

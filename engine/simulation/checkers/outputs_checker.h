@@ -2,6 +2,7 @@
 // Invariant I10: a sink's file holds the outputs of every shard once and in order, nothing that was
 // confirmed is ever missing from it, and a committed output is not even sent before a checkpoint
 // that contains it is listed. The reference is made here, from the frames the edge hands out.
+// For a pipeline it is what the nodes send, which checkStages() compares with the frames.
 #include "engine/env/env.h"
 #include "engine/model/frame.h"
 #include "engine/model/message.h"
@@ -63,6 +64,8 @@ private:
 
     Shard& shardOf(ShardId id) { return shards_.try_emplace(id, operator_).first->second; }
     Bytes columns() const;
+    // The shard is of a stage whose outputs go to the edge.
+    bool feedsEdge(ShardId shard);
     bool on() const { return !path_.empty(); }
     // Walks over the file; the position behind the last row that is as it should be, and how many
     // outputs of each shard came before it.
@@ -74,6 +77,7 @@ private:
     SinkFormat format_ = SinkFormat::kJsonl;
     SinkMode mode_ = SinkMode::kCommitted;
     std::set<Bytes> dead_;
+    Bytes pipelineColumns_;
     std::string stopped_;  // at which row of the file, for people
     std::map<ShardId, Shard> shards_;
     std::map<ShardId, ShardAssignment> owners_;

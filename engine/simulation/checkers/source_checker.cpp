@@ -21,6 +21,7 @@ void SourceChecker::onFrame(const FrameHeader& header)
         Batch{header.sourceAfter, header.parts, 0, header.firstOffset, header.lastOffset});
     Batch& batch = it->second;
     batch.after.cursor = header.sourceAfter.cursor;  // only one frame has it
+    batch.after.stageProgress = header.sourceAfter.stageProgress;
     if (!(batch.after == header.sourceAfter)) return report(header, "has two source positions");
     if (batch.partsMissing == 0) return report(header, "has more frames than it says");
     --batch.partsMissing;

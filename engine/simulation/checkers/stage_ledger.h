@@ -1,0 +1,36 @@
+#pragma once
+// What the parts of a pipeline have sent during a run, kept for checkStages(). Pure.
+#include "engine/model/frame.h"
+#include "engine/model/message.h"
+#include "engine/operator/keyed_state.h"
+
+#include <map>
+#include <set>
+#include <tuple>
+
+namespace foreshard::sim {
+
+// Covers entries, rows and counts, but not their order.
+std::uint64_t digestOf(const KeyedState& state);
+
+struct StageLedger {
+    // A split creates `other`, and a merge ends it.
+    struct Reshard {
+        Kin at;
+        ShardAssignment other;
+    };
+
+    void onRoutes(const RouteTable& routes);
+    void onOutput(const OutputBatch& batch);
+    // `state` is complete: of a full checkpoint, or of a whole chain.
+    void onCheckpoint(const CheckpointInfo& info, const KeyedState& state);
+
+    std::map<ShardId, ShardAssignment> shards;  // that ever existed
+    std::vector<Reshard> reshards;              // oldest first
+    std::vector<Frame> frames;                  // of stage 1 and later, as first delivered
+    std::map<std::pair<ShardId, FrameNo>, std::set<Bytes>> outputs;
+    // By shard, slotsSince and frame.
+    std::map<std::tuple<ShardId, Epoch, FrameNo>, std::set<std::uint64_t>> digests;
+};
+
+}  // namespace foreshard::sim

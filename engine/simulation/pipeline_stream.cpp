@@ -1,0 +1,282 @@
+#include "engine/simulation/pipeline_stream.h"
+
+#include "engine/model/plain_text.h"
+#include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/stage/local_run.h"
+#include "engine/pipeline/stage/pipeline_operator.h"
+#include "engine/pipeline/table/output_rows.h"
+#include "engine/pipeline/table/plan_schema.h"
+#include "engine/simulation/operator_stream.h"
+#include "engine/sql/compile.h"
+
+#include <array>
+#include <cmath>
+#include <utility>
+
+namespace foreshard::sim {
+namespace {
+
+// In all SQL here, each $ stands for a drawn interval.
+constexpr const char* kSimTables = R"(
+CREATE TABLE a (k TEXT, g BIGINT, v BIGINT, t TIMESTAMP, WATERMARK FOR t AS t - INTERVAL '5' SECOND)
+    WITH (uri = 'csv:in/a');
+CREATE TABLE b (k TEXT, g BIGINT, v BIGINT, t TIMESTAMP, WATERMARK FOR t AS t - INTERVAL '9' SECOND)
+    WITH (uri = 'csv:in/b');
+CREATE TABLE weights (id BIGINT, weight BIGINT) WITH (uri = 'csv:in/weights');
+CREATE VIEW counts AS SELECT k, count(*) AS n FROM a GROUP BY k;
+CREATE VIEW panes AS SELECT k, window_start AS began, window_end AS ended, count(*) AS n
+    FROM tumble(a, t, $) GROUP BY k, window_start, window_end;
+)";
+
+// No result depends on the order in which the rows of different shards meet.
+constexpr std::array kOnTimeQueries = {
+    ("SELECT k, 1000 / v AS part FROM a WHERE g <> 2"),
+    ("SELECT k, count(*) AS n, sum(v) AS total, count(DISTINCT g) AS kinds FROM a GROUP BY k"),
+    ("SELECT n, count(*) AS many, min(k) AS low FROM counts GROUP BY n"),
+    ("SELECT many, count(*) AS sizes, max(n) AS high FROM (SELECT n, count(*) AS many FROM "
+     "counts GROUP BY n) s GROUP BY many"),
+    ("SELECT g, sum(v) AS total FROM (SELECT g, v, row_number() OVER (PARTITION BY k ORDER BY "
+     "t DESC, g, v) AS place FROM a) s WHERE place = 1 GROUP BY g"),
+    ("SELECT k, n, place FROM (SELECT k, n, row_number() OVER (PARTITION BY n % 2 ORDER BY n "
+     "DESC, k) AS place FROM counts) s WHERE place <= 3"),
+    ("SELECT a.k, b.g FROM a FULL JOIN b ON a.v = b.v"),
+    ("SELECT b.g, sum(c.n) AS total FROM b LEFT JOIN counts c ON c.k = b.k AND b.v < 20 GROUP "
+     "BY b.g"),
+    ("SELECT a.g, count(*) AS n, sum(b.v) AS total FROM a LEFT JOIN b ON a.k = b.k AND b.t "
+     "BETWEEN a.t - INTERVAL '2' SECOND AND a.t + INTERVAL '3' SECOND GROUP BY a.g"),
+    ("WITH pairs AS (SELECT a.g, a.t FROM a JOIN b ON a.k = b.k AND b.t BETWEEN a.t AND a.t + "
+     "INTERVAL '4' SECOND) SELECT g, window_end, count(*) AS n FROM tumble(pairs, t, $) GROUP "
+     "BY g, window_start, window_end"),
+    ("SELECT n, count(*) AS many FROM (SELECT n FROM counts UNION ALL SELECT g FROM b) s GROUP "
+     "BY n"),
+    ("SELECT d.weight, count(*) AS n FROM a LEFT JOIN weights FOR SYSTEM_TIME AS OF proctime() "
+     "AS d ON d.id = a.v GROUP BY d.weight"),
+    ("WITH received AS (SELECT k, proctime() AS arrival FROM a) SELECT k, sum(n) AS total FROM "
+     "(SELECT k, count(*) AS n FROM tumble(received, arrival, INTERVAL '1' SECOND) GROUP BY k, "
+     "window_start, window_end) s GROUP BY k")};
+
+// Their first stage drops late records, so their input may have some.
+constexpr std::array kWindowQueries = {
+    ("SELECT g, window_end, max(v) AS high FROM hop(a, t, INTERVAL '4' SECOND, INTERVAL '12' "
+     "SECOND) GROUP BY g, window_start, window_end"),
+    ("SELECT n, window_end, count(*) AS many FROM tumble(panes, ended, $) GROUP BY n, "
+     "window_start, window_end"),
+    ("WITH wide AS (SELECT n, window_end AS closed, count(*) AS many FROM tumble(panes, ended, "
+     "$) GROUP BY n, window_start, window_end) SELECT window_end, sum(n * many) AS total FROM "
+     "tumble(wide, closed, $) GROUP BY window_start, window_end"),
+    ("SELECT k, ended, n FROM (SELECT k, ended, n, rank() OVER (PARTITION BY began, ended "
+     "ORDER BY n DESC) AS place FROM panes) s WHERE place <= 2"),
+    ("SELECT p.k, p.ended FROM panes p JOIN (SELECT began, ended, max(n) AS n FROM panes GROUP "
+     "BY began, ended) m ON m.began = p.began AND m.ended = p.ended AND p.n >= m.n"),
+    ("WITH visits AS (SELECT k, window_end AS ended, count(*) AS n FROM session(a, t, $) GROUP "
+     "BY k, window_start, window_end) SELECT n, window_end, count(*) AS many FROM "
+     "tumble(visits, ended, $) GROUP BY n, window_start, window_end"),
+    ("SELECT k, ended, sum(n) OVER (PARTITION BY k ORDER BY ended ROWS BETWEEN 2 PRECEDING AND "
+     "CURRENT ROW) AS recent FROM panes")};
+
+struct DrawnRow {
+    std::size_t table = 0;
+    std::string k = {};  // empty: NULL
+    std::int64_t g = 0;
+    std::int64_t v = 0;
+    std::int64_t t = 0;
+};
+// By their line. Rejected lines are missing.
+using DrawnRows = std::map<Bytes, DrawnRow, std::less<>>;
+
+std::int64_t signedBelow(SplitMix64& random, std::uint64_t bound)
+{
+    return static_cast<std::int64_t>(random.below(bound));
+}
+
+Bytes drawTable(SplitMix64& random, std::size_t table, std::uint64_t count, bool late,
+                DrawnRows& rows)
+{
+    const std::uint64_t keys = 1 + random.below(random.chance(300) ? 300 : 30);
+    Bytes file = "k,g,v,t,source\n";
+    // Shortly before the simulated wall clock. Steps of half a second often hit a window's end.
+    std::int64_t nowMs = 1'699'999'500'000;
+    for (; count > 0; --count) {
+        nowMs += 500 * signedBelow(random, random.chance(5) ? 200 : 3);
+        DrawnRow row{table};
+        if (random.chance(980)) row.k = 'k' + std::to_string(random.below(1 + random.below(keys)));
+        row.g = signedBelow(random, 6);
+        row.v = random.chance(30) ? sql::kNullCell : signedBelow(random, 100);
+        row.t = nowMs - 500 * signedBelow(random, late && random.chance(100) ? 80 : 8);
+        const Bytes line = row.k + ',' + std::to_string(row.g) + ','
+                           + (row.v == sql::kNullCell ? "" : std::to_string(row.v)) + ','
+                           + isoMoment(row.t) + ',' + std::to_string(table) + '\n';
+        rows[line] = row;
+        file += line;
+        if (random.chance(10)) file += "k0,few,many,never,too,long\n";
+    }
+    return file;
+}
+
+std::string withIntervals(std::string text, SplitMix64& random)
+{
+    for (std::size_t at = text.find('$'); at != std::string::npos; at = text.find('$', at))
+        text.replace(at, 1, "INTERVAL '" + std::to_string(1 + random.below(20)) + "' SECOND");
+    return text;
+}
+
+void appendDrawn(const DrawnRow& row, const sql::Fields& fields, sql::RowBatch& batch)
+{
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        const std::string& name = fields[i].name;
+        sql::Column& column = batch.columns[i];
+        if (name == "k") column.texts.push_back(row.k.empty() ? kNullText : BytesView(row.k));
+        if (name == "g") column.cells.push_back(row.g);
+        if (name == "v") column.cells.push_back(row.v);
+        if (name == "t") column.cells.push_back(row.t);
+    }
+}
+
+// Also merges the files into the stream's input.
+std::vector<sql::RowBatch> tablesOf(RandomStream& stream, const sql::Plan& plan,
+                                    const DrawnRows& rows)
+{
+    std::vector<sql::RowBatch> tables;
+    tables.reserve(plan.sources.size());
+    for (const sql::SourceTable& source : plan.sources)
+        tables.emplace_back(source.columns);
+    Bytes merged;
+    readStream(stream, [&](const RecordView& record) {
+        merged += record.raw;
+        const auto found = rows.find(record.raw);
+        if (found == rows.end()) return;
+        const DrawnRow& row = found->second;
+        appendDrawn(row, plan.sources[row.table].columns, tables[row.table]);
+        tables[row.table].endRow(false, record.offset, 0);
+        ++stream.records;
+    });
+    stream.input = merged;
+    return tables;
+}
+
+void addReference(DrawnPipeline& drawn, const sql::Plan& plan, std::vector<sql::RowBatch> tables)
+{
+    const auto run = sql::LocalRun::start(plan, simulatedLookup(0, 0)).value();
+    const bool ran = run->feed(std::move(tables), 0).ok() && run->finish().ok();
+    FS_CHECK(ran);
+    drawn.late = run->late();
+    ByteArena texts;
+    for (std::size_t output = 0; output < plan.outputs.size(); ++output) {
+        const sql::RowBatch rows = run->rows(output);
+        RowCounts& counts = drawn.outputs.emplace_back();
+        std::vector<Cell> cells(rows.columns.size());
+        for (std::size_t row = 0; row < rows.size(); ++row) {
+            for (std::size_t i = 0; i < cells.size(); ++i)
+                cells[i] = sql::cellOf(rows.columns[i], row, texts);
+            countRow(counts, cells);
+        }
+    }
+}
+
+void shrinkForStages(ClusterShape& shape, SplitMix64& random, std::size_t stages, Nanos length)
+{
+    const Nanos before = std::exchange(shape.length, length > Nanos{0} ? length : Nanos{8s});
+    constexpr std::uint64_t kFewer = 8;
+    shape.records /= kFewer;
+    // Rounded up, for the header lines of a tiny stream.
+    shape.ratePerSecond =
+        std::ceil(shape.ratePerSecond / kFewer * toSeconds(before) / toSeconds(shape.length));
+    shape.nodes = 1 + shape.nodes % 4;
+    shape.shardsPerStage = 1 + shape.shards % 3;
+    shape.shards = 1 + shape.shardsPerStage * static_cast<std::uint32_t>(stages);
+    shape.operatorSpec = {};
+    if (random.chance(300)) shape.frameOutputBytes = 50 + random.below(500);
+}
+
+class WeightTable final : public sql::LookupTable {
+public:
+    WeightTable(sql::Fields columns, std::uint64_t seed, std::uint32_t failuresPerMille)
+        : columns_(std::move(columns)), random_(seed), failuresPerMille_(failuresPerMille)
+    {
+    }
+
+    Result<Matches> find(const sql::RowBatch& keys, sql::ValueContext& /*context*/) override
+    {
+        if (random_.chance(failuresPerMille_))
+            return Error{Errc::kUnavailable, "look up weights: the table is down: try again"};
+        Matches matches{{}, sql::RowBatch(columns_).columns};
+        for (std::uint32_t row = 0; row < keys.size(); ++row) {
+            const std::int64_t id = keys.columns.front().cells[row];
+            for (std::int64_t match = 0; match < id % 3; ++match) {
+                matches.rows.push_back(row);
+                for (std::size_t i = 0; i < columns_.size(); ++i)
+                    matches.columns[i].cells.push_back(columns_[i].name == "id" ? id
+                                                                                : id % 7 + match);
+            }
+        }
+        return matches;
+    }
+
+private:
+    sql::Fields columns_;
+    SplitMix64 random_;
+    std::uint32_t failuresPerMille_;
+};
+
+}  // namespace
+
+void countRow(RowCounts& rows, std::span<const Cell> cells, std::int64_t change)
+{
+    std::string line;
+    for (const Cell& cell : cells)
+        line += csvCell(cell) + ',';
+    rows[line] += change;
+    if (rows[line] == 0) rows.erase(line);
+}
+
+RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const SimulationOptions& options)
+{
+    const bool windows = random.chance(450);
+    const std::string query = windows ? kWindowQueries.at(random.below(kWindowQueries.size()))
+                                      : kOnTimeQueries.at(random.below(kOnTimeQueries.size()));
+    DrawnPipeline drawn{withIntervals("CREATE MATERIALIZED VIEW one AS " + query + ";", random)};
+    drawSink(shape, options.seed);
+    // A sink file takes only one output.
+    if (!shape.sink && random.chance(150))
+        drawn.query += std::string(" CREATE MATERIALIZED VIEW two AS SELECT max(n) FROM ")
+                       + (windows ? "panes;" : "counts;");
+    sql::Plan plan = sql::compileSql(withIntervals(kSimTables, random) + drawn.query).value();
+    if (shape.sink && random.chance(500)) {
+        plan.outputs.front().materialized = false;
+        plan.outputs.front().options = {{"uri", "csv:sink/rows"}};
+        drawn.query += " -- as INSERT INTO";
+    }
+    shrinkForStages(shape, random, plan.stages.size(), options.length);
+    RandomStream stream;
+    if (windows && random.chance(150)) stream.idleMs = 50 + signedBelow(random, 900);
+    DrawnRows rows;
+    std::vector<NamedSource> sources;
+    for (const sql::SourceTable& source : plan.sources) {
+        stream.path = "in/" + source.name;
+        stream.files[stream.path] =
+            drawTable(random, sources.size(), shape.records / plan.sources.size(), windows, rows);
+        sources.push_back({source.name, "csv:" + stream.path});
+    }
+    if (sources.size() > 1) stream.path = "in/merged";
+    stream.schema = sql::schemaOfPlan(plan, sources, stream.idleMs);
+    stream.schema.recordBytesMax = 512;
+    addReference(drawn, plan, tablesOf(stream, plan, rows));
+    stream.pipeline = std::make_shared<const DrawnPipeline>(std::move(drawn));
+    return stream;
+}
+
+std::unique_ptr<KeyedOperator> operatorFor(const RandomStream& stream, const ClusterShape& shape)
+{
+    if (shape.frameOutputBytes == 0) return makeJobOperator(stream.schema).value();
+    return sql::PipelineOperator::make(*sql::planOf(stream.schema).value(), shape.frameOutputBytes)
+        .value();
+}
+
+sql::OpenLookup simulatedLookup(std::uint64_t seed, std::uint32_t failuresPerMille)
+{
+    return [=](const sql::LookupStep& step) -> std::shared_ptr<sql::LookupTable> {
+        return std::make_shared<WeightTable>(step.columns, seed, failuresPerMille);
+    };
+}
+
+}  // namespace foreshard::sim

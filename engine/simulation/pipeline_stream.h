@@ -1,0 +1,34 @@
+#pragma once
+// A SQL job and its input, drawn from a seed. Its reference is a LocalRun of the rows as one block:
+// no parser, frame, shard or checkpoint takes part in it. Other tests check the operators.
+#include "engine/operator/keyed_operator.h"
+#include "engine/pipeline/steps/step_chain.h"
+#include "engine/simulation/cluster_shape.h"
+#include "engine/simulation/random_stream.h"
+#include "engine/simulation/simulation.h"
+
+namespace foreshard::sim {
+
+// Rows as lines of CSV, and how often each occurs.
+using RowCounts = std::map<std::string, std::int64_t>;
+// Removes a row whose count becomes 0.
+void countRow(RowCounts& rows, std::span<const Cell> cells, std::int64_t change = 1);
+
+struct DrawnPipeline {
+    std::string query;
+    // Neither applies to a source that is idle at times: then timing decides which rows are late.
+    std::vector<RowCounts> outputs = {};
+    std::uint64_t late = 0;
+};
+
+// Also makes `shape` smaller, because every stage multiplies the work.
+RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape,
+                          const SimulationOptions& options);
+
+// The operator that the engine has for any drawn stream.
+std::unique_ptr<KeyedOperator> operatorFor(const RandomStream& stream, const ClusterShape& shape);
+
+// A table of whole numbers with up to two matches for a key, which is unavailable now and then.
+sql::OpenLookup simulatedLookup(std::uint64_t seed, std::uint32_t failuresPerMille);
+
+}  // namespace foreshard::sim
