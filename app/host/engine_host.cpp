@@ -232,7 +232,8 @@ bool EngineHost::close()
     background_.advisor.callOff();
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
-    if (history_.writer && state() == EngineState::kDone) sampleStages(*parts_, *history_.writer);
+    if (history_.writer && !options_.machine && state() == EngineState::kDone)
+        sampleStages(*parts_, *history_.writer);
     if (disk_) disk_->endWork();
     // No strand runs any more, so the parts may be destroyed on this thread; the doors follow.
     const bool began = parts_ && parts_->began();

@@ -171,7 +171,9 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
         const StageFigures& figures = stage.figures;
         if (figures.late > 0) {
             warnings.push_back(stageTitle(stage) + " dropped " + amountOf(figures.late, "late row")
-                + ": the watermark had already passed: increase the interval of WATERMARK FOR, or use --keep-open for a source that grows between runs; then run with --reprocess");
+                + ": the watermark had already passed: increase the interval of "
+"WATERMARK FOR, or use --keep-open for a source that grows "
+"between runs; then run with --reprocess");
         }
         if (figures.valueErrors > 0) {
             warnings.push_back(
@@ -181,7 +183,8 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
         }
         if (figures.unmatched > 0) {
             warnings.push_back(stageTitle(stage) + " ignored " + amountOf(figures.unmatched, "unmatched retraction")
-                + ": the deleted row was never inserted, or has expired: check that the changelog starts with a snapshot");
+                + ": the deleted row was never inserted, or has expired: "
+"check that the changelog starts with a snapshot");
         }
     }
     return warnings;

@@ -152,7 +152,6 @@ void ClusterWatch::onFrame(const std::string& to, BytesView sealed, std::uint32_
 {
     const auto header = decodeFrameHeader(sealed);
     if (!header.ok()) return;
-    memory_.onFrame(sealed.size());
     events_.frame(header->shard, world_.localNow(), to, header->n);
     if (ledger_.find(header->shard, header->n) != nullptr) return records_.onRepeated(*header, crc);
     const auto frame = decodeFrame(sealed);

@@ -86,8 +86,8 @@ Status checkStages(const AssignmentState& state, const AssignmentEntry& entry)
     for (const ShardAssignment& change : entry.shards) {
         FS_TRY_STATUS(maySplit(state, change));
         if (change.shared.empty() || change.into.there()) continue;
-        return Error{Errc::kInvalid, nameOf(change.shard) + " cannot share its slot: a stage needs all rows of a key "
-            "in one shard: move the shard to a node of its own"};
+        return Error{Errc::kInvalid, nameOf(change.shard) + " cannot share its slot: a stage needs "
+                                     "all rows of a key in one shard: move the shard instead"};
     }
     return {};
 }
@@ -285,8 +285,9 @@ Status mayReslot(const AssignmentState& state)
 Status maySplit(const AssignmentState& state, const ShardAssignment& shard)
 {
     if (!state.logsSource(shard)) return {};
-    return Error{Errc::kInvalid, nameOf(shard.shard) + " cannot be split: it only logs the source's records: "
-                 "split a shard of a stage; see `stages`"};
+    return Error{Errc::kInvalid, nameOf(shard.shard) + " cannot be split: it only logs "
+"the source's records: split a shard "
+"of a stage; see `stages`"};
 }
 
 Status mayMerge(const ShardAssignment& stays, const ShardAssignment& ends)

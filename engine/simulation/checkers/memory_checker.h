@@ -24,18 +24,15 @@ public:
     {
     }
 
-    void onFrame(std::uint64_t bytes) { largestFrame_ = std::max(largestFrame_, bytes); }
     // Each limit may be passed by the one batch or frame that filled it.
     void check(const EdgeDriver::MemoryUse& use)
     {
-        // The input does not bound the size of a pipeline's frames and batches.
-        if (stream_.pipeline)
-            return within("sent and not confirmed", use.inFlightBytes,
-                          shape_.windowBytes + largestFrame_);
         // After a start, frames that were applied but are in no checkpoint wait again: the backlog
         // may begin above the limit, and nothing is read until it is below.
-        within("not applied", use.backlogBytes,
-               std::max(shape_.backlogBytesMax + batchMost(), use.backlogAtStart));
+        // The input does not bound the batches of a pipeline, which include outputs.
+        if (!stream_.pipeline)
+            within("not applied", use.backlogBytes,
+                   std::max(shape_.backlogBytesMax + batchMost(), use.backlogAtStart));
         within("cached", use.cacheBytes, std::max(shape_.cacheBytesMax, frameMost()));
         within("sent and not confirmed", use.inFlightBytes, shape_.windowBytes + frameMost());
     }
@@ -47,6 +44,7 @@ private:
     // than kRowLeast, so fewer of them fit into a batch.
     static constexpr std::uint64_t kShortRowColumns = 8;
     static constexpr std::uint64_t kColumnHeads = 160;
+    static constexpr std::uint64_t kStageFrameFactor = 16;
     static constexpr std::uint64_t kRowLeast = 3;  // of a simulated stream, with its line end
 
     // Key and type are cut out of the text, which is kept as well.
@@ -57,8 +55,8 @@ private:
     // A frame is cut once it is full, so its last record may lie over the limit.
     std::uint64_t frameMost() const
     {
-        return shape_.frameBytes + packed(1, kRecordHead, stream_.schema.recordBytesMax)
-               + frameHead_;
+        return (stream_.pipeline ? kStageFrameFactor : 1) * shape_.frameBytes
+               + packed(1, kRecordHead, stream_.schema.recordBytesMax) + frameHead_;
     }
     // As many bytes of input as were asked for, and the record whose begin had come before. Of
     // every shard, full frames and one that is not.
@@ -83,7 +81,6 @@ private:
     const ClusterShape& shape_;
     const RandomStream& stream_;
     std::uint64_t frameHead_;
-    std::uint64_t largestFrame_ = 0;
 };
 
 }  // namespace foreshard::sim

@@ -1,8 +1,13 @@
 // Control with the stages of a pipeline, and whether the simulation notices faults between them.
+#include "engine/archive/directory_picture.h"
 #include "engine/control/control_core.h"
 #include "engine/control/log/assignment_core.h"
+#include "engine/history/history_store.h"
+#include "engine/history/read_picture.h"
 #include "engine/model/stage_slots.h"
+#include "engine/simulation/pipeline_stream.h"
 #include "engine/simulation/rehearsal.h"
+#include "engine/simulation/sim_engine.h"
 #include "engine/simulation/simulation.h"
 #include "tests/engine/control/control_stage.h"
 #include "tests/engine/simulation/planted_bugs.h"
@@ -98,21 +103,41 @@ Bytes hidePendingWork(Bytes message)
     return encode(*applied);
 }
 
-// The edge takes a batch although the one before it was lost.
-Bytes hideGaps(Bytes message)
-{
-    Result<Message> decoded = decode(message);
-    auto* batch = decoded.ok() ? std::get_if<OutputBatch>(&*decoded) : nullptr;
-    if (batch == nullptr || !batch->columns.empty()) return message;
-    batch->previous = batch->floor;
-    return encode(*batch);
-}
+// The edge receives each shard's first rows again in place of the later ones.
+class StuckOutputs final : public Network {
+public:
+    explicit StuckOutputs(Network& inner) : inner_(inner) {}
+    Status open(const std::string& name, Strand& strand, Handler handler) override
+    {
+        if (name != "edge") return inner_.open(name, strand, std::move(handler));
+        return inner_.open(
+            name, strand, [this, handler](const std::string& from, const SharedBytes& bytes) {
+                Result<Message> decoded = decode(bytes);
+                auto* batch = decoded.ok() ? std::get_if<OutputBatch>(&*decoded) : nullptr;
+                if (batch == nullptr) return handler(from, bytes);
+                const OutputBatch& first = first_.emplace(batch->shard, *batch).first->second;
+                batch->rows = first.rows;
+                batch->packed = first.packed;
+                handler(from, encode(*batch));
+            });
+    }
+    void close(const std::string& name) override { inner_.close(name); }
+    void send(const std::string& from, const std::string& to, SharedBytes message) override
+    {
+        inner_.send(from, to, std::move(message));
+    }
 
-bool isNoticed(sim::ChangingNetwork::Change bug, const char* as)
+private:
+    Network& inner_;
+    std::map<ShardId, OutputBatch> first_;
+};
+
+template <class Bug, class... More>
+bool isNoticed(const char* as, More... more)
 {
-    sim::SimulationOptions options{.faultSet = "pipelines,network,bad-network,partition"};
-    options.doors.network = [bug](Network& network) {
-        return std::make_unique<sim::ChangingNetwork>(network, bug);
+    sim::SimulationOptions options{.faultSet = "pipelines,network,bad-network"};
+    options.doors.network = [=](Network& network) {
+        return std::make_unique<Bug>(network, more...);
     };
     for (; options.seed <= 200; ++options.seed)
         if (has(sim::simulate(options).violation, as)) return true;
@@ -257,6 +282,45 @@ private Q_SLOTS:
         QVERIFY(rig.pass(1).shards[3].closing > 0);
     }
 
+    void stoppedDirectory_showsTheStagesOfTheLastSample()
+    {
+        SplitMix64 random(1);
+        sim::SimEngine::Options options;
+        options.shape = sim::drawShape(random, {});
+        const sim::RandomStream stream = sim::drawPipeline(random, options.shape, {});
+        options.shape.sink = false;
+        options.shape.routing = RoutingMode::kKeyed;
+        options.dataDirectory = "data";
+        options.schema = stream.schema;
+        bool done = false;
+        options.onState = [&done](EngineState state, const Error*) {
+            done = state == EngineState::kDone;
+        };
+        sim::World world(1);
+        for (const auto& [path, bytes] : stream.files)
+            world.disk().putFile(path, bytes);
+        sim::SimEngine engine(world, options);
+        QVERIFY(engine.start().ok());
+        world.runUntil(world.now() + 60s, [&done] { return done; });
+        const ClusterSnapshot last = engine.snapshot();
+        engine.crash(sim::Ending::kKilled);
+        world.disk().putFile(DataDirectory("data").schema(), encodeSchema(stream.schema));
+        const QTemporaryDir folder;
+        const std::string history = folder.path().toStdString() + "/history";
+        QVERIFY(HistoryStore::open(history, 1U << 24U).value()->write({}, {last}).ok());
+
+        const ClusterSnapshot shown = readPicture(world.env(world.strand("reader")).disk, "data",
+                                                  EngineSight::kEnded, readHistoryPicture(history))
+                                          ->snapshot;
+
+        QCOMPARE(shown.recordsApplied, stream.records);
+        QCOMPARE(shown.shards.back().stage, last.stages.size());
+        QCOMPARE(shown.stages.at(0).name, last.stages[0].name);
+        QCOMPARE(shown.stages[0].shards, options.shape.shardsPerStage);
+        QVERIFY(shown.stages[0].figures.rowsIn > 0);
+        QCOMPARE(shown.stages.back().figures, last.stages.back().figures);
+    }
+
     void pipelineSeed_hasTheSameTraceTwice()
     {
         for (std::uint64_t seed = 6'000'003; seed < 6'000'020; seed += 4) {
@@ -266,8 +330,11 @@ private Q_SLOTS:
         }
     }
 
-    void earlyWatermark_isNoticed() { QVERIFY(isNoticed(hidePendingWork, "after the watermark")); }
-    void lostRow_isNoticed() { QVERIFY(isNoticed(hideGaps, "which is lost")); }
+    void earlyWatermark_isNoticed()
+    {
+        QVERIFY(isNoticed<sim::ChangingNetwork>("after the watermark", hidePendingWork));
+    }
+    void lostRow_isNoticed() { QVERIFY(isNoticed<StuckOutputs>("which is lost")); }
 };
 
 QTEST_GUILESS_MAIN(StageControlTest)
