@@ -337,7 +337,12 @@ Result<Plan> buildStages(Graph& graph, std::int64_t reachMs)
     Plan plan;
     plan.reachMs = reachMs;
     Flows flows;
+    // Sources come in the order of their declarations, which a change of the query does not affect.
+    std::map<std::pair<std::size_t, std::size_t>, const Node*> order;
     for (const Node* const node : graph.sorted())
+        order[node->inputs.empty() ? std::pair(node->at.line, node->at.column)
+                                   : std::pair(SIZE_MAX, order.size())] = node;
+    for (const auto& [place, node] : order)
         FS_TRY_STATUS(Lowering(*node, graph, flows, plan).lower());
     for (const Root& root : graph.roots)
         Lowering(*root.node, graph, flows, plan).addOutput(root);

@@ -130,6 +130,8 @@ private:
                 token(i + 1).sql = "(";
             }
             if (has(i, {",", "descriptor", "("})) {
+                // In Flink, a session without PARTITION BY spans all rows.
+                if (token(open - 1).is("session")) token(i).sql = ", \"$partition\"(),";
                 if (partitioned) token(i).sql = "),";
                 erase(i + 1, i + 2);
             }

@@ -268,6 +268,7 @@ const std::vector<LibraryHome>& libraryHomes()
          {"engine/broker/", "engine/replica/", "engine/repository/", "engine/sink/real/",
           "app/bench/", "tests/"}},
         {"libpq", {"libpq"}, {"engine/sink/real/"}},
+        {"libpg_query", {"pg_query"}, {"engine/sql/syntax.cpp"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
         {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},
