@@ -1,6 +1,7 @@
 #include "engine/archive/merged_replay.h"
 
 #include "engine/archive/row_reparser.h"
+#include "engine/format/table_fields.h"
 #include "engine/source/file_ledger.h"
 #include "engine/source/file_names.h"
 #include "engine/source/merged_source.h"
@@ -67,9 +68,12 @@ Result<bool> hasUnreadFile(const ReplayRequest& request, const FileLedger& ledge
 // The origins that have rows beyond the archive. Those rows must not become late.
 Result<std::vector<std::uint64_t>> unfinishedOrigins(const ReplayRequest& request, BytesView cursor)
 {
+    // Partitions and files may be stored in any order, so their time is held until the end.
+    if (isInterleaved(cursor)) return std::vector{kUnreadOrigin};
     std::vector<std::uint64_t> numbers;
     for (std::size_t i = 0; i < request.wanted.sources.size(); ++i) {
         FS_TRY(const SourceUri uri, parseSourceUri(request.wanted.sources[i].uri));
+        if (!mayHaveEventTime(request.wanted, i)) continue;
         if (!request.finishAtEnd
             || hasOtherSize(request.disk, uri.path, positionOfSource(cursor, i).byte))
             numbers.push_back(i);
@@ -150,7 +154,8 @@ Status MergedReplay::index()
     if (tracks_.empty())
         return Error{Errc::kGap, "retention has deleted all rows: use another --data"};
     for (auto track = tracks_.rbegin(); track != tracks_.rend(); ++track) {
-        const std::size_t source = request.wanted.sources.empty() ? 0 : track->first;
+        const std::size_t source =
+            request.wanted.sources.empty() ? 0 : sourceOfOrigin(track->first);
         FS_TRY(const TimeCheck check, TimeCheck::of(request.wanted, source));
         merge_.add(track->first, check);
         merge_.wake(track->first);

@@ -2,7 +2,7 @@
 
 #include "engine/archive/stored_batch.h"
 #include "engine/format/row_reader.h"
-#include "engine/format/source_uri.h"
+#include "engine/format/source_kinds.h"
 #include "engine/model/more_values.h"
 #include "engine/operator/lateness.h"
 
@@ -69,7 +69,6 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
     FS_TRY(const StoredBatch batch, readBatch(archive_, entries));
     const std::vector<RecordView>& records = batch.records;
     RowOrigins from = batch.origins(schema_, kind_);
-    const bool messages = kind_ == SourceKind::kKafka || kind_ == SourceKind::kNats;
     for (std::size_t i = 0; i < records.size(); ++i) {
         const RecordView& record = records[i];
         RowOrigin& origin = from.origins[from.ofRow[i]];
@@ -79,9 +78,10 @@ Status RejectWalk::visitBatch(std::span<const FrameEntry> entries,
         const bool further = std::exchange(memory.insideLongLine, endsInsideLongLine(record));
         if (record.kind == RecordKind::kHeader) memory.header = record.raw;
         if (!wanted_(record) || record.offset < archive_.begin()) continue;
+        FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema_, record.source)));
         RejectedRow row{record,
                         origin.name,
-                        messages || record.raw.empty() ? 0 : before + 1,
+                        isBroker(uri.kind) || record.raw.empty() ? 0 : before + 1,
                         lineFeeds(lineOf(record)) + 1,
                         !further || record.reason != RejectReason::kTooLong,
                         memory.header,

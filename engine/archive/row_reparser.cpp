@@ -14,7 +14,9 @@ bool isFragment(const RecordView& record, bool ofMessages)
     return record.raw.empty() || reason == RejectReason::kTooLong
            || reason == RejectReason::kTornRow || reason == RejectReason::kGrownLine
            || reason == RejectReason::kLostInput || endsInsideLongLine(record)
-           || (ofMessages && (isEmpty(reason) || record.kind == RecordKind::kHeader));
+           || (ofMessages
+               && (isEmpty(reason) || reason == RejectReason::kNotJson
+                   || reason == RejectReason::kUndecodable || record.kind == RecordKind::kHeader));
 }
 
 Bytes joinedRows(std::span<const RecordView> rows)
@@ -33,14 +35,15 @@ SourceUri uriOfSource(const StreamSchema& schema, std::size_t source)
 }  // namespace
 
 RowReparser::RowReparser(ReplayRequest request)
-    : request_(std::move(request)),
-      kind_(uriOfSource(request_.stored, 0).kind),
-      nextExpected_(request_.archive.begin())
+    : request_(std::move(request)), nextExpected_(request_.archive.begin())
 {
     const StreamSchema& wanted = request_.wanted;
-    for (std::size_t i = 0; i < std::max<std::size_t>(1, wanted.sources.size()); ++i)
+    for (std::size_t i = 0; i < std::max<std::size_t>(1, wanted.sources.size()); ++i) {
+        kinds_.push_back(uriOfSource(request_.stored, i).kind);
         hasHeader_.push_back(uriOfSource(wanted, i).format == RecordFormatKind::kCsv
                              && dialectOf(wanted, i)->header);
+    }
+    if (!wanted.sources.empty()) request_.messageHeader.clear();
 }
 
 Result<StoredBatch> RowReparser::nextBatch(std::span<const FrameEntry>& frames,
@@ -91,8 +94,8 @@ Status RowReparser::parseWithHeader(std::span<const RecordView> rows, const RowO
         if (out.records.kinds[row] == RecordKind::kHeader) header = out.records.raw[row];
     if (header.empty() || !isOfSet(origin)) return {};
     const std::vector<std::string> missing = parser->missingColumns();
-    if (!inNoFile_) inNoFile_ = missing;
-    std::erase_if(*inNoFile_, [&](const auto& name) { return !std::ranges::count(missing, name); });
+    std::erase_if(inNoFile_.try_emplace(front.source, missing).first->second,
+                  [&](const auto& name) { return !std::ranges::count(missing, name); });
     return {};
 }
 
@@ -108,7 +111,7 @@ Status RowReparser::parseWholeRows(std::span<const RecordView> rows, const RowOr
     if (!parser || origin.lines == 0) {
         FS_TRY(parser, newParser(origin, source));
     }
-    if (!readsMessages()) return parser->feed(joinedRows(rows), true, out);
+    if (!readsMessages(source)) return parser->feed(joinedRows(rows), true, out);
     std::vector<RowCut> cuts;
     for (const RecordView& record : rows)
         cuts.push_back({record.raw.size()});
@@ -120,7 +123,7 @@ Status RowReparser::parse(std::span<const RecordView> rows, RowOrigin& origin, P
 {
     const std::size_t firstRow = out.records.size();
     const auto fragment = [this](const RecordView& one) {
-        return isFragment(one, readsMessages());
+        return isFragment(one, readsMessages(one.source));
     };
     for (auto first = rows.begin(), end = first; first != rows.end(); first = end) {
         end = std::find_if(first, rows.end(), fragment);
@@ -130,7 +133,10 @@ Status RowReparser::parse(std::span<const RecordView> rows, RowOrigin& origin, P
             RecordView kept = *end++;
             kept.raw = out.pieces.emplace_back(out.arena.store(kept.raw));
             reject(kept, kept.kind == RecordKind::kData ? RejectReason::kComment : kept.reason);
-            if (first->kind == RecordKind::kHeader) kept.kind = RecordKind::kHeader;
+            if (first->kind == RecordKind::kHeader) {
+                kept.kind = RecordKind::kHeader;
+                headers_[origin.number] = kept.raw;
+            }
             out.records.append(kept);
             out.lines.push_back(0);
         }
@@ -146,9 +152,11 @@ Status RowReparser::parse(std::span<const RecordView> rows, RowOrigin& origin, P
 
 Status RowReparser::finish() const
 {
-    if (inNoFile_ && !inNoFile_->empty() && !dialectOf(request_.wanted)->unionByName)
-        return Error{Errc::kInvalid, "csv column '" + inNoFile_->front()
+    for (const auto& [source, columns] : inNoFile_) {
+        if (columns.empty() || dialectOf(request_.wanted, source)->unionByName) continue;
+        return Error{Errc::kInvalid, "csv column '" + columns.front()
                                          + "' not found: no file has it: check its spelling"};
+    }
     request_.progress.complete = true;
     return {};
 }

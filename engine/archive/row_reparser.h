@@ -4,6 +4,8 @@
 #include "engine/archive/source_heads.h"
 #include "engine/archive/stored_batch.h"
 #include "engine/format/record_parser.h"
+#include "engine/format/source_kinds.h"
+#include "engine/source/source_cursors.h"
 
 #include <map>
 
@@ -15,8 +17,8 @@ public:
     explicit RowReparser(ReplayRequest request);
 
     const ReplayRequest& request() const { return request_; }
-    SourceKind kind() const { return kind_; }
-    bool readsMessages() const { return kind_ == SourceKind::kKafka || kind_ == SourceKind::kNats; }
+    SourceKind kind() const { return kinds_.front(); }
+    bool readsMessages(std::size_t source = 0) const { return isBroker(kinds_.at(source)); }
 
     // Takes the next batch with records off `frames`; it is empty at their end. `taken` gets its
     // frames. kGap: a record is missing.
@@ -32,7 +34,9 @@ public:
 private:
     bool isOfSet(const RowOrigin& origin) const
     {
-        return request_.stored.sources.empty() && !origin.name.empty();
+        const std::vector<NamedSource>& all = request_.stored.sources;
+        return !origin.name.empty()
+               && (all.empty() || origin.name != all.at(sourceOfOrigin(origin.number)).name);
     }
     Result<std::unique_ptr<RecordParser>> newParser(const RowOrigin& origin, std::size_t source);
     Status parseWithHeader(std::span<const RecordView> rows, const RowOrigin& origin,
@@ -41,13 +45,14 @@ private:
                           ParsedBatch& out);
 
     ReplayRequest request_;
-    SourceKind kind_;
+    std::vector<SourceKind> kinds_;  // by source
     SourceHeads heads_;
     std::vector<bool> hasHeader_;             // by source
     std::map<std::uint64_t, Bytes> headers_;  // by origin
     // By source and header.
     std::map<std::pair<std::size_t, Bytes>, std::unique_ptr<RecordParser>> parsers_;
-    std::optional<std::vector<std::string>> inNoFile_;  // columns that every file so far lacks
+    // By source, the columns that every file so far lacks.
+    std::map<std::size_t, std::vector<std::string>> inNoFile_;
     Offset nextExpected_;
 };
 

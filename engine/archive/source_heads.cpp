@@ -3,6 +3,8 @@
 #include "engine/format/dialect.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/job.h"
+#include "engine/source/merged_source.h"
+#include "engine/source/source_cursors.h"
 #include "engine/source/source_file.h"
 #include "engine/source/text_input.h"
 
@@ -17,9 +19,10 @@ Error headerLost(const std::string& cause)
 }
 
 // The complete lines of source.prefix.
-Result<Bytes> storedPrefix(const ReplayRequest& request)
+Result<Bytes> storedPrefix(const ReplayRequest& request, std::size_t source)
 {
-    if (const Result<Bytes> file = request.disk.readWhole(request.data.sourcePrefix()); file.ok()) {
+    const std::string path = pathForSource(request.data.sourcePrefix(), source);
+    if (const Result<Bytes> file = request.disk.readWhole(path); file.ok()) {
         FS_TRY(const BytesView prefix,
                openSourceFile(kPrefixMagic, *file, "the beginning of the source"));
         if (const std::size_t end = prefix.rfind('\n'); end != BytesView::npos)
@@ -38,29 +41,31 @@ bool fitsFingerprint(const ReplayRequest& request, BytesView text)
 
 }  // namespace
 
-Result<const FileMark*> SourceHeads::markOf(const ReplayRequest& request, std::uint64_t number)
+Result<const FileLedger*> SourceHeads::ledgerOf(const ReplayRequest& request, std::size_t source)
 {
-    if (!ledger_) {
-        FS_TRY(const Frame last, request.archive.read(*request.archive.lastFrame()));
-        const Bytes& cursor = last.header.sourceAfter.cursor;
-        ledger_.emplace(request.disk, request.data);
-        if (request.stored.sources.empty() && !cursor.empty()) FS_TRY_STATUS(ledger_->load(cursor));
-    }
-    const auto found = ledger_->marks().find(number);
-    return found == ledger_->marks().end() ? nullptr : &found->second;
+    const auto [entry, isNew] = ledgers_.try_emplace(source, request.disk, request.data, source);
+    if (!isNew) return &entry->second;
+    FS_TRY(const Frame last, request.archive.read(*request.archive.lastFrame()));
+    Bytes cursor = last.header.sourceAfter.cursor;
+    if (!request.stored.sources.empty()) cursor = positionOfSource(cursor, source).cursor;
+    if (!cursor.empty()) FS_TRY_STATUS(entry->second.load(cursor));
+    return &entry->second;
 }
 
 Result<Bytes> SourceHeads::read(const ReplayRequest& request, const RowOrigin& origin,
                                 std::size_t source)
 {
     FS_TRY(const SourceUri uri, parseSourceUri(schemaOfSource(request.wanted, source)->source));
-    if (uri.kind != SourceKind::kFile || uri.path == "-") return storedPrefix(request);
-    FS_TRY(const FileMark* const mark, markOf(request, origin.number));
-    if (mark == nullptr && !ledger_->marks().empty())
+    if (uri.kind != SourceKind::kFile || uri.path == "-") return storedPrefix(request, source);
+    FS_TRY(const FileLedger* const ledger, ledgerOf(request, source));
+    const auto number =
+        request.stored.sources.empty() ? origin.number : markOfOrigin(origin.number);
+    const FileMark* const mark = ledger->marks().contains(number) ? &ledger->at(number) : nullptr;
+    if (mark == nullptr && !ledger->marks().empty())
         return headerLost(origin.name + " was deleted too: use another --data");
     const std::string& path = mark != nullptr ? mark->file.path : uri.path;
     if (auto file = request.disk.openInput(path); file.ok()) {
-        if (!(*file)->size()) return storedPrefix(request);
+        if (!(*file)->size()) return storedPrefix(request, source);
         TextInput input(std::move(*file), {dialectOf(request.wanted, source)->encoding}, true);
         FS_TRY(Bytes text, readExactly(input, 0, kHeadBytes));
         if (mark != nullptr ? mark->head.all.begins(text) : fitsFingerprint(request, text))

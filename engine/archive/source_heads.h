@@ -13,10 +13,10 @@ public:
     Result<Bytes> read(const ReplayRequest& request, const RowOrigin& origin, std::size_t source);
 
 private:
-    // Null: the ledger does not have it.
-    Result<const FileMark*> markOf(const ReplayRequest& request, std::uint64_t number);
+    // Empty for a single file.
+    Result<const FileLedger*> ledgerOf(const ReplayRequest& request, std::size_t source);
 
-    std::optional<FileLedger> ledger_;
+    std::map<std::size_t, FileLedger> ledgers_;
 };
 
 }  // namespace foreshard

@@ -122,6 +122,11 @@ Status takeParameters(std::string_view query, BrokerAddress& out)
             || !into.emplace(name, decoded(part.substr(equals + 1))).second)
             return invalid(out.kind, "parameters must be unique name=value pairs, joined by &");
     }
+    const auto registry = out.options.find("registry");
+    if (registry != out.options.end() && registry->second.find('@') != kNowhere)
+        return Error{Errc::kInvalid,
+                     "the registry URL is refused: its login would be stored and shown: put "
+                     "USER:PASSWORD in FORESHARD_REGISTRY_AUTH"};
     if (auto file = out.options.extract("settings")) out.settingsFile = std::move(file.mapped());
     return {};
 }

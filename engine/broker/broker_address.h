@@ -30,6 +30,11 @@ struct BrokerAddress {
 };
 
 bool isBrokerUri(std::string_view uri);
+// Such a setting is for the schema registry, not for the broker's client.
+inline bool isRegistrySetting(std::string_view name)
+{
+    return name.starts_with("basic.auth.") || name.starts_with("schema.registry.");
+}
 
 // kafka:HOST[:PORT][,HOST...]/TARGET[?NAME=VALUE&...], and the same with nats:, whose servers may
 // be URLs: nats://, tls://, with USER:PASSWORD@ or TOKEN@, which become settings. %XX stands for a

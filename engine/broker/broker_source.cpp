@@ -20,9 +20,9 @@ constexpr Nanos kSightEvery = 100ms;
 constexpr Nanos kReleaseAfter = 500ms;
 constexpr Nanos kClosePatience = 3s;
 
-Status checkDialectOfMessages(const StreamSchema& schema)
+Status checkDialectOfMessages(const StreamSchema& schema, std::size_t source)
 {
-    FS_TRY(const Dialect dialect, dialectOf(schema));
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
     FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
     const bool ofFiles = !dialect.header || !dialect.columns.empty() || !dialect.comment.empty()
                          || !dialect.recordStart.empty() || !dialect.encoding.empty();
@@ -33,14 +33,17 @@ Status checkDialectOfMessages(const StreamSchema& schema)
                  "format=csv&columns=a,b"};
 }
 
-Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, ValueFormat format)
+Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, ValueFormat format,
+                                                 std::size_t source)
 {
-    if (format == ValueFormat::kLines) return makeLinesFormat(schema, 0);
-    if (!schema.pattern.empty())
+    if (format == ValueFormat::kLines) return makeLinesFormat(schema, source);
+    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
+    if (!own.pattern.empty())
         return Error{Errc::kInvalid,
                      "--pattern cannot be used: the values are not read as lines: add format=lines "
                      "to the source"};
-    return format == ValueFormat::kCsv ? makeCsvFormat(schema, 0) : makeJsonlFormat(schema, 0);
+    return format == ValueFormat::kCsv ? makeCsvFormat(schema, source)
+                                       : makeJsonlFormat(schema, source);
 }
 
 // Checks each run of one partition's rows. A broker's rows are never held back for later ones.
@@ -335,11 +338,12 @@ Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
     FS_TRY(options.address, withSettingsFile(options.address));
     options.finishAtEnd = request.finishAtEnd;
     FS_TRY(const Job job, jobOf(request.schema));
+    const std::size_t which = request.help.only.value_or(0);
     options.timed = job.reachMs() > 0;
-    FS_TRY_STATUS(checkDialectOfMessages(request.schema));
-    FS_TRY(MessageRows rows, MessageRows::make(options, request.schema));
-    FS_TRY(std::unique_ptr<RecordFormat> format, makeFormat(request.schema, options.format));
-    FS_TRY(TimeCheck check, TimeCheck::of(request.schema));
+    FS_TRY_STATUS(checkDialectOfMessages(request.schema, which));
+    FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
+    FS_TRY(std::unique_ptr<RecordFormat> format, makeFormat(request.schema, options.format, which));
+    FS_TRY(TimeCheck check, TimeCheck::of(request.schema, which));
     check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));
     auto source = std::make_unique<BrokerSource>(request, std::move(format), check);
     FS_TRY_STATUS(source->start(std::move(options), std::move(rows)));

@@ -20,6 +20,8 @@ FeedWriter::FeedWriter(FeedOptions options, MessageRows rows, std::shared_ptr<Fe
       records_(begun_ || rows_.headerLine().empty() ? records : 1),
       partitionsMax_(kPartitionsMax + countMissing(stored))
 {
+    if (!options_.registry.empty())
+        decoder_.emplace(options_, rows_, [shared = queue_] { return shared->waitForClose(0ms); });
     state_.partitions = std::move(stored);
     for (std::size_t i = 0; i < state_.partitions.size(); ++i)
         indexes_[state_.partitions[i].id] = i;
@@ -61,10 +63,28 @@ void FeedWriter::show(std::size_t index, std::uint64_t end, bool waits)
     partition.waits = waits;
 }
 
+Result<BrokerMessage> FeedWriter::decode(const BrokerMessage& message)
+{
+    for (Nanos pause = kFeedRetry;; pause = std::min<Nanos>(2 * pause, 2s)) {
+        Result<BrokerMessage> decoded = decoder_->decode(message);
+        if (decoded.ok() || decoded.error().code != Errc::kUnavailable) return decoded;
+        if (!options_.timed) pushChunks();
+        queue_->publish({state_.partitions, decoded.error().message, {}});
+        if (queue_->waitForClose(pause)) return decoded;
+    }
+}
+
 void FeedWriter::add(std::size_t index, const BrokerMessage& message)
 {
+    if (!failure_.ok()) return;
+    std::optional<Result<BrokerMessage>> decoded;
+    if (decoder_ && !decoded.emplace(decode(message)).ok()) {
+        failure_ = decoded->error().during("decode " + state_.partitions[index].id.name() + '@'
+                                           + std::to_string(message.offset));
+        return;
+    }
     const std::size_t before = chunk_.rows.size();
-    const RejectReason reason = rows_.write(message, chunk_.rows);
+    const RejectReason reason = rows_.write(decoded ? decoded->value() : message, chunk_.rows);
     state_.partitions[index].place = {message.offset + 1, message.offset + 1, message.checksum()};
     addEntry(index, chunk_.rows.size() - before, reason);
     if (chunk_.rows.size() < kChunkBytes) return;
@@ -78,13 +98,14 @@ void FeedWriter::add(std::size_t index, const BrokerMessage& message)
 void FeedWriter::passTo(std::size_t index, std::uint64_t next)
 {
     LogPlace& place = state_.partitions[index].place;
-    if (next <= place.next) return;
+    if (next <= place.next || !failure_.ok()) return;
     place.next = next;
     addEntry(index, 0, RejectReason::kNone);
 }
 
 Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
 {
+    FS_TRY_STATUS(failure_);
     LogPartition& partition = state_.partitions[index];
     if (loss.kind == LogLoss::Kind::kReplaced && partition.place.missing) {
         // The deletion is already recorded, so this is a new partition with the same name.
@@ -179,7 +200,8 @@ void runFeed(Feed& feed, FeedWriter& out)
     while (!queue.waitForClose(out.isOver() ? kFeedWait : 0ms)) {
         feed.confirm(false);
         if (out.isOver()) continue;
-        const Status status = feed.step(queue.waitForRoom(kFeedWait));
+        Status status = feed.step(queue.waitForRoom(kFeedWait));
+        if (!out.failure().ok()) status = out.failure();
         if (!status.ok() || (out.options().finishAtEnd && feed.isAtEnd()))
             out.finish(status);
         else

@@ -4,7 +4,7 @@
 // where a call may wait for the broker for a few seconds.
 #include "engine/broker/feed_options.h"
 #include "engine/broker/feed_queue.h"
-#include "engine/broker/message_rows.h"
+#include "engine/broker/message_decoder.h"
 
 #include <chrono>
 #include <map>
@@ -39,8 +39,10 @@ public:
     void show(std::size_t index, std::uint64_t end, bool waits);
     void waitFor(std::string trouble) { state_.waitingFor = std::move(trouble); }
 
-    // REQUIRES: it is the next one that the log has.
+    // Waits while the schema registry is unavailable. REQUIRES: it is the next one of the log.
     void add(std::size_t index, const BrokerMessage& message);
+    // Once add() has failed, no place moves any more.
+    const Status& failure() const { return failure_; }
     // There is nothing to take in front of `next`. Never goes back.
     void passTo(std::size_t index, std::uint64_t next);
     // The next flush() has the places stored, even without a message.
@@ -60,12 +62,15 @@ public:
 
 private:
     void addEntry(std::size_t index, std::size_t rowBytes, RejectReason reason);
+    Result<BrokerMessage> decode(const BrokerMessage& message);
     void addBookmark();
     void pushChunks();
 
     FeedOptions options_;
     MessageRows rows_;
     std::shared_ptr<FeedQueue> queue_;
+    std::optional<MessageDecoder> decoder_;
+    Status failure_;
     bool begun_;
     Offset records_;  // of the stream, with those that are written here
     std::size_t partitionsMax_;

@@ -61,10 +61,27 @@ Status takeRefresh(const Option& option, FeedOptions& out)
     return {};
 }
 
+Status takeFormat(const Option& option, FeedOptions& out)
+{
+    const bool hasRegistry = out.address.options.contains("registry");
+    if (option.second == "avro" || option.second == "protobuf")
+        return hasRegistry ? Status{} : invalid(option, "it with registry=http://HOST:8081");
+    if (hasRegistry) return choose(option, "json|avro|protobuf", out.format);
+    return choose(option, "json|csv|bytes|lines|avro|protobuf", out.format);
+}
+
+Status takeRegistry(const Option& option, FeedOptions& out)
+{
+    const std::string& url = out.registry = option.second;
+    const bool isHttp = url.starts_with("http://") || url.starts_with("https://");
+    return isHttp && isName(url, " ?#,") ? Status{} : invalid(option, "one http or https URL");
+}
+
 Status takeOption(const Option& option, FeedOptions& out)
 {
     const auto& [name, value] = option;
-    Names known = {"format", "columns", "keep", "start", "on-loss", "refresh", "settings"};
+    Names known = {"format",  "columns", "keep",     "start",
+                   "on-loss", "refresh", "settings", "registry"};
     if (out.address.kind == BrokerKind::kKafka)
         known.emplace_back("group");
     else
@@ -72,7 +89,8 @@ Status takeOption(const Option& option, FeedOptions& out)
     if (std::find(known.begin(), known.end(), name) == known.end())
         return Error{Errc::kInvalid, "there is no parameter " + readable(name) + ": the source "
                                          + nameAdvice(name, known)};
-    if (name == "format") return choose(option, "json|csv|bytes|lines", out.format);
+    if (name == "format") return takeFormat(option, out);
+    if (name == "registry") return takeRegistry(option, out);
     if (name == "start") return choose(option, "earliest|latest", out.startAtLatest);
     if (name == "on-loss") return choose(option, "stop|skip|reread", out.onLoss);
     if (name == "refresh") return takeRefresh(option, out);

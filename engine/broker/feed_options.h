@@ -37,6 +37,7 @@ struct FeedOptions {
     std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
+    std::string registry;  // URL; if set, messages are converted to JSON before `format` applies
 };
 
 // kInvalid.

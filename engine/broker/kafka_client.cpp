@@ -13,6 +13,7 @@ constexpr std::size_t kReasonBytesMax = 300;
 Result<BrokerSettings> settingsFor(const BrokerAddress& address, const KafkaRole& role)
 {
     BrokerSettings all = address.settings;
+    std::erase_if(all, [](const auto& setting) { return isRegistrySetting(setting.first); });
     for (const auto& fixed : role.fixed) {
         if (all.insert(fixed).first->second == fixed.second) continue;
         return Error{Errc::kInvalid,

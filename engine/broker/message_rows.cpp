@@ -2,10 +2,12 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/base/hex.h"
+#include "engine/encoding/json_output.h"
 #include "engine/format/dialect.h"
 #include "engine/format/field_values.h"
 #include "engine/format/readable.h"
 #include "engine/format/row_shaper.h"
+#include "engine/format/table_fields.h"
 
 #include <algorithm>
 #include <map>
@@ -16,20 +18,6 @@ namespace {
 constexpr BytesView kHeaderPrefix = "_header.";
 constexpr BytesView kJsonBlanks = " \t\r\n";
 constexpr std::size_t kNowhere = BytesView::npos;
-
-// Bytes that are no UTF-8 stay, unlike in jsonString(): two keys must not become one.
-void writeJsonText(BytesView text, Bytes& out)
-{
-    out.push_back('"');
-    for (const char c : text) {
-        if (c == '"' || c == '\\') out.push_back('\\');
-        if (static_cast<unsigned char>(c) < ' ')
-            out.append("\\u00").append(toHex({&c, 1}));
-        else
-            out.push_back(c);
-    }
-    out.push_back('"');
-}
 
 void writeOnOneLine(BytesView json, Bytes& out)
 {
@@ -70,7 +58,8 @@ std::uint32_t BrokerMessage::checksum() const
     return crc32c(value.value_or(""), keyIsStable ? crc32c(key.value_or(""), seed) : seed);
 }
 
-Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSchema& schema)
+Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSchema& schema,
+                                      std::size_t source)
 {
     MessageRows rows;
     rows.format_ = options.format;
@@ -82,11 +71,15 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
                      "_offset, _timestamp, _key, _key_hex, _subject or _header.NAME"}
             .during("keep=" + readable(name));
     }
-    FS_TRY(const RowShaper shaper, RowShaper::make(schema, 0, EmptyFields::kMissing));
+    FS_TRY(const RowShaper shaper, RowShaper::make(schema, source, EmptyFields::kMissing));
     for (const std::string& name : shaper.inputs())
         rows.addField(name);
+    const std::optional<TableFields> table = TableFields::of(schema, source);
+    rows.keepsTombstones_ = table && table->has(kTombstoneField, TableFields::Kind::kEnvelope);
+    if (rows.keepsTombstones_) rows.fields_.push_back({Kind::kTombstone, kTombstoneField});
     if (options.format != ValueFormat::kCsv) return rows;
-    FS_TRY(const Dialect dialect, dialectOf(schema));
+    rows.valueColumns_ = options.columns.size();
+    FS_TRY(const Dialect dialect, dialectOf(schema, source));
     if (!dialect.quote)
         return Error{Errc::kInvalid,
                      "--quote cannot be disabled: keys and headers are stored in quotes: use a "
@@ -105,12 +98,18 @@ Result<MessageRows> MessageRows::make(const FeedOptions& options, const StreamSc
     return rows;
 }
 
+bool MessageRows::hasKey() const
+{
+    return std::ranges::count(fields_, Kind::kKey, &Field::kind) > 0;
+}
+
 bool MessageRows::canReadRowsOf(const MessageRows& stored) const
 {
     const auto isStored = [&stored](const Field& field) {
         return std::ranges::count(stored.fields_, field.name, &Field::name) > 0;
     };
-    return headerLine_ == stored.headerLine_ && std::ranges::all_of(fields_, isStored);
+    return headerLine_ == stored.headerLine_ && keepsTombstones_ == stored.keepsTombstones_
+           && std::ranges::all_of(fields_, isStored);
 }
 
 bool MessageRows::addField(const std::string& name)
@@ -142,7 +141,7 @@ RejectReason MessageRows::write(const BrokerMessage& message, Bytes& out) const
         reason = writeJson(message, out);
     else
         writeLine(message, out);
-    if (!message.value) reason = RejectReason::kTombstone;
+    if (!message.value) reason = keepsTombstones_ ? RejectReason::kNone : RejectReason::kTombstone;
     if (out.size() - begin >= rowBytesMax_) {
         out.resize(begin + std::max<std::size_t>(rowBytesMax_, 1) - 1);
         reason = RejectReason::kTooLong;
@@ -179,7 +178,10 @@ void MessageRows::writeField(const Field& field, const BrokerMessage& message, B
         case Kind::kTime:
             return message.timeMs ? writeNumber(*message.timeMs) : writeText(std::nullopt, out);
         case Kind::kKey:
-            return writeText(message.key, out);
+            return writeText(message.decodedKey ? message.decodedKey : message.key, out);
+        case Kind::kTombstone:
+            out.append(message.value ? "false" : "true");
+            return;
         case Kind::kKeyHex:
             return message.key ? writeText(toHex(*message.key), out) : writeText(std::nullopt, out);
         case Kind::kHeader:
@@ -195,6 +197,13 @@ RejectReason MessageRows::writeJson(const BrokerMessage& message, Bytes& out) co
         out.push_back(':');
         writeField(field, message, out);
         out.push_back(',');
+    }
+    if (!message.fault.empty()) {
+        writeJsonText(message.fault, out.append("\"_error\":"));
+        writeJsonText(toHex(message.value->substr(0, rowBytesMax_)),
+                      out.append(",\"_value_hex\":"));
+        out.push_back('}');
+        return RejectReason::kUndecodable;
     }
     const BytesView object = behindBlanks(withoutByteOrderMark(message.value.value_or("")));
     if (format_ == ValueFormat::kJson && object.starts_with('{')) {
@@ -214,6 +223,8 @@ void MessageRows::writeLine(const BrokerMessage& message, Bytes& out) const
         writeField(field, message, out);
         out.push_back(delimiter_);
     }
+    if (!message.value && keepsTombstones_ && valueColumns_ > 0)
+        out.append(valueColumns_ - 1, delimiter_);
     out.append(withoutLineEnd(withoutByteOrderMark(message.value.value_or(""))));
 }
 

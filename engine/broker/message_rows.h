@@ -22,6 +22,8 @@ struct BrokerMessage {
     bool keyIsStable = true;       // false: the broker may spell it differently another time
     std::optional<BytesView> value;
     std::vector<std::optional<BytesView>> headers;  // by MessageRows::headerNames()
+    std::optional<BytesView> decodedKey = {};
+    BytesView fault = {};  // why the value cannot be decoded
 
     // Of time, value and a stable key.
     std::uint32_t checksum() const;
@@ -30,9 +32,12 @@ struct BrokerMessage {
 class MessageRows {
 public:
     // kInvalid: the job, or a field to keep that no message has.
-    static Result<MessageRows> make(const FeedOptions& options, const StreamSchema& schema);
+    static Result<MessageRows> make(const FeedOptions& options, const StreamSchema& schema,
+                                    std::size_t source = 0);
 
     const std::vector<std::string>& headerNames() const { return headerNames_; }
+    std::size_t rowBytesMax() const { return rowBytesMax_; }
+    bool hasKey() const;
     // Rows that `stored` wrote can be parsed in place of these.
     bool canReadRowsOf(const MessageRows& stored) const;
     // Of CSV; else empty.
@@ -48,7 +53,8 @@ private:
         kTime,
         kKey,
         kKeyHex,
-        kHeader
+        kHeader,
+        kTombstone
     };
     struct Field {
         Kind kind;
@@ -65,6 +71,8 @@ private:
 
     ValueFormat format_ = ValueFormat::kJson;
     std::size_t rowBytesMax_ = 0;
+    bool keepsTombstones_ = false;  // as rows of an upsert table
+    std::size_t valueColumns_ = 0;  // of CSV
     std::vector<Field> fields_;
     std::vector<std::string> headerNames_;
     Bytes headerLine_;

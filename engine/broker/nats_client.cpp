@@ -22,6 +22,7 @@ Status checkNames(const BrokerSettings& settings)
         "auth.user",    "auth.password", "auth.token", "auth.creds", "auth.nkey", "auth.seed",
         "tls.required", "tls.ca",        "tls.cert",   "tls.key",    "tls.name"};
     for (const auto& [name, value] : settings) {
+        if (isRegistrySetting(name)) continue;
         if (std::find(kNames.begin(), kNames.end(), name) == kNames.end())
             return Error{Errc::kInvalid, "there is no NATS setting " + readable(name)
                                              + ": the client " + nameAdvice(name, kNames)};

@@ -3,7 +3,9 @@
 #include "engine/control/log/single_control_log.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/journal/segment_reader.h"
+#include "engine/model/job.h"
 #include "engine/source/file_ledger.h"
+#include "engine/source/source_cursors.h"
 
 #include <algorithm>
 
@@ -102,6 +104,9 @@ Status forgetStart(Disk& disk, const DataDirectory& dataDirectory)
         FS_TRY_STATUS(emptyFolder(disk, folder));
     for (std::size_t slot = 1; slot < kSinksMax; ++slot)
         FS_TRY_STATUS(disk.remove(data.sinkBinding(slot)));
+    for (std::size_t source = 1; source < Job::kSourcesMax; ++source)
+        for (const std::string& file : {data.sourcePrefix(), FileLedger::beginningPath(data)})
+            FS_TRY_STATUS(disk.remove(pathForSource(file, source)));
     for (const std::string& file :
          {data.sourcePrefix(), data.sourceFingerprint(), FileLedger::beginningPath(data),
           data.sinkBinding(), data.membersElsewhere(), data.schema()})

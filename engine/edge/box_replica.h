@@ -18,17 +18,18 @@ struct SourceAid {
     std::string name;
     SharedBytes bytes;
 
-    // There are 16, and a cursor names one of the two newest.
-    static bool isLedger(std::string_view name)
+    static bool isNumbered(std::string_view name, std::string_view stem)
     {
-        constexpr std::string_view kStem = "source.files.";
-        return name.starts_with(kStem)
-               && name.find_first_not_of("0123456789", kStem.size()) == std::string_view::npos;
+        return name.starts_with(stem)
+               && name.find_first_not_of("0123456789", stem.size()) == std::string_view::npos;
     }
+    // Each source has 16, and a cursor names one of its two newest.
+    static bool isLedger(std::string_view name) { return isNumbered(name, "source.files."); }
     static bool isOne(std::string_view name)
     {
         return name == "source.prefix" || name == "source.fingerprint" || name == "source.skipped"
-               || isLedger(name);
+               || isLedger(name) || isNumbered(name, "source.prefix.")
+               || isNumbered(name, "source.skipped.");
     }
 };
 

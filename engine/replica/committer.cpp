@@ -13,6 +13,12 @@ namespace {
 constexpr Nanos kCheckEvery = 5s;
 constexpr std::size_t kLedgersKept = 2;
 
+std::uint64_t sourceOfLedger(const SourceAid& aid)
+{
+    constexpr std::uint64_t kLedgersOfSource = 16;
+    return std::strtoull(&aid.name[aid.name.rfind('.') + 1], nullptr, 10) / kLedgersOfSource;
+}
+
 }  // namespace
 
 Status checkNotFenced(const Mark& found, std::uint64_t term, std::uint64_t owner)
@@ -64,10 +70,12 @@ void Committer::takeAid(const SourceAid& aid)
     aids_.push_back(aid);
     aidsChanged_ = true;
     // Of those that were found at the start it is not known which are the newest.
-    if (!SourceAid::isLedger(aid.name) || ++ledgersTaken_ < kLedgersKept) return;
+    if (!SourceAid::isLedger(aid.name) || ++ledgersTaken_[sourceOfLedger(aid)] < kLedgersKept)
+        return;
     std::size_t ledgers = 0;
     for (std::size_t i = aids_.size(); i-- > 0;)
-        if (SourceAid::isLedger(aids_[i].name) && ++ledgers > kLedgersKept)
+        if (SourceAid::isLedger(aids_[i].name) && sourceOfLedger(aids_[i]) == sourceOfLedger(aid)
+            && ++ledgers > kLedgersKept)
             aids_.erase(aids_.begin() + static_cast<std::ptrdiff_t>(i));
 }
 

@@ -4,6 +4,7 @@
 // final: a later leader has put its mark there. One thread at a time; the context outlives it.
 #include "engine/replica/replica_streams.h"
 
+#include <map>
 #include <span>
 
 namespace foreshard::replica {
@@ -40,7 +41,7 @@ private:
     std::vector<Outgoing> unsent_;
     std::optional<StoredMark> seen_;  // read since the last swap
     std::vector<SourceAid> aids_;     // oldest first
-    std::size_t ledgersTaken_ = 0;
+    std::map<std::uint64_t, std::size_t> ledgersTaken_;  // by source
     bool aidsChanged_ = false;
     Clock::time_point checkAt_;
 };

@@ -6,6 +6,7 @@ fs_add_module(engine_source
         file_names.cpp
         file_reader.cpp
         file_set_source.cpp
+        interleaved_source.cpp
         joined_files.cpp
         merge_queue.cpp
         merged_source.cpp
@@ -16,8 +17,10 @@ fs_add_module(engine_source
         shop_script.cpp
         shop_stream.cpp
         source.cpp
+        source_cursors.cpp
         source_file.cpp
         source_fingerprint.cpp
+        source_lane.cpp
         synth.cpp
         text_input.cpp
         text_source.cpp

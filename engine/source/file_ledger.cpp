@@ -2,6 +2,7 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/source/row_origins.h"
+#include "engine/source/source_cursors.h"
 #include "engine/source/source_file.h"
 #include "engine/wire/little_endian.h"
 
@@ -106,7 +107,8 @@ void FileMark::rewind()
 
 std::string FileLedger::pathOf(std::uint64_t generation) const
 {
-    return data_.at("source.files." + std::to_string(generation % kGenerationsKept));
+    return data_.at("source.files."
+                    + std::to_string(source_ * kGenerationsKept + generation % kGenerationsKept));
 }
 
 Status FileLedger::load(BytesView cursor)
@@ -135,12 +137,13 @@ Status FileLedger::saveBeginning()
     Bytes body;
     for (const auto& [number, mark] : marks_)
         if (mark.skipped) write(body, number, mark);
-    return disk_.writeWhole(beginningPath(data_), sealSourceFile(kMagic, body));
+    return disk_.writeWhole(pathForSource(beginningPath(data_), source_),
+                            sealSourceFile(kMagic, body));
 }
 
 bool FileLedger::loadBeginning()
 {
-    const Result<Bytes> bytes = disk_.readWhole(beginningPath(data_));
+    const Result<Bytes> bytes = disk_.readWhole(pathForSource(beginningPath(data_), source_));
     if (!bytes.ok()) return false;
     const Result<BytesView> body = openSourceFile(kMagic, *bytes, kWhat);
     return body.ok() && readMarks(*body).ok();

@@ -71,8 +71,11 @@ class FileLedger {
 public:
     using Number = std::uint64_t;  // grows with every mark
 
-    // `disk` outlives it.
-    FileLedger(Disk& disk, DataDirectory data) : disk_(disk), data_(std::move(data)) {}
+    // `disk` outlives it. `source`: which of several.
+    FileLedger(Disk& disk, DataDirectory data, std::size_t source = 0)
+        : disk_(disk), data_(std::move(data)), source_(source)
+    {
+    }
     // kCorrupt.
     Status load(BytesView cursor);
     // Until a stream has a record, it has no cursor to say which files were there before it.
@@ -100,6 +103,7 @@ private:
 
     Disk& disk_;
     DataDirectory data_;
+    std::size_t source_;
     std::map<Number, FileMark> marks_;
     std::set<Number> changed_;      // since that file was written
     std::uint64_t generation_ = 0;  // of that file; 0: there is none

@@ -69,9 +69,9 @@ Result<FileShelf> FileShelf::make(const SourceRequest& request, RecordFormatKind
     shelf.format_ = format;
     shelf.help_ = request.help;
     shelf.finishAtEnd_ = request.finishAtEnd;
-    FS_TRY(const Dialect dialect, dialectOf(request.schema));
+    FS_TRY(const Dialect dialect, dialectOf(request.schema, shelf.source()));
     shelf.decoding_ = {dialect.encoding, true};
-    FS_TRY(shelf.headers_, makeParser(request.schema, format));
+    FS_TRY(shelf.headers_, makeParser(request.schema, format, shelf.source()));
     FS_TRY(const SourceUri uri, parseSourceUri(request.schema.source));
     shelf.addedUnion_ = format == RecordFormatKind::kCsv && dialect.detectsLayout
                         && !dialect.unionByName
@@ -117,7 +117,7 @@ Status FileShelf::checkColumns(const FileLedger& ledger) const
         // A file that cannot be read is reported when its turn comes.
         const Result<Bytes> text = peek(mark.file);
         const Bytes header = text.ok() ? text->substr(0, headers_->headerLength(*text)) : "";
-        FS_TRY(const auto parser, makeParser(schema_, format_));
+        FS_TRY(const auto parser, makeParser(schema_, format_, source()));
         if (header.empty() || !parser->resumeAt({}, header, Before::kLineEnd).ok()) continue;
         const std::vector<std::string> missing = parser->missingColumns();
         if (!nowhere) nowhere = missing;
@@ -127,7 +127,7 @@ Status FileShelf::checkColumns(const FileLedger& ledger) const
         if (missing.size() > nowhere->size() && !refusal.ok()) continue;
         StreamSchema strict = schema_;
         strict.dialect.pop_back();
-        FS_TRY(const auto strictParser, makeParser(strict, format_));
+        FS_TRY(const auto strictParser, makeParser(strict, format_, source()));
         refusal = strictParser->resumeAt({}, header, Before::kLineEnd).during(mark.file.path);
     }
     return refusal;
@@ -141,7 +141,7 @@ Result<FileReader*> FileShelf::open(FileLedger::Number number, const FileMark& m
     if (mark.byte > 0) text->wasRead();
     FS_TRY(reader->head_, readExactly(*text, 0, kPeekBytes).during(path));
     if (!mark.head.all.begins(reader->head_)) return changedError(path, 0, mark.head.all.bytes);
-    FS_TRY(auto parser, makeParser(schema_, format_));
+    FS_TRY(auto parser, makeParser(schema_, format_, source()));
     parser->deferFields(help_.deferBytesMin);
     reader->stored_.insideLongLine = mark.insideLongLine;
     reader->file_ = mark.file.id;

@@ -63,6 +63,7 @@ private:
     Result<std::unique_ptr<TextInput>> textOf(const FileFacts& file) const;
     void evict(FileLedger::Number number);
     void makeRoom();
+    std::size_t source() const { return help_.only.value_or(0); }
 
     StreamSchema schema_;
     bool addedUnion_ = false;  // the last word of schema_.dialect is not the job's

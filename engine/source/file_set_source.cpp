@@ -1,5 +1,6 @@
 #include "engine/source/file_set_source.h"
 
+#include "engine/format/table_fields.h"
 #include "engine/model/job.h"
 #include "engine/model/job_rules.h"
 #include "engine/model/plain_text.h"
@@ -41,7 +42,8 @@ public:
           joinsFiles_(hasCurrentRules(request.schema))
     {
         position_.hash = 0;
-        if (mergesFiles(request.schema, doors_)) merge_.emplace(request, check, ledger_, shelf_);
+        if (mergesFiles(request.schema, doors_, request.help.only.value_or(0)))
+            merge_.emplace(request, check, ledger_, shelf_);
     }
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
@@ -378,8 +380,9 @@ bool isFileSet(const SourceRequest& request, const SourceUri& uri)
     return doors->follow || FilePattern::of(*doors->files, uri.path).many;
 }
 
-bool mergesFiles(const StreamSchema& schema, const SourceDoors& doors)
+bool mergesFiles(const StreamSchema& schema, const SourceDoors& doors, std::size_t source)
 {
+    if (!mayHaveEventTime(schema, source)) return false;
     if (doors.order) return doors.order == FileOrder::kEventTime;
     const Result<Job> job = jobOf(schema);
     const Result<SourceUri> uri = parseSourceUri(schema.source);
@@ -393,7 +396,8 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
     const SourceDoors& doors = *request.help.doors;
     const SourcePosition& at = request.resumeAt;
     FS_TRY(FileShelf shelf, FileShelf::make(request, uri.format).during(request.schema.source));
-    FileLedger ledger(disk, doors.dataDirectory);
+    const std::size_t source = request.help.only.value_or(0);
+    FileLedger ledger(disk, doors.dataDirectory, source);
     FS_TRY_STATUS(ledger.load(at.cursor));
     if (at.cursor.empty() && at.byte > 0) {
         if (at.hash == 0)
@@ -409,7 +413,7 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
     FileCensus::Rules rules{FilePattern::of(*doors.files, uri.path), doors.follow,
                             request.finishAtEnd};
     rules.first = at.cursor.empty() && (at.byte > 0 || !ledger.loadBeginning());
-    FS_TRY(const TimeCheck check, TimeCheck::of(request.schema));
+    FS_TRY(const TimeCheck check, TimeCheck::of(request.schema, source));
     return {std::make_unique<FileSetSource>(request, std::move(rules), std::move(shelf),
                                             std::move(ledger), check)};
 }

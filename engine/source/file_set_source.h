@@ -17,7 +17,7 @@ namespace foreshard {
 // Once a set, always a set. A single file may become one, and goes on where it stood.
 bool isFileSet(const SourceRequest& request, const SourceUri& uri);
 // By default, a job that uses event time merges the files of a folder or pattern.
-bool mergesFiles(const StreamSchema& schema, const SourceDoors& doors);
+bool mergesFiles(const StreamSchema& schema, const SourceDoors& doors, std::size_t source = 0);
 // REQUIRES: isFileSet(). Errors as openSource().
 Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& disk,
                                             const SourceUri& uri);

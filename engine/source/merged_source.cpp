@@ -1,13 +1,12 @@
 #include "engine/source/merged_source.h"
 
 #include "engine/format/row_reader.h"
-#include "engine/format/source_uri.h"
 #include "engine/format/table_fields.h"
 #include "engine/model/job.h"
 #include "engine/source/pacer.h"
+#include "engine/source/source_cursors.h"
 #include "engine/source/source_doors.h"
 #include "engine/source/time_merge.h"
-#include "engine/wire/little_endian.h"
 
 #include <algorithm>
 #include <utility>
@@ -38,21 +37,6 @@ struct Feed {
         position.byte = stored.fingerprint.bytes();
         const std::uint64_t line = parsed.lines[rows.end - 1] - 1 + lineFeeds(raw[rows.end - 1]);
         return line - std::exchange(position.line, line);
-    }
-
-    void readCursor(NumberReader& cursor)
-    {
-        for (std::uint64_t* number : {&position.byte, &position.line, &position.hash})
-            *number = cursor.take<std::uint64_t>();
-        position.latestMs = cursor.take<std::int64_t>();
-        stored.insideLongLine = cursor.take<std::uint8_t>() != 0;
-    }
-    void writeCursor(Bytes& cursor) const
-    {
-        for (const std::uint64_t number : {position.byte, position.line, stored.fingerprint.hash()})
-            appendNumber(cursor, number);
-        appendNumber(cursor, position.latestMs);
-        appendNumber(cursor, std::uint8_t{stored.insideLongLine});
     }
 };
 
@@ -144,8 +128,8 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
     for (std::size_t i = 0; i < feeds_.size(); ++i) {
         Feed& feed = feeds_[i];
         feed.position.latestMs = merge_.queue(i).latestMs();
-        feed.stored.insideLongLine = merge_.queue(i).insideLongLine();
-        feed.writeCursor(position_.cursor);
+        feed.position.hash = feed.stored.fingerprint.hash();
+        appendSourceCursor(position_.cursor, {feed.position, merge_.queue(i).insideLongLine()});
         batch.sight->parts.push_back(feed.part);
     }
     std::move(rows).finish(batch.parsed, heldBackAtMs(), help_.deferBytesMin);
@@ -160,11 +144,8 @@ Result<Source::Batch> MergedSource::read(std::size_t bytesMax, Instant now)
 
 SourcePosition positionOfSource(BytesView cursor, std::size_t source)
 {
-    NumberReader reader(withoutRowOrigins(cursor));
-    Feed feed;
-    for (std::size_t i = 0; i <= source; ++i)
-        feed.readCursor(reader);
-    return feed.position;
+    const auto cursors = readSourceCursors(cursor, source + 1);
+    return cursors.ok() ? cursors->back().position : SourcePosition{};
 }
 
 Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& disk,
@@ -172,23 +153,21 @@ Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& dis
                                            bool finishAtEnd, SourceHelp help)
 {
     std::vector<Feed> feeds(schema.sources.size());
-    NumberReader cursor(withoutRowOrigins(resumeAt.cursor));
+    std::vector<SourceCursor> cursors(feeds.size());
+    if (resumeAt.byte > 0) {
+        FS_TRY(cursors, readSourceCursors(resumeAt.cursor, feeds.size()));
+    }
     for (std::size_t i = 0; i < feeds.size(); ++i) {
         Feed& feed = feeds[i];
-        if (resumeAt.byte > 0) feed.readCursor(cursor);
-        if (!cursor.ok())
-            return Error{Errc::kCorrupt,
-                         "the buffer boxes contain no position for each source: they belong to "
-                         "another stream: restore the data directory from a backup"};
-        const Error noFile{Errc::kUnsupported, "--source " + schema.sources[i].uri
-                             + ": with several sources, each must be a file so that it can be "
-                               "reread after a crash: write it to a file, which may grow"};
-        FS_TRY(const SourceUri uri, parseSourceUri(schema.sources[i].uri));
-        if (uri.kind != SourceKind::kFile) return noFile;
+        feed.position = cursors[i].position;
+        feed.stored.insideLongLine = cursors[i].insideLongLine;
         help.only = i;
         FS_TRY(feed.source,
                openSource(schema, disk, feed.position, 0, &feed.stored, finishAtEnd, help));
-        if (!feed.source->replayable()) return noFile;
+        if (!feed.source->replayable())
+            return Error{
+                Errc::kUnsupported,
+                schema.sources[i].uri + " cannot be read here: it is a pipe: write it to a file"};
         feed.timed = mayHaveEventTime(schema, i);
         FS_TRY(feed.check, TimeCheck::of(schema, i));
         // After reprocessing, the cursor has the times of the old job.

@@ -10,7 +10,7 @@
 
 namespace foreshard {
 
-// As openSource(). kUnsupported: one of them is no file.
+// As openSource(). REQUIRES: !needsInterleaving().
 Result<std::unique_ptr<Source>> openMerged(const StreamSchema& schema, Disk& disk,
                                            const SourcePosition& resumeAt, double ratePerSecond,
                                            bool finishAtEnd, SourceHelp help);

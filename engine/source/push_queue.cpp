@@ -1,5 +1,6 @@
 #include "engine/source/push_queue.h"
 
+#include "engine/source/source_cursors.h"
 #include "engine/wire/little_endian.h"
 
 #include <algorithm>
@@ -94,6 +95,7 @@ std::string PushQueue::lostBefore(const Produce& chunk) const
 
 std::string PushQueue::chunksBetween(BytesView earlier, BytesView later)
 {
+    if (isInterleaved(later)) return {};
     PushQueue kept;
     PushQueue all;
     if (!kept.beginAt({.cursor = Bytes(earlier)}).ok()
@@ -199,6 +201,9 @@ void PushQueue::renewCredit(std::uint64_t byte, Instant now)
 
 std::vector<PushQueue::Receipt> PushQueue::durable(std::uint64_t byte, Instant now)
 {
+    while (mapped_.size() > 1 && mapped_[1].first <= byte)
+        mapped_.pop_front();
+    if (!mapped_.empty()) byte = mapped_.front().second;
     renewCredit(byte, now);
     std::set<std::uint64_t> advanced;
     for (; !read_.empty() && read_.front().end <= byte; read_.pop_front()) {

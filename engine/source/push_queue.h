@@ -64,6 +64,9 @@ public:
     Bytes take(std::size_t bytesMax);
     // A batch ends at this byte of the stream, behind a line end: its cursor.
     Bytes readUpTo(std::uint64_t byte);
+    // With several sources, durable() counts the bytes of all of them. Call this at the start and
+    // after each batch of the producers.
+    void mapByte(std::uint64_t ofAll, std::uint64_t own) { mapped_.emplace_back(ofAll, own); }
     // The stream is durable up to here, where a batch ends: who is to hear it.
     std::vector<Receipt> durable(std::uint64_t byte, Instant now);
     SourceSight sight() const;
@@ -103,6 +106,7 @@ private:
     std::uint64_t credit_;  // of each producer
     // How far the stream was durable at which time, lately.
     std::deque<std::pair<Instant, std::uint64_t>> progress_;
+    std::deque<std::pair<std::uint64_t, std::uint64_t>> mapped_;
 };
 
 }  // namespace foreshard

@@ -2,6 +2,7 @@
 
 #include "engine/format/source_uri.h"
 #include "engine/source/file_set_source.h"
+#include "engine/source/interleaved_source.h"
 #include "engine/source/merged_source.h"
 #include "engine/source/pushed_source.h"
 #include "engine/source/synth.h"
@@ -21,12 +22,7 @@ Result<std::unique_ptr<Source>> openText(const SourceRequest& request, Disk& dis
     const SourceHelp& help = request.help;
     const std::size_t which = help.only.value_or(0);
     const std::string& name = help.only ? request.schema.sources[which].uri : request.schema.source;
-    if (isFileSet(request, uri)) {
-        if (!help.only) return openFileSet(request, disk, uri);
-        return Error{Errc::kUnsupported, "--source " + name
-            + ": with several sources, each must be a single file, which may grow: do not use "
-              "patterns, folders or --follow"};
-    }
+    if (isFileSet(request, uri)) return openFileSet(request, disk, uri);
     TextSource::Options options{name, request.ratePerSecond, request.finishAtEnd};
     options.writersChange =
         help.doors != nullptr && help.doors->follow && !request.finishAtEnd && uri.path != "-";
@@ -70,7 +66,9 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
     const SourceRequest request{schema, resumeAt, ratePerSecond, finishAtEnd, help};
     if (help.doors != nullptr && help.doors->openInstead) return help.doors->openInstead(request);
     if (!schema.sources.empty() && !help.only)
-        return openMerged(schema, disk, resumeAt, ratePerSecond, finishAtEnd, help);
+        return needsInterleaving(request)
+                   ? openInterleaved(request, disk)
+                   : openMerged(schema, disk, resumeAt, ratePerSecond, finishAtEnd, help);
     const std::string& name = help.only ? schema.sources.at(*help.only).uri : schema.source;
     FS_TRY(const SourceUri uri, parseSourceUri(name));
     if (uri.kind == SourceKind::kKafka || uri.kind == SourceKind::kNats) return openBroker(request);

@@ -1,5 +1,7 @@
 #include "engine/source/time_merge.h"
 
+#include "engine/source/source_cursors.h"
+
 namespace foreshard {
 namespace {
 
@@ -18,7 +20,7 @@ void gatherMerged(const MergedRows& rows, std::int64_t heldBackAtMs, RecordColum
         batches.push_back(&part.chunk->parsed.records);
     gatherFields(batches, rows.picks, records);
     const auto sourceOf = [&rows](PickedRow pick) {
-        return static_cast<std::uint8_t>(rows.parts[pick.batch].input);
+        return static_cast<std::uint8_t>(sourceOfOrigin(rows.parts[pick.batch].input));
     };
     if (rows.ofSources)
         std::ranges::transform(rows.picks, records.sources.materialize(records.size()), sourceOf);
@@ -37,7 +39,8 @@ RowOrigins MergedRows::origins() const
         const ParsedBatch& parsed = part.chunk->parsed;
         all.origins.push_back({part.input, parsed.origin, parsed.lines[part.first] - 1});
     }
-    if (ofSources) {
+    const auto isWholeSource = [](const Part& part) { return markOfOrigin(part.input) == 1; };
+    if (ofSources && std::ranges::all_of(parts, isWholeSource)) {
         RowOrigins bySource;
         for (auto one = all.origins.rbegin(); one != all.origins.rend(); ++one) {
             if (bySource.origins.size() <= one->number) bySource.origins.resize(one->number + 1);
