@@ -239,8 +239,12 @@ struct ProtobufReader final : MessageReader {
 Result<std::unique_ptr<MessageReader>> makeProtobufReader(std::span<const SchemaText> schemas)
 {
     auto reader = std::make_unique<ProtobufReader>();
-    for (const SchemaText& schema : schemas)
-        FS_TRY_STATUS(reader->schema.add(schema));
+    try {
+        for (const SchemaText& schema : schemas)
+            FS_TRY_STATUS(reader->schema.add(schema));
+    } catch (const pb::FatalException& failure) {
+        return Error{Errc::kInvalid, failure.message()};
+    }
     return {std::move(reader)};
 }
 

@@ -220,15 +220,16 @@ class KafkaSource(BrokerSourceTest):
 
     def test_mistakes_are_named(self):
         for rest, words in (("", "the name after the servers is missing"), ("/t?password=hunter2", "no parameter"),
-                            ("/t?format=avro", "json|csv"), ("/t?format=csv", "columns"),
+                            ("/t?format=avro", "registry="),
+                            ("/t?format=xml", "json|csv"), ("/t?format=csv", "columns"),
                             ("/t?sasl.pasword=hunter2", "no such setting exists"), ("/^(", "RE2"),
                             ("/t?auto.offset.reset=latest", "cannot be changed"),
                             ("/t?keep=_nothing", "unknown message field")):
             said = self.take("kafka:127.0.0.1:1" + rest, code=2).stderr
             self.assertIn(words, said)
             self.assert_nowhere("hunter2", said)
-        self.assertIn("must be a file", self.take("a=kafka:h/t", "--source", "b=kafka:h/u",
-                                                  "--time", "n", code=2).stderr)
+        self.assertIn("another source reads standard input",
+                      self.take("a=csv:-", "--source", "b=csv:-", code=2).stderr)
 
     def test_only_the_source_itself_chooses_the_isolation_level(self):
         self.cluster()

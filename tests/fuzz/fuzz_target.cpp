@@ -8,7 +8,7 @@ namespace foreshard::fuzz {
 std::vector<FuzzTarget> allTargets()
 {
     std::vector<FuzzTarget> all = wireTargets();
-    for (const auto& more : {textTargets(), storeTargets()})
+    for (const auto& more : {textTargets(), storeTargets(), messageTargets()})
         all.insert(all.end(), more.begin(), more.end());
     return all;
 }

@@ -22,6 +22,7 @@ struct FuzzTarget {
 std::vector<FuzzTarget> wireTargets();   // what comes over the network, and single disk records
 std::vector<FuzzTarget> textTargets();   // what people and their systems write
 std::vector<FuzzTarget> storeTargets();  // whole files of a data directory
+std::vector<FuzzTarget> messageTargets();  // Avro and Protobuf, with their schemas
 
 std::vector<FuzzTarget> allTargets();
 

@@ -16,16 +16,17 @@ namespace {
 
 constexpr int kListWidth = 260;
 constexpr const char* kPages[] = {
-    "operators/overview",   "operators/event_time",    "operators/expressions",
-    "operators/aggregate",  "operators/tumbling",      "operators/sliding",
-    "operators/session",    "operators/topk",          "operators/distinct",
-    "operators/dedup",      "operators/join",          "operators/lua",
-    "operators/plugin",     "connectors/inputs",       "connectors/files",
-    "connectors/csv",       "connectors/json",         "connectors/logs",
-    "connectors/rejects",   "connectors/kafka_source", "connectors/nats_source",
-    "connectors/zmq",       "connectors/sqlite",       "connectors/postgres",
-    "connectors/file_sink", "connectors/kafka_sink",   "connectors/nats_sink",
-    "connectors/resink",    "connectors/monitoring",   "connectors/keys",
+    "operators/overview",    "operators/event_time",    "operators/expressions",
+    "operators/aggregate",   "operators/tumbling",      "operators/sliding",
+    "operators/session",     "operators/topk",          "operators/distinct",
+    "operators/dedup",       "operators/join",          "operators/lua",
+    "operators/plugin",      "connectors/inputs",       "connectors/files",
+    "connectors/csv",        "connectors/json",         "connectors/logs",
+    "connectors/rejects",    "connectors/kafka_source", "connectors/nats_source",
+    "connectors/changelogs", "connectors/registry",     "connectors/several_sources",
+    "connectors/zmq",        "connectors/sqlite",       "connectors/postgres",
+    "connectors/file_sink",  "connectors/kafka_sink",   "connectors/nats_sink",
+    "connectors/resink",     "connectors/monitoring",   "connectors/keys",
     "connectors/cluster"};
 
 // In the language of the console, if there is one. The pages of docs/reference are English only.
