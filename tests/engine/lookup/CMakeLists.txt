@@ -1,0 +1,1 @@
+fs_add_test(tst_lookup_cache SOURCES tst_lookup_cache.cpp DEPENDS fs_engine_lookup)
