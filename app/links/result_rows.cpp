@@ -25,6 +25,31 @@ std::string lowered(std::string text)
     return text;
 }
 
+std::string shownText(const Cell& cell)
+{
+    if (const auto* json = std::get_if<JsonText>(&cell)) return printable(json->text);
+    const auto* text = std::get_if<BytesView>(&cell);
+    return text == nullptr ? csvCell(cell) : printable(*text);
+}
+
+// The key, or the cells of a view between line feeds.
+std::string searchedText(const ResultTable& table, std::size_t row)
+{
+    if (!table.isView()) return std::string(table.key(row));
+    std::vector<Cell> cells;
+    table.cells(row, cells);
+    std::string text = "\n";
+    for (const Cell& cell : cells)
+        text.append(shownText(cell)) += '\n';
+    return text;
+}
+
+bool hasValue(const ResultTable& table, std::size_t row, const std::string& value)
+{
+    if (!table.isView()) return table.key(row) == value;
+    return searchedText(table, row).find('\n' + value + '\n') != std::string::npos;
+}
+
 std::vector<std::size_t> fitting(const ResultTable& table, const std::string& asked)
 {
     std::istringstream stream(lowered(asked));
@@ -32,11 +57,10 @@ std::vector<std::size_t> fitting(const ResultTable& table, const std::string& as
     std::vector<std::size_t> rows;
     for (std::size_t row = 0; row < table.size(); ++row) {
         if (asked.starts_with('=')) {
-            if (table.key(row) == BytesView(asked).substr(1)) rows.push_back(row);
+            if (hasValue(table, row, asked.substr(1))) rows.push_back(row);
             continue;
         }
-        const std::string key =
-            words.empty() ? std::string() : lowered(std::string(table.key(row)));
+        const std::string key = words.empty() ? std::string() : lowered(searchedText(table, row));
         if (std::all_of(words.begin(), words.end(),
                         [&](const std::string& word) { return key.find(word) != key.npos; }))
             rows.push_back(row);
@@ -48,6 +72,7 @@ std::optional<double> figureIn(const Cell& cell)
 {
     if (const auto* whole = std::get_if<std::uint64_t>(&cell)) return static_cast<double>(*whole);
     if (const auto* number = std::get_if<Number>(&cell)) return number->value;
+    if (const auto* exact = std::get_if<ExactNumber>(&cell)) return exact->toDouble();
     return std::nullopt;
 }
 
@@ -58,15 +83,8 @@ void addRows(const ResultTable& table, std::size_t most, ui::ResultRows& answer)
     for (std::size_t row = 0; row < std::min(most, table.size()); ++row) {
         table.line(row, line);
         line.cells.resize(answer.headers.size());
-        std::vector<std::string>& texts = answer.rows.emplace_back();
-        for (const Cell& cell : line.cells) {
-            ui::ColumnKind& kind = answer.kinds[texts.size()];
-            if (figureIn(cell)) kind = ui::ColumnKind::kNumber;
-            if (std::holds_alternative<EventTime>(cell)) kind = ui::ColumnKind::kTime;
-            const auto* text = std::get_if<BytesView>(&cell);
-            texts.push_back(text == nullptr ? csvCell(cell) : printable(*text));
-        }
-        answer.keyOfRow.emplace_back(table.key(row));
+        addResultRow(line.cells, answer);
+        if (!table.isView()) answer.keyOfRow.emplace_back(table.key(row));
     }
 }
 
@@ -189,7 +207,11 @@ ui::ResultBars barsOf(const ResultTable& table, const OperatorPlan& plan, std::i
 OperatorPlan planOf(const KeyedOperator& keyed, const std::string& name)
 {
     const auto* set = dynamic_cast<const OperatorSet*>(&keyed);
-    if (set == nullptr) return {};
+    if (set == nullptr) {
+        OperatorPlan view;
+        if (std::ranges::count(viewNamesOf(keyed), name) > 0) view.name = name;
+        return view;
+    }
     for (const OperatorPlan& plan : set->job().operators)
         if (plan.name == name) return plan;
     return set->job().operators.front();
@@ -220,6 +242,17 @@ Result<StoredResults> readStored(const std::string& data, const ui::ResultQuesti
 
 }  // namespace
 
+void addResultRow(const std::vector<Cell>& cells, ui::ResultRows& answer)
+{
+    std::vector<std::string>& texts = answer.rows.emplace_back();
+    for (const Cell& cell : cells) {
+        ui::ColumnKind& kind = answer.kinds[texts.size()];
+        if (figureIn(cell)) kind = ui::ColumnKind::kNumber;
+        if (std::holds_alternative<EventTime>(cell)) kind = ui::ColumnKind::kTime;
+        texts.push_back(shownText(cell));
+    }
+}
+
 ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
                             const ui::ResultQuestion& question)
 {
@@ -244,7 +277,13 @@ ui::ResultRows resultRowsOf(ResultTable& table, const OperatorPlan& plan,
 Result<ui::ResultRows> readResultRows(const std::string& data, const ui::ResultQuestion& question)
 {
     FS_TRY(StoredResults stored, readStored(data, question));
-    return resultRowsOf(stored.table, stored.plan, question);
+    ui::ResultRows answer = resultRowsOf(stored.table, stored.plan, question);
+    for (const std::string& name : viewNamesOf(*stored.keyed)) {
+        if (name == stored.plan.name) answer.member = answer.operators.size();
+        OperatorSnapshot& view = answer.operators.emplace_back();
+        view.name = view.text = name;
+    }
+    return answer;
 }
 
 Result<std::size_t> exportResultRows(const std::string& data, const ui::ResultQuestion& question,

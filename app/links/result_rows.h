@@ -1,5 +1,6 @@
 #pragma once
 // The results of a data directory as the console asks for them.
+#include "engine/model/cell.h"
 #include "ui/bridge/insight.h"
 
 #include <string>
@@ -22,5 +23,8 @@ Result<std::size_t> exportResultRows(const std::string& data, const ui::ResultQu
 
 // What `foreshard verify` finds: a sentence, or its first problem.
 Result<std::string> checkStored(const std::string& data, const WorkWatch& watch = {});
+
+// REQUIRES: `answer` has a kind for each cell.
+void addResultRow(const std::vector<Cell>& cells, ui::ResultRows& answer);
 
 }  // namespace foreshard

@@ -1653,6 +1653,60 @@
     <message><source>%1 of %2 rows</source><translation>%1 von %2 Zeilen</translation></message>
     <message><source>%1 (new)</source><translation>%1 (neu)</translation></message>
     <message><source>△ records late</source><translation>△ Nachzügler</translation></message>
+    <message><source>Stage</source><translation>Stufe</translation></message>
+    <message><source>All stages</source><translation>Alle Stufen</translation></message>
+    <message><source>Shards per stage</source><translation>Shards je Stufe</translation></message>
+    <message><source>Only shards of the same stage can be merged.</source><translation>Nur Shards derselben Stufe lassen sich zusammenführen.</translation></message>
+    <message><source>The shard that logs the source cannot be split.</source><translation>Der Shard, der die Quelle protokolliert, lässt sich nicht teilen.</translation></message>
+    <message><source>%1 of stage %2</source><translation>%1 der Stufe %2</translation></message>
+    <message><source>Rescale each stage to %1 shards</source><translation>Jede Stufe auf %1 Shards skalieren</translation></message>
+    <message><source>Stage: %1</source><translation>Stufe: %1</translation></message>
+    <message><source>Input of the stage</source><translation>Eingabe der Stufe</translation></message>
+    <message><source>In/s</source><translation>Ein/s</translation></message>
+    <message><source>Out/s</source><translation>Aus/s</translation></message>
+    <message><source>Rows in</source><translation>Zeilen ein</translation></message>
+    <message><source>Rows out</source><translation>Zeilen aus</translation></message>
+    <message><source>Errors</source><translation>Fehler</translation></message>
+    <message><source>from %1</source><translation>aus %1</translation></message>
+    <message><source>view %1</source><translation>Sicht %1</translation></message>
+    <message><source>into %1</source><translation>nach %1</translation></message>
+    <message><source>Graph of the stages</source><translation>Graph der Stufen</translation></message>
+    <message><source>How the job is defined</source><translation>Wie der Job definiert wird</translation></message>
+    <message><source>Form</source><translation>Formular</translation></message>
+    <message><source>SQL statements</source><translation>SQL-Anweisungen</translation></message>
+    <message><source>Servers are read only when you ask.</source><translation>Server werden nur auf Anforderung gelesen.</translation></message>
+    <message><source>Add a table from a file, or write CREATE TABLE and a query.</source><translation>Eine Tabelle aus einer Datei hinzufügen oder CREATE TABLE und eine Abfrage schreiben.</translation></message>
+    <message><source>Input rows: %1. Result rows: %2, with all windows closed.</source><translation>Eingabezeilen: %1. Ergebniszeilen: %2, nach dem Schließen aller Fenster.</translation></message>
+    <message><source>△ Rejected records: %1 (%2)</source><translation>△ Abgewiesene Datensätze: %1 (%2)</translation></message>
+    <message><source>△ Late rows: %1. A longer interval in WATERMARK includes them.</source><translation>△ Verspätete Zeilen: %1. Ein längeres Intervall in WATERMARK schließt sie ein.</translation></message>
+    <message><source>△ Values that became NULL: %1 (%2)</source><translation>△ Werte, die NULL wurden: %1 (%2)</translation></message>
+    <message><source>Add a table from a file…</source><translation>Tabelle aus Datei hinzufügen…</translation></message>
+    <message><source>CSV or JSON file</source><translation>CSV- oder JSON-Datei</translation></message>
+    <message><source>Import SQL…</source><translation>SQL importieren…</translation></message>
+    <message><source>Statements</source><translation>Anweisungen</translation></message>
+    <message><source>Error in the statements</source><translation>Fehler in den Anweisungen</translation></message>
+    <message><source>Go to the error</source><translation>Zum Fehler</translation></message>
+    <message><source>View or sink table</source><translation>Sicht oder Zieltabelle</translation></message>
+    <message><source>Read the first rows</source><translation>Erste Zeilen lesen</translation></message>
+    <message><source>Preview</source><translation>Vorschau</translation></message>
+    <message><source>Summary of the preview</source><translation>Zusammenfassung der Vorschau</translation></message>
+    <message><source>Query plan</source><translation>Abfrageplan</translation></message>
+    <message><source>%1 is unreadable or larger than 256 KiB. Choose another file.</source><translation>%1 ist nicht lesbar oder größer als 256 KiB. Eine andere Datei wählen.</translation></message>
+    <message><source>Line %1, column %2: %3</source><translation>Zeile %1, Spalte %2: %3</translation></message>
+    <message><source>The preview and the plan are from before the error.</source><translation>Vorschau und Plan zeigen den Stand vor dem Fehler.</translation></message>
+    <message><source>Enter a stream offset above to follow that record through the stages.</source><translation>Oben einen Offset eingeben, um diesen Datensatz durch die Stufen zu verfolgen.</translation></message>
+    <message><source>Stages reached: %1</source><translation>Erreichte Stufen: %1</translation></message>
+    <message><source>routed to stage %1</source><translation>an Stufe %1 weitergeleitet</translation></message>
+    <message><source>Words in the row, or =value</source><translation>Wörter in der Zeile, oder =Wert</translation></message>
+    <message><source>%1 of %2 current rows, %3. The first %4 are shown. Click a column header to sort in descending order.</source><translation>%1 von %2 aktuellen Zeilen, %3. Die ersten %4 werden gezeigt. Ein Klick auf einen Spaltenkopf sortiert absteigend.</translation></message>
+    <message><source>Rows in/s</source><translation>Zeilen ein/s</translation></message>
+    <message><source>Rows out/s</source><translation>Zeilen aus/s</translation></message>
+    <message><source>State size, MB</source><translation>Zustandsgröße, MB</translation></message>
+    <message><source>Backpressure, %</source><translation>Rückstau, %</translation></message>
+    <message><source>%1 reads %2: %3</source><translation>%1 liest %2: %3</translation></message>
+    <message><source>△ Ignored retractions of unknown rows: %1</source><translation>△ Ignorierte Rücknahmen unbekannter Zeilen: %1</translation></message>
+    <message><source>Latency</source><translation>Latenz</translation></message>
+    <message><source>Stages</source><translation>Stufen</translation></message>
 </context>
 <context>
     <name>engine</name>

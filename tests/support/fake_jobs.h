@@ -45,6 +45,9 @@ struct FakeJobs final : JobService {
     {
         return QString::fromStdString("run " + draft.name);
     }
+    Work<SqlTrial> trySql(const std::string&, bool) override { return give(SqlTrial{}); }
+    Work<std::string> declareTable(const std::string& path, bool) override { return give(path); }
+    QStringList sqlWords(const std::string&) override { return {}; }
     Result<SavedCluster> save(const JobDraft& draft) override
     {
         job = draft;

@@ -201,7 +201,7 @@ const FolderTable& allowedProgramFolders()
         {"cli",
          {"host", "settings", "manual", "report", "bench", "bench/capacity", "bench/nexmark",
           "monitor", "machine", "sql"}},
-        {"console/jobs", {"host", "settings", "links"}},
+        {"console/jobs", {"host", "sql", "settings", "links"}},
         {"console", {"host", "console/jobs", "manual", "report", "links"}},
     };
     return kTable;

@@ -33,6 +33,10 @@ BoardBar::BoardBar(const Theme& theme, QWidget* parent) : QWidget(parent)
     metric_ = box(tr("Metric shown on the cards"), metrics);
     order_ = box(tr("Order of the shards"), {tr("By number"), tr("Highest first"), tr("By class")});
     density_ = box(tr("Size of the cards"), {tr("Density: auto"), tr("Cards"), tr("Rows")});
+    stage_ = box(tr("Stage"), {});
+    stage_->setSizeAdjustPolicy(QComboBox::AdjustToContents);
+    stage_->setMaximumWidth(kFilterWidth);
+    stage_->hide();
     filter_ = new QLineEdit(this);
     filter_->setPlaceholderText(tr("Filter (/)"));
     filter_->setAccessibleName(tr("Filter the shards"));
@@ -51,6 +55,7 @@ BoardBar::BoardBar(const Theme& theme, QWidget* parent) : QWidget(parent)
     };
     count_ = label();
     scale_ = label();
+    scale_->setMinimumWidth(1);
     row->addWidget(count_);
     row->addStretch(1);
     row->addWidget(scale_);
@@ -64,7 +69,18 @@ BoardChoice BoardBar::choice() const
     choice.byClass = order_->currentIndex() == 2;
     choice.density = static_cast<BoardDensity>(density_->currentIndex());
     choice.words = filter_->text().simplified().split(u' ', Qt::SkipEmptyParts);
+    if (stage_->currentIndex() > 0)
+        choice.stage = static_cast<std::uint32_t>(stage_->currentIndex() - 1);
     return choice;
+}
+
+void BoardBar::setStages(const QStringList& names)
+{
+    if (names == stageNames_) return;
+    stageNames_ = names;
+    stage_->clear();
+    stage_->addItems(QStringList{tr("All stages")} + names);
+    stage_->setVisible(!names.isEmpty());
 }
 
 void BoardBar::setScale(const QString& scale)

@@ -21,6 +21,8 @@ public:
     // What the sparklines go up to, and how many shards the filter leaves.
     void setScale(const QString& scale);
     void setCount(std::size_t shown, std::size_t all);
+    // By number. Without any, the choice of a stage is hidden.
+    void setStages(const QStringList& names);
     void focusFilter();
 
 Q_SIGNALS:
@@ -34,6 +36,8 @@ private:
     QComboBox* metric_;
     QComboBox* order_;
     QComboBox* density_;
+    QComboBox* stage_;
+    QStringList stageNames_;
     QLineEdit* filter_;
     QLabel* count_;
     QLabel* scale_;

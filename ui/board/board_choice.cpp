@@ -21,6 +21,15 @@ bool isNumber(const QString& word)
 
 bool isPinned(const ShardSnapshot& shard) { return shard.intervalCode == IntervalCode::kOverride; }
 
+std::set<std::uint32_t> stagesOfShards(const ClusterSnapshot& snapshot,
+                                       const std::vector<ShardId>& shards)
+{
+    std::set<std::uint32_t> stages;
+    for (const ShardSnapshot& shard : snapshot.shards)
+        if (std::ranges::count(shards, shard.id) > 0) stages.insert(shard.stage);
+    return stages;
+}
+
 bool fits(const ShardSnapshot& shard, const QStringList& words)
 {
     if (words.isEmpty()) return true;

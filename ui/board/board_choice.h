@@ -9,6 +9,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 
 namespace foreshard::ui {
 
@@ -24,6 +26,7 @@ struct BoardChoice {
     bool highestFirst = false;
     bool byClass = false;  // within its node's column: the high ones, the medium, the low
     QStringList words;     // all of them are in what is said of a shard
+    std::optional<std::uint32_t> stage = {};  // nothing: all
     friend bool operator==(const BoardChoice&, const BoardChoice&) = default;
 };
 
@@ -36,6 +39,10 @@ std::map<ShardId, std::size_t> ranksOf(const ClusterSnapshot& snapshot,
 
 // The same with the shards of a class together, the high ones first.
 std::map<ShardId, std::size_t> ranksByClass(const ClusterSnapshot& snapshot);
+
+// The stages that these shards belong to.
+std::set<std::uint32_t> stagesOfShards(const ClusterSnapshot& snapshot,
+                                       const std::vector<ShardId>& shards);
 
 // Its checkpoint interval was set by hand.
 bool isPinned(const ShardSnapshot& shard);

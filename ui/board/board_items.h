@@ -31,6 +31,7 @@ struct BoardStyle {
     WallMillis until = 0;  // the moment that is shown
     bool forecast = false;   // that moment is in the future
     std::uint32_t tick = 0;  // counts the snapshots shown
+    QStringList stages;      // names by number
 
     explicit BoardStyle(const Theme& shared, const SnapshotHistory& past)
         : theme(shared), history(past)

@@ -51,7 +51,8 @@ Cards cardsOf(const ClusterSnapshot& snapshot, const BoardChoice& choice,
 {
     Cards cards;
     for (const ShardSnapshot& shard : snapshot.shards)
-        if (fits(shard, choice.words)) cards[shard.node].push_back(shard.id);
+        if (choice.stage.value_or(shard.stage) == shard.stage && fits(shard, choice.words))
+            cards[shard.node].push_back(shard.id);
     const auto rankOf = [&ranks](ShardId id) {
         const auto found = ranks.find(id);
         return found == ranks.end() ? ranks.size() : found->second;

@@ -3,6 +3,7 @@
 #include "ui/board/board_menus.h"
 #include "ui/board/move_plan.h"
 #include "ui/bridge/shard_commands.h"
+#include "ui/models/stage_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
 
@@ -18,10 +19,13 @@
 namespace foreshard::ui {
 namespace {
 
-QMenu* makeRescaleMenu(PlanDraft& draft, QWidget* parent, std::size_t shards)
+QMenu* makeRescaleMenu(PlanDraft& draft, QWidget* parent, const ClusterSnapshot& snapshot)
 {
-    auto* menu = new QMenu(QObject::tr("Number of shards"), parent);
-    const auto now = static_cast<std::uint32_t>(shards);
+    const bool staged = !snapshot.stages.empty();
+    auto* menu = new QMenu(
+        staged ? QObject::tr("Shards per stage") : QObject::tr("Number of shards"), parent);
+    const auto now = staged ? snapshot.stages.front().shards
+                            : static_cast<std::uint32_t>(snapshot.shards.size());
     for (const std::uint32_t count : {now / 2, now - 1, now + 1, 2 * now, 4 * now}) {
         if (now == 0 || count == 0 || count > kSlotCount) continue;
         menu->addAction(QString::number(count), &draft, [&draft, count] {
@@ -48,6 +52,16 @@ QMenu* makeDraftMenu(const ClusterSnapshot& snapshot, PlanDraft& draft,
         action->setEnabled(plan.possible());
     }
     return menu;
+}
+
+bool canMerge(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards)
+{
+    return shards.size() > 1 && stagesOfShards(snapshot, shards).size() == 1;
+}
+
+bool canSplit(const ClusterSnapshot& snapshot, const std::vector<ShardId>& shards)
+{
+    return snapshot.stages.empty() || !stagesOfShards(snapshot, shards).contains(0);
 }
 
 QLabel* makeHint(QWidget* parent)
@@ -139,6 +153,7 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
             action->setEnabled(bridge_.takesCommands());
         if (!board_->gestureUnderWay()) showPreview({}, true);
     };
+    connect(&bridge_, &EngineBridge::selectionChanged, this, allow);
     connect(&bridge_, &EngineBridge::linkChanged, this, allow);
     connect(&bridge_, &EngineBridge::pausedChanged, this, allow);
     connect(&bridge_, &EngineBridge::snapshotChanged, this,
@@ -165,8 +180,9 @@ void BoardView::buildBar()
     connect(bar_, &BoardBar::left, this, [this] { stack_->currentWidget()->setFocus(); });
     const auto say = [this] {
         bar_->setScale(bridge_.showsFuture() ? QString() : board_->scaleText());
-        if (bridge_.snapshot())
-            bar_->setCount(board_->cardsShown(), bridge_.snapshot()->shards.size());
+        if (!bridge_.snapshot()) return;
+        bar_->setStages(stageNamesOf(*bridge_.snapshot()));
+        bar_->setCount(board_->cardsShown(), bridge_.snapshot()->shards.size());
     };
     connect(board_, &ShardBoard::shown, this, say);
     say();
@@ -196,6 +212,9 @@ void BoardView::buildTable()
     table_->verticalHeader()->setMaximumSectionSize(2 * space::kRowHeight);
     table_->verticalHeader()->setSectionResizeMode(QHeaderView::Stretch);
     table_->horizontalHeader()->setHighlightSections(false);
+    connect(sorted_, &QAbstractItemModel::modelReset, this, [header = table_->horizontalHeader()] {
+        header->moveSection(header->visualIndex(ShardTableModel::kStage), 1);
+    });
     table_->setContextMenuPolicy(Qt::CustomContextMenu);
     const QFontMetrics metrics(theme_.body());
     for (int i = 0; i < ShardTableModel::kColumns; ++i) {
@@ -339,6 +358,8 @@ void BoardView::mergeChosen()
 {
     const std::vector<ShardId> shards = chosen();
     if (!bridge_.takesCommands() || shards.size() < 2) return;
+    if (!canMerge(*bridge_.snapshot(), shards))
+        return showPreview(tr("Only shards of the same stage can be merged."), false);
     std::vector<PlanStep> steps;
     QStringList others;
     for (std::size_t i = 1; i < shards.size(); ++i) {
@@ -353,6 +374,8 @@ void BoardView::mergeChosen()
 void BoardView::showSplitMenu(QPoint global)
 {
     if (!bridge_.takesCommands() || chosen().empty()) return;
+    if (!canSplit(*bridge_.snapshot(), chosen()))
+        return showPreview(tr("The shard that logs the source cannot be split."), false);
     popUpWithHeading(makeSplitMenu(bridge_, *draft_, chosen(), this),
                      tr("Split %1: place the new shard on").arg(nameOfShards(chosen())), global);
 }
@@ -376,8 +399,9 @@ void BoardView::showShardMenu(QPoint global)
                                               : tr("Move %1 shards to").arg(shards.size()));
         menu->addMenu(moveMenu);
         menu->addAction(actions_.move);
-        menu->addMenu(makeSplitMenu(bridge_, *draft_, shards, menu));
-        if (shards.size() > 1) menu->addAction(actions_.merge);
+        if (canSplit(*bridge_.snapshot(), shards))
+            menu->addMenu(makeSplitMenu(bridge_, *draft_, shards, menu));
+        if (canMerge(*bridge_.snapshot(), shards)) menu->addAction(actions_.merge);
         menu->addMenu(makeIntervalMenu(bridge_, shards, menu));
         menu->addMenu(makeStandbyMenu(bridge_, shards, menu));
         menu->addAction(actions_.checkpoint);
@@ -401,8 +425,7 @@ void BoardView::showNodeMenu(NodeId node, QPoint global)
                                               : tr("Cordon %1").arg(nodeName(node)),
                     this, [this, node] { toggleCordon(bridge_, node); });
     menu->addAction(actions_.balance);
-    const std::size_t shardsNow = now ? now->shards.size() : 0;
-    menu->addMenu(makeRescaleMenu(*draft_, menu, shardsNow));
+    if (now) menu->addMenu(makeRescaleMenu(*draft_, menu, *now));
     menu->addSeparator();
     menu->addAction(icon(QStringLiteral("kill"), theme_),
                     tr("Kill %1 (drill)\u2026").arg(nodeName(node)), this,
@@ -415,6 +438,8 @@ void BoardView::showPreview(const QString& text, bool possible)
     QString line = text;
     if (board_->gestureUnderWay()) {
         line += tr("   Enter: move   Space: add to draft   Esc: cancel");
+    } else if (!possible) {
+        line.prepend(u"\u25B3 ");
     } else if (showsTable()) {
         line = tr("T: back to the board");
     } else if (bridge_.readOnly() || (bridge_.newest() && isSkewed(bridge_.newest()->protocol))) {

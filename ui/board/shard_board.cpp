@@ -1,6 +1,7 @@
 #include "ui/board/shard_board.h"
 
 #include "ui/board/board_accessible.h"
+#include "ui/models/stage_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QPainter>
@@ -137,6 +138,7 @@ void ShardBoard::showSnapshot()
     style_.sight = bridge_.sight();
     style_.forecast = bridge_.showsFuture();
     style_.until = snapshot->wallMs;
+    style_.stages = stageNamesOf(*snapshot);
     ++style_.tick;
     if (std::abs(snapshot->wallMs - scaledMs_) >= kRescaleMs) {
         scaledMs_ = snapshot->wallMs;

@@ -97,7 +97,9 @@ QString ShardCardItem::stateText() const
 
 QString ShardCardItem::spokenText() const
 {
-    const QString name = shardName(shard_.id);
+    QString name = shardName(shard_.id);
+    if (!style_.stages.isEmpty())
+        name = QObject::tr("%1 of stage %2").arg(name, style_.stages.value(shard_.stage));
     const QString node = nodeName(shard_.node);
     if (!style_.live()) return QStringLiteral("%1, %2, %3").arg(name, node, stateText());
     const QString state = stateText().isEmpty() ? shardStateText(shard_.state) : stateText();
@@ -175,13 +177,28 @@ void ShardCardItem::paintRow(QPainter& painter, const QRectF& line) const
     painter.setFont(style_.label);
     painter.setPen(problemText().isEmpty() ? t.text : t.failed);
     painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, QString::number(shard_.id.value));
-    const QRectF rest = line.adjusted(kIdWidth, space::kUnit, 0, -space::kUnit);
+    QRectF rest = line.adjusted(kIdWidth, space::kUnit, 0, -space::kUnit);
+    BoardFigure figure = mainFigure();
+    if (!style_.stages.isEmpty()) {
+        paintStage(painter, line.adjusted(kIdWidth, 0, -rest.width() / 2, 0));
+        rest.setLeft(rest.center().x());
+        figure.label.clear();
+    }
     if (const QString state = stateText(); !state.isEmpty()) {
         painter.setPen(style_.live() ? t.accent : t.textSoft);
         painter.drawText(rest, Qt::AlignRight | Qt::AlignVCenter, state);
         return;
     }
-    paintSparkline(painter, paintFigure(painter, rest, mainFigure(), t));
+    paintSparkline(painter, paintFigure(painter, rest, figure, t));
+}
+
+void ShardCardItem::paintStage(QPainter& painter, const QRectF& room) const
+{
+    painter.setPen(style_.tokens().text);
+    painter.drawText(
+        room, Qt::AlignVCenter,
+        painter.fontMetrics().elidedText(style_.stages.value(shard_.stage), Qt::ElideMiddle,
+                                         static_cast<int>(room.width())));
 }
 
 // Antialiased rounded shapes are expensive, and most frames look alike: each look is drawn once.
@@ -227,7 +244,8 @@ void ShardCardItem::paintHead(QPainter& painter, const QRectF& line) const
         ink = t.failed;
     }
     if (note.isEmpty() && !style_.forecast) {
-        note = QObject::tr("Class %1").arg(loadClassText(shard_.loadClass));
+        note = loadClassText(shard_.loadClass);
+        if (style_.stages.isEmpty()) note = QObject::tr("Class %1").arg(note);
         ink = t.textSoft;
     }
     painter.setFont(style_.title);
@@ -236,6 +254,12 @@ void ShardCardItem::paintHead(QPainter& painter, const QRectF& line) const
     painter.setFont(style_.label);
     painter.setPen(ink);
     painter.drawText(line, Qt::AlignRight | Qt::AlignVCenter, note);
+    if (style_.stages.isEmpty()) return;
+    const int idWidth =
+        QFontMetrics(style_.title).horizontalAdvance(QString::number(shard_.id.value));
+    paintStage(painter,
+               line.adjusted(idWidth + space::kInCard, 0,
+                             -painter.fontMetrics().horizontalAdvance(note) - space::kUnit, 0));
 }
 
 // The median and the band from p10 to p90, as shares of one node.

@@ -37,6 +37,7 @@ private:
     void paintFrame(QPainter& painter) const;
     void paintHead(QPainter& painter, const QRectF& line) const;
     void paintRow(QPainter& painter, const QRectF& line) const;
+    void paintStage(QPainter& painter, const QRectF& room) const;
     void paintSparkline(QPainter& painter, const QRectF& rect) const;
     void paintForecastBar(QPainter& painter, const QRectF& rect) const;
     BoardFigure mainFigure() const;

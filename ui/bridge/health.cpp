@@ -179,6 +179,8 @@ void addLate(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
     std::uint64_t late = 0;
     for (const OperatorSnapshot& one : snapshot.operators)
         late = std::max(late, one.figures.late);
+    for (const StageSnapshot& stage : snapshot.stages)
+        late = std::max(late, stage.figures.late);
     if (late == 0) return;
     const bool many = late > snapshot.source.nextOffset / 100;
     parts.push_back({late == 1 ? tr("1 record late") : tr("%1 records late").arg(formatCount(late)),

@@ -88,6 +88,7 @@ void addShards(const SnapshotHistory& history, const ClusterSnapshot& newest, Cl
             ShardSnapshot& shard = known[one.shard];
             shard.id = one.shard;
             shard.slots = one.slots;
+            shard.stage = one.stage;
             shard.box = one.box;
             shard.epoch = one.epoch;
         }
@@ -187,6 +188,9 @@ void addOperators(const ClusterSample& total, ClusterSnapshot& then)
         then.operators[i].lagMs = total.operators[i].lagMs;
         then.operators[i].figures = total.operators[i].figures;
     }
+    for (std::size_t i = 0; i < then.stages.size(); ++i)
+        static_cast<StageSample&>(then.stages[i]) =
+            i < total.stages.size() ? total.stages[i] : StageSample{};
     then.source.recordsFiltered = total.recordsFiltered;
     then.source.streamTimeMs = total.streamTimeMs;
 }

@@ -168,6 +168,12 @@ Change changeFor(const RebalanceCommand& /*rebalance*/, const ClusterSnapshot& s
 
 Change changeFor(const RescaleCommand& rescale, const ClusterSnapshot& snapshot)
 {
+    if (!snapshot.stages.empty())
+        return {QObject::tr("Rescale each stage to %1 shards").arg(rescale.shards),
+                QObject::tr("Apply change"),
+                pauseCost(),
+                {},
+                true};
     return {
         QObject::tr("Rescale from %1 to %2 shards").arg(snapshot.shards.size()).arg(rescale.shards),
         QObject::tr("Apply change"), pauseCost(),

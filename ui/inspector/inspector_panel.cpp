@@ -1,9 +1,10 @@
 #include "ui/inspector/inspector_panel.h"
 
+#include "ui/inspector/shard_answer.h"
+#include "ui/models/stage_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/figure_label.h"
 #include "ui/widgets/forecast_band.h"
-#include "ui/inspector/shard_answer.h"
 
 #include <QFormLayout>
 #include <QGraphicsOpacityEffect>
@@ -332,10 +333,13 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
                                    [](const OperatorSnapshot& one) { return one.timed; });
     if (shardPage_.form->isRowVisible(kClosingRow) != timed)
         shardPage_.form->setRowVisible(kClosingRow, timed);
+    QString stage = stageNamesOf(*bridge_.snapshot()).value(shard.stage);
+    if (!stage.isEmpty()) stage = tr("Stage: %1").arg(stage) + u'\n';
     setText(shardPage_.answer,
-            live ? answerOf(shard, *bridge_.snapshot())
-                 : tr("No engine is running: the next start replays about %1 records.")
-                       .arg(formatCount(shard.bufferedRecords)));
+            stage
+                + (live ? answerOf(shard, *bridge_.snapshot())
+                        : tr("No engine is running: the next start replays about %1 records.")
+                              .arg(formatCount(shard.bufferedRecords))));
     band_->setVisible(live);
     if (live) band_->setScene(secondsScene(bridge_, {.shard = shard.id}));
 }

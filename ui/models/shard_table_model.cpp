@@ -1,5 +1,6 @@
 #include "ui/models/shard_table_model.h"
 
+#include "ui/models/stage_names.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>
@@ -29,8 +30,9 @@ void ShardTableModel::show(const ClusterSnapshot& snapshot)
     const bool sameRows =
         std::equal(shards_.begin(), shards_.end(), snapshot.shards.begin(), snapshot.shards.end(),
                    [](const auto& a, const auto& b) { return a.id == b.id; });
-    if (!sameRows) {
+    if (!sameRows || stages_ != stageNamesOf(snapshot)) {
         beginResetModel();
+        stages_ = stageNamesOf(snapshot);
         shards_ = snapshot.shards;
         endResetModel();
         return;
@@ -46,7 +48,7 @@ int ShardTableModel::rowCount(const QModelIndex& parent) const
 
 int ShardTableModel::columnCount(const QModelIndex& parent) const
 {
-    return parent.isValid() ? 0 : kColumns;
+    return parent.isValid() ? 0 : kColumns + (stages_.isEmpty() ? 0 : 1);
 }
 
 int ShardTableModel::rowOf(ShardId shard) const
@@ -67,8 +69,8 @@ QVariant ShardTableModel::data(const QModelIndex& index, int role) const
         case Qt::UserRole:
             return sortValue(shard, index.column());
         case Qt::TextAlignmentRole: {
-            const bool words =
-                index.column() == kState || index.column() == kClass || index.column() == kReason;
+            const bool words = index.column() == kState || index.column() == kClass
+                               || index.column() == kReason || index.column() == kStage;
             return QVariant::fromValue(
                 Qt::Alignment(Qt::AlignVCenter | (words ? Qt::AlignLeft : Qt::AlignRight)));
         }
@@ -91,6 +93,8 @@ QString ShardTableModel::text(const ShardSnapshot& shard, int column) const
             return QString::number(shard.id.value);
         case kNode:
             return QString::number(shard.node.value);
+        case kStage:
+            return stages_.value(shard.stage);
         case kState:
             return shardStateText(shard.state);
         case kClass:
@@ -160,7 +164,8 @@ QVariant ShardTableModel::headerData(int section, Qt::Orientation orientation, i
 {
     if (orientation != Qt::Horizontal) return {};
     if (role == Qt::TextAlignmentRole) {
-        const bool words = section == kState || section == kClass || section == kReason;
+        const bool words =
+            section == kState || section == kClass || section == kReason || section == kStage;
         return QVariant::fromValue(
             Qt::Alignment(Qt::AlignVCenter | (words ? Qt::AlignLeft : Qt::AlignRight)));
     }
@@ -170,6 +175,8 @@ QVariant ShardTableModel::headerData(int section, Qt::Orientation orientation, i
             return tr("Shard");
         case kNode:
             return tr("Node");
+        case kStage:
+            return tr("Stage");
         case kState:
             return tr("State");
         case kClass:

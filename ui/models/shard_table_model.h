@@ -28,6 +28,7 @@ public:
         kRate,
         kCost,
         kColumns,
+        kStage = kColumns,  // only a SQL job has this column
     };
 
     explicit ShardTableModel(EngineBridge& bridge, QObject* parent = nullptr);
@@ -51,6 +52,7 @@ private:
 
     EngineBridge& bridge_;
     std::vector<ShardSnapshot> shards_;
+    QStringList stages_;
     EngineSight sight_ = EngineSight::kLive;
 };
 

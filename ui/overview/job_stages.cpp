@@ -1,5 +1,6 @@
 #include "ui/overview/job_stages.h"
 
+#include "ui/models/stage_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -26,6 +27,11 @@ StageFigure backpressureFigure(bool known, Ppm share)
 {
     return {QObject::tr("Backpressure"), known ? formatPercent(share) : unknownText(),
             known && share >= kNotableBackpressure};
+}
+
+QString shardCountText(std::size_t shards)
+{
+    return shards == 1 ? QObject::tr("1 shard") : QObject::tr("%1 shards").arg(shards);
 }
 
 JobStage sourceStage(const ClusterSnapshot& snapshot, StageMoment moment)
@@ -107,9 +113,7 @@ std::vector<JobStage> operatorStages(const ClusterSnapshot& snapshot, StageMomen
     const Ppm blocked = clampPpm(snapshot.flow.shardsBlocked / shards * kOneNode);
     for (JobStage& stage : stages) {
         stage.view = QStringLiteral("operators");
-        stage.state = snapshot.shards.size() == 1
-                          ? QObject::tr("1 shard")
-                          : QObject::tr("%1 shards").arg(snapshot.shards.size());
+        stage.state = shardCountText(snapshot.shards.size());
         stage.figures.push_back(backpressureFigure(measuresFlow(snapshot, moment), blocked));
     }
     return stages;
@@ -138,7 +142,81 @@ JobStage sinkStage(const SinkSnapshot& sink, StageMoment moment)
     return stage;
 }
 
+// Problems appear only when there are some, to keep the cards small.
+std::vector<StageFigure> pipelineFigures(const StageSnapshot& stage, StageMoment moment)
+{
+    const auto& counts = stage.figures;
+    std::vector<StageFigure> figures = {
+        {QObject::tr("In/s"), formatNumber(std::round(stage.rowsInPerSecond))},
+        {QObject::tr("Out/s"), formatNumber(std::round(stage.rowsOutPerSecond))}};
+    if (moment == StageMoment::kStored)
+        figures = {{QObject::tr("Rows in"), formatCount(counts.rowsIn)},
+                   {QObject::tr("Rows out"), formatCount(counts.rowsOut)}};
+    figures.push_back({QObject::tr("State size"), formatBytes(counts.stateBytes)});
+    if (counts.late > 0)
+        figures.push_back({QObject::tr("Late rows"), formatCount(counts.late),
+                           isMany(counts.late, counts.rowsIn)});
+    if (counts.valueErrors > 0)
+        figures.push_back({QObject::tr("Errors"), formatCount(counts.valueErrors), true});
+    if (moment != StageMoment::kStored && stage.backpressure >= kNotableBackpressure)
+        figures.push_back(backpressureFigure(true, stage.backpressure));
+    if (stage.timed) figures.push_back({QObject::tr("Watermark (UTC)"), stageWatermarkText(stage)});
+    return figures;
+}
+
+// A sink names its output, unless the job has only one.
+bool writesToSink(const StageSnapshot& stage, const SinkSnapshot& sink)
+{
+    static const QRegularExpression kView(QStringLiteral("[?&]view=([^&,]*)"));
+    bool named = false;
+    for (auto all = kView.globalMatch(QString::fromStdString(sink.uri)); all.hasNext();
+         named = true)
+        if (all.next().captured(1).toStdString() == stage.output) return true;
+    return !named && !stage.output.empty();
+}
+
+PipelineNode pipelineNode(const StageSnapshot& stage, StageMoment moment)
+{
+    PipelineNode node;
+    QString route = stageInputsText(stage);
+    if (stage.output.empty())
+        route = QObject::tr("from %1").arg(route);
+    else
+        route = (stage.materialized ? QObject::tr("view %1") : QObject::tr("into %1"))
+                    .arg(plainText(stage.output, 40));
+    node.card = {.title = plainText(stage.name, 40),
+                 .details = {plainText(stage.summary), route},
+                 .state = shardCountText(stage.shards),
+                 .figures = pipelineFigures(stage, moment),
+                 .view = QStringLiteral("operators")};
+    node.output.flowing = moment != StageMoment::kStored && stage.rowsOutPerSecond > 0;
+    node.output.blocked =
+        moment != StageMoment::kStored && stage.backpressure >= kNotableBackpressure;
+    for (const StageInputSnapshot& input : stage.inputs)
+        if (std::ranges::count(node.inputs, input.stage) == 0) node.inputs.push_back(input.stage);
+    return node;
+}
+
 }  // namespace
+
+std::vector<PipelineNode> pipelineNodesOf(const ClusterSnapshot& snapshot, StageMoment moment)
+{
+    const JobStages ends = stagesOf(snapshot, moment);
+    std::vector<PipelineNode> nodes = {{ends.source, ends.input}};
+    const auto add = [&nodes](PipelineNode node) {
+        std::erase_if(node.inputs, [&nodes](std::size_t input) { return input >= nodes.size(); });
+        for (const std::size_t input : node.inputs)
+            node.column = std::max(node.column, nodes[input].column + 1);
+        nodes.push_back(std::move(node));
+    };
+    PipelineNode sink{ends.sink};
+    for (const StageSnapshot& stage : snapshot.stages) {
+        if (writesToSink(stage, snapshot.sink)) sink.inputs.push_back(nodes.size());
+        add(pipelineNode(stage, moment));
+    }
+    if (!snapshot.sink.uri.empty()) add(sink);
+    return nodes;
+}
 
 JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment)
 {

@@ -43,6 +43,14 @@ struct JobStages {
     JobStage sink;
 };
 
+// A card in the graph of a SQL job.
+struct PipelineNode {
+    JobStage card;
+    StageLink output = {};
+    std::vector<std::size_t> inputs = {};  // earlier nodes
+    int column = 0;
+};
+
 // Determines which figures a snapshot really contains.
 enum class StageMoment : std::uint8_t {
     kNow,
@@ -51,6 +59,8 @@ enum class StageMoment : std::uint8_t {
 };
 
 JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment);
+// The source, each stage at the index of its number, and the sink if there is one.
+std::vector<PipelineNode> pipelineNodesOf(const ClusterSnapshot& snapshot, StageMoment moment);
 // Everything that a stage shows, for screen readers and tool tips.
 QString stageText(const JobStage& stage);
 

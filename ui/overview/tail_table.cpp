@@ -5,6 +5,7 @@
 #include <QObject>
 #include <QRegularExpression>
 
+#include <algorithm>
 #include <sstream>
 
 namespace foreshard::ui {
@@ -51,6 +52,12 @@ TailTable outputTable(const std::vector<TailRow>& rows)
     }
     for (QStringList& cells : table.rows)
         cells.resize(table.headers.size());
+    // The rows of a SQL job have no key.
+    if (table.headers.size() > 1 && std::ranges::all_of(rows, &Bytes::empty, &TailRow::key)) {
+        table.headers.removeFirst();
+        for (QStringList& cells : table.rows)
+            cells.removeFirst();
+    }
     return table;
 }
 

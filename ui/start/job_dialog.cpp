@@ -4,6 +4,7 @@
 #include "ui/bridge/work_aside.h"
 #include "ui/start/job_preview.h"
 #include "ui/start/job_texts.h"
+#include "ui/start/sql_panel.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/change_dialog.h"
 
@@ -16,6 +17,7 @@
 #include <QGuiApplication>
 #include <QPointer>
 #include <QScrollArea>
+#include <QTabBar>
 
 namespace foreshard::ui {
 namespace {
@@ -61,6 +63,10 @@ void collectTabStops(const QLayout& layout, QWidgetList& stops)
 {
     for (int i = 0; i < layout.count(); ++i) {
         QWidget* widget = layout.itemAt(i)->widget();
+        if (const auto* panel = qobject_cast<SqlPanel*>(widget)) {
+            for (const QWidget* section : panel->sections())
+                collectTabStops(*section->layout(), stops);
+        }
         if (const auto* area = qobject_cast<QScrollArea*>(widget)) widget = area->widget();
         const QLayout* inner = widget != nullptr ? widget->layout() : layout.itemAt(i)->layout();
         if (widget != nullptr && (widget->focusPolicy() & Qt::TabFocus) != 0)
@@ -116,6 +122,32 @@ JobDialog::JobDialog(const Theme& theme, JobService& jobs, JobDraft draft, bool 
     followSource(firstSource(), {{}, given_.pattern, given_.dialect});
     if (!firstSource().isOnDisk()) testSource(firstSource());
     if (given_.sources.empty()) firstSource().focusAddress();
+    connect(language_, &QTabBar::currentChanged, this,
+            [this, &theme, above] { followLanguage(theme, *above); });
+    if (given_.usesSql()) language_->setCurrentIndex(1);
+}
+
+bool JobDialog::usesSql() const { return sql_ != nullptr && language_->currentIndex() == 1; }
+
+void JobDialog::followLanguage(const Theme& theme, QFormLayout& above)
+{
+    if (sql_ == nullptr) {
+        sql_ = new SqlPanel(theme, jobs_, given_, this);
+        static_cast<QVBoxLayout*>(layout())->insertWidget(layout()->indexOf(preview_), sql_, 1);
+        connect(sql_, &SqlPanel::changed, this, &JobDialog::followChange);
+        connect(sql_, &SqlPanel::tried, this, [this] {
+            if (!sql_->firstOutput().isEmpty()) name_->setPlaceholderText(sql_->firstOutput());
+            followChange();
+        });
+        if (firstSource().isOnDisk() && !firstSource().uri().empty())
+            sql_->addTable(firstSource().address().place);
+    }
+    above.setRowVisible(sources_, !usesSql());
+    preview_->setVisible(!usesSql());
+    sql_->setVisible(usesSql());
+    orderTabStops(*this);
+    if (usesSql() && !language_->hasFocus()) sql_->setFocus();
+    followChange();
 }
 
 QLayout* JobDialog::buildIdentity()
@@ -140,6 +172,13 @@ QLayout* JobDialog::buildIdentity()
     row->addWidget(new QLabel(tr("Data directory"), this));
     row->addWidget(data_, 2);
     row->addWidget(browse);
+    row->addSpacing(space::kAroundPanel);
+    row->addWidget(language_ = new QTabBar(this));
+    language_->setAccessibleName(tr("How the job is defined"));
+    language_->setDrawBase(false);
+    language_->setUsesScrollButtons(false);
+    language_->addTab(tr("Form"));
+    language_->addTab(QStringLiteral("SQL"));
     return row;
 }
 
@@ -324,6 +363,9 @@ JobDraft JobDialog::draft() const
     }
     job.background = place_->currentIndex() == 0;
     job.guarded = guard_->isChecked();
+    if (usesSql()) return sql_->appliedTo(job);
+    job.query.clear();
+    job.sqlFile.clear();
     return job;
 }
 
@@ -333,7 +375,8 @@ void JobDialog::followChange()
         firstSource().setFormat(QString::fromStdString(preview_->fileForm().format));
     data_->setPlaceholderText(QString::fromStdString(jobs_.unusedDataDirectory(draft().name)));
     allowSaving();
-    if (data_->text().isEmpty()) return showNote(*verdict_, {});
+    planning_.stop();
+    if (data_->text().isEmpty() || (usesSql() && !sql_->ready())) return showNote(*verdict_, {});
     showNote(*verdict_, tr("Checking the job\u2026"));
     planning_.start(kPlanDelayMs);
 }
@@ -341,7 +384,7 @@ void JobDialog::followChange()
 void JobDialog::allowSaving()
 {
     for (QPushButton* button : saves_)
-        button->setEnabled(pending_ == 0 && preview_->ready());
+        button->setEnabled(pending_ == 0 && (usesSql() ? sql_->ready() : preview_->ready()));
 }
 
 void JobDialog::checkPlan(const std::function<void(JobPlan)>& then)
@@ -371,7 +414,8 @@ void JobDialog::submit(bool starts)
         Change change =
             starts ? describeJobStart(draft(), plan, active_)
                    : Change{tr("Save the job %1").arg(plainText(draft().name, 80)), tr("Save")};
-        if (plan.need == JobNeed::kStart && preview_->hasLateRows())
+        if (plan.need == JobNeed::kStart
+            && (usesSql() ? sql_->hasLateRows() : preview_->hasLateRows()))
             change.warning =
                 tr("Rows in the preview are late, and will be missing from the results. A longer "
                    "lateness includes them.");

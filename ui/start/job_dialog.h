@@ -9,10 +9,13 @@
 #include <QTimer>
 
 class QCheckBox;
+class QFormLayout;
+class QTabBar;
 
 namespace foreshard::ui {
 
 class JobPreview;
+class SqlPanel;
 
 class JobDialog final : public QDialog {
     Q_OBJECT
@@ -28,6 +31,8 @@ Q_SIGNALS:
 
 private:
     QLayout* buildIdentity();
+    void followLanguage(const Theme& theme, QFormLayout& above);
+    bool usesSql() const;
     QLayout* buildRunning();
     QLayout* buildButtons();
     QWidget* buildConnectors(ConnectorRole role, const std::vector<std::string>& uris);
@@ -51,6 +56,8 @@ private:
     QLineEdit* data_ = nullptr;
     QWidget* sources_ = nullptr;
     JobPreview* preview_ = nullptr;
+    QTabBar* language_ = nullptr;
+    SqlPanel* sql_ = nullptr;  // made when it is first shown
     QWidget* sinks_ = nullptr;
     QComboBox* place_ = nullptr;
     QComboBox* end_ = nullptr;

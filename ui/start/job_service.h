@@ -3,6 +3,7 @@
 // only, except for the Work that a call returns.
 #include "ui/bridge/insight.h"
 #include "ui/bridge/saved_clusters.h"
+#include "ui/start/sql_trial.h"
 
 #include <memory>
 
@@ -27,6 +28,11 @@ struct JobDraft {
     bool guarded = false;
     std::string listen = {};       // set when the job is saved
     std::string createdData = {};  // likewise: the directory that is deleted with the job
+    // Either of these replaces the sources and the processing.
+    std::string query = {};
+    std::string sqlFile = {};
+
+    bool usesSql() const { return !query.empty() || !sqlFile.empty(); }
     friend bool operator==(const JobDraft&, const JobDraft&) = default;
 };
 
@@ -85,6 +91,13 @@ public:
     virtual Work<bool> testSink(const JobDraft& draft, const std::string& sink) = 0;
     virtual Work<JobPlan> plan(const JobDraft& draft, bool reprocess) = 0;
     virtual Result<QString> command(const JobDraft& draft) = 0;
+
+    // Compiles the statements and runs them on the first rows. The work itself never fails.
+    virtual Work<SqlTrial> trySql(const std::string& text, bool readsServers) = 0;
+    // A CREATE TABLE statement for a file, and optionally a query of all its rows.
+    virtual Work<std::string> declareTable(const std::string& path, bool withQuery) = 0;
+    // For completion.
+    virtual QStringList sqlWords(const std::string& text) = 0;
 
     virtual Result<SavedCluster> save(const JobDraft& draft) = 0;
     // Stops the job first if it is active. Neither call waits.

@@ -52,6 +52,15 @@ std::vector<QStringList> keptByBoxes(const ClusterSnapshot& snapshot)
     return rows;
 }
 
+QString introduction(bool keyed)
+{
+    if (!keyed)
+        return QObject::tr("Enter a stream offset above to follow that record through the stages.");
+    return QObject::tr(
+        "Find the shard, buffer box, frame and checkpoint of a record. "
+        "Enter a key or a stream offset above, or select a hot key.");
+}
+
 }  // namespace
 
 CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWidget* parent)
@@ -62,9 +71,7 @@ CorrelationStart::CorrelationStart(EngineBridge& bridge, const Theme& theme, QWi
       boxes_(new TextRowsModel(
           {tr("Box"), tr("Shard"), tr("Records"), tr("Size"), tr("Checkpoint")}, this))
 {
-    auto* text = new QLabel(tr("Find the shard, buffer box, frame and checkpoint of a record. "
-                               "Enter a key or a stream offset above, or select a hot key."),
-                            this);
+    auto* text = new QLabel(introduction(true), this);
     text->setWordWrap(true);
     text->setProperty("role", QStringLiteral("soft"));
     tables_ = new QBoxLayout(QBoxLayout::LeftToRight);
@@ -159,6 +166,8 @@ void CorrelationStart::refresh()
 {
     const SnapshotPtr& snapshot = bridge_.snapshot();
     if (!snapshot || !isVisible()) return;
+    findChild<QLabel*>()->setText(introduction(snapshot->stages.empty()));
+    tables_->itemAt(0)->widget()->setVisible(snapshot->stages.empty());
     const bool can = static_cast<bool>(bridge_.insight().verify);
     if (can != check_->isVisibleTo(this)) {
         check_->setVisible(can);

@@ -84,6 +84,35 @@ CorrelationView::CorrelationView(EngineBridge& bridge, const Theme& theme, QWidg
     connect(&theme_, &Theme::changed, this, [this] { applyTheme(); });
     applyTheme();
     modeChanged();
+    connect(&bridge_, &EngineBridge::figuresChanged, this, &CorrelationView::followJob);
+    followJob();
+}
+
+// The records of a SQL job have no key.
+void CorrelationView::followJob()
+{
+    const bool keyed = !bridge_.snapshot() || bridge_.snapshot()->stages.empty();
+    mode_->setEnabled(keyed);
+    if (!keyed) mode_->setCurrentIndex(kKeyMode + 1);
+}
+
+// All hits of a path have the same offset, so their stages replace the lanes and the offsets.
+void CorrelationView::showPath()
+{
+    const bool path = model_->isPath();
+    lanes_->parentWidget()->parentWidget()->setVisible(!path);
+    for (const int column : {LocateHitsModel::kCertainty, LocateHitsModel::kOffsets})
+        table_->setColumnHidden(column, path);
+    if (!path) return;
+    QHeaderView& header = *table_->horizontalHeader();
+    header.moveSection(header.visualIndex(LocateHitsModel::kStage), 0);
+    table_->resizeColumnToContents(LocateHitsModel::kStage);
+    QStringList stages;
+    for (int row = 0; row < model_->rowCount(); ++row)
+        stages << model_->index(row, LocateHitsModel::kStage).data().toString();
+    stages.removeDuplicates();
+    found_.summary->setText(what_);
+    found_.counts->setText(tr("Stages reached: %1").arg(stages.join(QStringLiteral(", "))));
 }
 
 void CorrelationView::buildQuery()
@@ -329,6 +358,7 @@ void CorrelationView::take(const CommandReply& reply)
             : tr("%1 records in the first %2 frames; there may be more. Search by "
                  "offset for a later one.")
                   .arg(formatCount(records), formatCount(kHitsOfAnAnswer)));
+    showPath();
     tellLife(model_->hits().front());
     pages_->setCurrentIndex(kResult);
 }

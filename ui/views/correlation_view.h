@@ -55,6 +55,8 @@ private:
     void search();
     void started(std::uint64_t id, const QString& what);
     void take(const CommandReply& reply);
+    void followJob();
+    void showPath();
     void tellLife(const LocateHit& hit);
     void fail(const QString& message);
     void copyRows() const;

@@ -6,6 +6,7 @@
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_panel.h"
 #include "ui/views/result_chart_panel.h"
+#include "ui/views/stages_panel.h"
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/figure_list.h"
 #include "ui/widgets/plain_table.h"
@@ -114,7 +115,7 @@ QString closingOf(const ClusterSnapshot& snapshot)
 }  // namespace
 
 OperatorsView::OperatorsView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
-    : QWidget(parent), bridge_(bridge)
+    : QWidget(parent), bridge_(bridge), theme_(theme)
 {
     pages_ = new QStackedWidget(this);
     none_ = makeEmptyLabel({}, this);
@@ -246,6 +247,8 @@ void OperatorsView::refresh()
     const SnapshotPtr& snapshot = bridge_.snapshot();
     const bool files = fromFiles();
     operators_.clear();
+    if (snapshot && !snapshot->stages.empty()) return showStages();
+    if (focusProxy() != table_) setFocusProxy(table_);
     if (snapshot) operators_ = files ? files_.results.operators : snapshot->operators;
     operators_.resize(std::min(operators_.size(), Job::kOperatorsMax));
     if (chosen_ >= operators_.size()) chosen_ = 0;
@@ -257,6 +260,17 @@ void OperatorsView::refresh()
     const bool bars = files_.results.member == chosen_ && !files_.results.overTime.series.empty();
     below_->setCurrentIndex(!files ? 0 : bars ? 1 : 2);
     if (!files) drawCharts();
+}
+
+void OperatorsView::showStages()
+{
+    if (stages_ == nullptr) {
+        pages_->addWidget(stages_ = new StagesPanel(bridge_, theme_, this));
+        connect(stages_, &StagesPanel::resultsWanted, this, &OperatorsView::resultsWanted);
+    }
+    pages_->setCurrentWidget(stages_);
+    if (focusProxy() != stages_) setFocusProxy(stages_);
+    stages_->refresh();
 }
 
 void OperatorsView::readFiles()

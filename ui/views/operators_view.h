@@ -22,6 +22,7 @@ namespace foreshard::ui {
 class FigureList;
 class LoadChartsPanel;
 class ResultChartPanel;
+class StagesPanel;
 class TextRowsModel;
 
 class OperatorsView final : public QWidget {
@@ -43,6 +44,7 @@ private:
     QString whyNone() const;
     void choose(int row);
     void refresh();
+    void showStages();
     void readFiles();
     void showTable();
     void showChosen(const ClusterSnapshot& snapshot);
@@ -50,6 +52,8 @@ private:
     void drawLines();
 
     EngineBridge& bridge_;
+    const Theme& theme_;
+    StagesPanel* stages_ = nullptr;  // made for the first SQL job
     ChartTurn turn_{bridge_, [this] { drawLines(); }};
     std::vector<OperatorSnapshot> operators_;  // that are shown
     std::size_t chosen_ = 0;

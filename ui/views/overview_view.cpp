@@ -6,6 +6,7 @@
 #include "ui/overview/forecast_summary.h"
 #include "ui/overview/job_graph.h"
 #include "ui/overview/live_tail.h"
+#include "ui/overview/pipeline_graph.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_panel.h"
 
@@ -25,6 +26,15 @@ void drawFlowLine(LoadChartsPanel& chart, std::vector<ChartPoint> points, double
     chart.setLine(0, points);
 }
 
+StageMoment stageMomentOf(const EngineBridge& bridge)
+{
+    if (bridge.rewound()) return StageMoment::kPast;
+    // Rates and lag are not forecast, so a future moment shows no such figures.
+    if (bridge.showsFuture()) return StageMoment::kStored;
+    const bool measured = bridge.live() || bridge.sight() == EngineSight::kRecorded;
+    return measured ? StageMoment::kNow : StageMoment::kStored;
+}
+
 }  // namespace
 
 OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
@@ -37,6 +47,8 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     page->setMinimumWidth(kWidthMin);
     setWidget(page);
     graph_ = new JobGraph(theme, page);
+    pipeline_ = new PipelineGraph(theme, page);
+    pipeline_->hide();
     rate_ = addChart(theme, tr("Records/s"));
     lag_ = addChart(theme, tr("Lag, s"));
     lag_->setToolTip(tr("How long the oldest unprocessed record has waited"));
@@ -50,10 +62,12 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
                                space::kUnit);
     column->setSpacing(space::kBetweenCards);
     column->addWidget(graph_);
+    column->addWidget(pipeline_);
     column->addLayout(row, 4);
     column->addWidget(new LiveTail(bridge_, theme, page), 5);
     connect(graph_, &JobGraph::viewWanted, this,
             [this](const QString& name) { Q_EMIT jumpWanted({.page = name}); });
+    connect(pipeline_, &PipelineGraph::viewWanted, graph_, &JobGraph::viewWanted);
     connect(forecast_, &ForecastSummary::detailsWanted, this,
             [this] { Q_EMIT jumpWanted({.page = QStringLiteral("forecast")}); });
     connect(alerts_, &AlertsPanel::jumpWanted, this, &OverviewView::jumpWanted);
@@ -101,11 +115,12 @@ void OverviewView::refresh()
 void OverviewView::showGraph()
 {
     const ClusterSnapshot& shown = *bridge_.snapshot();
-    if (bridge_.rewound()) return graph_->setStages(stagesOf(shown, StageMoment::kPast));
-    // Rates and lag are not forecast, so a future moment shows no such figures.
-    if (bridge_.showsFuture()) return graph_->setStages(stagesOf(shown, StageMoment::kStored));
-    if (bridge_.live() || bridge_.sight() == EngineSight::kRecorded)
-        return graph_->setStages(stagesOf(shown, StageMoment::kNow));
+    const StageMoment moment = stageMomentOf(bridge_);
+    graph_->setVisible(shown.stages.empty());
+    pipeline_->setVisible(!shown.stages.empty());
+    if (!shown.stages.empty()) return pipeline_->setNodes(pipelineNodesOf(shown, moment));
+    if (moment != StageMoment::kStored || bridge_.showsFuture())
+        return graph_->setStages(stagesOf(shown, moment));
     readStoredOperators();
     ClusterSnapshot stored = shown;
     stored.operators = storedOperators_;

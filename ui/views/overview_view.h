@@ -13,6 +13,7 @@ class AlertsPanel;
 class ForecastSummary;
 class JobGraph;
 class LoadChartsPanel;
+class PipelineGraph;
 
 class OverviewView final : public QScrollArea {
     Q_OBJECT
@@ -39,6 +40,7 @@ private:
     EngineBridge& bridge_;
     const AlertWatch* watch_ = nullptr;
     JobGraph* graph_ = nullptr;
+    PipelineGraph* pipeline_ = nullptr;  // shown instead for a SQL job
     LoadChartsPanel* rate_ = nullptr;
     LoadChartsPanel* lag_ = nullptr;
     ForecastSummary* forecast_ = nullptr;

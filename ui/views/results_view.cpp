@@ -67,7 +67,7 @@ ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     });
     connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
         ++asked_;
-        by_ = 0;
+        by_ = -1;
         showRows({});
         say(tr("No results have been read for this cluster yet."));
     });
@@ -83,7 +83,6 @@ QWidget* ResultsView::buildQuestion()
     connect(operators_, &QComboBox::activated, this,
             [this] { showOperator(operators_->currentData().toString().toStdString()); });
     words_ = new QLineEdit(question);
-    words_->setPlaceholderText(tr("Words in the key, or =key"));
     words_->setAccessibleName(tr("Words in the key"));
     words_->setClearButtonEnabled(true);
     words_->setMaximumWidth(480);
@@ -134,7 +133,14 @@ void ResultsView::followInsight()
     for (QWidget* part : {read_->parentWidget(), static_cast<QWidget*>(state_)})
         part->setVisible(can);
     pages_->setCurrentIndex(can ? 1 : 0);
+    words_->setPlaceholderText(showsViews() ? tr("Words in the row, or =value")
+                                            : tr("Words in the key, or =key"));
     if (can && asked_ == 0) read();
+}
+
+bool ResultsView::showsViews() const
+{
+    return bridge_.snapshot() && !bridge_.snapshot()->stages.empty();
 }
 
 void ResultsView::search(const QString& words)
@@ -146,21 +152,22 @@ void ResultsView::search(const QString& words)
 void ResultsView::showOperator(const std::string& name)
 {
     operator_ = name;
-    by_ = 0;
+    by_ = -1;
     read();
 }
 
 void ResultsView::sortBy(int column)
 {
     if (column > 0 && column >= columns_) return;  // the one that only compares
-    by_ = by_ == column ? 0 : column;
+    by_ = by_ == column || (column == 0 && !showsViews()) ? -1 : column;
     read();
 }
 
 std::optional<Offset> ResultsView::shownOffset() const
 {
     const SnapshotPtr& shown = bridge_.snapshot();
-    if (!bridge_.paused() || !shown || shown->source.nextOffset == 0) return std::nullopt;
+    if (!bridge_.paused() || !shown || showsViews() || shown->source.nextOffset == 0)
+        return std::nullopt;
     return shown->source.nextOffset;
 }
 
@@ -170,7 +177,7 @@ void ResultsView::read()
     ResultQuestion question;
     question.words = words_->text().toStdString();
     question.asOf = shownOffset();
-    if (by_ > 0) question.by = static_cast<std::size_t>(by_);
+    if (by_ >= 0) question.by = static_cast<std::size_t>(by_);
     question.name = operator_;
     question_ = question;
     const QString at = formatTime(QDateTime::currentMSecsSinceEpoch()).left(8);
@@ -183,8 +190,13 @@ void ResultsView::read()
                   const QString moment =
                       asOf ? tr("as of offset %1, the displayed moment").arg(formatOffset(*asOf))
                            : tr("read at %1 UTC").arg(at);
-                  say(tr("%1 of %2 rows, %3. The first %4 are shown. Click a column header to sort "
-                         "in descending order; press Enter on a row to find the key's records.")
+                  say((showsViews()
+                           ? tr("%1 of %2 current rows, %3. The first %4 are shown. Click a column "
+                                "header to sort in descending order.")
+                           : tr("%1 of %2 rows, %3. The first %4 are shown. Click a column header "
+                                "to sort "
+                                "in descending order; press Enter on a row to find the key's "
+                                "records."))
                           .arg(formatCount(answer->fitting), formatCount(answer->all), moment,
                                formatCount(answer->rows.size())));
               });
@@ -194,7 +206,7 @@ void ResultsView::showRows(const ResultRows& answer)
 {
     ResultTexts texts = textsOf(answer);
     addShares(answer, texts);
-    if (by_ > 0 && by_ < columns_) texts.headers[by_] = tr("%1 \u25BE").arg(texts.headers[by_]);
+    if (by_ >= 0 && by_ < columns_) texts.headers[by_] = tr("%1 \u25BE").arg(texts.headers[by_]);
     QHeaderView& header = *table_->horizontalHeader();
     header.setSectionResizeMode(QHeaderView::Interactive);
     rows_->setNumberColumns(texts.numbers);
@@ -215,7 +227,7 @@ void ResultsView::showOperators(const ResultRows& answer)
     for (const OperatorSnapshot& one : answer.operators)
         operators_->addItem(operatorTitle(one), QString::fromStdString(one.name));
     operators_->setCurrentIndex(static_cast<int>(answer.member));
-    operators_->setVisible(operators_->count() > 1);
+    operators_->setVisible(operators_->count() > (showsViews() ? 0 : 1));
 }
 
 // A last column with the figures of one side by side: of the one that sorts, or else of the first
@@ -224,7 +236,8 @@ void ResultsView::addShares(const ResultRows& answer, ResultTexts& texts)
 {
     table_->setItemDelegateForColumn(columns_, nullptr);
     columns_ = static_cast<int>(answer.headers.size());
-    if (texts.numbers.isEmpty()) return;
+    // The first number of a view is often an id.
+    if (texts.numbers.isEmpty() || (showsViews() && !texts.numbers.contains(by_))) return;
     const int usual = answer.rankedBy ? static_cast<int>(*answer.rankedBy) : texts.numbers.front();
     const int by = texts.numbers.contains(by_) ? by_ : usual;
     std::vector<double> figures;

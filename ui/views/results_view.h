@@ -45,6 +45,7 @@ protected:
 private:
     QWidget* buildQuestion();
     void followInsight();
+    bool showsViews() const;
     void sortBy(int column);
     void read();
     void showRows(const ResultRows& rows);
@@ -67,7 +68,7 @@ private:
     ShareDelegate* shares_ = nullptr;
     QStackedWidget* pages_ = nullptr;  // why there are none, or the table
     int columns_ = 0;                  // of the answer; the table may have one more, to compare
-    int by_ = 0;                       // the column whose highest come first; 0: as they are
+    int by_ = -1;                      // the column whose highest come first; -1: as they are
     std::uint64_t asked_ = 0;          // grows: only the newest answer counts
 };
 

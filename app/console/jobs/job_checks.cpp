@@ -79,10 +79,7 @@ Result<Bytes> sampleOf(Source& source)
 
 Result<Bytes> sampleBroker(const std::string& source, const SourceUri& uri)
 {
-    FS_TRY(BrokerAddress address, parseBrokerAddress(source));
-    // Without a group or consumer, the server keeps no trace of the test.
-    for (const char* option : {"group", "consumer", "start"})
-        address.options.erase(option);
+    FS_TRY(BrokerAddress address, addressForSampling(source));
     address.options.emplace("format", "json");
     StreamSchema schema;
     schema.keyField = uri.kind == SourceKind::kNats ? "_subject" : "_key";
@@ -90,14 +87,11 @@ Result<Bytes> sampleBroker(const std::string& source, const SourceUri& uri)
         schema.pattern = "(?P<" + schema.keyField + ">.)";
     else
         address.options.emplace("keep", "_timestamp");
-    std::string whole = schema.source = publicUri(address);
-    if (!address.settingsFile.empty()) address.settings["settings"] = address.settingsFile;
-    for (const auto& [name, value] : address.settings)
-        whole.append("&").append(name).append("=") +=
-            QByteArray::fromStdString(value).toPercentEncoding().toStdString();
+    schema.source = publicUri(address);
     const SourceHelp help{
         .wallNow = [] { return WallMillis{QDateTime::currentMSecsSinceEpoch()}; }};
-    FS_TRY(const auto reader, openBrokerSource(whole, {schema, {}, 0, true, help}));
+    FS_TRY(const auto reader,
+           openBrokerSource(uriWithSettings(address), {schema, {}, 0, true, help}));
     return sampleOf(*reader);
 }
 
@@ -143,6 +137,24 @@ Result<QByteArray> dryRun(const QString& program, const QString& file, bool repr
 
 }  // namespace
 
+Result<BrokerAddress> addressForSampling(const std::string& source)
+{
+    FS_TRY(BrokerAddress address, parseBrokerAddress(source));
+    for (const char* option : {"group", "consumer", "start"})
+        address.options.erase(option);
+    return address;
+}
+
+std::string uriWithSettings(BrokerAddress address)
+{
+    std::string whole = publicUri(address);
+    if (!address.settingsFile.empty()) address.settings["settings"] = address.settingsFile;
+    for (const auto& [name, value] : address.settings)
+        whole.append(whole.find('?') == std::string::npos ? "?" : "&").append(name).append("=") +=
+            QByteArray::fromStdString(value).toPercentEncoding().toStdString();
+    return whole;
+}
+
 Result<ui::StreamPreview> previewSource(const std::string& source, ui::FileForm form)
 {
     if (source.starts_with('/')) return previewFiles(source, {});
@@ -178,6 +190,12 @@ Status testSinkConnection(const ui::JobDraft& draft, const std::string& sink)
     if (!draft.sources.empty())
         settings.schema.source = withoutSecrets(splitName(draft.sources.front()).second);
     settings.schema.keyField = "key";
+    if (draft.usesSql()) {
+        RunWords words;
+        words.sql = draft.query;
+        words.sqlFile = draft.sqlFile;
+        FS_TRY(settings.schema, streamSchema(words));
+    }
     PosixDisk disk;
     FS_TRY(const auto numbers, streamNumbersOf(disk, draft.data));
     FS_TRY_STATUS(checkAddable(disk, settings, uri, numbers));

@@ -7,7 +7,9 @@
 #include "engine/directory/source_binding.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/migration/migration.h"
+#include "engine/model/job.h"
 #include "engine/model/job_rules.h"
+#include "engine/pipeline/plan_codec.h"
 
 #include <QDir>
 #include <QRegularExpression>
@@ -38,11 +40,20 @@ std::string otherSettingsOf(const StreamSchema& schema)
         text += formatConfigLine("type", {Kind::kString, {schema.typeField}}) + '\n';
     if (schema.recordBytesMax != StreamSchema{}.recordBytesMax)
         text += "record-max = " + std::to_string(schema.recordBytesMax) + '\n';
+    if (isPipeline(schema)) return text;
     ConfigValue options{Kind::kList, {}};
     for (const NamedSource& source : schema.sources)
         for (const std::string& option : source.options)
             if (!isImplicitWord(option)) options.texts.push_back(source.name + '.' + option);
     return options.texts.empty() ? text : text + formatConfigLine("set", options) + '\n';
+}
+
+// Such a sink is part of the SQL.
+bool isOfInsert(const std::string& uri, const sql::Plan& plan)
+{
+    return std::ranges::any_of(plan.outputs, [&uri](const sql::Output& output) {
+        return !output.materialized && (uri + '&').find("view=" + output.name + '&') != uri.npos;
+    });
 }
 
 }  // namespace
@@ -95,9 +106,13 @@ Result<ui::JobDraft> draftOfDirectory(const std::string& data)
     if (draft.sources.empty()) draft.sources = {schema.source};
     for (const OperatorText& one : schema.operators)
         draft.job.operation.append(draft.job.operation.empty() ? "" : "\n").append(one.text);
+    FS_TRY(const auto plan, sql::planOf(schema));
+    if (plan)
+        draft = {.text = draft.text, .name = draft.name, .data = draft.data, .query = plan->text};
     FS_TRY(const auto sinks, boundSinks(disk, data));
     for (const auto& [slot, sink] : sinks)
-        draft.sinks.push_back(sinkWords(sink.uri, sink.mode));
+        if (!plan || !isOfInsert(sink.uri, *plan))
+            draft.sinks.push_back(sinkWords(sink.uri, sink.mode));
     return draft;
 }
 

@@ -6,6 +6,7 @@
 #include "engine/format/source_uri.h"
 #include "engine/model/job.h"
 #include "engine/model/password_text.h"
+#include "engine/pipeline/table/stored_plan.h"
 #include "engine/sink/real/postgres_connection.h"
 
 #include <QUuid>
@@ -104,6 +105,10 @@ Status checkIsNoAddress(const std::string& path)
 
 Result<ui::JobDraft> moveSecrets(ui::JobDraft draft, const StoreSecret& store)
 {
+    if (!sql::optionWithPassword(draft.query).empty())
+        return Error{Errc::kInvalid,
+                     "a table option contains a password, which the job file would store: use a "
+                     "settings file, ~/.pgpass, or '${NAME}' for an environment variable"};
     for (std::string& source : draft.sources) {
         const std::string uri = splitName(source).second;
         FS_TRY(const SourceUri parsed, parseSourceUri(uri));

@@ -117,7 +117,8 @@ Status JobStore::check(const ui::JobDraft& draft) const
     for (const ui::JobDraft& other : jobsExcept(draft.file))
         if (other.name == draft.name)
             return Error{Errc::kInvalid, "another job has this name: choose a different one"};
-    if (draft.sources.empty()) return Error{Errc::kInvalid, "the job has no source: choose one"};
+    if (draft.sources.empty() && !draft.usesSql())
+        return Error{Errc::kInvalid, "the job has no source: choose one"};
     if (!draft.data.starts_with('/'))
         return Error{Errc::kInvalid, "the data directory needs an absolute path: choose one"};
     if (isDataOfAnother(draft))

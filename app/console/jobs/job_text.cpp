@@ -62,7 +62,8 @@ auto textFieldsOf(ui::JobDraft& draft)
     return std::map<std::string, std::string*>{
         {"data", &draft.data},   {"pattern", &draft.pattern}, {"where", &draft.job.where},
         {"key", &draft.job.key}, {"time", &draft.job.time},   {"agg", &draft.job.aggregates},
-        {"value", &draft.value}, {"rate", &draft.rate},       {"listen", &draft.listen}};
+        {"value", &draft.value}, {"rate", &draft.rate},       {"listen", &draft.listen},
+        {"query", &draft.query}, {"sql", &draft.sqlFile}};
 }
 
 // Has every setting of the form, with no values where it is not given.

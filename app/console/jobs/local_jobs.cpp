@@ -4,6 +4,7 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
+#include "app/console/jobs/sql_checks.h"
 #include "app/links/network_link.h"
 #include "engine/broker/broker_address.h"
 #include "engine/env/zmq/endpoint_probe.h"
@@ -73,6 +74,7 @@ ui::JobStatus LocalJobs::status(const ui::SavedCluster& entry)
     ui::JobStatus status = runnerOf(entry.where).status(*job);
     status.entry = {entry.kind, entry.where, QString::fromStdString(job->name),
                     job->guarded ? ui::ClusterMode::kGuarded : ui::ClusterMode::kFree};
+    if (job->usesSql()) status.source = job->sqlFile.empty() ? "SQL" : job->sqlFile;
     if (!job->sources.empty())
         status.source = withoutSecrets(splitName(job->sources.front()).second);
     return status;
@@ -137,6 +139,18 @@ Result<QString> LocalJobs::command(const ui::JobDraft& draft)
     FS_TRY_STATUS(checkHasNoSecrets(draft));
     return formatCommand(draft);
 }
+
+ui::Work<ui::SqlTrial> LocalJobs::trySql(const std::string& text, bool readsServers)
+{
+    return [text, readsServers](const WorkWatch&) { return trySqlJob(text, readsServers); };
+}
+
+ui::Work<std::string> LocalJobs::declareTable(const std::string& path, bool withQuery)
+{
+    return [path, withQuery](const WorkWatch&) { return tableStatementsOf(path, withQuery); };
+}
+
+QStringList LocalJobs::sqlWords(const std::string& text) { return sqlCompletionsOf(text); }
 
 Result<ui::SavedCluster> LocalJobs::save(const ui::JobDraft& draft)
 {

@@ -30,6 +30,9 @@ public:
     ui::Work<bool> testSink(const ui::JobDraft& draft, const std::string& sink) override;
     ui::Work<ui::JobPlan> plan(const ui::JobDraft& draft, bool reprocess) override;
     Result<QString> command(const ui::JobDraft& draft) override;
+    ui::Work<ui::SqlTrial> trySql(const std::string& text, bool readsServers) override;
+    ui::Work<std::string> declareTable(const std::string& path, bool withQuery) override;
+    QStringList sqlWords(const std::string& text) override;
     Result<ui::SavedCluster> save(const ui::JobDraft& draft) override;
     Status start(const QString& file, ui::JobPlan plan) override;
     Status stop(const QString& file) override;

@@ -1,0 +1,123 @@
+#include "app/console/jobs/sql_checks.h"
+
+#include "app/console/jobs/sql_preview.h"
+#include "app/links/stream_preview.h"
+#include "app/sql/column_inference.h"
+#include "engine/broker/broker_address.h"
+#include "engine/lookup/lookup_address.h"
+#include "engine/model/job.h"
+#include "engine/pipeline/scalar/value_text.h"
+#include "engine/pipeline/table/sql_words.h"
+#include "engine/pipeline/table/stored_plan.h"
+
+#include <QFileInfo>
+#include <QRegularExpression>
+
+namespace foreshard {
+namespace {
+
+bool contactsServers(SqlJob& job)
+{
+    const auto isOnServer = [](const sql::LookupStep* lookup) {
+        const auto address = sql::parseLookupAddress(lookup->options, lookup->table);
+        return address.ok() && address->kind == sql::LookupAddress::Kind::kPostgres;
+    };
+    return std::ranges::any_of(job.sources, isBrokerUri)
+           || std::ranges::any_of(sql::lookupsOf(job.plan), isOnServer);
+}
+
+bool readsStandardInput(const std::string& source)
+{
+    const Result<SourceUri> uri = parseSourceUri(source);
+    return uri.ok() && uri->path == "-";
+}
+
+// The compiler knows which words are reserved.
+std::string writtenName(const std::string& name)
+{
+    static const QRegularExpression kPlainName(QStringLiteral("\\A[A-Za-z_][A-Za-z0-9_]*\\z"));
+    const bool plain =
+        QString::fromStdString(name).contains(kPlainName)
+        && sql::compileSql("CREATE TABLE t (" + name + " TEXT) WITH (uri = 'csv:t'); SELECT " + name
+                           + " FROM t")
+               .ok();
+    return plain ? name : sql::quotedWord(name, '"');
+}
+
+std::string columnDeclarations(const sql::Fields& columns)
+{
+    std::string text;
+    std::string time;
+    for (const sql::Field& column : columns) {
+        const std::string name = writtenName(column.name);
+        text.append(text.empty() ? "    " : ",\n    ").append(name).append(" ") +=
+            sql::typeText(column.type);
+        if (time.empty() && column.type.kind == sql::TypeKind::kTimestamp) time = name;
+    }
+    if (time.empty()) return text;
+    return text + ",\n    WATERMARK FOR " + time + " AS " + time + " - INTERVAL '5' SECOND";
+}
+
+}  // namespace
+
+ui::SqlTrial trySqlJob(const std::string& text, bool readsServers)
+{
+    ui::SqlTrial trial;
+    sql::TextPosition at;
+    Result<SqlJob> job = compileSqlJob(text, "SQL", &at);
+    if (!job.ok()) {
+        const std::string& message = job.error().message;
+        const std::size_t start = message.starts_with("SQL:") ? message.find(' ') + 1 : 0;
+        trial.error = {message.substr(start, message.find('\n') - start), at.line, at.column};
+        return trial;
+    }
+    if (std::ranges::any_of(job->sources, readsStandardInput)) {
+        trial.error = {"a job cannot read standard input: choose a file or a named pipe"};
+        return trial;
+    }
+    trial.plan = sql::explainPlan(sql::redactedPlan(job->plan));
+    trial.usesServers = contactsServers(*job);
+    if (trial.usesServers && !readsServers) return trial;
+    if (const Status ran = previewSqlJob(*job, trial); !ran.ok())
+        trial.problem = ran.error().message;
+    return trial;
+}
+
+Result<std::string> tableStatementsOf(const std::string& path, bool withQuery)
+{
+    FS_TRY(const ui::StreamPreview preview, previewStream(path));
+    sql::Options options{{"uri", preview.source}};
+    std::ranges::transform(preview.dialect, std::inserter(options, options.end()), splitName);
+    sql::Fields columns;
+    if (preview.pattern.empty()) {
+        FS_TRY(columns, inferTableColumns(options));
+    } else {
+        options["pattern"] = preview.pattern;
+        for (const std::string& field : preview.fields)
+            columns.push_back({field, {sql::TypeKind::kText}});
+    }
+    for (sql::Field& column : columns)
+        if (column.name == preview.timeField && column.type.isText())
+            column.type = {sql::TypeKind::kTimestamp};
+    std::string written;
+    for (const auto& [option, value] : options) {
+        written.append(written.empty() ? "" : ", ") +=
+            QByteArray::fromStdString(option).replace('-', '_').toStdString();
+        written.append(" = ") += sql::quotedWord(value, '\'');
+    }
+    const QString stem = QFileInfo(QString::fromStdString(path)).baseName();
+    const std::string name = writtenName(stem.isEmpty() ? "input" : stem.toStdString());
+    return "CREATE TABLE " + name + " (\n" + columnDeclarations(columns) + "\n) WITH (" + written
+           + ");\n\n" + (withQuery ? "SELECT * FROM " + name + ";\n" : "");
+}
+
+QStringList sqlCompletionsOf(const std::string& text)
+{
+    static const auto kBuiltInWords = std::ssize(sql::completionWords({}));
+    QStringList words;
+    for (const std::string& word : sql::completionWords(text))
+        words << QString::fromStdString(word);
+    return words.mid(kBuiltInWords) + words.first(kBuiltInWords);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,230 @@
+// SQL jobs in the console: the editor and its preview, real engines, and the pages that show
+// stages.
+#include "app/console/jobs/job_directory.h"
+#include "app/console/jobs/local_jobs.h"
+#include "app/links/archive_link.h"
+#include "app/links/result_rows.h"
+#include "tests/support/console_bench.h"
+#include "tests/support/shown_words.h"
+#include "ui/board/board_view.h"
+#include "ui/board/shard_board.h"
+#include "ui/overview/job_stages.h"
+#include "ui/start/job_dialog.h"
+#include "ui/start/sql_editor.h"
+#include "ui/start/sql_tokens.h"
+#include "ui/views/correlation_view.h"
+#include "ui/views/operators_view.h"
+
+#include <QAbstractItemView>
+#include <QAction>
+#include <QComboBox>
+#include <QCompleter>
+#include <QTabBar>
+#include <QTemporaryDir>
+#include <QTest>
+
+using namespace foreshard;
+using namespace foreshard::ui;
+
+namespace {
+
+using Texts = std::vector<std::vector<std::string>>;
+
+bool soon(const std::function<bool()>& condition) { return QTest::qWaitFor(condition, 90'000); }
+
+bool says(const QWidget& widget, const char* text)
+{
+    return soon([&] { return showsText(widget, QLatin1String(text)); });
+}
+
+struct SqlDesk {
+    QTemporaryDir folder;
+    Theme theme;
+    LocalJobs jobs{{folder.path(), QStringLiteral(FORESHARD_BIN_DIR "/foreshard")}};
+    std::string table =
+        "CREATE TABLE t (k TEXT, amount BIGINT) WITH (uri = 'csv:" + at("t.csv") + "');\n";
+    JobDraft draft{.text = "[run]\npredictor = \"off\"\nnodes = 1\nshards = 2\n",
+                   .name = "Sums",
+                   .data = at("d")};
+    SavedCluster entry;
+
+    explicit SqlDesk(const QByteArray& rows = "k,amount\na,1\nb,3\na,2\n")
+    {
+        QFile file(QString::fromStdString(at("t.csv")));
+        FS_CHECK(file.open(QIODevice::WriteOnly) && file.write(rows) == rows.size());
+    }
+    ~SqlDesk() { stops(); }
+
+    std::string at(const char* name) const { return folder.path().toStdString() + '/' + name; }
+    SqlTrial preview(const char* query) { return *jobs.trySql(table + query, false)({}); }
+    bool starts(JobNeed expected)
+    {
+        const Result<JobPlan> plan = jobs.plan(draft, false)({});
+        if (!plan.ok()) qWarning("%s", plan.error().message.c_str());
+        if (!plan.ok() || plan->need != expected) return false;
+        entry = *jobs.save(draft);
+        draft = *jobs.load(entry);
+        return jobs.start(entry.where, *plan).ok()
+               && soon([&] { return !jobs.status(entry).endpoint.empty(); });
+    }
+    bool stops()
+    {
+        return jobs.stop(entry.where).ok() && soon([&] { return !jobs.status(entry).active(); });
+    }
+    bool shows(const ResultQuestion& question, const Texts& rows) const
+    {
+        return soon([&] {
+            const auto answer = readResultRows(draft.data, question);
+            return answer.ok() && answer->rows == rows;
+        });
+    }
+};
+
+// Shard 0 logs the source, odd shards count, and the others join the counts with the source.
+void addStages(ClusterSnapshot& snapshot)
+{
+    snapshot.stages.resize(2);
+    snapshot.stages[0].name = "counts";
+    snapshot.stages[0].inputs = {{"t", 0}};
+    snapshot.stages[0].figures = {.valueErrors = 3, .firstError = "division by zero"};
+    snapshot.stages[1].name = "joined";
+    snapshot.stages[1].inputs = {{"t", 0}, {"counts", 1}};
+    snapshot.stages[1].output = "result";
+    for (ShardSnapshot& shard : snapshot.shards)
+        shard.stage = shard.id.value == 0 ? 0 : 2 - shard.id.value % 2;
+}
+
+}  // namespace
+
+class SqlConsoleTest : public QObject {
+    Q_OBJECT
+
+private Q_SLOTS:
+    void preview_hasThePlanTheRowsAndTheProblems()
+    {
+        SqlDesk desk("k,amount\na,1\nb,0\na,2\nc,many\n");
+        const SqlTrial trial = desk.preview("SELECT sum(6 / amount) FROM t");
+        QCOMPARE(trial.problem.c_str(), "");
+        QCOMPARE(trial.outputs.at(0).rows.rows, Texts{{"9"}});
+        QVERIFY(trial.plan.find("6 / amount") != std::string::npos);
+        QVERIFY(trial.rejected == 1 && trial.firstReject.find("many") != std::string::npos);
+        QCOMPARE(trial.valueErrors, 1U);
+    }
+
+    void preview_ofManyRowsOrAGrowingJoin_stopsEarly()
+    {
+        SqlDesk desk("k,amount\n" + QByteArray("a,1\n").repeated(3000));
+        QCOMPARE(desk.preview("SELECT k FROM t").rowsRead, 1000U);
+        const SqlTrial joined = desk.preview("SELECT a.k FROM t a JOIN t b ON a.k = b.k");
+        QVERIFY(joined.rowsRead > 0 && joined.rowsRead < 1000);
+    }
+
+    void serverTable_isNotReadUnasked_andItsPasswordIsNotSaved()
+    {
+        SqlDesk desk;
+        desk.draft.query = desk.table + "CREATE TABLE n (k TEXT) WITH (connector = 'postgres', password = 'sesame', "
+            "url = 'host=" + desk.at("") + "'); SELECT t.k FROM t JOIN n ON n.k = t.k";
+        const SqlTrial trial = *desk.jobs.trySql(desk.draft.query, false)({});
+        QVERIFY(trial.usesServers && trial.outputs.empty() && trial.problem.empty());
+        QVERIFY(desk.jobs.save(desk.draft).error().message.find("~/.pgpass") != std::string::npos);
+    }
+
+    void paths_areResolvedOnlyInTableOptions()
+    {
+        const auto sql = QStringLiteral(
+            "CREATE TABLE t WITH ('path' = '%1a', uri = 'csv:%1b', "
+            "path = '/c'); -- WITH (path = 'd')\nSELECT 1 WHERE (path = 'e')");
+        QCOMPARE(withAbsolutePaths(sql.arg(u""), QDir(QStringLiteral("/it's"))),
+                 sql.arg(u"/it''s/"));
+    }
+
+    void form_switchedToSql_declaresTheChosenFile()
+    {
+        SqlDesk desk("order;unit price;at\n1;2.5;2024-05-17 10:05:00\n");
+        JobDialog form(desk.theme, desk.jobs, {.sources = {"csv:" + desk.at("t.csv")}}, false,
+                       nullptr);
+        form.findChild<QTabBar*>()->setCurrentIndex(1);
+        QVERIFY2(says(form, "Input rows: 1. Result rows: 1"), form.draft().query.c_str());
+        QVERIFY(form.draft().query.find("\"order\" BIGINT") != std::string::npos);
+        QVERIFY(form.draft().sources.empty() && form.draft().job == JobWords{});
+    }
+
+    void editor_marksTheError_andCompletesTheName()
+    {
+        SqlDesk desk;
+        const JobDraft draft{.query =
+                                 "CREATE TABLE t (amount INT) WITH (uri = 'csv:missing.csv'); "
+                                 "SELECT '\u00FC' AS u FROM t WHERE 1 < am + 1"};
+        JobDialog form(desk.theme, desk.jobs, draft, false, nullptr);
+        form.show();
+        QVERIFY(says(form, "Line 1, column "));
+        auto* editor = form.findChild<SqlEditor*>();
+        editor->goToError();
+        QCOMPARE(editor->textCursor().selectedText(), QStringLiteral("am"));
+        QTest::keyClicks(editor, QStringLiteral("amo"));
+        QTest::keyClick(editor->findChild<QCompleter*>()->popup(), Qt::Key_Tab);
+        QVERIFY(editor->sql().endsWith(u"1 < amount + 1"));
+        QVERIFY(soon([&] { return editor->extraSelections().isEmpty(); }));
+    }
+
+    void job_startsIsReprocessedAndResumes_andARecordCanBeFollowed()
+    {
+        SqlDesk desk;
+        desk.draft.query = desk.table + "CREATE MATERIALIZED VIEW sums AS\nSELECT k, sum(amount) AS total FROM t GROUP BY k;\n";
+        desk.draft.sinks = {"jsonl:" + desk.at("out?view=sums")};
+        QVERIFY(desk.starts(JobNeed::kStart) && desk.shows({}, {{"a", "3"}, {"b", "3"}}));
+        desk.draft.query +=
+            "CREATE MATERIALIZED VIEW ties AS SELECT total, count(*) FROM sums GROUP BY total;";
+        QVERIFY(desk.starts(JobNeed::kReprocess) && desk.shows({.name = "ties"}, {{"3", "2"}}));
+        QVERIFY(desk.stops() && desk.shows({.words = "=b"}, {{"b", "3"}}));
+        QCOMPARE(draftOfDirectory(desk.draft.data)->query, desk.draft.query);
+        desk.draft.background = false;
+        QVERIFY(desk.starts(JobNeed::kResume) && desk.stops());
+
+        const auto link = ArchiveLink::open(desk.draft.data);
+        EngineBridge bridge(**link);
+        CorrelationView view(bridge, desk.theme);
+        view.searchOffset(2);
+        QVERIFY(says(view, "Stages reached: source, "));
+    }
+
+    void graph_placesAStageAfterItsInputs()
+    {
+        ClusterSnapshot snapshot;
+        addStages(snapshot);
+        snapshot.sink.uri = "csv:out";
+        const std::vector<PipelineNode> nodes = pipelineNodesOf(snapshot, StageMoment::kNow);
+        QCOMPARE(nodes.at(2).inputs, (std::vector<std::size_t>{0, 1}));
+        QCOMPARE(nodes.at(2).column, 2);
+        QCOMPARE(nodes.at(3).inputs, std::vector<std::size_t>{2});
+        QVERIFY(stageText(nodes[1].card).contains(u"Errors: 3"));
+    }
+
+    void operatorsPage_namesTheFirstValueError()
+    {
+        ConsoleBench bench;
+        bench.link.setEdit(addStages);
+        bench.run(2);
+        OperatorsView view(bench.bridge, bench.theme);
+        view.show();
+        QVERIFY(says(view, "3 (division by zero)"));
+    }
+
+    void board_filtersByStage_andRefusesAMergeAcrossStages()
+    {
+        ConsoleBench bench;
+        bench.link.setEdit(addStages);
+        BoardView view(bench.bridge, bench.theme);
+        view.show();
+        bench.run(2);
+        bench.bridge.selectShards({ShardId{1}, ShardId{2}}, ShardId{1});
+        view.findChild<QAction*>(QStringLiteral("boardMerge"))->trigger();
+        QVERIFY(says(view, "Only shards of the same stage") && bench.link.sent().empty());
+        for (auto* box : view.findChildren<QComboBox*>())
+            box->setCurrentText(QStringLiteral("joined"));
+        QCOMPARE(view.findChild<ShardBoard*>()->shownShards().size(), 7U);
+    }
+};
+
+QTEST_MAIN(SqlConsoleTest)
+#include "tst_sql_console.moc"

@@ -1,0 +1,35 @@
+#pragma once
+// What the console calls the stages of a SQL job. Pure.
+#include "ui/theme/formatting.h"
+
+#include <QObject>
+
+namespace foreshard::ui {
+
+// By ShardSnapshot::stage. Empty for a job without stages.
+inline QStringList stageNamesOf(const ClusterSnapshot& snapshot)
+{
+    if (snapshot.stages.empty()) return {};
+    QStringList names{QObject::tr("source")};
+    for (const StageSnapshot& stage : snapshot.stages)
+        names << plainText(stage.name, 40);
+    return names;
+}
+
+inline QString stageInputsText(const StageSnapshot& stage)
+{
+    QStringList names;
+    for (const StageInputSnapshot& input : stage.inputs)
+        names << plainText(input.name, 40);
+    return names.join(QStringLiteral(", "));
+}
+
+inline QString stageWatermarkText(const StageSnapshot& stage)
+{
+    constexpr int kUpToSeconds = 19;
+    if (!stage.timed) return unknownText();
+    if (stage.watermarkMs < kNoTime / 2) return QObject::tr("none yet");
+    return formatEventTime(stage.watermarkMs).left(kUpToSeconds);
+}
+
+}  // namespace foreshard::ui

@@ -1,0 +1,174 @@
+#include "ui/start/sql_editor.h"
+
+#include "ui/start/sql_highlighter.h"
+#include "ui/start/sql_tokens.h"
+
+#include <QAbstractItemView>
+#include <QCompleter>
+#include <QPainter>
+#include <QStringListModel>
+#include <QTextBlock>
+
+namespace foreshard::ui {
+
+SqlEditor::SqlEditor(const Theme& theme, Words words, QWidget* parent)
+    : QPlainTextEdit(parent),
+      theme_(theme),
+      words_(std::move(words)),
+      gutter_(new QWidget(this)),
+      offered_(new QStringListModel(this)),
+      completer_(new QCompleter(offered_, this))
+{
+    setAccessibleName(tr("SQL statements"));
+    setFont(theme.mono());
+    setTabChangesFocus(true);
+    new SqlHighlighter(theme, document());
+    completer_->setWidget(this);
+    completer_->setCaseSensitivity(Qt::CaseInsensitive);
+    completer_->popup()->setFont(theme.mono());
+    connect(completer_, qOverload<const QString&>(&QCompleter::activated), this,
+            &SqlEditor::insertCompletion);
+    gutter_->installEventFilter(this);
+    connect(this, &SqlEditor::updateRequest, gutter_, qOverload<>(&QWidget::update));
+    connect(this, &SqlEditor::blockCountChanged, this, &SqlEditor::placeGutter);
+}
+
+QString SqlEditor::sql() const
+{
+    return document()->toRawText().replace(QChar::ParagraphSeparator, u'\n');
+}
+
+void SqlEditor::markError(int line, int column)
+{
+    gutter_->update();
+    const QTextBlock block = document()->findBlockByNumber(line - 1);
+    if (line == 0 || !block.isValid()) return setExtraSelections({});
+    const QString text = sql();
+    qsizetype at = block.position();
+    for (; column > 1 && at < text.size(); --column)
+        at += text[at].isHighSurrogate() ? 2 : 1;
+    // An error at the end of the text marks the last token.
+    QTextEdit::ExtraSelection mark{QTextCursor(block), {}};
+    for (const SqlToken& token : tokensOfSql(text)) {
+        const qsizetype start = token.text.data() - text.data();
+        if (start > at) break;
+        mark.cursor.setPosition(static_cast<int>(start + token.text.size()));
+        mark.cursor.setPosition(static_cast<int>(start), QTextCursor::KeepAnchor);
+    }
+    QColor ink = theme_.tokens().failed;
+    mark.format.setUnderlineStyle(QTextCharFormat::WaveUnderline);
+    mark.format.setUnderlineColor(ink);
+    ink.setAlphaF(0.2F);
+    mark.format.setBackground(ink);
+    setExtraSelections({mark});
+}
+
+void SqlEditor::goToError()
+{
+    if (!extraSelections().isEmpty()) setTextCursor(extraSelections().constFirst().cursor);
+    setFocus();
+}
+
+// Enter accepts only a word that was chosen with the arrows, so that it can still end a line.
+bool SqlEditor::handleCompletionKey(const QKeyEvent& event)
+{
+    QAbstractItemView& popup = *completer_->popup();
+    const int key = event.key();
+    const bool enter = key == Qt::Key_Return || key == Qt::Key_Enter;
+    if (!popup.isVisible() || (!enter && key != Qt::Key_Tab && key != Qt::Key_Escape)) return false;
+    const QModelIndex chosen = popup.selectionModel()->selectedIndexes().value(0);
+    popup.hide();
+    if (enter && !chosen.isValid()) return false;
+    if (key != Qt::Key_Escape)
+        insertCompletion(
+            (chosen.isValid() ? chosen : popup.model()->index(0, 0)).data().toString());
+    return true;
+}
+
+void SqlEditor::keyPressEvent(QKeyEvent* event)
+{
+    // Esc must not reach the dialog, which would discard the statements.
+    if (handleCompletionKey(*event) || event->key() == Qt::Key_Escape) return event->accept();
+    if (event->keyCombination() == (Qt::CTRL | Qt::Key_Space)) return offerCompletions(true);
+    if (event->key() == Qt::Key_Return || event->key() == Qt::Key_Enter) {
+        const QString line = textCursor().block().text().left(textCursor().positionInBlock());
+        const auto* const end =
+            std::find_if(line.begin(), line.end(), [](QChar c) { return !c.isSpace(); });
+        insertPlainText(u'\n' + line.left(end - line.begin()));
+        return ensureCursorVisible();
+    }
+    QPlainTextEdit::keyPressEvent(event);
+    const bool typed = !event->text().isEmpty() && event->text().at(0).isPrint();
+    if (typed || (event->key() == Qt::Key_Backspace && completer_->popup()->isVisible()))
+        offerCompletions(false);
+    else if (event->key() != Qt::Key_Shift)
+        completer_->popup()->hide();
+}
+
+void SqlEditor::offerCompletions(bool requested)
+{
+    constexpr qsizetype kPrefixMin = 2;
+    const QString text = sql();
+    const QStringView before = QStringView(text).left(textCursor().position());
+    const std::vector<SqlToken> tokens = tokensOfSql(before);
+    const bool inWord = !tokens.empty() && tokens.back().kind == SqlToken::Kind::kWord
+                        && tokens.back().text.end() == before.end();
+    const QString prefix = inWord ? tokens.back().text.toString() : QString();
+    if (!requested && prefix.size() < kPrefixMin) return completer_->popup()->hide();
+    QStringList words = words_(text);
+    words.removeIf(
+        [&](const QString& word) { return word.compare(prefix, Qt::CaseInsensitive) == 0; });
+    offered_->setStringList(words);
+    completer_->setCompletionPrefix(prefix);
+    QRect below = cursorRect().translated(viewport()->pos());
+    below.translate(-fontMetrics().horizontalAdvance(prefix), 0);
+    below.setWidth(space::kCardWidth + 4 * space::kAroundPanel);
+    completer_->complete(below);
+    if (requested) completer_->popup()->setCurrentIndex(completer_->completionModel()->index(0, 0));
+}
+
+void SqlEditor::insertCompletion(const QString& word)
+{
+    QTextCursor place = textCursor();
+    place.setPosition(place.position() - static_cast<int>(completer_->completionPrefix().size()),
+                      QTextCursor::KeepAnchor);
+    place.insertText(word);
+    setTextCursor(place);
+}
+
+void SqlEditor::resizeEvent(QResizeEvent* event)
+{
+    QPlainTextEdit::resizeEvent(event);
+    placeGutter();
+}
+
+void SqlEditor::placeGutter()
+{
+    const int needed = fontMetrics().horizontalAdvance(QString::number(std::max(10, blockCount())))
+                       + space::kInCard;
+    if (viewportMargins().left() != needed) setViewportMargins(needed, 0, 0, 0);
+    gutter_->setGeometry(viewport()->x() - needed, viewport()->y(), needed, viewport()->height());
+}
+
+bool SqlEditor::eventFilter(QObject* watched, QEvent* event)
+{
+    if (watched != gutter_) return QPlainTextEdit::eventFilter(watched, event);
+    if (event->type() == QEvent::Paint) paintGutter();
+    return false;
+}
+
+void SqlEditor::paintGutter()
+{
+    QPainter painter(gutter_);
+    painter.setFont(font());
+    const QTextBlock wrong = extraSelections().value(0).cursor.block();
+    for (QTextBlock block = firstVisibleBlock(); block.isValid(); block = block.next()) {
+        const QRectF line = blockBoundingGeometry(block).translated(contentOffset());
+        if (line.top() > gutter_->height()) break;
+        painter.setPen(block == wrong ? theme_.tokens().failed : theme_.tokens().textFaint);
+        painter.drawText(QRectF(0, line.top(), gutter_->width() - space::kUnit, line.height()),
+                         Qt::AlignRight, QString::number(block.blockNumber() + 1));
+    }
+}
+
+}  // namespace foreshard::ui
