@@ -15,6 +15,7 @@
 #include "engine/env/real/system_random.h"
 #include "engine/env/repository.h"
 #include "engine/format/dialect.h"
+#include "engine/format/source_kinds.h"
 #include "engine/history/history_reset.h"
 #include "engine/journal/clean_seal.h"
 #include "engine/migration/migration.h"
@@ -77,11 +78,11 @@ Result<std::optional<JobChange>> jobChangeOf(Disk& disk, const EngineHostOptions
 }
 
 // Nothing: the source is not a broker.
-Result<std::optional<MessageRows>> messageRowsOf(const StreamSchema& schema)
+Result<std::optional<MessageRows>> messageRowsOf(const StreamSchema& schema, std::size_t source)
 {
-    if (!isBrokerUri(schema.source)) return std::optional<MessageRows>();
-    FS_TRY(const FeedOptions feed, parseFeedOptions(schema.source));
-    FS_TRY(MessageRows rows, MessageRows::make(feed, schema));
+    if (!isBrokerUri(sourceText(schema, source))) return std::optional<MessageRows>();
+    FS_TRY(const FeedOptions feed, parseFeedOptions(sourceText(schema, source)));
+    FS_TRY(MessageRows rows, MessageRows::make(feed, schema, source));
     return std::optional(std::move(rows));
 }
 
@@ -102,15 +103,15 @@ Status checkReprocessable(Disk& disk, const JobChange& change, const EngineHostO
     const DataDirectory names = DataDirectory::names();
     FS_TRY(const SourceUri uri, parseSourceUri(change.stored.source));
     if (uri.kind == SourceKind::kSynth) return refuse("its source is a generator");
-    FS_TRY(const auto storedRows, messageRowsOf(change.stored));
-    FS_TRY(const auto wantedRows, messageRowsOf(options.edge.schema));
-    if (storedRows && wantedRows && !wantedRows->canReadRowsOf(*storedRows))
-        return refuse("it uses other message fields than the buffer boxes have",
-                      "read the source again into another --data");
     if (hasEntry(data, names.members()) || hasEntry(data, names.membersElsewhere())
         || hasEntry(data, kRepositoryNote) || hasEntry(data, "roster"))
         return refuse("it has several control log members, or a checkpoint repository");
     for (std::size_t i = 0; i < std::max<std::size_t>(1, change.stored.sources.size()); ++i) {
+        FS_TRY(const auto storedRows, messageRowsOf(change.stored, i));
+        FS_TRY(const auto wantedRows, messageRowsOf(options.edge.schema, i));
+        if (storedRows && wantedRows && !wantedRows->canReadRowsOf(*storedRows))
+            return refuse("it uses other message fields than the buffer boxes have",
+                          "read the source again into another --data");
         FS_TRY(const Dialect before, dialectOf(change.stored, i));
         FS_TRY(const Dialect now, dialectOf(options.edge.schema, i));
         if (before.encoding != now.encoding)
@@ -176,7 +177,7 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
     const ReplayProgress& progress = replay.progress;
     replay.mergesFiles = mergesFiles(replay.wanted, *options.edge.doors);
     replay.files = options.edge.doors->files.get();
-    FS_TRY(const auto messages, messageRowsOf(replay.wanted));
+    FS_TRY(const auto messages, messageRowsOf(replay.wanted, 0));
     if (messages) replay.messageHeader = messages->headerLine();
     options.edge.doors->openInstead = [&replay](const SourceRequest& request) {
         replay.nowMs = request.help.wallNow();

@@ -65,7 +65,10 @@ Result<Bytes> withSqlText(const Bytes& settings)
         (parsed->key == "sql" ? words.sqlFile : words.sql) = parsed->value.texts.front();
         FS_TRY(const std::string text, sqlTextOf(words));
         if (const std::string option = sql::optionWithPassword(text); !option.empty())
-            return Error{Errc::kInvalid, "the table option '" + option + "' contains a password: every machine would store it: write ${NAME} in its place, and set that environment variable on the edges"};
+            return Error{Errc::kInvalid, "the table option '" + option + "' contains a password: "
+"every machine would store it: "
+"write ${NAME} in its place, and set that environment "
+"variable on the edges"};
         line =
             formatConfigLine("query", {ConfigValue::Kind::kString, {sql::withoutComments(text)}});
     }
