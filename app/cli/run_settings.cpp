@@ -66,9 +66,9 @@ Result<Bytes> withSqlText(const Bytes& settings)
         FS_TRY(const std::string text, sqlTextOf(words));
         if (const std::string option = sql::optionWithPassword(text); !option.empty())
             return Error{Errc::kInvalid, "the table option '" + option + "' contains a password: "
-"every machine would store it: "
-"write ${NAME} in its place, and set that environment "
-"variable on the edges"};
+                         "every machine would store it: "
+                         "write ${NAME} in its place, and set that environment "
+                         "variable on the edges"};
         line =
             formatConfigLine("query", {ConfigValue::Kind::kString, {sql::withoutComments(text)}});
     }

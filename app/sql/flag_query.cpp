@@ -104,8 +104,8 @@ Result<std::string> queryOfFlags(const StreamSchema& flags, const std::vector<st
         const std::size_t equals = let.find('=');
         const std::string name(trimmed(BytesView(let).substr(0, equals)));
         if (name == flags.timeField)
-            return Error{Errc::kInvalid, "--time " + name + ": with --unnest or --envelope, the event time "
-"cannot be computed: use a field of the source"};
+            return Error{Errc::kInvalid, "--time " + name + ": with --unnest or --envelope, "
+                         "the event time cannot be computed: use a field of the source"};
         expressions.define(name, let.substr(equals + 1));
     }
     if (!flags.where.empty()) from += " WHERE " + expressions.expression(flags.where);

@@ -305,15 +305,15 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     if (bound.empty())
         return Error{Errc::kInvalid, data.path()
             + " has no outputs: it was created without --sink: add one with "
-"`foreshard run --sink`"};
+                     "`foreshard run --sink`"};
     FS_TRY(SinkUri uri, targetOf(options, bound.at(0)));
     FS_TRY_STATUS(chooseOutput(schema, uri));
     const auto named =
         std::ranges::find_if(bound, [&](auto& one) { return isSameSink(one.second.uri, uri.uri); });
     if (named == bound.end() && bound.size() > 1 && isPipeline(schema))
         return Error{Errc::kInvalid, uri.uri + " is not one of the job's sinks: "
-"it is unclear which one to replace: change the table "
-"or --sink, and `foreshard run` fills the new sink"};
+                     "it is unclear which one to replace: change the table "
+                     "or --sink, and `foreshard run` fills the new sink"};
     auto [slot, binding] = *(named == bound.end() ? bound.begin() : named);
     const bool apart = binding.uri.starts_with("zmq:");
     SinkFilling filling{binding.stream, binding.stream};
