@@ -6,7 +6,7 @@ namespace foreshard {
 
 ShardOutputs::ShardOutputs(const OutputOptions& options, const KeyedOperator& keyed, NodeId node,
                            const Assign& assign, Send send, LatencyHistogram& latency)
-    : send_(std::move(send)), latency_(latency), stage_(assign.stage)
+    : send_(std::move(send)), latency_(latency), stage_(keyed.isPipeline() ? assign.stage : 0)
 {
     const sql::PipelineOperator* const pipeline = sql::pipelineOf(keyed);
     const auto to = pipeline != nullptr ? pipeline->destinationOf(stage_) : sql::Destination::kSink;
