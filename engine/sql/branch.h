@@ -18,7 +18,7 @@ public:
     void materialize();
     // The next step appends these columns.
     void append(const ColumnList& columns, const Graph& graph);
-    void addStep(Step step) { input_.steps.push_back(std::move(step)); }
+    void addStep(auto step) { input_.steps.emplace_back(std::move(step)); }
     // An expression on the current row.
     Scalar positioned(const Scalar& value) const { return substituted(value, values_); }
     StageInput finish(const Scalars& row);
