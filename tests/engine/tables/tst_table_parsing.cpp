@@ -78,14 +78,15 @@ private Q_SLOTS:
     void vectorPath_readsTablesLikeTheRowParser()
     {
         SplitMix64 random(1);
-        const std::array objects = {R"({"ID":true,"O":{"A":[1, {}] ,"b":""},"s":"a\"b"})",
-                                    R"({"id":"","o":[],"s":false,"x":{"id":1}})",
-                                    R"({"iD":"\u00e4","Ix":2,"S":{"o":null}})"};
+        const std::array objects = {
+            "{\"ID\":true,\"O\":{\"A\":[1, {}] ,\"b\":\"\"},\"s\":\"a\\\"b\"}",
+            "{\"id\":\"\",\"o\":[],\"s\":false,\"x\":{\"id\":1}}",
+            "{\"iD\":\"\\u00e4\",\"Ix\":2,\"S\":{\"o\":null}}"};
         Bytes json = "{}\n";
         Bytes csv = "ID,o,O.a,s\n";
-        for (std::size_t i = 0; i < 20'000; ++i) {
+        for (std::size_t i = 0; i < 20000; ++i) {
             json += mutated(objects[i % objects.size()], "{}[]\",: dDoO\\", random) + '\n';
-            csv += mutated(i % 2 == 0 ? R"(1,"",,"a""b")" : ",x,,", "\", x", random) + '\n';
+            csv += mutated(i % 2 == 0 ? "1,\"\",,\"a\"\"b\"" : ",x,,", "\", x", random) + '\n';
         }
         compareParsers(RecordFormatKind::kJsonl, json);
         compareParsers(RecordFormatKind::kCsv, csv);
@@ -96,7 +97,7 @@ private Q_SLOTS:
         SplitMix64 random(2);
         ShortTimes reader;
         int accepted = 0;
-        for (int i = 0; i < 100'000; ++i) {
+        for (int i = 0; i < 100000; ++i) {
             const Bytes text =
                 mutated(i % 2 == 0 ? "2024-02-29 23:50:09.123" : "1969-12-31T00:00:59Z",
                         "0123456789:-.TZ +/;", random);
@@ -105,14 +106,14 @@ private Q_SLOTS:
             ++accepted;
             QVERIFY2(parseEventTime(text) == ms, text.c_str());
         }
-        QVERIFY(accepted > 30'000);
+        QVERIFY(accepted > 30000);
     }
 
     void shortNumbers_agreeWithParseCell()
     {
         SplitMix64 random(3);
         const CellReader reader = CellReader::of({}).value();
-        for (int i = 0; i < 30'000; ++i) {
+        for (int i = 0; i < 30000; ++i) {
             const auto shift = random.below(64);
             const Bytes text = mutated(std::to_string(random.next() >> shift), "-.0:/e", random);
             if (text.empty()) continue;
@@ -142,8 +143,9 @@ private Q_SLOTS:
     void avro_beyondItsLimits_isRefused()
     {
         const std::string list =
-            R"({"type":"record","name":"L","fields":[{"name":"n","type":["null","L"]}]})";
-        const std::string nulls = R"({"type":"array","items":"null"})";
+            "{\"type\":\"record\",\"name\":\"L\",\"fields\":[{\"name\":\"n\",\"type\":[\"null\","
+            "\"L\"]}]}";
+        const std::string nulls = "{\"type\":\"array\",\"items\":\"null\"}";
         const Bytes huge = "\xfe\xff\xff\xff\xff\xff\xff\xff\x7f";
         QCOMPARE(decode(makeAvroReader, list, Bytes(63, 2) + '\0'),
                  times(64, "{\"n\":") + "null" + Bytes(64, '}'));
