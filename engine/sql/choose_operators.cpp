@@ -79,6 +79,7 @@ public:
             node_.operation = ProjectNode{group->keys, true};
         FS_TRY_STATUS(std::visit(*this, node_.operation));
         if (traits_.retracts) traits_.times.clear();
+        traits_.notNull.merge(node_.filteredNotNull);
         return {};
     }
 
@@ -166,8 +167,9 @@ public:
         if (group.window) {
             const ColumnList& bounds = group.window->bounds;
             // A row at the end of a session still extends it.
-            const ColumnId last = bounds[group.window->spec.everyMs == 0 ? 1 : 2];
-            closeBy(timeline_.windowsOf(input.times.at(group.window->time), *group.window), last);
+            const std::int64_t heldMs = group.window->spec.everyMs == 0 ? 1 : 0;
+            closeBy(timeline_.windowsOf(input.times.at(group.window->time), *group.window),
+                    bounds[2], heldMs);
             traits_.keys.assign(bounds.size(), key);
             for (std::size_t i = 0; i < bounds.size(); ++i)
                 traits_.keys[i].insert(bounds[i]);
@@ -269,10 +271,10 @@ private:
                          "list the same columns in both");
     }
 
-    // The stage emits a row when its watermark has passed this column.
-    void closeBy(const Times& times, ColumnId time)
+    // The stage emits a row when its watermark has passed this column plus `heldMs`.
+    void closeBy(const Times& times, ColumnId time, std::int64_t heldMs = 0)
     {
-        traits_.times = timeline_.hold(times, time, 0, inputLagMs(times.at(time)));
+        traits_.times = timeline_.hold(times, time, heldMs, inputLagMs(times.at(time)));
     }
 
     // The edge's clock says nothing about rows that have been through a stage.

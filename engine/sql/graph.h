@@ -122,9 +122,10 @@ struct Node {
     std::vector<Node*> inputs;
     TextPosition at;
     ColumnSet columns = {};
-    std::size_t consumers = 0;  // set by Graph::sorted()
-    Traits traits = {};         // set by chooseOperators()
-    ColumnSet needed = {};      // set by markNeededColumns()
+    std::size_t consumers = 0;       // set by Graph::sorted()
+    ColumnSet filteredNotNull = {};  // by conditions that pushFilters() moved below this node
+    Traits traits = {};              // set by chooseOperators()
+    ColumnSet needed = {};           // set by markNeededColumns()
 };
 
 struct Root {

@@ -163,13 +163,16 @@ public:
 private:
     Node* pushInto(Node* node, Scalars conjuncts)
     {
+        ColumnSet notNull = nonNullColumns(conjuncts);
         findTopN(*node, conjuncts);
         std::vector<Scalars> below(node->inputs.size());
         std::visit(Division{*node, conjuncts, below}, node->operation);
         for (std::size_t i = 0; i < below.size(); ++i)
             node->inputs[i] = push(node->inputs[i], std::move(below[i]));
         if (std::holds_alternative<FilterNode>(node->operation)) node = node->inputs[0];
-        return graph_.filter(node, std::move(conjuncts));
+        node = graph_.filter(node, std::move(conjuncts));
+        node->filteredNotNull.merge(notNull);
+        return node;
     }
 
     Graph& graph_;

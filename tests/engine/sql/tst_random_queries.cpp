@@ -345,7 +345,7 @@ class RandomQueriesTest : public QObject {
 private Q_SLOTS:
     void finalRows_equalThoseOfSqlite()
     {
-        constexpr int kSeeds = 400;
+        constexpr int kSeeds = 1000;
         const Rules rules = readRules();
         const int first = qEnvironmentVariableIntValue("FORESHARD_QUERY_SEED");
         const int wanted = qEnvironmentVariableIntValue("FORESHARD_QUERY_SEEDS");

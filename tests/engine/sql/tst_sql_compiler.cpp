@@ -82,7 +82,9 @@ private Q_SLOTS:
     {
         QTest::addColumn<std::size_t>("index");
         for (std::size_t i = 0; i < examples_.size(); ++i)
-            QTest::addRow("%zu %s", i, examples_[i].sql.substr(0, 70).c_str()) << i;
+            QTest::addRow("%zu %s", i,
+                          examples_[i].sql.substr(0, examples_[i].sql.find('\n')).c_str())
+                << i;
     }
 
     void initTestCase()
