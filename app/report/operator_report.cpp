@@ -126,7 +126,7 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
                               "or when the source ends: until then its key stays in memory and "
                               "the sink receives nothing, "
                               "unless you add &early=1h; `results` also shows open sessions");
-        if (plan.timed() && plan.keepMs == kNeverMs && !ends)
+        if (plan.timed() && plan.keepMs == kNeverMs && !ends && !job.isPipeline())
             notes.push_back("operator " + plan.name
                             + ": its final rows stay on disk indefinitely for `results`: "
                               "limit this with &keep=7d, or use &keep=0 to write them only to the "

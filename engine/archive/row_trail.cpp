@@ -52,7 +52,10 @@ RowTrail::RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::s
         return;
     }
     origins_ = {rows.origins[row]};
-    if (std::holds_alternative<sql::JoinOperator>(stage.operation)) return;
+    if (std::holds_alternative<sql::JoinOperator>(stage.operation)) {
+        expectJoined(stage, from, rows, row);
+        return;
+    }
     const bool upserts = std::holds_alternative<sql::UpsertOperator>(stage.operation);
     for (const std::size_t column : upserts ? from.key : sql::allColumns(rows.columns.size())) {
         expectValue(column, rows.columns[column], row);
@@ -73,6 +76,21 @@ void RowTrail::expectValue(std::size_t column, const sql::Column& values, std::s
     else if (!values.isNullAt(row))
         test.text = values.texts[row];
     tests_.push_back(std::move(test));
+}
+
+// The origin is not enough: all rows that timers emit in one frame share it.
+void RowTrail::expectJoined(const sql::Stage& stage, const sql::StageInput& from,
+                            const sql::RowBatch& rows, std::size_t row)
+{
+    const sql::StageInput& left = *std::ranges::find(stage.inputs, 0, &sql::StageInput::side);
+    const std::size_t first = from.side == 0 ? 0 : left.columns.size();
+    if (first == stage.emitted.size()) {  // the right side of a semi or anti join
+        for (std::size_t i = 0; i < from.key.size(); ++i)
+            expectValue(left.key[i], rows.columns[from.key[i]], row);
+        return;
+    }
+    for (std::size_t i = 0; i < rows.columns.size(); ++i)
+        expectValue(first + i, rows.columns[i], row);
 }
 
 void RowTrail::expectWindow(const sql::WindowSpec& window, std::int64_t timeMs,

@@ -27,6 +27,8 @@ private:
     };
 
     void expectValue(std::size_t column, const sql::Column& values, std::size_t row);
+    void expectJoined(const sql::Stage& stage, const sql::StageInput& from,
+                      const sql::RowBatch& rows, std::size_t row);
     void expectWindow(const sql::WindowSpec& window, std::int64_t timeMs, std::int64_t watermarkMs);
 
     std::vector<std::uint64_t> origins_;  // empty: a timer emits the rows, with any origin

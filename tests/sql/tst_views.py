@@ -1,5 +1,6 @@
 """`results`, `locate`, `verify` and `rebuild` read the data directory of a SQL job."""
 import json
+import sqlite3
 import unittest
 
 from program import ProgramTest
@@ -93,11 +94,20 @@ class Views(ProgramTest):
         self.call("verify", "--data", "data")
 
     def test_large_output_of_one_frame_arrives_completely(self):
-        self.run_query("""SELECT count(*), sum(length(a) + b) FROM (
+        self.run_query("""SELECT count(*), count(DISTINCT a), sum(b) FROM (
             SELECT a.text AS a, b.id AS b
-            FROM (SELECT k, repeat('x', 1000 + id) AS text FROM t) a JOIN t b ON a.k = b.k) pairs""",
-                       300, "--shards", 1, "--sink", "jsonl:out.jsonl")
-        self.assertEqual(self.results()[1], ["18000", str(18000 * 1299)])
+            FROM (SELECT k, repeat('x', 1000 + id) AS text FROM t) a JOIN t b ON a.k = b.k) p""",
+                       300, "--shards", 1)
+        self.assertEqual(self.results()[1], ["18000", "300", str(9000 * 299)])
+
+    def test_lost_table_is_refilled_from_the_checkpoints_of_a_view(self):
+        self.run_query("SELECT k, count(*) AS n FROM t GROUP BY k", 10, "--sink", "sqlite:out.db")
+        (self.folder / "out.db").unlink()
+        self.call("resink", "--data", "data", "--from-checkpoints")
+        database = sqlite3.connect(self.folder / "out.db")
+        self.addCleanup(database.close)
+        self.assertCountEqual(database.execute("SELECT k, n FROM result"),
+                              [(k, 2) for k in range(5)])
 
     def test_spilled_rows_are_verified_and_recomputed_if_lost(self):
         self.run_query("SELECT id, repeat('x', 1000) AS text FROM t", 2500, "--shards", 1)
@@ -120,9 +130,17 @@ class Views(ProgramTest):
 
     def test_locate_follows_a_record_through_its_window(self):
         self.run_query(f"""CREATE VIEW w AS {WINDOWS};
-            CREATE MATERIALIZED VIEW a AS SELECT n, sum(k), max(window_end) FROM w GROUP BY n""", 40)
+            CREATE MATERIALIZED VIEW a AS SELECT n, sum(k), max(window_end) FROM w GROUP BY n""",
+                       40)
         hit = self.locate(13)["hits"][-1]
         self.assertEqual((hit["stage"], hit["records"]), (2, 1))
+        self.assertRegex(hit["line"], "k=2.*10:00:20")
+
+    def test_locate_tells_apart_the_joined_rows_of_windows_that_close_together(self):
+        self.run_query(f"""SELECT w.k, max(window_end) FROM (SELECT id FROM t) ids
+            JOIN ({WINDOWS}) w ON w.k = ids.id GROUP BY w.k""", 40)
+        hit = self.locate(13)["hits"][-1]
+        self.assertEqual((hit["stage"], hit["records"]), (3, 1))
         self.assertRegex(hit["line"], "k=2.*10:00:20")
 
     def test_locate_says_where_it_cannot_follow(self):
