@@ -118,6 +118,7 @@ std::vector<std::string> notesOnJob(const StreamSchema& schema, bool ends)
     constexpr std::int64_t kLongDays = 30;
     std::vector<std::string> notes;
     const Job job = jobOf(schema).value();
+    if (job.isPipeline()) return notes;
     for (const OperatorPlan& plan : job.operators) {
         const std::int64_t days = (plan.spanMs + plan.latenessMs) / kDayMs;
         if (plan.kind == OperatorKind::kSession && plan.spanMs >= kLongDays * kDayMs)

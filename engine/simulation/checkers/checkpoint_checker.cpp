@@ -1,5 +1,6 @@
 #include "engine/simulation/checkers/checkpoint_checker.h"
 
+#include "engine/archive/table_builder.h"
 #include "engine/checkpoint/checkpoint_store.h"
 #include "engine/control/log/savepoints.h"
 #include "engine/control/log/single_control_log.h"
@@ -55,12 +56,23 @@ void CheckpointChecker::checkContent(const CheckpointInfo& info)
     if (!loaded.ok())
         return report(info.shard, "announced an unreadable checkpoint: " + loaded.error().message);
     if (operator_.isPipeline()) {
-        if (info.kind == CheckpointKind::kFull) ledger_.stages().onCheckpoint(info, state);
+        if (info.kind == CheckpointKind::kFull) noteStageState(info, state);
         return;
     }
     const std::string wrong = ledger_.differs(info.shard, info.n, since, info.slotsSince, state);
     if (!wrong.empty())
         report(info.shard, "checkpoint at frame " + std::to_string(info.n) + " " + wrong);
+}
+
+void CheckpointChecker::noteStageState(const CheckpointInfo& info, KeyedState& state)
+{
+    const SpilledList files = state.finalRows().spilled();
+    for (const SpilledRows& rows : files) {
+        const Status loaded = loadSpilledRows(disk_, dataDirectory_, rows, state);
+        if (!loaded.ok())
+            return report(info.shard, "has unreadable rows: " + loaded.error().message);
+    }
+    ledger_.stages().onCheckpoint(info, state);
 }
 
 void CheckpointChecker::onRoutes(const RouteTable& routes)
@@ -167,7 +179,7 @@ void CheckpointChecker::checkRestorable(const std::vector<CheckpointInfo>& chain
         if (const Status status = state.load(part.state); !status.ok())
             return report(newest.shard, "cannot be restored: " + status.error().message);
     }
-    if (operator_.isPipeline()) return ledger_.stages().onCheckpoint(newest, state);
+    if (operator_.isPipeline()) return noteStageState(newest, state);
     const std::string wrong = ledger_.differs(newest.shard, newest.n, 0, newest.slotsSince, state);
     if (!wrong.empty())
         report(newest.shard, "restored at frame " + std::to_string(newest.n) + " " + wrong);

@@ -51,6 +51,7 @@ private:
     FrameNo secondThatHolds(ShardId shard) const;
     FrameNo cutBehind(const ManifestCore& manifest, ShardId shard);
     void noteSetBack(const std::vector<CheckpointInfo>& list);
+    void noteStageState(const CheckpointInfo& info, KeyedState& state);
     void checkRestorable(const std::vector<CheckpointInfo>& chain);
     void report(ShardId shard, const std::string& text);
 
