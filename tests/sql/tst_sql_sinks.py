@@ -53,6 +53,11 @@ class PipelineSink(SinkTest):
             f"INSERT INTO {name} {query};" for name, query in queries.items())
             + "CREATE MATERIALIZED VIEW unsent AS SELECT count(*) FROM t")
 
+    def delivered_rows(self, engine, count):
+        self.feed(count)
+        self.wait_for(lambda: self.assertIsNone(engine.poll())
+                      or len(self.stored("plain")) == self.fed)
+
     def assert_exact(self, queries=QUERIES):
         for name, query in queries.items():
             rows = collections.Counter()
@@ -67,9 +72,7 @@ class EverySink:
     def test_each_change_is_applied_once_through_kills(self):
         for _ in range(3):
             engine = self.start(*self.job())
-            self.feed(40)
-            self.wait_for(lambda: self.assertIsNone(engine.poll())
-                          or len(self.stored("plain")) == self.fed)
+            self.delivered_rows(engine, 40)
             self.feed(10)
             engine.kill()
             engine.wait()
@@ -126,6 +129,21 @@ class Files(EveryRewritableSink, PipelineSink):
         self.finish(*self.job())
         self.assert_exact()
         self.call("sink", "--verify", "bag.csv")
+
+    def test_retractions_stay_in_order_through_splits_also_when_regenerated(self):
+        engine = self.start(*self.job())
+        self.delivered_rows(engine, 50)
+        shards = len(self.wait_for(self.status)["shards"])
+        for shard in range(1, shards, 2):
+            self.feed(20)
+            self.wait_for(lambda: self.ctl("split", shard).returncode == 0)
+        self.delivered_rows(engine, 50)
+        self.stop(engine)
+        self.finish(*self.job())
+        self.assert_exact()
+        for name in QUERIES:
+            self.resink("--sink", f"csv:{name}.csv")
+        self.assert_exact()
 
     def test_views_get_sinks_one_after_another(self):
         job = ["--query", TABLE + "".join(f"CREATE MATERIALIZED VIEW {name} AS {query};"
