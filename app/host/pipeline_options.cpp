@@ -107,6 +107,10 @@ Result<SqlJob> pipelineOf(const RunWords& words)
 Result<EngineHostOptions> pipelineOptions(RunWords words)
 {
     FS_TRY(SqlJob job, pipelineOf(words));
+    constexpr std::size_t kAllStagesShardsMax = 16'384;
+    if (const auto most = kAllStagesShardsMax / job.plan.stages.size(); words.shards > most)
+        return Error{Errc::kInvalid, "--shards is too large: it applies to each stage: use up to "
+                                         + std::to_string(most)};
     words.source = job.sources.front();
     words.moreSources.assign(job.sources.begin() + 1, job.sources.end());
     std::erase(words.sinks, SinkUri{}.uri);

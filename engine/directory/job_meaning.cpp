@@ -50,8 +50,8 @@ auto meaningOfOperator(const OperatorPlan& plan)
     std::ranges::transform(plan.selected, selected.begin(), &SelectedField::column);
     return std::tuple(plan.name, plan.kind, calls, plan.spanMs, plan.everyMs, plan.alignment,
                       plan.latenessMs, plan.earlyMs, plan.keepMs, plan.top,
-                      calls.empty() ? plan.by : "", plan.left, selected, plan.file, plan.config,
-                      plan.code, plan.right, plan.beforeMs, plan.afterMs);
+                      calls.empty() ? plan.by : "", plan.join, selected, plan.file, plan.config,
+                      plan.code);
 }
 
 auto meaningOfSource(const StreamSchema& own, Dialect dialect)

@@ -169,11 +169,11 @@ Status PlanReader::readWindow(const StreamSchema& schema)
 Status PlanReader::readJoinBounds()
 {
     const bool hasBound = parameters_.contains("before") || parameters_.contains("after");
-    FS_TRY_STATUS(readSpan("within", plan_.beforeMs, !hasBound));
-    plan_.afterMs = plan_.beforeMs;
-    FS_TRY_STATUS(readSpan("before", plan_.beforeMs, false));
-    FS_TRY_STATUS(readSpan("after", plan_.afterMs, false));
-    plan_.spanMs = std::max<std::int64_t>({1, plan_.beforeMs, plan_.afterMs});
+    FS_TRY_STATUS(readSpan("within", plan_.join.beforeMs, !hasBound));
+    plan_.join.afterMs = plan_.join.beforeMs;
+    FS_TRY_STATUS(readSpan("before", plan_.join.beforeMs, false));
+    FS_TRY_STATUS(readSpan("after", plan_.join.afterMs, false));
+    plan_.spanMs = std::max<std::int64_t>({1, plan_.join.beforeMs, plan_.join.afterMs});
     return {};
 }
 
@@ -284,9 +284,9 @@ Status PlanReader::readJoin(Job& job)
     if (job.sources.size() != 2)
         return wrong("it needs two sources: use --source a=URI --source b=URI");
     const std::string kind = take("kind");
-    plan_.left = kind == "left" || kind == "full";
-    plan_.right = kind == "right" || kind == "full";
-    if (plan_.left || plan_.right || kind.empty() || kind == "inner") return {};
+    plan_.join.left = kind == "left" || kind == "full";
+    plan_.join.right = kind == "right" || kind == "full";
+    if (plan_.join.left || plan_.join.right || kind.empty() || kind == "inner") return {};
     return wrong("kind=" + printable(kind) + " is not a join kind: use inner, left, right or full");
 }
 

@@ -43,6 +43,16 @@ enum class NullKeys : std::uint8_t {
     kWithEmptyPart
 };
 
+struct JoinTerms {
+    bool left = false;   // unmatched records of the first source are emitted
+    bool right = false;  // and those of the second
+    // The second record is at most this much earlier or later. spanMs is the larger bound.
+    std::int64_t beforeMs = 0;
+    std::int64_t afterMs = 0;
+
+    friend bool operator==(const JoinTerms&, const JoinTerms&) = default;
+};
+
 struct OperatorPlan {
     std::string name;
     std::string text;  // as given, without the name
@@ -57,7 +67,7 @@ struct OperatorPlan {
     std::int64_t keepMs = kNeverMs;  // final rows stay in the results for so long
     std::size_t top = 0;             // k of topk; else 0
     std::string by;                  // the column that topk goes by
-    bool left = false;  // a join puts out records of its first source without a partner
+    JoinTerms join;
     NullKeys nullKeys = NullKeys::kNone;
     std::vector<SelectedField> selected;
     std::string file;    // of a script or plug-in
@@ -69,10 +79,6 @@ struct OperatorPlan {
         std::vector<std::size_t> texts;
     } places;
     std::vector<TimeLimits> earlier;  // before latenessMs and keepMs applied
-    bool right = false;               // like `left`, for the second source
-    // A join's second record is at most this much earlier or later. spanMs is the larger bound.
-    std::int64_t beforeMs = 0;
-    std::int64_t afterMs = 0;
 
     bool timed() const { return spanMs > 0; }
     // Some keys are NULL, and a late record still joins.

@@ -99,8 +99,9 @@ public:
         own.insert(at, time);
         own.setBytes(at, packSelected(record, side));
         SortedItems others(layout_, state, 1 - side);
-        const std::int64_t lastMs = time + (side == 0 ? plan_.afterMs : plan_.beforeMs);
-        for (std::size_t i = others.from(time - (side == 0 ? plan_.beforeMs : plan_.afterMs));
+        const std::int64_t lastMs = time + (side == 0 ? plan_.join.afterMs : plan_.join.beforeMs);
+        for (std::size_t i =
+                 others.from(time - (side == 0 ? plan_.join.beforeMs : plan_.join.afterMs));
              i < others.size() && others.order(i) <= lastMs; ++i) {
             *own.bodyToWrite(at) = *others.bodyToWrite(i) = 1;
             std::vector<Cell>& row = scratchRow();
@@ -138,7 +139,7 @@ public:
     }
 
 private:
-    bool isOuter(std::size_t side) const { return side == 0 ? plan_.left : plan_.right; }
+    bool isOuter(std::size_t side) const { return side == 0 ? plan_.join.left : plan_.join.right; }
     template <class Record>
     void putUnmatched(const Record& record, Emitter* out) const
     {

@@ -102,6 +102,8 @@ class SqlJobs(JobTest):
             self.assertRegex(self.sql(text, code=2).stderr, message)
         for flag in ("--key", "--source", "--delimiter", "--unnest", "--operator"):
             self.assertIn(f"{flag} conflicts", self.sql(TABLE + SUMS, flag, "x", code=2).stderr)
+        two_stages = TABLE + f"SELECT max(total) FROM ({SUMS}) AS s"
+        self.assertIn("up to 8192", self.sql(two_stages, "--shards", 9000, code=2).stderr)
         self.assertIn("1 MiB", self.sql(TABLE + SUMS + " " * 2**20, code=2).stderr)
         self.assertIn("missing", self.finish("--sql", "other.sql", code=2).stderr)
         self.assertFalse((self.folder / "data").exists())
