@@ -2160,6 +2160,7 @@
     <message><source>the control log's leader did not change</source><translation>der Leader des Control-Logs hat nicht gewechselt</translation></message>
     <message><source>the shard map is at version %1, not %2: it has changed: review the change and try again</source><translation>die Shard-Karte ist bei Version %1, nicht %2: sie wurde inzwischen geändert: neu ansehen und wiederholen</translation></message>
     <message><source>the source is available again: reading resumes</source><translation>die Quelle ist wieder verfügbar: es wird weitergelesen</translation></message>
+    <message><source>the lookup table is available again: reading resumes</source><translation>die Lookup-Tabelle ist wieder verfügbar: es wird weitergelesen</translation></message>
     <message><source>there are already %1</source><translation>es sind schon %1</translation></message>
     <message><source>there is no open proposal %1: see `proposals`</source><translation>Vorschlag %1 ist nicht offen: die Vorschläge ansehen</translation></message>
     <message><source>there is no open proposal: see `proposals`</source><translation>es gibt keinen offenen Vorschlag</translation></message>

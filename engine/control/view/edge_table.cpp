@@ -53,9 +53,11 @@ void reportProblem(const SourceSnapshot& before, const SourceSnapshot& now, Effe
         case ProblemCode::kDiskLow:
             return report(EventCode::kDiskProblem, EventCode::kDiskRecovered,
                           "disk space is available again: reading resumes");
+        case ProblemCode::kLookupUnavailable:
+            return report(EventCode::kSourceProblem, EventCode::kSourceResumed,
+                          "the lookup table is available again: reading resumes");
         case ProblemCode::kUnknown:
         case ProblemCode::kSourceWaiting:
-        case ProblemCode::kLookupUnavailable:
         case ProblemCode::kCheckpointsInvalid:
         case ProblemCode::kSinkUnreachable:
         case ProblemCode::kSinkFailing:

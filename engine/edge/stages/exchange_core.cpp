@@ -4,6 +4,12 @@
 
 namespace foreshard {
 
+ExchangeCore::ExchangeCore(const sql::Plan& plan) : queues_(plan.stages.size())
+{
+    for (std::size_t stage = 0; stage < queues_.size(); ++stage)
+        queues_[stage].feedsStages = !plan.stages[stage].output;
+}
+
 std::vector<ShardId> ExchangeCore::assign(const RouteTable& routes, const ProgressByShard& progress)
 {
     std::map<ShardId, Shard> before = std::exchange(shards_, {});
@@ -36,6 +42,7 @@ Result<ExchangeCore::Verdict> ExchangeCore::judge(const OutputBatch& batch) cons
 {
     if (!isOwner(batch, batch.node)) return Verdict::kIgnore;
     const Shard& shard = shards_.at(batch.shard);
+    if (!queues_[shard.stage].feedsStages) return Verdict::kIgnore;
     if (batch.n <= shard.durable) return Verdict::kConfirm;
     if (batch.n <= shard.accepted) return Verdict::kIgnore;
     if (batch.previous == shard.accepted) return Verdict::kAccept;
@@ -44,8 +51,8 @@ Result<ExchangeCore::Verdict> ExchangeCore::judge(const OutputBatch& batch) cons
                  "the outputs of " + nameOf(batch.shard) + " resume after frame "
                      + std::to_string(batch.previous) + ", but the next stage has them up to frame "
                      + std::to_string(shard.accepted)
-                     + ": a checkpoint does not match the buffer boxes: run `foreshard verify`, and "
-                       "restore the data directory from a backup"};
+                     + ": a checkpoint does not match the buffer boxes: run `foreshard verify`, "
+                       "and restore the data directory from a backup"};
 }
 
 void ExchangeCore::accept(StageOutput output)

@@ -4,6 +4,7 @@
 // unconfirmed outputs bounds the queues. Stages are indexes into Plan::stages. Pure.
 #include "engine/edge/stages/stage_progress.h"
 #include "engine/model/message.h"
+#include "engine/pipeline/plan.h"
 
 #include <deque>
 
@@ -22,16 +23,17 @@ struct StageOutput {
 class ExchangeCore {
 public:
     enum class Verdict : std::uint8_t {
-        kIgnore,   // from a former owner, out of order, or on its way to the disk
+        kIgnore,   // for the sink, from a former owner, out of order, or on its way to the disk
         kConfirm,  // durable already
         kAccept
     };
     struct Queue {
         std::deque<StageOutput> outputs;
         std::uint64_t bytes = 0;
+        bool feedsStages = false;
     };
 
-    explicit ExchangeCore(std::size_t stages) : queues_(stages) {}
+    explicit ExchangeCore(const sql::Plan& plan);
 
     // Shards that are new here resume from `progress`. Returns those that have left the table.
     std::vector<ShardId> assign(const RouteTable& routes, const ProgressByShard& progress);

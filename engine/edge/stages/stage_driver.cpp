@@ -64,7 +64,7 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
     : context_(std::move(context)),
       cutter_(std::move(cutter)),
       progress_(std::move(progress)),
-      exchange_(progress_.stages.size()),
+      exchange_(cutter_.plan()),
       watermarks_(cutter_.plan(), progress_),
       clockMs_(resumedClockMs(cutter_.plan(), progress_))
 {

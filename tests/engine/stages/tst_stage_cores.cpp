@@ -51,6 +51,7 @@ struct Chain {
         plan.stages.resize(2);
         plan.stages[0].inputs = {{.fromSource = true, .delayMs = 10}};
         plan.stages[1].inputs = {{.clock = secondClock}};
+        plan.stages[1].output = 0;
         core.assign(twoStages(), {});
         for (const ShardId shard : core.waiting()) {
             core.sent(shard, {1});
@@ -105,7 +106,7 @@ class StageCoresTest : public QObject {
 private Q_SLOTS:
     void outputs_areAcceptedOnceAndInOrder_andConfirmedOnlyWhenDurable()
     {
-        ExchangeCore core(2);
+        ExchangeCore core(Chain().plan);
         core.assign(twoStages(), {});
         QCOMPARE(*core.judge(outputsOf(7, 3)), Verdict::kIgnore);
         QCOMPARE(*core.judge(outputsOf(3, 0)), Verdict::kAccept);
@@ -123,7 +124,7 @@ private Q_SLOTS:
 
     void outputs_afterARestart_mustMatchTheStoredProgress()
     {
-        ExchangeCore core(2);
+        ExchangeCore core(Chain().plan);
         core.assign(twoStages(), {{kLeft, {9, 7}}});
         QCOMPARE(*core.judge(outputsOf(7, 3)), Verdict::kConfirm);
         QCOMPARE(*core.judge(outputsOf(8, 7)), Verdict::kAccept);
@@ -135,7 +136,7 @@ private Q_SLOTS:
 
     void outputs_ofAFormerOwnerOrAnEndedShard_areIgnored()
     {
-        ExchangeCore core(2);
+        ExchangeCore core(Chain().plan);
         RouteTable routes = twoStages();
         routes.shards[1].slots.clear();
         core.assign(routes, {});
@@ -144,6 +145,15 @@ private Q_SLOTS:
         routes.shards.erase(routes.shards.begin() + 1);
         QCOMPARE(core.assign(routes, {}), Shards{kLeft});
         QCOMPARE(*core.judge(outputsOf(1, 0)), Verdict::kIgnore);
+    }
+
+    void outputs_forTheSink_areIgnored()
+    {
+        ExchangeCore core(Chain().plan);
+        core.assign(twoStages(), {});
+        OutputBatch misdirected = outputsOf(1, 0);
+        misdirected.shard = kLast;
+        QCOMPARE(*core.judge(misdirected), Verdict::kIgnore);
     }
 
     void watermark_passesIdleShardsWithoutAFrame_andNeverFalls()
