@@ -24,11 +24,12 @@ message First { string key = 1; sint64 n = 2; }
 message Outer {
   map<string, string> labels = 1;
   message Order {
-    string key = 1; int64 n = 2; uint64 big = 3; geo.Place place = 4; repeated float sizes = 5;
+    string key = 1; int64 n = 2; uint64 big = 3 [jstype = JS_STRING];
+    geo.Place place = 4; repeated float sizes = 5;
     map<int32, string> names = 6; State state = 7; optional int32 unset = 8;
     oneof choice { bool yes = 9; bytes blob = 10; }
     google.protobuf.Timestamp at = 11; google.protobuf.Int32Value wrapped = 12;
-    confluent.type.Decimal total = 13 [deprecated = true]; google.protobuf.Struct more = 14;
+    confluent.type.Decimal total = 13; google.protobuf.Struct more = 14;
     enum State { NEW = 0; PAID = 1; }
   }
 }"""

@@ -106,7 +106,8 @@ class MixedSources(BrokerSourceTest):
         for more in (["max(n)"], ["sum(n)", "--reprocess"]):
             self.take(*job, "--follow", "--agg", *more)
             listed = json.loads(self.call("rejects", "--data", "data", "--json").stdout)["rejects"]
-            self.assertEqual([(one["origin"], one["line"]) for one in listed], [("b.csv", 3)])
+            self.assertEqual([(one["origin"], one["line"]) for one in listed],
+                             [(str(self.folder / "b.csv"), 3)])
         self.assertEqual(self.counts(), {"k": 15})
 
     def check_windows_close(self, other):

@@ -18,13 +18,14 @@ class SourceTables(ProgramTest):
     maxDiff = None
 
     def select(self, columns, options, query="SELECT * FROM t"):
-        self.finish("--max-rejects", "100", "--query",
-                    f"CREATE TABLE t ({columns}) WITH ({options}); {query}")
+        self.log = self.finish("--max-rejects", "100", "--query",
+                               f"CREATE TABLE t ({columns}) WITH ({options}); {query}").stderr
         return sorted("|".join(row) for row in self.results()[1:])
 
     def assert_rejects(self, *expected):
         rejects = json.loads(self.call("rejects", "--data", "data", "--json").stdout)["rejects"]
         self.assertEqual(len(rejects), len(expected), rejects)
+        self.assertIn(f" {len(expected)} rejected", self.log)
         for reject, words in zip(rejects, expected):
             self.assertIn(words, f"{reject['reason']}: {reject['detail']}")
 
