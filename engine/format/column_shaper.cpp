@@ -1,7 +1,7 @@
 #include "engine/format/column_shaper.h"
 
 #include "engine/format/field_values.h"
-#include "engine/format/short_times.h"
+#include "engine/format/short_numbers.h"
 #include "engine/format/utf8.h"
 #include "engine/model/plain_text.h"
 #include "engine/wire/little_endian.h"

@@ -1,6 +1,6 @@
 #include "engine/pipeline/steps/cell_reader.h"
 
-#include "engine/format/short_times.h"
+#include "engine/format/short_numbers.h"
 #include "engine/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {

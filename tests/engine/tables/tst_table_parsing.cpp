@@ -3,7 +3,7 @@
 #include "engine/encoding/logical_values.h"
 #include "engine/encoding/message_reader.h"
 #include "engine/format/record_parser.h"
-#include "engine/format/short_times.h"
+#include "engine/format/short_numbers.h"
 #include "engine/pipeline/scalar/value_text.h"
 #include "engine/pipeline/steps/cell_reader.h"
 #include "engine/pipeline/table/plan_schema.h"
