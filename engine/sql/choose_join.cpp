@@ -91,10 +91,9 @@ Status findTimesToLive(Node& node, JoinNode& join, Graph& graph, Timeline& timel
     if (node.traits.retracts)
         return refusedAt(node.at, "join_ttl on a join of rows that are updated",
                          "SET join_ttl = '0' before this statement");
-    timeline.requireClocks();
     for (const std::size_t side : {0U, 1U})
         for (const auto& [id, time] : node.inputs[side]->traits.times)
-            if (!join.times[side] && time.clock == Clock::kEvent) join.times[side] = id;
+            if (!join.times[side] && time.isEventTime) join.times[side] = id;
     if (join.times[0] && join.times[1]) return {};
     for (const std::size_t side : {0U, 1U}) {
         const ColumnId id = graph.addColumn({"proctime", {TypeKind::kTimestamp}});
@@ -173,6 +172,8 @@ Status chooseJoin(Node& node, JoinNode& join, Graph& graph, Timeline& timeline)
         node.traits.retracts = true;
     deriveJoinTimes(node, join, timeline);
     for (const std::size_t side : {0U, 1U}) {
+        if (join.times[side])
+            timeline.require(node.inputs[side]->traits.times.at(*join.times[side]));
         if (!alwaysHas(kind, side)) continue;
         node.traits.notNull.merge(ColumnSet(node.inputs[side]->traits.notNull));
         deriveJoinKeys(node, join, side);

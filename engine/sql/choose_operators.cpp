@@ -331,7 +331,7 @@ void inferKey(Root& root)
 
 }  // namespace
 
-Result<std::int64_t> chooseOperators(Graph& graph)
+Result<ClockUse> chooseOperators(Graph& graph)
 {
     Timeline timeline;
     for (Node* const node : graph.sorted())
@@ -343,7 +343,7 @@ Result<std::int64_t> chooseOperators(Graph& graph)
             FS_TRY_STATUS(enforceKey(root, graph, timeline));
         root.output.retracts = root.node->traits.retracts;
     }
-    return timeline.reachMs();
+    return timeline.clocks();
 }
 
 }  // namespace foreshard::sql::planner

@@ -29,9 +29,9 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
                 return refusedAt(root.at, "reading and writing '" + entry.name + "' in one job",
                                  "share the query with CREATE VIEW");
     pushFilters(graph);
-    FS_TRY(const std::int64_t reachMs, chooseOperators(graph));
-    markNeededColumns(graph, reachMs > 0);
-    FS_TRY(Plan plan, buildStages(graph, reachMs));
+    FS_TRY(const ClockUse clocks, chooseOperators(graph));
+    markNeededColumns(graph, clocks.eventTime);
+    FS_TRY(Plan plan, buildStages(graph, clocks.reachMs));
     plan.text = text;
     return plan;
 }

@@ -124,8 +124,11 @@ struct Describer {
         if (join.upperMs) tests.push_back("right time - left time <= " + spanText(*join.upperMs));
         const std::string name = std::string(kJoinNames.at(static_cast<std::size_t>(join.kind)))
                                  + (tests.empty() ? " join" : " interval join");
-        Fields combined = input.columns;
-        combined.insert(combined.end(), right.columns.begin(), right.columns.end());
+        Fields combined;
+        for (const StageInput* const side : {&input, &right})
+            for (const Field& field : side->columns)
+                combined.push_back(
+                    {(side == &input ? "left." : "right.") + field.name, field.type});
         if (join.condition) tests.push_back(scalarText(*join.condition, combined));
         return {"join", name + (key.empty() ? " without a key" : " on " + key),
                 leftLife == rightLife ? "all rows, " + leftLife

@@ -18,6 +18,7 @@ struct TimeTrait {
     std::size_t family = 0;
     std::int64_t offsetMs = 0;
     bool isWindowBound = false;
+    bool isEventTime = false;  // it derives from a WATERMARK column
 };
 
 struct Traits {
@@ -128,6 +129,11 @@ struct Node {
     ColumnSet needed = {};           // set by markNeededColumns()
 };
 
+struct ClockUse {
+    std::int64_t reachMs = 0;  // as in Plan
+    bool eventTime = false;
+};
+
 struct Root {
     Output output;  // with the declared primary key
     Node* node = nullptr;
@@ -163,8 +169,8 @@ private:
 
 // Moves conditions towards the sources and into joins, and turns a limit on a rank into a top-N.
 void pushFilters(Graph& graph);
-// Derives the traits of each node, and from them how the node runs. Returns Plan::reachMs.
-Result<std::int64_t> chooseOperators(Graph& graph);
+// Derives the traits of each node, and from them how the node runs.
+Result<ClockUse> chooseOperators(Graph& graph);
 // `timed`: sources keep their time columns.
 void markNeededColumns(Graph& graph, bool timed);
 Result<Plan> buildStages(Graph& graph, std::int64_t reachMs);

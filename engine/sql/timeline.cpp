@@ -12,7 +12,16 @@ TimeTrait shifted(TimeTrait time, std::int64_t byMs)
 
 TimeTrait Timeline::start(Clock clock, std::int64_t delayMs)
 {
-    return {.clock = clock, .delayMs = delayMs, .family = ++families_};
+    return {.clock = clock,
+            .delayMs = delayMs,
+            .family = ++families_,
+            .isEventTime = clock == Clock::kEvent};
+}
+
+void Timeline::require(const TimeTrait& time)
+{
+    clocks_.reachMs = std::max<std::int64_t>(clocks_.reachMs, 1);
+    clocks_.eventTime = clocks_.eventTime || time.isEventTime;
 }
 
 Times Timeline::windowsOf(TimeTrait time, const WindowNode& window)
@@ -41,6 +50,7 @@ Times Timeline::merge(const std::vector<Node*>& inputs)
             time.lagMs = std::max(time.lagMs, other.lagMs);
             time.aheadMs = std::max(time.aheadMs, other.aheadMs);
             time.isWindowBound = time.isWindowBound && other.isWindowBound;
+            time.isEventTime = time.isEventTime || other.isEventTime;
             descent.push_back(static_cast<std::int64_t>(other.family));
             descent.push_back(other.offsetMs - time.offsetMs);
         }
@@ -54,8 +64,8 @@ Times Timeline::merge(const std::vector<Node*>& inputs)
 Times Timeline::hold(const Times& input, ColumnId time, std::int64_t heldMs, std::int64_t lagMs)
 {
     const TimeTrait& before = input.at(time);
-    requireClocks();
-    reachMs_ = std::max(reachMs_, lagMs + before.aheadMs + heldMs + 1);
+    require(before);
+    clocks_.reachMs = std::max(clocks_.reachMs, lagMs + before.aheadMs + heldMs + 1);
     TimeTrait after = before;
     after.clock = Clock::kEvent;
     after.delayMs = heldMs;

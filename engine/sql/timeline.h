@@ -17,13 +17,13 @@ public:
     // A stage keeps a row until its watermark, which is `lagMs` behind the clock, is `heldMs` past
     // the row's time. Returns the times of that column's family in the rows that the stage emits.
     Times hold(const Times& input, ColumnId time, std::int64_t heldMs, std::int64_t lagMs);
-    // Some stage needs the clocks.
-    void requireClocks() { reachMs_ = std::max<std::int64_t>(reachMs_, 1); }
-    std::int64_t reachMs() const { return reachMs_; }
+    // Some stage needs the clock of this column.
+    void require(const TimeTrait& time);
+    ClockUse clocks() const { return clocks_; }
 
 private:
     std::size_t families_ = 0;
-    std::int64_t reachMs_ = 0;
+    ClockUse clocks_;
 };
 
 TimeTrait shifted(TimeTrait time, std::int64_t byMs);

@@ -1,0 +1,50 @@
+"""Queries that SQLite cannot check, because they depend on arrival or on expiry."""
+import unittest
+
+from program import ProgramTest
+
+TABLE = """CREATE TABLE t (k TEXT, v BIGINT, ts TIMESTAMP, arrived AS proctime(),
+    WATERMARK FOR ts AS ts) WITH (path = 't.csv');
+"""
+RANKED = """(SELECT * FROM (SELECT *, row_number() OVER (PARTITION BY k ORDER BY {}) AS n FROM t)
+    WHERE n = 1)"""
+
+
+class Queries(ProgramTest):
+    def check(self, expected, setup=""):
+        """Runs the queries as the views of one job."""
+        self.append("t.csv", "k,v,ts", "a,3,2026-03-01 10:00:00", "b,9,2026-03-01 10:00:01",
+                    "b,2,2026-03-01 10:00:01", "a,1,2026-03-01 12:00:00")
+        views = (f"CREATE MATERIALIZED VIEW v{n} AS {query};" for n, query in enumerate(expected))
+        self.finish("--query", TABLE + setup + "".join(views), "--shards", 2)
+        for number, (query, rows) in enumerate(expected.items()):
+            found = self.results("--view", f"v{number}")[1:]
+            self.assertEqual(" ".join(map(",".join, found)), rows, query)
+
+    def test_rows_are_counted_without_reading_a_column(self):
+        self.check({"SELECT count(*) FROM t": "4", "SELECT count(*) FROM t a, t b": "16",
+                    "SELECT 1 FROM t LIMIT 2": "1 1",
+                    "SELECT row_number() OVER () FROM t": "1 2 3 4",
+                    "SELECT count(*) FROM t WHERE false": ""})
+
+    def test_order_of_arrival_decides(self):
+        self.check({
+            "SELECT k, v FROM " + RANKED.format("arrived"): "a,3 b,9",
+            "SELECT k, v FROM " + RANKED.format("arrived DESC"): "a,1 b,2",
+            "SELECT k, v FROM " + RANKED.format("ts DESC"): "a,1 b,2",
+            "SELECT sum(v) OVER (ORDER BY arrived ROWS 1 PRECEDING) FROM t": "3 3 11 12",
+            f"SELECT sum(v) FROM tumble({RANKED.format('arrived')}, ts, '1m') "
+            "GROUP BY window_end": "12"})
+
+    def test_windows_of_processing_time_close_through_several_stages(self):
+        self.check({"""SELECT sum(n) FROM (SELECT sum(n) AS n FROM (
+            SELECT window_end, count(*) AS n FROM tumble(t, arrived, '1h') GROUP BY k, window_end
+            ) GROUP BY window_end)""": "4"})
+
+    def test_join_forgets_rows_after_their_time_to_live(self):
+        self.check({"SELECT x.v, y.v w FROM t x JOIN t y ON x.k = y.k AND x.v < y.v": "2,9"},
+                   setup="SET join_ttl = '1 hour';")
+
+
+if __name__ == "__main__":
+    unittest.main()
