@@ -3,4 +3,5 @@ fs_add_module(engine_edge
         replica_link.cpp source_notes.cpp source_reader.cpp stream_time_core.cpp event_counter.cpp offer_counter.cpp
         stages/exchange_core.cpp stages/output_pipeline.cpp stages/stage_cutter.cpp stages/stage_driver.cpp
         stages/stage_framer.cpp stages/stage_progress.cpp stages/watermark_core.cpp
-    DEPENDS fs_engine_source fs_engine_sharding fs_engine_delivery fs_engine_box fs_engine_control_log fs_engine_pipeline_steps)
+    DEPENDS fs_engine_source fs_engine_sharding fs_engine_delivery fs_engine_box fs_engine_control_log fs_engine_pipeline_steps
+        fs_engine_pipeline_operators)

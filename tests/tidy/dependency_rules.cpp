@@ -80,6 +80,7 @@ void addPipeline(FolderTable& table)
     table["edge/stages"].insert("edge");
     table["edge"].insert("edge/stages");
     add("pipeline/operators", {"operator"});
+    table["edge"].insert("pipeline/operators");
     add("pipeline/stage", {});
     add("sql", {});
     for (const char* user :

@@ -4,6 +4,7 @@
 #include "engine/edge/stages/stage_framer.h"
 #include "engine/model/stage_slots.h"
 #include "engine/pipeline/batch_codec.h"
+#include "engine/pipeline/operators/top_candidates.h"
 #include "engine/pipeline/packed_row.h"
 
 #include <algorithm>
@@ -120,6 +121,7 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
             sql::RowBatch& batch = batches[i];
             batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
             FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
+            sql::keepTopCandidates(stage, input, batch);
             routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
             if (fromSource && routing.timed && input.timeColumn
                 && input.clock == sql::Clock::kEvent)

@@ -221,7 +221,7 @@ private:
 
 }  // namespace
 
-MadeOperator makeOperatorOf(const Stage& stage, const GroupOperator& operation)
+MadeOperator makeGroupOperator(const Stage& stage, const GroupOperator& operation)
 {
     const StageInput input = unitedInput(stage);
     FS_TRY_STATUS(

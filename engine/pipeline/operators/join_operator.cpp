@@ -352,7 +352,7 @@ void setTimeBounds(const JoinOperator& operation, JoinSettings& join)
 
 }  // namespace
 
-MadeOperator makeOperatorOf(const Stage& stage, const JoinOperator& operation)
+MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation)
 {
     JoinSettings join;
     join.kind = operation.kind;

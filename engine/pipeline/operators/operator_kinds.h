@@ -19,10 +19,10 @@ StageInput unitedInput(const Stage& stage);
 
 // REQUIRES: the operation has a window.
 MadeOperator makeWindowGroups(const Stage& stage, const GroupOperator& operation);
-MadeOperator makeOperatorOf(const Stage& stage, const GroupOperator& operation);
-MadeOperator makeOperatorOf(const Stage& stage, const JoinOperator& operation);
-MadeOperator makeOperatorOf(const Stage& stage, const TopOperator& operation);
-MadeOperator makeOperatorOf(const Stage& stage, const OverOperator& operation);
-MadeOperator makeOperatorOf(const Stage& stage, const UpsertOperator& operation);
+MadeOperator makeGroupOperator(const Stage& stage, const GroupOperator& operation);
+MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation);
+MadeOperator makeTopOperator(const Stage& stage, const TopOperator& operation);
+MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation);
+MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation);
 
 }  // namespace foreshard::sql

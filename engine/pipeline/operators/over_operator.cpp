@@ -264,7 +264,7 @@ private:
 
 }  // namespace
 
-MadeOperator makeOperatorOf(const Stage& stage, const OverOperator& operation)
+MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation)
 {
     OverSettings settings{operation, unitedInput(stage), {}};
     FS_TRY_STATUS(Accumulators::check(operation.calls, settings.input.columns, {.over = true}));

@@ -40,6 +40,21 @@ std::int64_t timeOfSortable(BytesView key)
            ^ kNullCell;
 }
 
+int compareRows(const RowBatch& batch, std::size_t a, std::size_t b, std::span<const SortKey> order)
+{
+    for (const SortKey& key : order) {
+        const Column& column = batch.columns[key.column];
+        if (column.isEqualAt(a, b)) continue;
+        if (column.isNullAt(a) || column.isNullAt(b))
+            return column.isNullAt(a) == key.nullsFirst ? -1 : 1;
+        const bool less = column.type.isText() ? column.texts[a] < column.texts[b]
+                                               : sortableCell(column.cells[a], column.type)
+                                                     < sortableCell(column.cells[b], column.type);
+        return less != key.descending ? -1 : 1;
+    }
+    return 0;
+}
+
 void appendSortKey(const RowBatch& batch, std::size_t row, std::span<const SortKey> order,
                    Bytes& out)
 {

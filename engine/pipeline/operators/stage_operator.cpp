@@ -1,5 +1,6 @@
 #include "engine/pipeline/operators/stage_operator.h"
 
+#include "engine/base/overloaded.h"
 #include "engine/pipeline/operators/operator_kinds.h"
 
 #include <algorithm>
@@ -20,7 +21,7 @@ public:
     }
 };
 
-MadeOperator makeOperatorOf(const Stage& /*stage*/, const PassOperator& /*operation*/)
+MadeOperator makePassOperator()
 {
     return std::unique_ptr<StageOperator>(std::make_unique<PassThrough>());
 }
@@ -36,8 +37,14 @@ StageInput unitedInput(const Stage& stage)
 
 MadeOperator makeStageOperator(const Stage& stage)
 {
-    return std::visit([&stage](const auto& operation) { return makeOperatorOf(stage, operation); },
-                      stage.operation);
+    return std::visit(
+        Overloaded{[](const PassOperator& /*pass*/) { return makePassOperator(); },
+                   [&](const GroupOperator& group) { return makeGroupOperator(stage, group); },
+                   [&](const JoinOperator& join) { return makeJoinOperator(stage, join); },
+                   [&](const TopOperator& top) { return makeTopOperator(stage, top); },
+                   [&](const OverOperator& over) { return makeOverOperator(stage, over); },
+                   [&](const UpsertOperator& upsert) { return makeUpsertOperator(stage, upsert); }},
+        stage.operation);
 }
 
 }  // namespace foreshard::sql

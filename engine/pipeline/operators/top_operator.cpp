@@ -280,7 +280,7 @@ private:
 
 }  // namespace
 
-MadeOperator makeOperatorOf(const Stage& stage, const TopOperator& operation)
+MadeOperator makeTopOperator(const Stage& stage, const TopOperator& operation)
 {
     if (operation.perWindow && !stage.inputs.front().timeColumn) return missingTimeColumn(stage);
     return std::unique_ptr<StageOperator>(std::make_unique<TopRows>(operation, unitedInput(stage)));

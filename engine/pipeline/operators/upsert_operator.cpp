@@ -49,7 +49,7 @@ private:
 
 }  // namespace
 
-MadeOperator makeOperatorOf(const Stage& stage, const UpsertOperator& /*operation*/)
+MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& /*operation*/)
 {
     return std::unique_ptr<StageOperator>(std::make_unique<Upserts>(stage.inputs.front()));
 }

@@ -1,6 +1,7 @@
 #include "engine/pipeline/stage/compiled_stage.h"
 
 #include "engine/operator/keyed_state.h"
+#include "engine/pipeline/operators/top_candidates.h"
 #include "engine/pipeline/stage/overflow_queue.h"
 #include "engine/pipeline/stage/view_rows.h"
 
@@ -33,8 +34,9 @@ void appendInput(RowBatch& side, const RowBatch& rows, bool inStreamOrder)
 
 }  // namespace
 
-Status CompiledStage::compile()
+Status CompiledStage::compile(const Stage* consumer)
 {
+    consumer_ = consumer;
     FS_TRY(operator_, makeStageOperator(stage_));
     FS_TRY(steps_, StepChain::compile(stage_.steps));
     return {};
@@ -93,6 +95,7 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
         const Status computed = steps_.run(rows, outcome.values);
         FS_CHECK(computed.ok());  // only a lookup can fail
     }
+    if (consumer_ != nullptr) keepTopCandidates(*consumer_, consumer_->inputs.front(), rows);
     if (output_ != nullptr && output_->materialized) {
         if (output_->retracts)
             work.unmatched += changeView(entries, rows);

@@ -23,7 +23,8 @@ public:
         : stage_(stage), output_(output), frameOutputBytes_(frameOutputBytes)
     {
     }
-    Status compile();
+    // `consumer`: see soleConsumer().
+    Status compile(const Stage* consumer);
 
     const Stage& stage() const { return stage_; }
     const Output* output() const { return output_; }
@@ -37,6 +38,7 @@ private:
 
     const Stage& stage_;
     const Output* output_;
+    const Stage* consumer_ = nullptr;
     std::size_t frameOutputBytes_;
     std::unique_ptr<StageOperator> operator_;
     StepChain steps_;

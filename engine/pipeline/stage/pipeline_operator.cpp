@@ -2,6 +2,7 @@
 
 #include "engine/operator/keyed_state.h"
 #include "engine/operator/operator_set.h"
+#include "engine/pipeline/operators/top_candidates.h"
 #include "engine/pipeline/plan_codec.h"
 #include "engine/pipeline/stage/compiled_stage.h"
 #include "engine/pipeline/table/output_rows.h"
@@ -39,7 +40,9 @@ Result<std::unique_ptr<PipelineOperator>> PipelineOperator::make(Plan plan,
         const bool discards = output != nullptr && !goesToSink(*output);
         pipeline->stages_.push_back(
             std::make_unique<CompiledStage>(stage, output, discards ? SIZE_MAX : frameOutputBytes));
-        FS_TRY_STATUS(pipeline->stages_.back()->compile().during("prepare stage " + stage.name));
+        const Stage* const consumer = soleConsumer(pipeline->plan_, pipeline->stages_.size() - 1);
+        FS_TRY_STATUS(
+            pipeline->stages_.back()->compile(consumer).during("prepare stage " + stage.name));
     }
     return pipeline;
 }
