@@ -132,8 +132,9 @@ void Ingest::goOn()
 {
     if (reading_.blockedAt) reading_.blocked += env_.strand.now() - *reading_.blockedAt;
     reading_.blockedAt.reset();
-    if (boxes_.batchesInFlight() >= options_.compressFromBatches)
-        compressUntil_ = boxes_.span().last + kCompressedBatches;
+    // Stages add batches of their own and keep the processors busier, so only a full queue counts.
+    if (boxes_.batchesInFlight() >= options_.compressFromBatches * (stages_ ? 2 : 1))
+        compressUntil_ = boxes_.span().last + (stages_ ? kBatchesInFlightMax : kCompressedBatches);
     if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
     Routing tables = routing();
     if (stages_ && tables.asRows) return readSoon(kTimeEvery);  // stages need format 3
