@@ -101,7 +101,8 @@ class Views(ProgramTest):
         self.assertEqual(self.results()[1], ["18000", "300", str(9000 * 299)])
 
     def test_lost_table_is_refilled_from_the_checkpoints_of_a_view(self):
-        self.run_query("SELECT k, count(*) AS n FROM t GROUP BY k", 10, "--sink", "sqlite:out.db")
+        self.run_query("SELECT k, count(*) AS n FROM t GROUP BY k", 10,
+                       "--sink", "sqlite:out.db?table=result")
         (self.folder / "out.db").unlink()
         self.call("resink", "--data", "data", "--from-checkpoints")
         database = sqlite3.connect(self.folder / "out.db")
