@@ -138,11 +138,11 @@ class Views(ProgramTest):
         self.assertRegex(hit["line"], "k=2.*10:00:20")
 
     def test_locate_tells_apart_the_joined_rows_of_windows_that_close_together(self):
-        self.run_query(f"""SELECT w.k, max(window_end) FROM (SELECT id FROM t) ids
+        self.run_query(f"""SELECT w.k, max(window_end) FROM (SELECT id FROM t WHERE id < 5) ids
             JOIN ({WINDOWS}) w ON w.k = ids.id GROUP BY w.k""", 40)
-        hit = self.locate(13)["hits"][-1]
-        self.assertEqual((hit["stage"], hit["records"]), (3, 1))
-        self.assertRegex(hit["line"], "k=2.*10:00:20")
+        hits = [hit for hit in self.locate(33)["hits"] if hit.get("stage") == 3]
+        self.assertEqual([(hit["first_offset"], hit["records"]) for hit in hits], [(40, 1)])
+        self.assertRegex(hits[0]["line"], "k=2.*10:00:40")
 
     def test_locate_says_where_it_cannot_follow(self):
         self.run_query(f"SELECT max(n) FROM ({WINDOWS}) w", 40)
