@@ -1710,6 +1710,7 @@
 </context>
 <context>
     <name>engine</name>
+    <message><source>division by zero</source><translation>Division durch null</translation></message>
     <message><source>engine</source><translation>Engine</translation></message>
     <message><source>live</source><translation>aktiv</translation></message>
     <message><source>%1 (dry run)</source><translation>%1 (Vorschau)</translation></message>

@@ -55,7 +55,6 @@ BoardBar::BoardBar(const Theme& theme, QWidget* parent) : QWidget(parent)
     };
     count_ = label();
     scale_ = label();
-    scale_->setMinimumWidth(1);
     row->addWidget(count_);
     row->addStretch(1);
     row->addWidget(scale_);
@@ -80,6 +79,7 @@ void BoardBar::setStages(const QStringList& names)
     stageNames_ = names;
     stage_->clear();
     stage_->addItems(QStringList{tr("All stages")} + names);
+    filter_->setFixedWidth(names.isEmpty() ? kFilterWidth : kFilterWidth * 2 / 3);
     stage_->setVisible(!names.isEmpty());
 }
 
@@ -88,7 +88,10 @@ void BoardBar::setScale(const QString& scale)
     // A forecast has no sparklines, and no metric but the load.
     scale_->setVisible(!scale.isEmpty());
     metric_->setVisible(!scale.isEmpty());
-    const QString text = tr("Sparklines: last 20 s, 0\u2013%1").arg(scale);
+    QString text = tr("Sparklines: last 20 s, 0\u2013%1").arg(scale);
+    scale_->setToolTip(text);
+    // The choice of a stage takes the room of the full text.
+    if (!stageNames_.isEmpty()) text = QStringLiteral("0\u2013%1").arg(scale);
     if (scale_->text() != text) scale_->setText(text);
 }
 

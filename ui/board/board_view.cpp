@@ -3,7 +3,7 @@
 #include "ui/board/board_menus.h"
 #include "ui/board/move_plan.h"
 #include "ui/bridge/shard_commands.h"
-#include "ui/models/stage_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
 

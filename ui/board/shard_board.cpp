@@ -1,7 +1,7 @@
 #include "ui/board/shard_board.h"
 
 #include "ui/board/board_accessible.h"
-#include "ui/models/stage_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QPainter>

@@ -1,7 +1,7 @@
 #include "ui/inspector/inspector_panel.h"
 
+#include "ui/bridge/stage_names.h"
 #include "ui/inspector/shard_answer.h"
-#include "ui/models/stage_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/figure_label.h"
 #include "ui/widgets/forecast_band.h"

@@ -1,6 +1,6 @@
 #include "ui/models/shard_table_model.h"
 
-#include "ui/models/stage_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>

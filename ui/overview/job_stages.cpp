@@ -1,6 +1,6 @@
 #include "ui/overview/job_stages.h"
 
-#include "ui/models/stage_names.h"
+#include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>

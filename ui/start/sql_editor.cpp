@@ -26,6 +26,9 @@ SqlEditor::SqlEditor(const Theme& theme, Words words, QWidget* parent)
     completer_->setWidget(this);
     completer_->setCaseSensitivity(Qt::CaseInsensitive);
     completer_->popup()->setFont(theme.mono());
+    completer_->popup()->setStyleSheet(
+        QStringLiteral("QListView { border: 1px solid %1; background: %2; }")
+            .arg(theme.tokens().lineStrong.name(), theme.tokens().surface3.name()));
     connect(completer_, qOverload<const QString&>(&QCompleter::activated), this,
             &SqlEditor::insertCompletion);
     gutter_->installEventFilter(this);
@@ -103,6 +106,12 @@ void SqlEditor::keyPressEvent(QKeyEvent* event)
         offerCompletions(false);
     else if (event->key() != Qt::Key_Shift)
         completer_->popup()->hide();
+}
+
+// While words are offered, Tab completes instead of leaving the editor.
+bool SqlEditor::focusNextPrevChild(bool next)
+{
+    return !completer_->popup()->isVisible() && QPlainTextEdit::focusNextPrevChild(next);
 }
 
 void SqlEditor::offerCompletions(bool requested)

@@ -20,6 +20,7 @@ QString roundedText(const QString& exact)
     bool isNumber = false;
     const double value = exact.toDouble(&isNumber);
     if (!isNumber || !exact.contains(u'.')) return exact;
+    if (exact.section(u'.', 1).size() <= 4) return exact;  // a DECIMAL keeps its zeros
     if (qAbs(value) < 1 || qAbs(value) >= 1e15) return QString::number(value, 'g', 4);
     return QString::number(QString::number(value, 'f', 4).toDouble(), 'g', 15);
 }

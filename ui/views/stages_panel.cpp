@@ -1,7 +1,7 @@
 #include "ui/views/stages_panel.h"
 
+#include "ui/bridge/stage_names.h"
 #include "ui/models/shard_metric.h"
-#include "ui/models/stage_names.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/views/load_charts_panel.h"
 #include "ui/widgets/plain_table.h"

@@ -8,6 +8,7 @@
 #include "engine/broker/broker_address.h"
 #include "engine/broker/broker_source.h"
 #include "engine/directory/sink_change.h"
+#include "engine/directory/sink_output.h"
 #include "engine/env/real/posix_file_tree.h"
 #include "engine/env/real/private_file.h"
 #include "engine/env/zmq/endpoint_probe.h"
@@ -179,7 +180,7 @@ Result<ui::StreamPreview> previewSource(const std::string& source, ui::FileForm 
 
 Status testSinkConnection(const ui::JobDraft& draft, const std::string& sink)
 {
-    FS_TRY(const SinkUri uri, resolveSinkUri(sink));
+    FS_TRY(SinkUri uri, resolveSinkUri(sink));
     if (uri.kind == SinkUri::Kind::kNull) return {};
     if (uri.kind == SinkUri::Kind::kZmq) {
         if (listenerAt(uri.target) == Listener::kPeer) return {};
@@ -195,6 +196,7 @@ Status testSinkConnection(const ui::JobDraft& draft, const std::string& sink)
         words.sql = draft.query;
         words.sqlFile = draft.sqlFile;
         FS_TRY(settings.schema, streamSchema(words));
+        FS_TRY_STATUS(chooseOutput(settings.schema, uri));
     }
     PosixDisk disk;
     FS_TRY(const auto numbers, streamNumbersOf(disk, draft.data));

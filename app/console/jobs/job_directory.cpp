@@ -10,6 +10,7 @@
 #include "engine/model/job.h"
 #include "engine/model/job_rules.h"
 #include "engine/pipeline/plan_codec.h"
+#include "engine/pipeline/table/output_rows.h"
 
 #include <QDir>
 #include <QRegularExpression>
@@ -48,12 +49,9 @@ std::string otherSettingsOf(const StreamSchema& schema)
     return options.texts.empty() ? text : text + formatConfigLine("set", options) + '\n';
 }
 
-// Such a sink is part of the SQL.
-bool isOfInsert(const std::string& uri, const sql::Plan& plan)
+bool writesSinkTable(const sql::Output& output)
 {
-    return std::ranges::any_of(plan.outputs, [&uri](const sql::Output& output) {
-        return !output.materialized && (uri + '&').find("view=" + output.name + '&') != uri.npos;
-    });
+    return !output.materialized && sql::goesToSink(output);
 }
 
 }  // namespace
@@ -109,10 +107,11 @@ Result<ui::JobDraft> draftOfDirectory(const std::string& data)
     FS_TRY(const auto plan, sql::planOf(schema));
     if (plan)
         draft = {.text = draft.text, .name = draft.name, .data = draft.data, .query = plan->text};
+    // The first sinks are those of the INSERT statements, which the SQL names itself.
+    auto inserts = plan ? std::ranges::count_if(plan->outputs, writesSinkTable) : 0;
     FS_TRY(const auto sinks, boundSinks(disk, data));
     for (const auto& [slot, sink] : sinks)
-        if (!plan || !isOfInsert(sink.uri, *plan))
-            draft.sinks.push_back(sinkWords(sink.uri, sink.mode));
+        if (inserts-- <= 0) draft.sinks.push_back(sinkWords(sink.uri, sink.mode));
     return draft;
 }
 

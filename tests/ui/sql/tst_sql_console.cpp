@@ -65,7 +65,7 @@ struct SqlDesk {
         entry = *jobs.save(draft);
         draft = *jobs.load(entry);
         return jobs.start(entry.where, *plan).ok()
-               && soon([&] { return !jobs.status(entry).endpoint.empty(); });
+               && soon([&] { return jobs.status(entry).state == JobState::kRunning; });
     }
     bool stops()
     {
@@ -122,8 +122,9 @@ private Q_SLOTS:
     void serverTable_isNotReadUnasked_andItsPasswordIsNotSaved()
     {
         SqlDesk desk;
-        desk.draft.query = desk.table + "CREATE TABLE n (k TEXT) WITH (connector = 'postgres', password = 'sesame', "
-            "url = 'host=" + desk.at("") + "'); SELECT t.k FROM t JOIN n ON n.k = t.k";
+        desk.draft.query = desk.table + "CREATE TABLE n (k TEXT) WITH (connector = 'postgres', ";
+        desk.draft.query += "password = 'sesame', url = 'host=" + desk.at("") + "');";
+        desk.draft.query += "SELECT t.k FROM t JOIN n ON n.k = t.k";
         const SqlTrial trial = *desk.jobs.trySql(desk.draft.query, false)({});
         QVERIFY(trial.usesServers && trial.outputs.empty() && trial.problem.empty());
         QVERIFY(desk.jobs.save(desk.draft).error().message.find("~/.pgpass") != std::string::npos);
@@ -170,9 +171,11 @@ private Q_SLOTS:
     void job_startsIsReprocessedAndResumes_andARecordCanBeFollowed()
     {
         SqlDesk desk;
-        desk.draft.query = desk.table + "CREATE MATERIALIZED VIEW sums AS\nSELECT k, sum(amount) AS total FROM t GROUP BY k;\n";
-        desk.draft.sinks = {"jsonl:" + desk.at("out?view=sums")};
+        desk.draft.query = desk.table + "CREATE MATERIALIZED VIEW sums AS\n";
+        desk.draft.query += "SELECT k, sum(amount) AS total FROM t GROUP BY k;\n";
+        desk.draft.sinks = {"jsonl:" + desk.at("out")};
         QVERIFY(desk.starts(JobNeed::kStart) && desk.shows({}, {{"a", "3"}, {"b", "3"}}));
+        desk.draft.sinks[0] += "?view=sums";
         desk.draft.query +=
             "CREATE MATERIALIZED VIEW ties AS SELECT total, count(*) FROM sums GROUP BY total;";
         QVERIFY(desk.starts(JobNeed::kReprocess) && desk.shows({.name = "ties"}, {{"3", "2"}}));
@@ -186,6 +189,16 @@ private Q_SLOTS:
         CorrelationView view(bridge, desk.theme);
         view.searchOffset(2);
         QVERIFY(says(view, "Stages reached: source, "));
+    }
+
+    void directory_ofAnInsert_resumesWithoutASecondSink()
+    {
+        SqlDesk desk;
+        desk.draft.query = desk.table + "CREATE TABLE o (k TEXT) WITH (uri = 'csv:" + desk.at("o");
+        desk.draft.query += "'); INSERT INTO o SELECT k FROM t";
+        QVERIFY(desk.starts(JobNeed::kStart) && desk.stops());
+        const JobDraft stored = *draftOfDirectory(desk.draft.data);
+        QVERIFY(stored.sinks.empty() && stored.query == desk.draft.query);
     }
 
     void graph_placesAStageAfterItsInputs()
