@@ -201,7 +201,7 @@ void addStage(Families& out, const StageSnapshot& stage)
     out.add("foreshard_stage_output_rows", "Output rows of the whole stream.", figures.rowsOut,
             labels);
     out.add("foreshard_stage_late_rows", "Rows that were dropped as late.", figures.late, labels);
-    out.add("foreshard_stage_unmatched_retractions", "Ignored retractions of unknown rows.",
+    out.add("foreshard_stage_unmatched_retractions", "Detected retractions of unknown rows.",
             figures.unmatched, labels);
     out.add("foreshard_stage_value_errors", "Values that could not be computed and became NULL.",
             figures.valueErrors, labels);

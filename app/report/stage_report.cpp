@@ -182,9 +182,10 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
                 + ": guard the expression with CASE or NULLIF, and run with --reprocess");
         }
         if (figures.unmatched > 0) {
-            warnings.push_back(stageTitle(stage) + " ignored " + amountOf(figures.unmatched, "unmatched retraction")
-                + ": the deleted row was never inserted, or has expired: "
-"check that the changelog starts with a snapshot");
+            warnings.push_back(stageTitle(stage) + " received " + amountOf(figures.unmatched, "unmatched retraction")
+                + ": a deleted row was never inserted or has expired, so "
+"results may be wrong: declare a PRIMARY KEY on the "
+"changelog table, and run with --reprocess");
         }
     }
     return warnings;

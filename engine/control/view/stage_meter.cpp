@@ -31,7 +31,7 @@ void reportLosses(const StageFigures& before, const StageSnapshot& stage, Effect
     report(&StageFigures::late, EventCode::kRowsLate, "late rows dropped");
     report(&StageFigures::valueErrors, EventCode::kValueErrors, "values replaced by NULL");
     report(&StageFigures::unmatched, EventCode::kRetractionsUnmatched,
-           "retractions of unknown rows ignored");
+           "results may be wrong: retractions of unknown rows");
 }
 
 }  // namespace
