@@ -196,12 +196,12 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
     const SourceSnapshot source = host->snapshot().source;
     if (!progress.complete || source.nextOffset != progress.records)
         return Error{Errc::kIo, "the engine stopped before the last record: try again"};
-    sayOfValues(source, {"time-format="});
+    sayOfValues(source, {"time-format="}, isPipeline(replay.wanted));
     if (!rejects.check(source, true).ok())
         return Error{Errc::kIo, "the new job rejects " + std::to_string(source.recordsRejected)
                                     + " rows, the first because: "
                                     + rejectReasonText(source.firstReject.reason)
-                                    + ": correct its flags, or raise --max-rejects"};
+                                    + ": correct the job, or raise --max-rejects"};
     say("reprocessed the stored rows: " + std::to_string(source.recordsIn) + " applied, "
         + std::to_string(source.recordsRejected) + " rejected");
     if (progress.retried > 0 && source.recordsRejected > 0)

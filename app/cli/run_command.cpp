@@ -25,6 +25,7 @@
 #include "engine/env/real/posix_disk.h"
 #include "engine/format/source_uri.h"
 #include "engine/model/plain_text.h"
+#include "engine/pipeline/plan_codec.h"
 
 #include <algorithm>
 #include <charconv>
@@ -52,6 +53,7 @@ struct RunFlags {
     RowLimit lateLimit;
     std::string metrics;
     std::vector<std::string> drills;
+    std::vector<std::string> dialects;  // of all sources
     bool summary = false;
     bool verbose = false;
     // Where in the --config file a flag stands that a message is about; "" when it does not.
@@ -286,8 +288,8 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
     const std::uint64_t answers = last.predictor.answered;
     const std::string silent = predictor.atTheEnd(answers + last.predictor.missed, answers);
     if (!silent.empty()) say(silent, Tone::kWarning);
-    sayOfSource(last.source, flags.words.data);
-    sayOfValues(last.source, flags.words.dialect);
+    sayOfSource(last.source, flags.words.data, buildsPipeline(flags.words));
+    sayOfValues(last.source, flags.dialects, flags.words.hasSql());
     for (const std::string& warning : operatorWarnings(last))
         say(warning, Tone::kWarning);
     if (last.deadLetters > 0) {
@@ -349,6 +351,9 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
         FS_TRY(flags.words.sql, sqlTextOf(flags.words));
     }
     FS_TRY(EngineHostOptions options, engineOptions(flags.words));
+    flags.dialects = options.edge.schema.dialect;
+    for (const NamedSource& source : options.edge.schema.sources)
+        std::ranges::copy(source.options, std::back_inserter(flags.dialects));
     PosixDisk disk;
     if (flags.words.hasSql() && (flags.change.reprocess || tookNoStream(disk, flags.words.data)))
         FS_TRY_STATUS(probeLookups(flags.words));
@@ -356,6 +361,18 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
         if (tookNoStream(disk, flags.words.data)) return shards.error();
     }
     return options;
+}
+
+void sayOfChangelogs(const StreamSchema& schema)
+{
+    const auto plan = sql::planOf(schema);
+    if (!plan.ok() || !*plan) return;
+    for (const sql::SourceTable& table : (*plan)->sources) {
+        if (table.envelope != sql::Envelope::kDebezium || !table.primaryKey.empty()) continue;
+        say("table " + table.name
+            + " has no PRIMARY KEY: results are correct only if the stream has every insert and "
+              "complete `before` rows: otherwise declare a PRIMARY KEY in SQL");
+    }
 }
 
 int printJobChange(const EngineHostOptions& options, bool reprocess)
@@ -404,6 +421,7 @@ int run(RunFlags& flags)
         say(note, Tone::kNote);
     for (const std::string& note : notesOnJob(options->edge.schema, flags.words.untilEnd))
         say(note, Tone::kNote);
+    sayOfChangelogs(options->edge.schema);
     // Whoever stops the program wants it to end; the next run compresses the rest.
     const auto leisure = std::make_shared<bool>(false);
     options->compressOn = [leisure] { return *leisure && waitForSignal(20) == 0; };

@@ -35,7 +35,7 @@ Error mostRejectedError(const SourceSnapshot& source)
     return {Errc::kIo, "most rows were rejected, "
                            + std::to_string(source.recordsRejected) + " of "
                            + std::to_string(rows)
-                           + ": the field flags or the format do not match the source: correct "
+                           + ": the job's fields or the format do not match the source: correct "
                              "them, and run with --reprocess or a new data directory"};
 }
 
@@ -47,6 +47,12 @@ bool hasCommaInNumber(BytesView row)
     for (std::size_t at = 1; at + 1 < row.size(); ++at)
         if (row[at] == ',' && isDigit(row[at - 1]) && isDigit(row[at + 1])) return true;
     return false;
+}
+
+std::string settingName(std::string flag, bool sql)
+{
+    if (sql) std::ranges::replace(flag, '-', '_');
+    return (sql ? "table option " : "--") + flag;
 }
 
 }  // namespace
@@ -123,7 +129,7 @@ Status checkOperators(const ClusterSnapshot& last, const RowLimit& late)
     return {};
 }
 
-void sayOfSource(const SourceSnapshot& source, const std::string& data)
+void sayOfSource(const SourceSnapshot& source, const std::string& data, bool sql)
 {
     const auto leftOut = [](const SourcePart& part) { return part.skipped; };
     const std::vector<SourcePart>& parts = source.sight.parts;
@@ -155,13 +161,17 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
                 + ": " + rejectReasonText(source.firstReject.reason)
                 + (one ? "" : ", the last one at " + source.lastReject)
                 + ": list rejects with `foreshard rejects --data " + data
-                + "`, or reprocess them with `foreshard retry --rejects --data " + data + '`',
+                + (sql ? "`, or correct the table and run with --reprocess"
+                       : "`, or reprocess them with `foreshard retry --rejects --data " + data
+                             + '`'),
             Tone::kWarning);
     }
     if (rejectsFor(source, RejectReason::kKeyNotUtf8) > 0)
-        say("if the text is not UTF-8, specify its --encoding, such as latin1");
+        say("if the text is not UTF-8, specify its " + settingName("encoding", sql)
+            + ", such as latin1");
     if (rejectsFor(source, RejectReason::kContinuation) > 0)
-        say("for multi-line records, specify how each begins with --record-start");
+        say("for multi-line records, specify how each begins with "
+            + settingName("record-start", sql));
     if (source.recordsFiltered > 0 && source.recordsIn > 0)
         say("rows filtered out by --where in this run: " + std::to_string(source.recordsFiltered),
             Tone::kNote);
@@ -173,7 +183,7 @@ void sayOfSource(const SourceSnapshot& source, const std::string& data)
     }
 }
 
-void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& dialect)
+void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& dialect, bool sql)
 {
     const auto isGiven = [&dialect](const char* option) {
         return std::ranges::any_of(dialect,
@@ -184,18 +194,22 @@ void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& d
         return found == source.rejectSamples.end() ? std::string() : found->text;
     };
     if (const std::string row = sampleOf(RejectReason::kTimeNotATime); !row.empty())
-        say("the time cannot be read in " + row
-            + ": specify its --time-format, and --time-year if it has no year");
+        say("the time cannot be read in " + row + ": specify its " + settingName("time-format", sql)
+            + ", and " + settingName("time-year", sql) + " if it has no year");
     if (const std::string row = sampleOf(RejectReason::kFutureTime); !row.empty())
         say("this row would make the following rows late: " + row
-            + ": if its time is correct, raise --max-future or set it to off; otherwise "
-"correct it with --let; then run with --reprocess");
+            + ": if its time is correct, raise " + settingName("max-future", sql)
+            + " or set it to off" + (sql ? "" : "; otherwise correct it with --let")
+            + "; then run with --reprocess");
     if (const std::string row = sampleOf(RejectReason::kValueNotANumber);
         hasCommaInNumber(row) && !isGiven("decimal=") && !isGiven("thousands="))
-        say("a number may contain a comma in " + row + ": specify --decimal , or --thousands ,");
+        say("a number may contain a comma in " + row + ": specify "
+            + (sql ? "decimal = ',' or thousands = ','" : "--decimal , or --thousands ,"));
     if (source.streamTimeMs >= 0 && source.streamTimeMs < 365 * kDayMs && !isGiven("time-format="))
         say("the event times are in 1970: they were read as seconds: for spreadsheet serials or "
-            "day counts, use --time-format excel or days; --time-format s hides this message",
+            "day counts, use "
+                + settingName("time-format", sql) + " excel or days; "
+                + settingName("time-format", sql) + " s hides this message",
             Tone::kWarning);
 }
 

@@ -41,8 +41,8 @@ private:
 Status checkOperators(const ClusterSnapshot& last, const RowLimit& late);
 
 // What must not pass in silence though the run went well.
-void sayOfSource(const SourceSnapshot& source, const std::string& data);
+void sayOfSource(const SourceSnapshot& source, const std::string& data, bool sql);
 // Names the flag that would read rejected numbers and times, or times that fell into 1970.
-void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& dialect);
+void sayOfValues(const SourceSnapshot& source, const std::vector<std::string>& dialect, bool sql);
 
 }  // namespace foreshard

@@ -15,6 +15,7 @@
 #include "engine/format/source_kinds.h"
 #include "engine/history/history_store.h"
 #include "engine/model/data_directory.h"
+#include "engine/pipeline/plan_codec.h"
 #include "engine/predict/torch_forecaster.h"
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_driver.h"
@@ -57,9 +58,13 @@ std::uint64_t batchBytes(std::uint32_t shards)
 
 std::string sinkNamesOf(const EngineHostOptions& options)
 {
-    std::string names = options.sink.uri;
-    for (const SinkUri& sink : options.moreSinks)
-        names += ", " + sink.uri;
+    const auto plan = sql::planOf(options.edge.schema);
+    std::string names;
+    for (const SinkUri& sink : sinkSettingsOf(options).sinks) {
+        names.append(names.empty() ? "" : ", ").append(sink.uri);
+        if (!plan.ok() || !*plan || (*plan)->outputs.size() == 1) continue;
+        names += (sink.uri.find('?') == std::string::npos ? "?view=" : "&view=") + sink.output;
+    }
     return names;
 }
 

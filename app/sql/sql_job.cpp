@@ -44,6 +44,8 @@ Result<sql::Options> resolvedOptions(sql::Options options, const std::string& fo
 {
     for (auto& [name, value] : options) {
         FS_TRY_STATUS(expandVariables(value));
+        constexpr BytesView kFileScheme = "file://";
+        if (name == "path" && value.starts_with(kFileScheme)) value.erase(0, kFileScheme.size());
         const std::size_t at = pathStart(name, value);
         if (!folder.empty() && at < value.size() && value[at] != '/' && value.substr(at) != "-")
             value.insert(at, folder + '/');

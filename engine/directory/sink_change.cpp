@@ -43,7 +43,8 @@ Status fillAddedSink(Disk& disk, const SinkSettings& options, const SinkUri& sin
         log(LogLevel::kInfo,
             "sink " + sink.uri + " now has all the job's "
                 + (filling.content == Content::kResults ? "results: " : "outputs: ")
-                + std::to_string(rows) + (rows == 1 ? " row" : " rows"));
+                + std::to_string(rows) + (sink.output.empty() ? " row" : " change")
+                + (rows == 1 ? "" : "s"));
     return {};
 }
 

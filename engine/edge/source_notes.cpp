@@ -52,9 +52,8 @@ void SourceNotes::sayAbsent()
 {
     const bool enough = report_.end ? records_ > 0 : records_ >= kRecordsWithoutField;
     if (absentField_.empty() || !enough) return;
-    continues(
-        "no record so far has the field '" + absentField_
-        + "': its aggregates stay empty: check its spelling in --agg, --where and other flags");
+    continues("no record so far has the field '" + absentField_
+              + "': its aggregates stay empty: check its spelling in the job");
 }
 
 void SourceNotes::saw(SourceSight sight)

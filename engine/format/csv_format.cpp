@@ -32,7 +32,8 @@ std::string delimiterAdvice(const std::vector<std::string>& names)
     const std::size_t at = names.size() == 1 ? names[0].find_first_of(",;\t|") : kNone;
     const auto isNumber = [](const std::string& name) { return parseNumber(name).has_value(); };
     if (std::any_of(names.begin(), names.end(), isNumber))
-        return "; if that line is data, use --no-header and --columns";
+        return "; if that line is data, use --no-header and --columns (in SQL: header = 'false' "
+               "and columns)";
     if (at == kNone) return {};
     return ": use --delimiter "
            + (names[0][at] == '\t' ? "tab" : "'" + names[0].substr(at, 1) + "'");

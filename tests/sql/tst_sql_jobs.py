@@ -72,7 +72,7 @@ class SqlJobs(JobTest):
 
     def test_rejected_rows_are_corrected_by_reprocessing(self):
         self.append("t.csv", "b,0.5")
-        self.sql(TABLE + SUMS)
+        self.assertIn("correct the table", self.sql(TABLE + SUMS).stderr)
         refusal = self.call("retry", "--rejects", "--data", "data", code=2)
         self.assertIn("--reprocess", refusal.stderr)
         self.sql(TABLE.replace("BIGINT", "DECIMAL(9, 1)") + SUMS, "--reprocess")
@@ -84,7 +84,7 @@ class SqlJobs(JobTest):
         self.finish("--config", "job.toml")
         (self.folder / "t.csv").rename(self.folder / "new.csv")
         self.append("new.csv", "b,1")
-        moved = TABLE.replace("t.csv", "new.csv") + SUMS
+        moved = TABLE.replace("t.csv", f"file://{self.folder}/new.csv") + SUMS
         self.assertIn("--adopt-source", self.sql(moved, code=2).stderr)
         self.sql(moved, "--adopt-source")
         self.assertEqual(self.lines()[1:], ["a,4", "b,3"])
@@ -171,8 +171,9 @@ class Flags(JobTest):
         for events in ([("c", None, low), ("c", None, high)], [("u", high, moved)]):
             self.append("in", *(json.dumps(dict(zip(("op", "before", "after"), event)))
                                 for event in events))
-            self.finish("--source", "jsonl:in", "--envelope", "debezium", "--key", "c",
-                        "--value", "v")
+            done = self.finish("--source", "jsonl:in", "--envelope", "debezium", "--key", "c",
+                               "--value", "v")
+        self.assertIn("no PRIMARY KEY", done.stderr)
         self.assertEqual(self.lines(), ["key,count,sum,min,max", "a,1,1,1,1", "b,1,8,8,8"])
 
 
