@@ -124,6 +124,17 @@ class StageFaults(ProgramTest):
                                               if self.rows[peak[0]][2] // 2000 < watermark // 2000])
         self.assert_finishes_exactly()
 
+    def test_low_disk_space_holds_outputs_back_until_a_stop(self):
+        self.add_rows(300)
+        with mock.patch.dict(os.environ, FORESHARD_CRASH_AT="batch.durable:1"):
+            self.finish(*JOB, "--rate", "max", code=-signal.SIGKILL)
+        engine = self.start(*JOB, "--disk-reserve", str(1 << 49))
+        self.until(lambda status: status["source"]["problem_code"] == "disk-low"
+                   and status["stages"][0]["rows_out"] > 0)
+        self.assertEqual(self.view("counts"), [])
+        self.stop(engine)
+        self.assertEqual(self.view("counts"), counts_of(row[1] for row in self.rows))
+
     def test_an_idle_source_closes_the_windows_of_every_stage(self):
         self.add_rows(500)
         self.start("--query", TABLE.format(", idle = '100ms'") + PEAKS)
