@@ -19,7 +19,8 @@ class ReleasedDirectories(ReleasedTest):
         cases = cases_in("*")
         self.assertLessEqual({"77feb7e/finished", "accdd02/finished", "format-3/finished",
                               "format-3-lz4/lz4-frames-killed", "format-3-merged/merged-killed",
-                              "format-3-rows/row-files-killed"},
+                              "format-3-rows/row-files-killed",
+                              "format-3-pipeline/pipeline-killed"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
