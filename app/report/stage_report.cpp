@@ -171,9 +171,9 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
         const StageFigures& figures = stage.figures;
         if (figures.late > 0) {
             warnings.push_back(stageTitle(stage) + " dropped " + amountOf(figures.late, "late row")
-                + ": the watermark had already passed: increase the interval of "
-"WATERMARK FOR, or use --keep-open for a source that grows "
-"between runs; then run with --reprocess");
+                               + ": the watermark had already passed: increase the interval of "
+                               + "WATERMARK FOR, or use --keep-open for a source that grows "
+                               + "between runs; then run with --reprocess");
         }
         if (figures.valueErrors > 0) {
             warnings.push_back(
@@ -182,10 +182,11 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
                 + ": guard the expression with CASE or NULLIF, and run with --reprocess");
         }
         if (figures.unmatched > 0) {
-            warnings.push_back(stageTitle(stage) + " received " + amountOf(figures.unmatched, "unmatched retraction")
-                + ": a deleted row was never inserted or has expired, so "
-"results may be wrong: declare a PRIMARY KEY on the "
-"changelog table, and run with --reprocess");
+            warnings.push_back(stageTitle(stage) + " received "
+                               + amountOf(figures.unmatched, "unmatched retraction")
+                               + ": a deleted row was never inserted or has expired, so "
+                               + "results may be wrong: declare a PRIMARY KEY on the "
+                               + "changelog table, and run with --reprocess");
         }
     }
     return warnings;

@@ -286,8 +286,8 @@ Status maySplit(const AssignmentState& state, const ShardAssignment& shard)
 {
     if (!state.logsSource(shard)) return {};
     return Error{Errc::kInvalid, nameOf(shard.shard) + " cannot be split: it only logs "
-"the source's records: split a shard "
-"of a stage; see `stages`"};
+                 "the source's records: split a shard "
+                 "of a stage; see `stages`"};
 }
 
 Status mayMerge(const ShardAssignment& stays, const ShardAssignment& ends)
