@@ -146,8 +146,9 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
         return bindCast(std::move(value), node["typeName"]);
     }
     if (type == "SubLink")
-        return refusedAt(node.at, "a subquery in this place",
-                         "join it in FROM, or use IN or EXISTS in WHERE, combined only by AND");
+        return refusedAt(
+            node.at, "a subquery in this place",
+            "LEFT JOIN it ON true, or use IN or EXISTS in WHERE, combined only by AND");
     return refusedAt(node.at, "a row value", "list or compare the columns one by one");
 }
 

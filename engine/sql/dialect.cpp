@@ -73,6 +73,8 @@ private:
         if (has(i, {"match_recognize", "("}))
             return refusedAt(at, "MATCH_RECOGNIZE", "use lag() or an interval join");
         if (has(i, {"cumulate", "("})) return refusedAt(at, "CUMULATE", "use tumble() or hop()");
+        if (has(i, {"ignore", "nulls"}) && isAny(i + 2, {"over", ")"}))
+            return refusedAt(at, "IGNORE NULLS", "remove the rows with NULL in a subquery");
         if (has(i, {"statement", "set"}))
             return refusedAt(at, "STATEMENT SET", "remove it; all statements run as one job");
         if (has(i, {"insert", "overwrite"}))

@@ -103,6 +103,9 @@ Result<Frame> QueryCalls::bindFrame(const Syntax& over)
         frame.order.push_back(orderOf(std::move(value), key));
     }
     const int start = (std::stoi((*window)["frameOptions"].text) & ~kFrameSpelling) ^ kToCurrent;
+    if ((start & kToCurrent) != 0)
+        return refusedAt(window->at, "a frame that ends at PRECEDING or FOLLOWING",
+                         "end it at CURRENT ROW");
     if (start == (kFrameRows | kFromPreceding)) {
         FS_TRY(const std::int64_t count, inner.bindCount((*window)["startOffset"]));
         frame.preceding = static_cast<std::uint64_t>(count);
@@ -111,7 +114,7 @@ Result<Frame> QueryCalls::bindFrame(const Syntax& over)
     } else if (start == (kFrameRange | kFromUnbounded)) {
         frame.withPeers = true;
     } else if (start != (kFrameRows | kFromUnbounded)) {
-        return refusedAt(window->at, "a frame with FOLLOWING, GROUPS, EXCLUDE or a bounded RANGE",
+        return refusedAt(window->at, "a frame with GROUPS, EXCLUDE or a bounded RANGE",
                          "use ROWS BETWEEN n PRECEDING AND CURRENT ROW, or hop()");
     }
     return frame;
