@@ -30,7 +30,9 @@ REWRITES = (
     (r"to_char\((\w+), 'HH24:MI'\)", r"strftime('%H:%M', \1 / 1000, 'unixepoch')"),
     (r"price \* 0\.908", "price * 908 / 1000.0"),
     (r"char_length", "length"),
-    (r"DESC\)", "DESC, rowid)"))  # Equal rows rank in order of arrival.
+    # Equal rows rank in order of arrival, except that the newest row wins a deduplication.
+    (r"price DESC\)", "price DESC, rowid)"),
+    (r"date_time DESC\)", "date_time DESC, rowid DESC)"))
 
 
 def value_of(text):
