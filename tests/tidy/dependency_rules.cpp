@@ -80,7 +80,8 @@ void addPipeline(FolderTable& table)
     table["edge/stages"].insert("edge");
     table["edge"].insert("edge/stages");
     add("pipeline/operators", {"operator"});
-    table["edge"].insert("pipeline/operators");
+    for (const char* user : {"edge", "edge/stages"})
+        table[user].insert("pipeline/operators");
     add("pipeline/stage", {});
     add("sql", {});
     for (const char* user :
