@@ -1,5 +1,6 @@
 #include "engine/model/key_hash.h"
 
+#define XXH_INLINE_ALL  // libpg_query exports its own copy, which the linker might choose
 #include <xxhash.h>
 
 namespace foreshard {
