@@ -15,6 +15,8 @@ from lint_check import Check
 from tidy_units import tidy_checks
 
 EXEMPTIONS = pathlib.Path(".ci/unlinted.txt")
+# The static analyzer allocates heavily, and is faster with huge pages.
+ALLOCATOR = {"LD_PRELOAD": "libjemalloc.so.2", "MALLOC_CONF": "thp:always"}
 
 
 def project_files() -> Iterator[str]:
@@ -81,8 +83,9 @@ class Runner:
         stamp = self.stamp(check)
         if stamp.exists():
             return "cached"
+        allocator = ALLOCATOR if check.command[0] == "clang-tidy" else {}
         done = subprocess.run(check.command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              text=True, errors="replace")
+                              text=True, errors="replace", env={**os.environ, **allocator})
         if done.returncode != 0:
             print(f"--- {check.name} failed\n{done.stdout}", flush=True)
             return "failed"

@@ -3,6 +3,7 @@
 System headers are expensive to parse, so the new files of one unity build unit are
 checked together, with that unit's flags. A new header joins a unit of its folder.
 """
+import functools
 import hashlib
 import json
 import os
@@ -18,6 +19,8 @@ from lint_check import Check
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 PLUGIN = ".ci/project_scope.cpp"
 PLUGIN_FLAGS = ["-std=c++17", "-isystem", "/usr/lib/llvm-14/include"]
+STANDARD_HEADERS = ("algorithm array atomic charconv chrono cmath deque functional map memory "
+                    "numeric optional set span string variant vector")
 
 
 class Unit(NamedTuple):
@@ -82,6 +85,27 @@ def built_plugin(cache: pathlib.Path) -> pathlib.Path:
     return plugin
 
 
+@functools.cache
+def precompiled(cache: pathlib.Path, headers: str, flags: tuple[str, ...]) -> pathlib.Path:
+    """Compiled again by each run, because the system's headers may have changed."""
+    source = cache / f"{hashlib.sha256(repr((headers, flags)).encode()).hexdigest()}.hpp"
+    source.write_text("".join(f"#include <{name}>\n" for name in headers.split()))
+    subprocess.run(["clang++", *flags, "-w", "-fpch-instantiate-templates", source,
+                    "-o", source.with_suffix(".pch")], check=True)
+    return source.with_suffix(".pch")
+
+
+def with_precompiled(flags: list[str], cache: pathlib.Path) -> list[str]:
+    """Adds the system headers that most units of the project share."""
+    if "-std=c++20" not in flags or not {"-fPIC", "-isystem"} & set(flags):
+        return flags
+    headers, shared = STANDARD_HEADERS, ["-std=c++20", "-fPIC"]
+    if qt := next((os.path.dirname(flag) for flag in flags if flag.endswith("/QtCore")), None):
+        headers += " QtWidgets/QtWidgets" if "-DQT_WIDGETS_LIB" in flags else " QtCore/QtCore"
+        shared += ["-isystem", qt, *(flag for flag in flags if re.match("-DQT_(NO|STRICT)_", flag))]
+    return [*flags, "-fPIC", "-include-pch", str(precompiled(cache, headers, tuple(shared)))]
+
+
 def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path) -> Iterator[Check]:
     plugin = built_plugin(cache)
     folder = build / "lint"
@@ -95,5 +119,5 @@ def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path) -> I
         yield Check(f"clang-tidy on {' '.join(unit.files)}",
                     ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.",
                      f"--load={plugin}", f"--line-filter={only_these}", str(source), "--",
-                     *unit.flags, "-w"],
+                     *with_precompiled(unit.flags, cache), "-w"],
                     [".clang-tidy", *with_includes(unit.files)])

@@ -35,10 +35,10 @@ class Lint(unittest.TestCase):
             if cached.suffix != ".so":
                 cached.unlink()
 
-    def lint(self, files, old=()):
+    def lint(self, files, old=(), flags=""):
         shutil.rmtree(self.root, ignore_errors=True)
         commands = [{"file": str(self.root / "src/a.cpp"),
-                     "command": f"c++ -I{self.root} -std=c++20 -c src/a.cpp"}]
+                     "command": f"c++ -I{self.root} -std=c++20 {flags} -c src/a.cpp"}]
         settings = {name: (ROOT / name).read_text() for name in (".clang-format", ".clang-tidy")}
         for name, text in {**CLEAN, **settings, **files,
                            ".ci/unlinted.txt": "".join(f"{path}\n" for path in old),
@@ -57,6 +57,12 @@ class Lint(unittest.TestCase):
                 new = self.lint({path: text})
                 self.assertEqual(new.returncode, 1, new.stdout)
                 self.assertIn(finding, new.stdout)
+
+    def test_errors_are_found_with_precompiled_headers(self):
+        done = self.lint({"src/a.cpp": f"{COPY}\n{NULL_READ}"}, flags="-fPIC")
+        self.assertTrue(list(self.folder.glob("foreshard-lint/*.pch")))
+        self.assertIn("performance-unnecessary-value-param", done.stdout)
+        self.assertIn("clang-analyzer-core.NullDereference", done.stdout)
 
     def test_an_old_header_is_ignored_in_a_new_source(self):
         done = self.lint({"src/a.h": "#pragma once\n\nint Twice(int value);\n"}, old=["src/a.h"])
