@@ -19,6 +19,7 @@ constexpr Nanos kSpaceAgain = 200ms;
 // A batch costs a sync of every box, and a frame as much with one record as with many. Where few
 // records arrive, each batch waits for more of them; longer where they go to hundreds of shards.
 constexpr Nanos kGather = 1ms;
+constexpr Nanos kGatherForStages = 4ms;  // each stage adds a batch of its own
 constexpr Nanos kGatherForMany = 20ms;
 constexpr std::size_t kManyShards = 256;
 constexpr std::size_t kFewRecords = 512;
@@ -108,7 +109,9 @@ Status Ingest::assign(const RouteTable& routes)
         time_.assign(routes);
     routed_ = true;
     spaceAsked_ = {};  // the last answer may be old
-    reading_.gather = routes.shards.size() >= kManyShards ? kGatherForMany : kGather;
+    reading_.gather = routes.shards.size() >= kManyShards ? kGatherForMany
+                      : stages_                           ? kGatherForStages
+                                                          : kGather;
     if (!readScheduled_) readSoon(Nanos{0});
     return {};
 }
