@@ -47,6 +47,13 @@ inline constexpr std::size_t kMembers<Command> = 6;
 // The two members of `backfill` are described one by one.
 template <>
 inline constexpr std::size_t kMembers<SourceOffer> = countMembers<SourceOffer>() + 1;
+// The members of its base are described one by one.
+template <>
+inline constexpr std::size_t kMembers<StageSnapshot> = countMembers<StageSnapshot>()
+                                                       + countMembers<StageSample>() - 1;
+// Only format 3 frames have stageProgress, and their header is not a Cap'n Proto struct.
+template <>
+inline constexpr std::size_t kMembers<SourcePosition> = countMembers<SourcePosition>() - 1;
 // The members of its two notes are described one by one.
 template <>
 inline constexpr std::size_t kMembers<SourceSnapshot> = countMembers<SourceSnapshot>()
