@@ -47,7 +47,7 @@ bool isShortened(BytesView text, std::size_t bytesMax)
 SqlValue valueOf(const Cell& cell, CellType type)
 {
     const auto orText = [&](SqlValue value) {
-        return type == CellType::kText ? SqlValue(csvCell(cell)) : value;
+        return type == CellType::kText ? SqlValue(csvCell(cell)) : std::move(value);
     };
     return std::visit(
         Overloaded{[](std::monostate) { return SqlValue{}; },

@@ -74,7 +74,8 @@ DataType adaptedType(const Scalar& literal, DataType other)
 
 Status unify(const std::string& name, std::vector<Scalar*> values)
 {
-    std::ranges::stable_partition(values, [](const Scalar* one) { return !isTextLiteral(*one); });
+    std::stable_partition(values.begin(), values.end(),
+                          [](const Scalar* one) { return !isTextLiteral(*one); });
     DataType type;
     for (const Scalar* value : values) {
         const auto common =

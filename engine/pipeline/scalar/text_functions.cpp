@@ -29,7 +29,7 @@ BytesView changeCase(KernelCall& c, unicode::LetterCase wanted)
 {
     const BytesView text = c.text(0);
     if (text.empty()) return text;
-    const std::uint64_t first = wanted == unicode::LetterCase::kLower ? 'A' : 'a';
+    const std::uint64_t first = wanted == unicode::LetterCase::kLower ? U'A' : U'a';
     char* const to = c.context.texts.allocate(text.size());
     std::uint64_t seen = 0;
     const auto convertAt = [&]<class Word>(Word, std::size_t at) {
