@@ -64,6 +64,7 @@ public:
         peers_.network.send(from, "node/0", encode(message));
         run(100ms);
     }
+    Tenure tenure() const { return {assigned.shard, assigned.epoch}; }
     // The next epoch.
     void assign(bool follows = false)
     {
@@ -73,7 +74,7 @@ public:
         assigned.follows = follows;
         ++assigned.epoch.value;
         say("control", assigned);
-        say("edge", Subscribed{assigned, newest_, newest_});
+        say("edge", Subscribed{tenure(), newest_, newest_});
     }
     void reshard()
     {
@@ -95,7 +96,7 @@ public:
         peers_.network.send("edge", "node/0", encodeFrame(frame));
         run(100ms);
     }
-    void confirm(const char* from, FrameNo n) { say(from, OutputTaken{assigned, {}, n, {}}); }
+    void confirm(const char* from, FrameNo n) { say(from, OutputTaken{tenure(), {}, n, {}}); }
     // A default message if the peer has received none.
     template <class T>
     T last(const char* peer)
@@ -162,7 +163,7 @@ private Q_SLOTS:
         QCOMPARE(rig.last<CheckpointDone>("control").info.n, FrameNo{1});
         QCOMPARE(rig.last<OutputBatch>("sink").n, FrameNo{0});
         rig.say("control",
-                CheckpointAnswer{rig.assigned, CheckpointOutcome::kListed, CheckpointId{1}});
+                CheckpointAnswer{rig.tenure(), CheckpointOutcome::kListed, CheckpointId{1}});
         QCOMPARE(rig.last<OutputBatch>("sink").n, FrameNo{1});
         QCOMPARE(rig.applied(), FrameNo{1});
         rig.confirm("sink", 1);
@@ -175,7 +176,7 @@ private Q_SLOTS:
         StageRig rig(kToEdge);
         rig.assign();
         rig.deliver(1);
-        rig.say("control", CheckpointNow{rig.assigned});
+        rig.say("control", CheckpointNow{rig.tenure()});
         rig.assigned.chain = {rig.last<CheckpointDone>("control").info};
         rig.assigned.chain[0].id = CheckpointId{1};
 
