@@ -26,6 +26,11 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
+if("$ENV{CI}" STREQUAL "true")
+    set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2") # line tables only lengthen the build
+endif()
+# GCC otherwise collects its garbage from 128 MB on, which most units exceed.
+add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=600000>)
 set(CMAKE_CXX_COMPILE_OPTIONS_INVALID_PCH "") # see cmake/ForeshardPrecompiled.cmake
 
 find_program(CCACHE_PROGRAM ccache)
