@@ -131,7 +131,7 @@ private:
     // `positions` ascend and refer to the selection.
     Operand computeAt(const ScalarNode& node, RowList positions, Column& storage) const
     {
-        if (positions.empty()) return {node.type};
+        if (positions.empty()) return {node.type, &kNullCell, &kNullText, 0};
         if (positions.size() == rows_) return compute(node, storage);
         if (selection_.empty())
             return Evaluation(batch_, context_, positions).compute(node, storage);

@@ -18,7 +18,7 @@ inline bool readShortInteger(BytesView text, BytesView record, std::int64_t& cel
 {
     using namespace short_numbers;
     const std::size_t size = text.size();
-    if (size > 16) return false;
+    if (size == 0 || size > 16) return false;
     if (size > 8) {
         const std::uint64_t high = padded(loadNumber<std::uint64_t>(text.data()), size - 8);
         const auto low = loadNumber<std::uint64_t>(text.end() - 8);
