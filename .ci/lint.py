@@ -86,6 +86,10 @@ class Runner:
         allocator = ALLOCATOR if check.command[0] == "clang-tidy" else {}
         done = subprocess.run(check.command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True, errors="replace", env={**os.environ, **allocator})
+        if "-include-pch" in check.command and "Error while processing" in done.stdout:
+            # A concurrent run replaces the precompiled headers, and a source may clash with them.
+            at = check.command.index("-include-pch")
+            return self.run(check._replace(command=check.command[:at] + check.command[at + 2:]))
         if done.returncode != 0:
             print(f"--- {check.name} failed\n{done.stdout}", flush=True)
             return "failed"
