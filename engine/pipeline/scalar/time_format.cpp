@@ -14,7 +14,7 @@ using PartStyle = FormatPart::Style;
 struct FormatToken {
     BytesView word;
     TimeField field;
-    std::uint32_t width = 0;
+    std::uint8_t width = 0;
     PartStyle style = PartStyle::kNumber;
     BytesView text = {};
 };
