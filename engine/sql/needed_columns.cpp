@@ -3,7 +3,7 @@
 namespace foreshard::sql::planner {
 namespace {
 
-// Collects the columns that a node reads, and drops what it computes in vain.
+// Collects the columns that a node reads, and drops its unused results.
 struct ColumnUse {
     Node& node;
     bool timed = false;
