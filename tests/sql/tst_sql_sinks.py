@@ -118,8 +118,14 @@ class Files(EveryRewritableSink, PipelineSink):
         return list(csv.DictReader(io.StringIO(self.read(f"{name}.csv"))))
 
     def test_a_lost_file_is_noticed_and_regenerated(self):
-        self.feed(50)
-        self.finish(*self.job())
+        # Outputs that a checkpoint still holds are simply sent again. So the last checkpoint has to
+        # follow a confirmation.
+        engine = self.start(*self.job())
+        self.delivered_rows(engine, 50)
+        self.wait_for(lambda: self.stored("bag") and (status := self.status())
+                      and status["records_applied"] == 50 and status["sink"]["caught_up"])
+        self.delivered_rows(engine, 50)
+        self.stop(engine)
         for path in self.folder.glob("bag.*"):
             path.unlink()
         self.assertIn("resink", self.finish(*self.job(), code=3).stderr)
