@@ -1,5 +1,6 @@
 #pragma once
 // What an edge is told at its start.
+#include "engine/base/partition_share.h"
 #include "engine/box/box_store.h"
 #include "engine/model/record.h"
 
@@ -11,6 +12,7 @@
 namespace foreshard {
 
 class BoxReplica;
+class BrokerLogs;
 class Source;
 class Workers;
 struct SourceDoors;
@@ -55,6 +57,9 @@ struct EdgeOptions {
     // Opens the lookup tables of a pipeline (sql::OpenLookup); may be empty.
     std::function<Result<std::shared_ptr<sql::LookupTable>>(const sql::LookupStep&)> openLookup =
         {};
+    // Of a partitioned job.
+    PartitionShare partition = {};
+    std::shared_ptr<BrokerLogs> logs = {};
 
     bool acknowledgesEarly() const { return replica && ack == AckMode::kLocal; }
 };

@@ -2,6 +2,7 @@
 // What sources reach beyond one file of the Disk. The program opens these doors; a simulation has
 // none.
 #include "engine/base/names.h"
+#include "engine/base/partition_share.h"
 #include "engine/env/file_tree.h"
 #include "engine/source/source.h"
 
@@ -40,6 +41,8 @@ struct SourceDoors {
     std::optional<FileOrder> order = {};  // see mergesFiles()
     bool follow = false;
     bool adopt = false;  // the files may lie elsewhere than before
+
+    PartitionShare partition = {};  // only its input partitions and files are read
 };
 
 }  // namespace foreshard
