@@ -1,4 +1,5 @@
 # What a data directory is bound to, and how an engine opens it.
+fs_compile_quickly()
 fs_add_module(engine_directory
     SOURCES data_format.cpp format_detection.cpp job_meaning.cpp job_switch.cpp member_binding.cpp
         open_directory.cpp rebuilt_stream.cpp

@@ -1,3 +1,4 @@
+fs_compile_quickly()
 fs_add_module(engine_etcd
     SOURCES etcd_client.cpp etcd_layout.cpp etcd_lease.cpp etcd_member.cpp etcd_store.cpp etcd_uri.cpp
         etcd_login.cpp etcd_probe.cpp etcd_refusal.cpp etcd_worker.cpp http_line.cpp

@@ -1,5 +1,6 @@
 # The SQL compiler: parser, binder and planner.
 find_library(PG_QUERY_LIBRARY pg_query REQUIRED)
+fs_compile_quickly()
 fs_add_module(engine_sql
     SOURCES bind_expression.cpp bind_from.cpp bind_query.cpp bind_statement.cpp bind_type.cpp
         bind_where.cpp bind_windows.cpp branch.cpp build_stages.cpp catalog.cpp choose_join.cpp
