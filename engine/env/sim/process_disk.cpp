@@ -25,16 +25,18 @@ Bytes cutOut(const Bytes& content, std::uint64_t position, std::size_t length)
     return position < content.size() ? content.substr(position, length) : Bytes{};
 }
 
-Status readFault(World& world, ProcessId process, const std::string& path)
+Status readFault(SimDisk& disk, ProcessId process, const std::string& path)
 {
     if (process == World::kOwnProcess) return {};
-    return world.disk().takeFault(DiskCall::kRead, path);
+    return disk.takeFault(DiskCall::kRead, path);
 }
 
 class SimFile final : public File {
 public:
-    SimFile(World& world, ProcessId process, std::shared_ptr<SimFileState> state, bool writable)
+    SimFile(World& world, SimDisk& disk, ProcessId process, std::shared_ptr<SimFileState> state,
+            bool writable)
         : world_(world),
+          disk_(disk),
           path_(state->path),
           stream_(std::make_shared<AppendStream>()),
           writable_(writable)
@@ -47,7 +49,7 @@ public:
     std::uint64_t size() const override { return stream_->file->content.size(); }
     Result<Bytes> read(std::uint64_t position, std::size_t length) const override
     {
-        FS_TRY_STATUS(readFault(world_, stream_->process, path_));
+        FS_TRY_STATUS(readFault(disk_, stream_->process, path_));
         return cutOut(stream_->file->content, position, length);
     }
     void append(Bytes data, bool sync, Strand& strand, Done done) override
@@ -58,20 +60,21 @@ public:
             stream_->failed = Error{Errc::kReadOnly, "append to " + path_
                                                          + ": it is open for reading: open it for "
                                                            "appending"};
-        world_.disk().append(stream_, data, std::move(entry));
+        disk_.append(stream_, data, std::move(entry));
     }
     Status truncate(std::uint64_t size) override
     {
         if (!world_.alive(stream_->process)) return crashed("truncate " + path_);
         FS_CHECK(stream_->appends.empty());
         if (stream_->failed) return *stream_->failed;
-        Status status = world_.disk().truncate(*stream_->file, size);
+        Status status = disk_.truncate(*stream_->file, size);
         if (!status) stream_->failed = status.error();
         return status;
     }
 
 private:
     World& world_;
+    SimDisk& disk_;
     std::string path_;
     std::shared_ptr<AppendStream> stream_;
     bool writable_;
@@ -79,14 +82,14 @@ private:
 
 class SimInput final : public Input {
 public:
-    SimInput(World& world, ProcessId process, std::shared_ptr<SimFileState> state, bool pipe)
-        : world_(world), process_(process), state_(std::move(state)), pipe_(pipe)
+    SimInput(SimDisk& disk, ProcessId process, std::shared_ptr<SimFileState> state, bool pipe)
+        : disk_(disk), process_(process), state_(std::move(state)), pipe_(pipe)
     {
     }
 
     Result<Chunk> read(std::uint64_t position, std::size_t lengthMax) override
     {
-        FS_TRY_STATUS(readFault(world_, process_, state_->path));
+        FS_TRY_STATUS(readFault(disk_, process_, state_->path));
         const std::uint64_t from = pipe_ ? passed_ : position;
         Chunk chunk{.data = cutOut(state_->content, from, lengthMax)};
         passed_ = from + chunk.data.size();
@@ -97,7 +100,7 @@ public:
     std::uint64_t size() override { return pipe_ ? 0 : state_->content.size(); }
 
 private:
-    World& world_;
+    SimDisk& disk_;
     ProcessId process_;
     std::shared_ptr<SimFileState> state_;
     bool pipe_;
@@ -109,55 +112,54 @@ private:
 Result<std::unique_ptr<File>> ProcessDisk::open(const std::string& path, OpenMode mode)
 {
     if (!world_.alive(process_)) return crashed("open " + path);
-    SimDisk& disk = world_.disk();
     const std::string name = SimDisk::normal(path);
-    if (disk.folderExists(name))
+    if (disk_.folderExists(name))
         return Error{Errc::kInvalid, "open " + path + ": it is a folder: name a file"};
-    auto state = disk.find(name);
-    if (!state && mode == OpenMode::kCreate && disk.folderExists(SimDisk::folderOf(name)))
-        state = disk.create(name);
+    auto state = disk_.find(name);
+    if (!state && mode == OpenMode::kCreate && disk_.folderExists(SimDisk::folderOf(name)))
+        state = disk_.create(name);
     if (!state) return absent("open " + path);
-    return std::unique_ptr<File>(
-        std::make_unique<SimFile>(world_, process_, std::move(state), mode != OpenMode::kRead));
+    return std::unique_ptr<File>(std::make_unique<SimFile>(
+        world_, disk_, process_, std::move(state), mode != OpenMode::kRead));
 }
 
 Result<std::unique_ptr<Input>> ProcessDisk::openInput(const std::string& path)
 {
     const std::string name = SimDisk::normal(path);
-    if (world_.disk().folderExists(name))
+    if (disk_.folderExists(name))
         return Error{Errc::kInvalid, "open " + path + ": it is a folder: name a file"};
-    auto state = world_.disk().find(name);
+    auto state = disk_.find(name);
     const bool pipe = name == "-";
     if (!state && pipe) state = std::make_shared<SimFileState>();
     if (!state) return absent("open " + path);
     return std::unique_ptr<Input>(
-        std::make_unique<SimInput>(world_, process_, std::move(state), pipe));
+        std::make_unique<SimInput>(disk_, process_, std::move(state), pipe));
 }
 
 Result<std::vector<std::string>> ProcessDisk::list(const std::string& directory)
 {
-    return world_.disk().list(SimDisk::normal(directory));
+    return disk_.list(SimDisk::normal(directory));
 }
 
 Status ProcessDisk::createDirectories(const std::string& directory)
 {
     if (!world_.alive(process_)) return crashed("create folder " + directory);
     const std::string name = SimDisk::normal(directory);
-    for (std::string folder = name; !world_.disk().folderExists(folder);
+    for (std::string folder = name; !disk_.folderExists(folder);
          folder = SimDisk::folderOf(folder)) {
-        if (!world_.disk().find(folder)) continue;
+        if (!disk_.find(folder)) continue;
         std::string message = "create folder " + directory + ": ";
         message += folder + " is a file: choose another name";
         return Error{Errc::kInvalid, std::move(message)};
     }
-    world_.disk().addFolders(name);
+    disk_.addFolders(name);
     return {};
 }
 
 Status ProcessDisk::remove(const std::string& path)
 {
     if (!world_.alive(process_)) return crashed("remove " + path);
-    world_.disk().remove(SimDisk::normal(path), process_);
+    disk_.remove(SimDisk::normal(path), process_);
     return {};
 }
 
@@ -165,14 +167,14 @@ Status ProcessDisk::writeWhole(const std::string& path, BytesView data)
 {
     if (!world_.alive(process_)) return crashed("write " + path);
     const std::string name = SimDisk::normal(path);
-    if (!world_.disk().folderExists(SimDisk::folderOf(name))) return absent("write " + path);
-    return world_.disk().replace(name, data);
+    if (!disk_.folderExists(SimDisk::folderOf(name))) return absent("write " + path);
+    return disk_.replace(name, data);
 }
 
 Result<Bytes> ProcessDisk::readWhole(const std::string& path)
 {
-    FS_TRY_STATUS(readFault(world_, process_, path));
-    auto bytes = world_.disk().fileBytes(path);
+    FS_TRY_STATUS(readFault(disk_, process_, path));
+    auto bytes = disk_.fileBytes(path);
     if (!bytes) return absent("read " + path);
     return std::move(*bytes);
 }
@@ -181,8 +183,8 @@ Status ProcessDisk::syncDirectory(const std::string& directory)
 {
     if (!world_.alive(process_)) return crashed("sync folder " + directory);
     const std::string name = SimDisk::normal(directory);
-    if (!world_.disk().folderExists(name)) return absent("sync folder " + directory);
-    world_.disk().syncFolder(name);
+    if (!disk_.folderExists(name)) return absent("sync folder " + directory);
+    disk_.syncFolder(name);
     return {};
 }
 
@@ -190,14 +192,14 @@ Result<std::shared_ptr<void>> ProcessDisk::lock(const std::string& path)
 {
     if (!world_.alive(process_)) return crashed("lock " + path);
     const std::string name = SimDisk::normal(path);
-    if (!world_.disk().folderExists(SimDisk::folderOf(name))) return absent("lock " + path);
-    return world_.disk().lock(name, process_);
+    if (!disk_.folderExists(SimDisk::folderOf(name))) return absent("lock " + path);
+    return disk_.lock(name, process_);
 }
 
 Result<std::uint64_t> ProcessDisk::freeBytes(const std::string& path)
 {
     static_cast<void>(path);
-    return world_.disk().freeBytes();
+    return disk_.freeBytes();
 }
 
 }  // namespace foreshard::sim

@@ -11,11 +11,15 @@
 
 namespace foreshard::sim {
 
+class SimDisk;
 class World;
 
 class ProcessDisk final : public Disk {
 public:
-    ProcessDisk(World& world, ProcessId process) : world_(world), process_(process) {}
+    ProcessDisk(World& world, SimDisk& disk, ProcessId process)
+        : world_(world), disk_(disk), process_(process)
+    {
+    }
 
     // kRead and kAppend want an existing file, kCreate makes it when it is absent.
     Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override;
@@ -32,6 +36,7 @@ public:
 
 private:
     World& world_;
+    SimDisk& disk_;
     ProcessId process_;
 };
 

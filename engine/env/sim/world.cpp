@@ -44,8 +44,12 @@ std::string stamp(Instant instant)
 
 }  // namespace
 
-World::Process::Process(World& world, ProcessId id, std::string name, std::uint64_t seed)
-    : label(std::move(name)), disk(world, id), network(world.network_, id), random(seed)
+World::Process::Process(World& world, ProcessId id, std::string name, std::uint64_t seed, Site at)
+    : label(std::move(name)),
+      site(at),
+      disk(world, *at.disk, id),
+      network(*at.network, id),
+      random(seed)
 {
 }
 
@@ -69,9 +73,13 @@ World::~World()
     for (Process& process : processes_)
         process.alive = false;
     network_.closeAll();
+    for (SimNetwork& network : networks_)
+        network.closeAll();
     const auto dropped = queue_.dropIf([](const Event&) { return true; });
     // A callback may own the very file that holds it.
     const auto appends = disk_.dropAppends(std::nullopt);
+    for (SimDisk& disk : disks_)
+        disk.dropAppends(std::nullopt);
     for (const auto& strand : strands_)
         std::exchange(strand->waiting_, {}).clear();
 }
@@ -84,10 +92,12 @@ WallMillis World::wallAt(Instant instant) const
     return kWallStart + passed.count() + wallJump_.count();
 }
 
-ProcessId World::startProcess(std::string name)
+ProcessId World::startProcess(std::string name, Site site)
 {
+    if (site.disk == nullptr) site.disk = &disk_;
+    if (site.network == nullptr) site.network = &network_;
     const ProcessId id{static_cast<std::uint32_t>(processes_.size())};
-    processes_.emplace_back(*this, id, std::move(name), seeds_.next());
+    processes_.emplace_back(*this, id, std::move(name), seeds_.next(), site);
     note("start " + process(id).label.name);
     return id;
 }
@@ -112,9 +122,10 @@ void World::crash(ProcessId id, Ending ending)
     for (const auto& strand : strands_)
         if (strand->process_ == id) waiting.push_back(std::exchange(strand->waiting_, {}));
     network_.processGone(id);
-    disk_.processGone(id, ending);
+    if (gone.site.network != &network_) gone.site.network->processGone(id);
+    gone.site.disk->processGone(id, ending);
     // A callback may own the very file that holds it.
-    const auto appends = disk_.dropAppends(id);
+    const auto appends = gone.site.disk->dropAppends(id);
 }
 
 void World::pause(ProcessId id, Nanos span)

@@ -41,6 +41,12 @@ struct WorldOptions {
     std::function<void(const SimStrand& strand, const Strand::Task& task)> runTask = {};
 };
 
+// The disk and the network of a process; null: those of the world.
+struct Site {
+    SimDisk* disk = nullptr;
+    SimNetwork* network = nullptr;
+};
+
 class World {
 public:
     // Not 0, which engine code may take for "never".
@@ -65,7 +71,14 @@ public:
     SimDisk& disk() { return disk_; }
     SimNetwork& network() { return network_; }
 
-    ProcessId startProcess(std::string name);
+    // Separate ones, for several machines. They live as long as the world.
+    SimDisk& addDisk() { return disks_.emplace_back(*this, seeds_.next(), disk_.faults()); }
+    SimNetwork& addNetwork()
+    {
+        return networks_.emplace_back(*this, seeds_.next(), NetworkFaults{});
+    }
+
+    ProcessId startProcess(std::string name, Site site = {});
     bool alive(ProcessId process) const;
     const Label& processLabel(ProcessId process) const;
     const std::string& processName(ProcessId process) const { return processLabel(process).name; }
@@ -111,8 +124,9 @@ private:
     friend class SimStrand;
 
     struct Process {
-        Process(World& world, ProcessId id, std::string name, std::uint64_t seed);
+        Process(World& world, ProcessId id, std::string name, std::uint64_t seed, Site at);
         Label label;
+        Site site;
         ProcessDisk disk;
         ProcessNetwork network;
         SimRandom random;
@@ -147,6 +161,8 @@ private:
     SimStrand* running_ = nullptr;
     SimDisk disk_;
     SimNetwork network_;
+    std::deque<SimDisk> disks_;
+    std::deque<SimNetwork> networks_;
     EventQueue queue_;
     std::deque<Process> processes_;
     std::vector<std::unique_ptr<SimStrand>> strands_;
