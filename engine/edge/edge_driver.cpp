@@ -10,6 +10,7 @@
 #include "engine/edge/replica_link.h"
 #include "engine/format/source_kinds.h"
 #include "engine/model/data_directory.h"
+#include "engine/sharding/route_changes.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/senders.h"
@@ -137,12 +138,11 @@ void EdgeDriver::sayDrained()
 
 void EdgeDriver::onRoutes(const RouteTable& routes)
 {
-    if (routes.version <= routeVersion_) return;
-    if (const Status status = ingest_->assign(routes); !status.ok())
+    if (!applyRoutes(routes, routes_)) return;
+    if (const Status status = ingest_->assign(routes_); !status.ok())
         return fail(status.error().during("take over shard map " + std::to_string(routes.version)));
-    routeVersion_ = routes.version;
-    pace_ = slowPace(routes.shards.size());
-    delivery_->assign(routes);
+    pace_ = slowPace(routes_.shards.size());
+    delivery_->assign(routes_);
 }
 
 void EdgeDriver::tick()
@@ -168,7 +168,7 @@ void EdgeDriver::watchFiles()
 void EdgeDriver::sendReport(Instant now)
 {
     EdgeReport report;
-    report.routeVersion = routeVersion_;
+    report.routeVersion = routes_.version;
     report.tick = ++tick_;
     report.source = ingest_->report();
     if (replica_) replica_->describe(report.source);
@@ -197,7 +197,7 @@ void EdgeDriver::sendReport(Instant now)
 
 bool EdgeDriver::drained() const
 {
-    return ingest_->finished() && boxes_->atRest() && routeVersion_ != 0
+    return ingest_->finished() && boxes_->atRest() && routes_.version != 0
            && delivery_->allConfirmed();
 }
 

@@ -67,7 +67,7 @@ private:
     std::unique_ptr<Intake> intake_;        // from start() on, when producers push the records
     std::unique_ptr<Ingest> ingest_;        // from start() on
     std::optional<Delivery> delivery_;      // from start() on
-    LogIndex routeVersion_ = 0;
+    RouteTable routes_;
     std::uint64_t tick_ = 0;
     Instant lastTick_;
     std::uint32_t pace_ = 1;    // see slowPace()

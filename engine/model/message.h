@@ -43,11 +43,14 @@ struct Applied : Tenure {
     std::int64_t wakeMs = kNeverMs;  // the earliest stream time that a key waits for, behind n
     FrameNo outputN = 0;             // the newest frame up to n that had outputs for the edge
 };
-// control -> edge: the whole table; an older version never replaces a newer one.
+// control -> edge: the table or its changes (route_changes.h).
+// An older version never replaces a newer one.
 struct RouteTable {
     LogIndex version = 0;
     RoutingMode routing = RoutingMode::kKeyed;
     std::vector<ShardAssignment> shards;
+    LogIndex base = 0;  // not 0: only the shards that changed or were removed after this version
+    std::vector<ShardId> removed = {};
 };
 // control -> edge: recovery needs nothing up to and including n any more, and the newest checkpoint
 // contains everything up to and including savedN.

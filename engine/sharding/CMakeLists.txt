@@ -1,3 +1,3 @@
 # Pure: which shard a record belongs to.
-fs_add_module(engine_sharding SOURCES sharder.cpp
+fs_add_module(engine_sharding SOURCES route_changes.cpp sharder.cpp
     DEPENDS fs_engine_model)

@@ -42,6 +42,8 @@ FS_MESSAGE(RouteTable)
     FS_FIELD(version, Version);
     FS_FIELD(routing, Routing);
     FS_FIELD(shards, Shards);
+    FS_FIELD(base, Base);
+    FS_FIELD(removed, Removed);
 }
 
 FS_MESSAGE(Truncate)

@@ -418,6 +418,8 @@ struct RouteTable {
   version @0 :UInt64;
   routing @1 :UInt8;
   shards @2 :List(ShardAssignment);
+  base @3 :UInt64;
+  removed @4 :List(UInt32);
 }
 
 struct Truncate {
