@@ -19,18 +19,23 @@ namespace {
 // Programs of format 2 ignore the format stamp and Roster::dataFormat, but refuse to start with a
 // roster file of this envelope type. Its payload is that of WireType::kRoster.
 constexpr std::uint16_t kGuardedRosterType = 141;
+// The same for programs that cannot run partitions.
+constexpr std::uint16_t kPartitionedRosterType = 142;
 
 Bytes encodeRosterFile(const Roster& roster)
 {
     Bytes plain = encodeRoster(roster);
     if (roster.dataFormat < kColumnFormat) return plain;
-    return seal(kGuardedRosterType, openEnvelope(plain).value().payload);
+    return seal(roster.partitions == 0 ? kGuardedRosterType : kPartitionedRosterType,
+                openEnvelope(plain).value().payload);
 }
 
 Result<Roster> decodeRosterFile(BytesView file)
 {
     const Result<EnvelopeView> envelope = openEnvelope(file);
-    if (!envelope.ok() || envelope->type != kGuardedRosterType) return decodeRoster(file);
+    if (!envelope.ok()
+        || (envelope->type != kGuardedRosterType && envelope->type != kPartitionedRosterType))
+        return decodeRoster(file);
     return decodeRoster(seal(static_cast<std::uint16_t>(WireType::kRoster), envelope->payload));
 }
 

@@ -203,7 +203,7 @@ void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
         if (!key || lead_) return;
         // A token names the edges that there were when it was made; another may lead by now.
         for (const Machine& other : table_.roster().machines) {
-            if (other.is(MachineRole::kEdge) && other.key != options_.self.key)
+            if (mayLead(table_.roster(), other) && other.key != options_.self.key)
                 say(dialedName(other), Carried{from, kRoster, {}, bytes});
         }
         return;
@@ -226,8 +226,8 @@ void MachineDoor::take(const Machine& sender, const std::string& from, MachineBo
                        return true;
                    },
                    [&](const Welcome& welcome) {
-                       const bool may = sender.is(welcome.term == 0 ? MachineRole::kControl
-                                                                    : MachineRole::kEdge);
+                       const bool may = welcome.term == 0 ? sender.is(MachineRole::kControl)
+                                                          : mayLead(table_.roster(), sender);
                        if (may) onWelcome(sender, welcome);
                        return may;
                    },
@@ -323,11 +323,13 @@ bool MachineDoor::onCarried(const Machine& sender, Carried carried)
     if (carried.from == kPredictor) {
         return sender.is(MachineRole::kPredictor) && (!lead_ || deliver(kPredictor, "control"));
     }
+    if (carried.to == kCoordinator) return deliver(kAgent + sender.name, kCoordinator);
     // The rest is a leader's. One that has been deposed may not know yet.
-    if (!sender.is(MachineRole::kEdge)) return false;
+    if (!mayLead(table_.roster(), sender)) return false;
     if (sender.key != leader_.key && carried.from != kRoster) return true;
     if (carried.to.starts_with(kNode))
         return carried.life != hello_.life || deliver(carried.from, mailboxOf(carried.life));
+    if (carried.from == kCoordinator) return deliver(kCoordinator, kAgent);
     if (carried.to == kPredictor) return deliver("control", kPredictor);
     return isOutsider(carried.to) && deliver(carried.from, carried.to);
 }
@@ -396,7 +398,7 @@ bool MachineDoor::fromClient(const Machine& sender, Carried carried)
 void MachineDoor::send(const std::string& from, const std::string& to, SharedBytes message)
 {
     const bool elsewhere = to.starts_with(kNode) || to.starts_with(kRaft) || to.starts_with(kVia)
-                           || to.starts_with(kAt)
+                           || to.starts_with(kAt) || to == kCoordinator || from == kCoordinator
                            || (predictorElsewhere_ && (to == kPredictor || from == kPredictor));
     if (!elsewhere) return env_.network.send(from, to, std::move(message));
     env_.strand.post(
@@ -409,7 +411,8 @@ void MachineDoor::carry(Carried carried)
 {
     const Roster& roster = table_.roster();
     if (carried.to.starts_with(kNode)) return toNode(std::move(carried));
-    if (carried.from == kPredictor) return toLeader(std::move(carried));
+    if (carried.from == kPredictor || carried.to == kCoordinator)
+        return toLeader(std::move(carried));
     if (carried.to.starts_with(kRaft)) {
         const MemberId id{numberBehind(kRaft, carried.to)};
         const auto member = std::ranges::find_if(roster.machines, [id](const Machine& one) {
@@ -421,6 +424,8 @@ void MachineDoor::carry(Carried carried)
     const Machine* machine = nullptr;
     if (carried.to == kPredictor) {
         machine = table_.living(MachineRole::kPredictor, env_.strand.now());
+    } else if (carried.to.starts_with(kAgent)) {
+        machine = machineNamed(roster, carried.to.substr(std::string_view(kAgent).size()));
     } else {
         const bool keyed = carried.to.starts_with(kVia);
         const std::string rest = carried.to.substr(keyed ? kVia.size() : kAt.size());

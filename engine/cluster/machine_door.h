@@ -29,6 +29,9 @@ inline constexpr char kClientsDoor[] = "door/clients";
 inline constexpr char kProducersDoor[] = "door/producers";
 // Where a node sends a sentence on why it cannot use the repository.
 inline constexpr char kTroubleDoor[] = "trouble";
+// In a partitioned cluster. The coordinator addresses an agent as kAgent plus the machine's name.
+inline constexpr char kCoordinator[] = "coordinator";
+inline constexpr char kAgent[] = "agent/";
 
 class MachineDoor final : public Network {
 public:
@@ -82,6 +85,7 @@ public:
 
     Status start();
     void lead(Lead lead) { lead_ = std::move(lead); }
+    void resign() { lead_.reset(); }
     void adopt(const Roster& roster);
     void answer(const std::string& to, RosterAnswered answered);
     // Asks the leader to drain this machine's node. `done` is called once, with false if no leader

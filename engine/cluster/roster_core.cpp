@@ -86,10 +86,18 @@ Status checkRoom(const Roster& roster, const Machine& machine)
     return {};
 }
 
+// Every machine that runs workers is a node, so that `drain` and `cordon` can name it.
+MachineRoles grantedRoles(const Roster& roster, const Machine& machine)
+{
+    const bool runsWorkers = roster.partitions != 0 && machine.is(MachineRole::kEdge);
+    return machine.roles | (runsWorkers ? bitOf(MachineRole::kNode) : 0);
+}
+
 Status add(Roster& roster, Machine machine)
 {
     FS_TRY_STATUS(checkAlone(machine));
     FS_TRY_STATUS(checkRoom(roster, machine));
+    machine.roles = grantedRoles(roster, machine);
     machine.member = MemberId{machine.is(MachineRole::kControl) ? roster.nextMember++ : 0};
     machine.node = {};
     while (machine.is(MachineRole::kNode) && machineOfNode(roster, machine.node) != nullptr)
@@ -117,7 +125,8 @@ Status join(Roster& roster, const std::string& asker, const Machine& machine, Wa
                      "this key belongs to a token: use a new --data for the machine"};
     const Machine* known = machineWithKey(roster, machine.key);
     if (known == nullptr) return add(roster, machine);
-    if (known->name == machine.name && known->roles == machine.roles) return {};  // said again
+    if (known->name == machine.name && known->roles == grantedRoles(roster, machine))
+        return {};  // said again
     return Error{Errc::kBusy, "this key belongs to " + known->name + ": use a new --data"};
 }
 
@@ -226,6 +235,11 @@ std::size_t countOf(const Roster& roster, MachineRole role)
         roster.machines, [role](const Machine& one) { return one.is(role); }));
 }
 
+bool mayLead(const Roster& roster, const Machine& machine)
+{
+    return machine.is(roster.partitions == 0 ? MachineRole::kEdge : MachineRole::kControl);
+}
+
 Result<Roster> founded(Roster blank, Machine first)
 {
     if (!first.is(MachineRole::kEdge))
@@ -255,7 +269,13 @@ Result<Roster> changed(Roster roster, const std::string& asker, const RosterWish
 Roster seenBy(Roster roster, const Machine* machine)
 {
     if (machine != nullptr && machine->is(MachineRole::kControl)) return roster;
+    if (machine != nullptr && machine->is(MachineRole::kNode) && roster.partitions != 0) {
+        roster.invitations.clear();
+        roster.etcd.clear();
+        return roster;  // workers read the source and write to the sink
+    }
     Roster seen;
+    seen.partitions = roster.partitions;
     seen.cluster = roster.cluster;
     seen.version = roster.version;
     seen.dataFormat = roster.dataFormat;

@@ -24,6 +24,8 @@ const Machine* machineNamed(const Roster& roster, std::string_view name);
 const Machine* machineWithKey(const Roster& roster, std::string_view key);
 const Machine* machineOfNode(const Roster& roster, NodeId node);
 std::size_t countOf(const Roster& roster, MachineRole role);
+// An edge; in a partitioned cluster, any control machine.
+bool mayLead(const Roster& roster, const Machine& machine);
 
 // A roster with `first` as its one machine; the rest is taken from `blank`.
 Result<Roster> founded(Roster blank, Machine first);

@@ -65,7 +65,7 @@ void RosterKeeper::tick()
     strand_.postAfter(kTick, lifetime_.guard([this] { tick(); }));
     readLog();
     if (!leads_ || proposing_) return;
-    if (!options_.self.is(MachineRole::kEdge)) {
+    if (!mayLead(options_.roster, options_.self)) {
         handOver();
         return;
     }
@@ -150,7 +150,7 @@ void RosterKeeper::propose(const Roster& roster, std::function<void()> done)
 
 void RosterKeeper::ask(const std::string& from, const std::string& key, const RosterAsked& asked)
 {
-    if (!isReady() || proposing_ || !options_.self.is(MachineRole::kEdge)) return;
+    if (!isReady() || proposing_ || !mayLead(*logged_, options_.self)) return;
     const std::string who = whoHas(*logged_, key);
     const Result<Roster> next =
         changed(withoutPredecessor(asked.wish), key, asked.wish, strand_.wallNow());
@@ -163,6 +163,10 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
     if (joins != nullptr) {
         const Status reads = checkReadsFormat(*logged_, joins->machine.name, asked.dataFormat);
         if (!reads.ok()) return answer(from, {asked.id, reads.error(), {}});
+        const Error tooOld{Errc::kUnsupported,
+                           "this program cannot run partitions: upgrade foreshard on this machine"};
+        if (logged_->partitions != 0 && !asked.supportsPartitions)
+            return answer(from, {asked.id, tooOld, {}});
     }
     const Machine* reader = machineWithKey(*next, joins != nullptr ? joins->machine.key : key);
     const RosterAnswered answered{asked.id, {}, seenBy(*next, reader)};
@@ -259,7 +263,7 @@ bool RosterKeeper::handOver()
     for (const MachineSnapshot& seen : inTurn) {
         const Machine* machine = machineNamed(*logged_, seen.name);
         if (!isHeard(seen) || machine == nullptr || machine->key == options_.self.key) continue;
-        if (!machine->is(MachineRole::kEdge)) continue;
+        if (!mayLead(*logged_, *machine)) continue;
         if (options_.raft == nullptr) options_.resign();
         if (options_.raft == nullptr || options_.raft->handOver(machine->member).ok()) return true;
     }

@@ -15,7 +15,7 @@ Status checkSuccession(const Roster& roster, const std::vector<MachineSnapshot>&
         const bool reachable = seen.lastHeardMs >= 0 && seen.lastHeardMs <= kMachineSilentAfterMs;
         if (machine == nullptr || !reachable || seen.leads || seen.leaving) continue;
         if (machine->is(MachineRole::kControl)) ++voters;
-        if (machine->is(MachineRole::kEdge) && (!member || *member == machine->member.value))
+        if (mayLead(roster, *machine) && (!member || *member == machine->member.value))
             found = true;
     }
     if (!found)

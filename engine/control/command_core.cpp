@@ -70,6 +70,9 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
             [&](const RemoveMachineCommand&) {
                 answered(needsRunning(life_, "remove a machine", "cluster"));
             },
+            [&](const MovePartitionCommand&) {
+                answered(needsRunning(life_, "move a partition", "partitioned cluster"));
+            },
             [&](const BalanceCommand& m) { balance(from, command, m.mode, effects); },
             [&](const auto&) { plan(now, from, command, effects); },
         },

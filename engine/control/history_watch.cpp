@@ -49,6 +49,9 @@ std::string membershipText(const CommandBody& body)
         return "transfer leadership to member " + std::to_string(m->member);
     if (const auto* m = std::get_if<RemoveMachineCommand>(&body))
         return "remove machine " + printable(m->name.substr(0, kNameBytesKept));
+    if (const auto* m = std::get_if<MovePartitionCommand>(&body))
+        return "move " + partitionName(m->partition) + (m->machine.empty() ? "" : " to ")
+               + printable(m->machine.substr(0, kNameBytesKept));
     return std::holds_alternative<InviteMachineCommand>(body) ? "create a join token" : "";
 }
 

@@ -57,6 +57,11 @@ std::optional<Message> MessageGate::admit(Instant now, const std::string& from,
     auto* const command = std::get_if<Command>(&*decoded);
     if (command == nullptr) return std::move(decoded).value();
     if (!authorize(now, from, *command, effects)) return std::nullopt;
+    if (command->partition != kNoPartition) {
+        const Error error{Errc::kInvalid, "this engine has no partitions: omit --partition"};
+        effects.send(from, foreshard::refused(view_.assignment, *command, error));
+        return std::nullopt;
+    }
     if (command->protocol == kProtocol || onlyAsks(*command)) return std::move(decoded).value();
     // It may mean something that this engine would miss, or miss something of what it does.
     const Error skew{Errc::kReadOnly, skewText({.client = command->protocol})};

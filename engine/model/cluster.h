@@ -70,6 +70,7 @@ struct Roster {
     Bytes sinkSecret;         // by which a sink in another process knows every edge
     // The format in which the cluster writes frames. It never falls; 0 stands for format 2.
     std::uint32_t dataFormat = 0;
+    std::uint32_t partitions = 0;  // fixed; 0: a single-reader cluster
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 
@@ -145,6 +146,7 @@ struct RosterAsked {
     std::uint64_t id = 0;
     RosterWish wish;
     std::uint32_t dataFormat = 0;  // of the asking program, as in Hello
+    bool supportsPartitions = true;  // decodes as false from older programs
 };
 struct RosterAnswered {
     std::uint64_t id = 0;

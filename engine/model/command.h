@@ -11,6 +11,7 @@
 #include "engine/model/protocol.h"
 #include "engine/model/savepoint.h"
 #include "engine/model/scaling/autoscale.h"
+#include "engine/model/scaling/partition_snapshot.h"
 
 #include <cstdint>
 #include <string>
@@ -162,7 +163,7 @@ using CommandBody =
                  PlanCommand, FollowCommand, BalanceCommand, DecideCommand, StandbyCommand,
                  AutoscaleCommand, ExpectCommand, SeedLoadCommand, LoadHistoryCommand,
                  HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand,
-                 TailCommand, SavepointCommand>;
+                 TailCommand, SavepointCommand, MovePartitionCommand>;
 
 struct Command {
     std::uint64_t id = 0;  // of the sender; answers carry it back
@@ -171,6 +172,8 @@ struct Command {
     std::string actor = "operator";
     CommandBody body;
     std::uint32_t protocol = kProtocol;  // of the sender: with another one it may only ask
+    // Set: the coordinator relays the command to the engine of this partition.
+    std::uint32_t partition = kNoPartition;
 };
 
 // Where one record (or the records of one key) may be or is.

@@ -19,6 +19,7 @@
 #include "engine/model/record.h"
 #include "engine/model/savepoint.h"
 #include "engine/model/scaling/autoscale.h"
+#include "engine/model/scaling/partition_snapshot.h"
 #include "engine/model/source_snapshot.h"
 #include "engine/model/stage_snapshot.h"
 
@@ -279,6 +280,8 @@ struct ClusterSnapshot {
     std::vector<SavepointSnapshot> savepoints = {};  // oldest first
     bool listsRestorable = false;  // false: an older engine, which has no savepoints either
     std::vector<StageSnapshot> stages = {};  // empty: the job is not a pipeline
+    std::vector<PartitionSnapshot> partitions = {};  // not empty: a whole partitioned cluster
+    std::uint32_t partition = kNoPartition;          // set: the engine of this partition
 };
 
 }  // namespace foreshard

@@ -61,6 +61,7 @@ enum class WireType : std::uint16_t {
     kCapacityReply = 84,
     kRaftMessage = 90,
     kMachineMessage = 91,
+    kPartitionMessage = 95,
     // Disk records.
     kFrame = 100,
     kAssignmentEntry = 101,
@@ -80,6 +81,7 @@ enum class WireType : std::uint16_t {
     kRaftEntry = 131,
     kRaftBase = 132,
     kRoster = 140,
+    kPartitionTable = 145,
     // Payloads that another folder packs itself; 200 to 299 are kept for them.
     kSegmentIndex = 200,   // engine/correlation/FORMAT.md
     kSegmentHeader = 201,  // engine/journal/FORMAT.md

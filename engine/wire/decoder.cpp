@@ -5,6 +5,7 @@
 #include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_reader.h"
+#include "engine/wire/partition_codec.h"
 
 #include <capnp/message.h>
 #include <capnp/serialize.h>
@@ -243,6 +244,16 @@ Result<RaftVote> decodeRaftVote(BytesView envelope) { return decodeAs<RaftVote>(
 Result<RaftEntry> decodeRaftEntry(BytesView envelope) { return decodeAs<RaftEntry>(envelope); }
 
 Result<RaftBase> decodeRaftBase(BytesView envelope) { return decodeAs<RaftBase>(envelope); }
+
+Result<PartitionTable> decodePartitionTable(BytesView envelope)
+{
+    return decodeAs<PartitionTable>(envelope);
+}
+
+Result<PartitionMessage> decodePartitionMessage(BytesView envelope)
+{
+    return decodeAs<PartitionMessage>(envelope);
+}
 
 Result<Roster> decodeRoster(BytesView envelope) { return decodeAs<Roster>(envelope); }
 

@@ -40,6 +40,7 @@ FS_MESSAGE(Roster)
     FS_DETAIL(localAck, LocalAck);
     FS_DETAIL(sinkSecret, SinkSecret);
     FS_DETAIL(dataFormat, DataFormat);
+    FS_DETAIL(partitions, Partitions);
 }
 
 FS_DESCRIBE(NodeLife)
@@ -139,6 +140,7 @@ FS_DESCRIBE(RosterAsked)
     FS_DETAIL(id, Id);
     FS_DETAIL(wish, Wish);
     FS_DETAIL(dataFormat, DataFormat);
+    FS_DETAIL(supportsPartitions, SupportsPartitions);
 }
 
 FS_DESCRIBE(RosterAnswered)

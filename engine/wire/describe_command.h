@@ -3,6 +3,7 @@
 #include "engine/model/command.h"
 #include "engine/wire/describe_capacity.h"
 #include "engine/wire/describe_model.h"
+#include "engine/wire/describe_partition.h"
 
 namespace foreshard {
 
@@ -148,6 +149,7 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(RemoveMachineCommand, RemoveMachine, one);
     FS_CHOICE(TailCommand, Tail, one);
     FS_CHOICE(SavepointCommand, Savepoint, one);
+    FS_CHOICE(MovePartitionCommand, MovePartition, one);
 }
 
 FS_MESSAGE(Command)
@@ -158,6 +160,7 @@ FS_MESSAGE(Command)
     FS_DETAIL(actor, Actor);
     FS_FIELD(body, Body);
     FS_DETAIL(protocol, Protocol);
+    FS_DETAIL(partition, Partition);
 }
 
 FS_DESCRIBE(LocateHit)

@@ -3,6 +3,7 @@
 #include "engine/model/snapshot_change.h"
 #include "engine/wire/describe_capacity.h"
 #include "engine/wire/describe_model.h"
+#include "engine/wire/describe_partition.h"
 #include "engine/wire/describe_raft_status.h"
 #include "engine/wire/describe_source.h"
 #include "engine/wire/describe_stage.h"
@@ -265,6 +266,8 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(savepoints, Savepoints);
     FS_DETAIL(listsRestorable, ListsRestorable);
     FS_DETAIL(stages, Stages);
+    FS_DETAIL(partitions, Partitions);
+    FS_DETAIL(partition, Partition);
 }
 
 FS_DESCRIBE(ListChange)

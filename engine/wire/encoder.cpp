@@ -6,6 +6,7 @@
 #include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/field_writer.h"
+#include "engine/wire/partition_codec.h"
 
 #include <capnp/message.h>
 #include <capnp/serialize.h>
@@ -111,6 +112,10 @@ Bytes encodeRaftVote(const RaftVote& vote) { return encodeAs(vote); }
 Bytes encodeRaftEntry(const RaftEntry& entry) { return encodeAs(entry); }
 
 Bytes encodeRaftBase(const RaftBase& base) { return encodeAs(base); }
+
+Bytes encodePartitionTable(const PartitionTable& table) { return encodeAs(table); }
+
+Bytes encodePartitionMessage(const PartitionMessage& message) { return encodeAs(message); }
 
 Bytes encodeRoster(const Roster& roster) { return encodeAs(roster); }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Private to engine/wire: what FieldWriter and FieldReader share.
 #include "engine/wire/describe_cluster.h"
+#include "engine/wire/describe_coordinator.h"
 #include "engine/wire/describe_message.h"
 #include "engine/wire/describe_raft.h"
 #include "engine/wire/foreshard.capnp.h"

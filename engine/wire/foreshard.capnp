@@ -359,8 +359,10 @@ struct Command {
     removeMachine @37 :RemoveMachineCommand;
     tail @38 :Void;
     savepoint @39 :SavepointCommand;
+    movePartition @40 :MovePartitionCommand;
   }
   protocol @29 :UInt32 = 1;
+  partition @41 :UInt32 = 4294967295;
 }
 
 struct HistoryCommand {
@@ -1439,6 +1441,8 @@ struct ClusterSnapshot {
   savepoints @46 :List(SavepointSnapshot);
   listsRestorable @47 :Bool;
   stages @48 :List(StageSnapshot);
+  partitions @49 :List(PartitionSnapshot);
+  partition @50 :UInt32 = 4294967295;
 }
 
 # model/snapshot_change.h
@@ -1668,6 +1672,7 @@ struct Roster {
   localAck @9 :Bool;
   sinkSecret @10 :Data;
   dataFormat @11 :UInt32;
+  partitions @12 :UInt32;
 }
 
 struct NodeLife {
@@ -1754,6 +1759,7 @@ struct RosterAsked {
     settings @4 :Data;
   }
   dataFormat @5 :UInt32;
+  supportsPartitions @6 :Bool;
 }
 
 struct RosterAnswered {
@@ -1761,6 +1767,97 @@ struct RosterAnswered {
   failure @1 :Text;
   failureCode @2 :UInt8;
   roster @3 :Roster;
+}
+
+struct PartitionSnapshot {
+  id @0 :UInt32;
+  owner @1 :Text;
+  target @2 :Text;
+  epoch @3 :UInt64;
+  state @4 :UInt8;
+  inputs @5 :Text;
+  inputCount @6 :UInt64;
+  recordsPerSecond @7 :Float64;
+  lagRecords @8 :UInt64;
+  lagMs @9 :Int64;
+  p99Micros @10 :Int64;
+  load @11 :Int32;
+  forecast @12 :Int32;
+  shards @13 :UInt32;
+  stateBytes @14 :UInt64;
+  recordsApplied @15 :UInt64;
+  restores @16 :UInt64;
+  restarts @17 :UInt32;
+  uptimeSeconds @18 :Float64;
+  problem @19 :Text;
+}
+
+struct MovePartitionCommand {
+  partition @0 :UInt32;
+  machine @1 :Text;
+}
+
+struct PartitionAssignment {
+  partition @0 :UInt32;
+  owner @1 :Text;
+  target @2 :Text;
+  epoch @3 :UInt64;
+  version @4 :UInt64;
+}
+
+struct PartitionTable {
+  version @0 :UInt64;
+  rows @1 :List(PartitionAssignment);
+  cordoned @2 :List(Text);
+  draining @3 :List(Text);
+  filled @4 :List(Text);
+  balance @5 :UInt8;
+  moves @6 :UInt64;
+  failovers @7 :UInt64;
+}
+
+struct WorkerReport {
+  partition @0 :UInt32;
+  epoch @1 :UInt64;
+  alive @2 :Bool;
+  restarts @3 :UInt32;
+  failures @4 :UInt32;
+  problem @5 :Text;
+  fencedBy @6 :UInt64;
+  summary @7 :List(ClusterSnapshot);
+}
+
+struct AgentReport {
+  process @0 :UInt64;
+  seq @1 :UInt64;
+  term @2 :UInt64;
+  version @3 :UInt64;
+  leaving @4 :Bool;
+  ended @5 :Bool;
+  workers @6 :List(WorkerReport);
+}
+
+struct TableUpdate {
+  process @0 :UInt64;
+  term @1 :UInt64;
+  base @2 :UInt64;
+  version @3 :UInt64;
+  rows @4 :List(PartitionAssignment);
+  dismissed @5 :Bool;
+}
+
+struct Relayed {
+  partition @0 :UInt32;
+  client @1 :Text;
+  message @2 :Data;
+}
+
+struct PartitionMessage {
+  body :union {
+    report @0 :AgentReport;
+    update @1 :TableUpdate;
+    relayed @2 :Relayed;
+  }
 }
 
 struct MachineMessage {
