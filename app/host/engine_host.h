@@ -29,6 +29,7 @@
 namespace foreshard {
 
 class SinkDriver;
+struct PartitionHooks;
 
 struct EngineHostOptions {
     ControlOptions control;  // `dataDirectory` here serves all parts
@@ -60,6 +61,7 @@ struct EngineHostOptions {
     std::string listenEndpoint;               // for `ctl` and consoles; empty: none
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
     std::optional<MachineDoors> machine;      // none: the engine is this process
+    const PartitionHooks* partition = nullptr;  // set: the engine runs one partition
 };
 
 inline SinkSettings sinkSettingsOf(const EngineHostOptions& options)

@@ -4,13 +4,11 @@
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
 #include "engine/cluster/format_policy.h"
-#include "engine/consensus/role_text.h"
 #include "engine/directory/data_format.h"
 #include "engine/directory/repository_binding.h"
 #include "engine/directory/sink_binding.h"
 #include "engine/directory/source_binding.h"
 #include "engine/env/real/crash_handler.h"
-#include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
 #include "engine/format/source_kinds.h"
 
@@ -21,8 +19,6 @@
 namespace foreshard {
 namespace {
 
-// Leaves room below a second, in which a lost machine is to be noticed.
-constexpr Nanos kElectionTimeout = 600ms;
 constexpr Nanos kControlReady = 150ms;
 constexpr Nanos kSayAgain = 10s;
 constexpr std::size_t kRefusalsKept = 256;
@@ -39,53 +35,6 @@ constexpr char kGivesWay[] =
     "machine: no leader yet: waiting up to 30 s for the previous leader, which may have records "
     "that JetStream has lost";
 
-PeerBounds machineBounds()
-{
-    PeerBounds bounds;
-    bounds.roles = {PeerRole::kNode, PeerRole::kControl, PeerRole::kEdge, PeerRole::kJoiner};
-    bounds.waitingBytesOfAll = 4 * bounds.waitingBytesOfOne;
-    return bounds;
-}
-
-// The roster may have a host's name, or an address that is translated on the way.
-std::string bindAddress(const std::string& given, const std::string& address)
-{
-    if (!given.empty()) return given;
-    const std::size_t colon = address.rfind(':');
-    const bool digits = address.starts_with('[') || address.starts_with("localhost:")
-                        || address.find_first_not_of("0123456789.") == colon;
-    return digits ? address : "0.0.0.0" + address.substr(colon);
-}
-
-Status checkListen(const MachineOptions& options, const Machine& self)
-{
-    if (!options.listen.empty() && !self.is(MachineRole::kControl))
-        return Error{Errc::kInvalid,
-                     "--listen: only machines with the role control forward remote commands: "
-                     "remove the flag on this machine"};
-    return {};
-}
-
-Status listenAsMachine(ZmqNetwork& wires, const MachineOptions& options, const Machine& self)
-{
-    const MachineFolder& folder = options.folder;
-    FS_TRY_STATUS(wires.listen(folder.localEndpoint(), kClientsDoor, outsiderBounds()));
-    FS_TRY_STATUS(noteInLock(DataDirectory(folder.path).lock(), folder.localEndpoint()));
-    if (!self.is(MachineRole::kControl)) return {};
-    FS_TRY_STATUS(wires.listen("tcp://" + bindAddress(options.bind, self.address), kMachinesDoor,
-                               machineBounds()));
-    if (options.listen.empty()) return {};
-    return wires.listen(options.listen, kClientsDoor, outsiderBounds());
-}
-
-bool waitUntil(Nanos patience, const std::function<bool()>& isSo)
-{
-    constexpr Nanos kLookAgain = 10ms;
-    for (Nanos left = patience; left > Nanos{0} && !isSo(); left -= kLookAgain)
-        std::this_thread::sleep_for(kLookAgain);
-    return isSo();
-}
-
 // Only its owner can cast suspicion on the records of a shard.
 void keepOwn(std::vector<OperatorMark>& marks, NodeId node, const AssignmentState& assignment)
 {
@@ -93,14 +42,6 @@ void keepOwn(std::vector<OperatorMark>& marks, NodeId node, const AssignmentStat
         const auto owner = assignment.shards.find(mark.place.shard);
         return owner == assignment.shards.end() || owner->second.node != node;
     });
-}
-
-Error votesGone(const DataDirectory& data)
-{
-    return {Errc::kCorrupt, data.replication()
-                                + " is missing, along with this machine's Raft votes: remove "
-                                  "the machine with `foreshard cluster leave`, and join again "
-                                  "with an empty --data"};
 }
 
 // Their disks may have the only checkpoints that are left, and a late node loses its shards.
@@ -194,7 +135,7 @@ Status MachineHost::open()
     FS_TRY_STATUS(listenAsMachine(*wires_, options_, self));
     if (edge_) FS_TRY_STATUS(openEdge());
     if (member_) FS_TRY_STATUS(openMember());
-    FS_TRY_STATUS(follow(now_.roster));
+    FS_TRY_STATUS(takeNews());
     if (self.is(MachineRole::kPredictor)) openPredictor();
     options_.log(LogLevel::kInfo, "machine: " + self.name + " has roles " + rolesText(self.roles));
     return {};
@@ -203,10 +144,7 @@ Status MachineHost::open()
 Status MachineHost::openDoor()
 {
     MachineDoor::Heard heard;
-    heard.roster = [this](const Roster& roster) {
-        const std::lock_guard lock(mutex_);
-        news_.roster = roster;
-    };
+    heard.roster = [this](const Roster& roster) { follower_.offer(roster); };
     heard.beginNode = [this](NodeLife life, const NodeJob& job) {
         node_->begin(*door_, life, job);
     };
@@ -228,7 +166,10 @@ Status MachineHost::openDoor()
         options_.log(LogLevel::kWarning, kNoLeader);
         if (options_.elastic && !stopping_) CrashHandler::startAnew();  // joins again
     };
-    if (edge_) heard.led = [this] { edge_->outage.leaderHeard(doorStrand_.now()); };
+    heard.led = [this] {
+        if (edge_) edge_->outage.leaderHeard(doorStrand_.now());
+        if (options_.metrics != nullptr) options_.metrics->leaderHeard();
+    };
     MachineDoor::Options options{now_.self, now_.roster, programVersion(), options_.protocol};
     if (node_) options.marks = node_->marks();
     doorEnv_.emplace(Env{doorStrand_, *disk_, *wires_, random_});
@@ -264,7 +205,9 @@ Status MachineHost::openMember()
 {
     member_->env.emplace(Env{member_->strand, *disk_, *door_, random_});
     return EngineHost::runOn(*member_->env, [this]() -> Status {
-        FS_TRY_STATUS(openLog());
+        FS_TRY_STATUS(member_->open(
+            *member_->env, options_, now_, [this](bool leads) { onLead(leads); },
+            [this](const Error& error) { follower_.fail(error); }));
         RosterKeeper::Options keeper{now_.self, now_.roster};
         keeper.raft = member_->raft ? &member_->raft->raft() : nullptr;
         keeper.resign = [this] { member_->etcd->resign(); };
@@ -284,40 +227,6 @@ Status MachineHost::openMember()
     });
 }
 
-Status MachineHost::openLog()
-{
-    const MachineFolder& folder = options_.folder;
-    const DataDirectory data = folder.path;
-    const Roster& roster = now_.roster;
-    FS_TRY(const RunWords words, options_.readSettings(roster.settings));
-    const auto leads = [this](bool now) { onLead(now); };
-    const auto failed = [this](const Error& error) { fail(error); };
-    if (!roster.etcd.empty()) {
-        FS_TRY(member_->etcd,
-               EtcdMember::open(*member_->env, {data, roster.etcd, roster.cluster, now_.self.member,
-                                                edge_ != nullptr, words.keepCheckpoints, leads,
-                                                failed, options_.log}));
-        member_->log = member_->etcd.get();
-        return {};
-    }
-    const bool begun = disk_->readWhole(folder.memberMark()).ok();
-    FS_TRY(const std::vector<std::string> files, disk_->list(data.replication()));
-    if (begun && files.empty()) return votesGone(data);
-    ControlMember::Options options{data, {}, words.keepCheckpoints};
-    options.raft.core.id = now_.self.member;
-    options.raft.core.electionTimeout = kElectionTimeout;
-    options.raft.core.seed = random_.next();
-    if (roster.version == 1) options.raft.first.members.voters = {now_.self.member};
-    options.raft.onRole = [this](const RoleChange& change) {
-        options_.log(LogLevel::kDebug, "machine: " + describe(now_.self.member, change));
-    };
-    options.raft.onFailure = failed;
-    options.onLead = leads;
-    FS_TRY(member_->raft, ControlMember::open(*member_->env, std::move(options)));
-    member_->log = member_->raft.get();
-    return begun ? Status{} : disk_->writeWhole(folder.memberMark(), {});
-}
-
 void MachineHost::openPredictor()
 {
     predictor_ = std::make_unique<Predictor>();
@@ -335,44 +244,12 @@ void MachineHost::openPredictor()
     });
 }
 
-// A disk that is full keeps the machine from letting new ones in, and from nothing else.
-Status MachineHost::follow(const Roster& roster)
-{
-    if (roster.version > now_.roster.version) FS_TRY_STATUS(options_.folder.keep(roster));
-    now_.roster = roster;
-    for (const Machine& machine : roster.machines) {
-        const std::string name = dialedName(machine);
-        const bool wanted = machine.is(MachineRole::kControl) && machine.key != now_.self.key;
-        if (!wanted || dialed_.contains(name)) continue;
-        FS_TRY_STATUS(wires_->dial(endpointOf(options_.folder.keys(), machine), name, kMachinesDoor,
-                                   peerRoleOf(machine)));
-        dialed_.insert(name);
-    }
-    return {};
-}
-
-Status MachineHost::takeNews()
-{
-    News news;
-    {
-        const std::lock_guard lock(mutex_);
-        news = std::exchange(news_, {});
-    }
-    if (news.failure) return *news.failure;
-    if (news.roster) {
-        const Status followed = follow(*news.roster);
-        if (!followed.ok() && followed.error().code != Errc::kNoSpace) return followed.error();
-        const std::lock_guard lock(mutex_);
-        if (!followed.ok() && !news_.roster) news_.roster = news.roster;
-    }
-    return {};
-}
+Status MachineHost::takeNews() { return follower_.follow(options_.folder, *wires_, now_); }
 
 Result<bool> MachineHost::step()
 {
     FS_TRY_STATUS(takeNews());
-    if (::access(options_.folder.leftMark().c_str(), F_OK) == 0
-        || machineWithKey(now_.roster, now_.self.key) == nullptr) {
+    if (isRemoved(options_.folder, now_)) {
         awaitAudit();
         return false;
     }
@@ -582,12 +459,6 @@ void MachineHost::refused(const std::string& text)
     }
     engine->withControl(
         [said = news ? text : std::string()](ControlDriver& control) { control.turnedAway(said); });
-}
-
-void MachineHost::fail(const Error& error)
-{
-    const std::lock_guard lock(mutex_);
-    if (!news_.failure) news_.failure = error;
 }
 
 }  // namespace foreshard

@@ -10,6 +10,7 @@
 #include "app/machine/machine_folder.h"
 #include "app/machine/machine_node.h"
 #include "app/machine/machine_pool.h"
+#include "app/machine/machine_setup.h"
 #include "app/machine/outage_watch.h"
 #include "app/monitor/engine_monitor.h"
 #include "engine/cluster/roster_keeper.h"
@@ -23,25 +24,9 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 
 namespace foreshard {
-
-struct MachineOptions {
-    MachineFolder folder;
-    std::string bind;       // where it listens for machines; empty: the address in the roster
-    std::string listen;     // for clients on other machines; may be empty
-    std::string producers;  // where it listens for them; empty: where the source says
-    MetricsServer* metrics = nullptr;
-    std::uint32_t protocol = kProtocol;
-    bool elastic = false;  // see elastic_machine.h
-    Nanos drainTimeout{0};
-    // Roster::settings as the flags that they are.
-    std::function<Result<RunWords>(const Bytes& settings)> readSettings;
-    std::function<bool()> stopAsked;  // does not wait
-    LogSink log;                      // on any thread
-};
 
 class MachineHost {
 public:
@@ -56,18 +41,10 @@ public:
     Status stop();
 
 private:
-    // What strands tell the calling thread.
-    struct News {
-        std::optional<Roster> roster;  // not kept yet
-        std::optional<Error> failure;
-    };
     // Of a machine with kControl; on control's strand.
-    struct Member {
+    struct Member : MemberLog {
         StrandThread strand{"fs-control"};
         std::optional<Env> env;
-        std::unique_ptr<ControlMember> raft;  // or
-        std::unique_ptr<EtcdMember> etcd;
-        ReplicatedLog* log = nullptr;
         std::unique_ptr<RosterKeeper> keeper;
         std::atomic<bool> leads{false};
         std::vector<std::string> untold;  // audit lines that wait for an engine
@@ -100,10 +77,8 @@ private:
     Status open();
     Status openDoor();
     Status openMember();
-    Status openLog();
     Status openEdge();
     void openPredictor();
-    Status follow(const Roster& roster);
     Status takeNews();
     void onLead(bool leads);
     Status lead();
@@ -115,7 +90,6 @@ private:
     void audit(const std::string& text);
     void awaitAudit() const;
     void refused(const std::string& text);
-    void fail(const Error& error);
 
     MachineOptions options_;
     Membership now_;  // as it is on the disk, or should be
@@ -123,7 +97,7 @@ private:
     std::shared_ptr<PosixDisk> disk_ = std::make_shared<PosixDisk>();
     SystemRandom random_;
     std::shared_ptr<ZmqNetwork> wires_;
-    std::set<std::string> dialed_;
+    RosterFollower follower_;
     StrandThread doorStrand_{"fs-door"};
     std::optional<Env> doorEnv_;
     std::unique_ptr<MachineDoor> door_;
@@ -132,8 +106,7 @@ private:
     std::unique_ptr<MachineNode> node_;
     std::unique_ptr<Predictor> predictor_;
     std::atomic<bool> stopping_{false};
-    std::mutex mutex_;  // guards the two below
-    News news_;
+    std::mutex mutex_;                          // guards refusedAt_
     std::map<std::string, Instant> refusedAt_;  // when it was last said
 };
 

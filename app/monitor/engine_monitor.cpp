@@ -83,6 +83,7 @@ void EngineMonitor::look()
     engine_.network().send(kEdgeProbe, "edge", "");
     process_.state = engine_.state();
     if (metrics_ != nullptr) {
+        if (snapshot.seq != 0) metrics_->leaderHeard();
         process_.stats = readProcessStats();
         metrics_->publish(metricsPage(process_, snapshot));
     }

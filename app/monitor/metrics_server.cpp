@@ -21,6 +21,7 @@ using Clock = std::chrono::steady_clock;
 constexpr std::size_t kClientsMax = 32;
 constexpr std::size_t kRequestBytesMax = 8192;
 constexpr std::chrono::seconds kPatience{10};
+constexpr std::chrono::seconds kReadyFor{5};
 constexpr int kLookAgainMs = 500;
 constexpr BytesView kEndOfHead = "\r\n\r\n";
 
@@ -136,8 +137,11 @@ SharedBytes MetricsServer::answerTo(BytesView request)
     if (!request.starts_with("GET ") && !request.starts_with("HEAD "))
         return response("501 Not Implemented", kAdvice);
     const BytesView target = request.substr(request.find(' ') + 1);
-    if (target.substr(0, target.find_first_of(" ?")) != "/metrics")
-        return response("404 Not Found", kAdvice);
+    const BytesView path = target.substr(0, target.find_first_of(" ?"));
+    if (path == "/readyz" && Clock::now() - leaderHeard_.load() > kReadyFor)
+        return response("503 Service Unavailable", "No leader is known.\n");
+    if (path == "/healthz" || path == "/readyz") return response("200 OK", "ok\n");
+    if (path != "/metrics") return response("404 Not Found", kAdvice);
     const std::lock_guard lock(mutex_);
     return page_;
 }

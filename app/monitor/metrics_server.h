@@ -7,6 +7,7 @@
 #include "engine/base/shared_bytes.h"
 #include "engine/env/real/unique_fd.h"
 
+#include <atomic>
 #include <chrono>
 #include <deque>
 #include <memory>
@@ -28,6 +29,8 @@ public:
 
     // Any thread. Until the first page the answer is 503.
     void publish(const std::string& page);
+    // Any thread. /readyz succeeds for a few seconds after each call; /healthz always does.
+    void leaderHeard() { leaderHeard_ = std::chrono::steady_clock::now(); }
 
 private:
     struct Client {
@@ -50,6 +53,7 @@ private:
     std::deque<Client> clients_;  // of the thread; oldest first
     std::mutex mutex_;            // guards page_
     SharedBytes page_;            // as a whole answer
+    std::atomic<std::chrono::steady_clock::time_point> leaderHeard_{};
     std::thread thread_;
 };
 
