@@ -18,6 +18,18 @@ struct SourcePart {
     bool skipped = false;        // a duplicate of other input; `state` has the reason
 };
 
+// One partition's part in the shuffle (docs/internals/shuffle.md).
+struct ShuffleSight {
+    // Since the job began. No row is between partitions if their sums over all partitions are
+    // equal.
+    std::uint64_t rowsSent = 0;
+    std::uint64_t rowsReceived = 0;
+    std::uint64_t bytesSent = 0;  // compressed, since this start
+    bool busy = false;            // rows or watermarks are still to be sent or applied here
+    std::uint32_t slowest = 0;    // 1 + the partition that holds event time back; 0: none
+    friend bool operator==(const ShuffleSight&, const ShuffleSight&) = default;
+};
+
 // Where a source stands, as only the source knows.
 struct SourceSight {
     static constexpr std::size_t kPartsMax = 256;
@@ -27,6 +39,7 @@ struct SourceSight {
     std::string waitingFor;         // trouble that may pass, as a sentence; empty: there is none
     std::uint64_t partCount = 0;    // set by the edge, of all parts
     std::uint64_t lag = 0;          // likewise
+    ShuffleSight shuffle = {};
 };
 
 struct RejectSample {

@@ -16,6 +16,15 @@ FS_DESCRIBE(SourcePart)
     FS_DETAIL(skipped, Skipped);
 }
 
+FS_DESCRIBE(ShuffleSight)
+{
+    FS_DETAIL(rowsSent, RowsSent);
+    FS_DETAIL(rowsReceived, RowsReceived);
+    FS_DETAIL(bytesSent, BytesSent);
+    FS_DETAIL(busy, Busy);
+    FS_DETAIL(slowest, Slowest);
+}
+
 FS_DESCRIBE(SourceSight)
 {
     FS_DETAIL(parts, Parts);
@@ -23,6 +32,7 @@ FS_DESCRIBE(SourceSight)
     FS_DETAIL(waitingFor, WaitingFor);
     FS_DETAIL(partCount, PartCount);
     FS_DETAIL(lag, Lag);
+    FS_DETAIL(shuffle, Shuffle);
 }
 
 FS_DESCRIBE(RejectSample)

@@ -1026,12 +1026,21 @@ struct SourcePart {
   skipped @4 :Bool;
 }
 
+struct ShuffleSight {
+  rowsSent @0 :UInt64;
+  rowsReceived @1 :UInt64;
+  bytesSent @2 :UInt64;
+  busy @3 :Bool;
+  slowest @4 :UInt32;
+}
+
 struct SourceSight {
   parts @0 :List(SourcePart);
   unit @1 :Text;
   waitingFor @2 :Text;
   partCount @3 :UInt64;
   lag @4 :UInt64;
+  shuffle @5 :ShuffleSight;
 }
 
 struct RejectSample {
