@@ -62,6 +62,7 @@ struct EngineHostOptions {
     WireSecurity security;                    // of all its endpoints; the engine sets `refused`
     std::optional<MachineDoors> machine;      // none: the engine is this process
     const PartitionHooks* partition = nullptr;  // set: the engine runs one partition
+    std::uint64_t stateMemory = 0;              // --state-memory; 0: no limit
 };
 
 inline SinkSettings sinkSettingsOf(const EngineHostOptions& options)

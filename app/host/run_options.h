@@ -48,6 +48,7 @@ struct RunWords {
     std::vector<std::string> modelKeys;  // files of keys that a model must be signed with
     std::string onPoison = "skip";
     double operatorTimeout = 10;  // seconds
+    std::uint64_t stateMemory = 0;  // 0: no limit
     bool untilEnd = false;
     bool keepOpen = false;
     bool currentRules = true;  // false only for a cluster that is older: see job_rules.h

@@ -22,6 +22,7 @@ namespace foreshard {
 
 class ClusterDriver;
 class RepositoryKeeper;
+class StateFileCollector;
 
 class ControlDriver {
 public:

@@ -23,6 +23,8 @@
 
 namespace foreshard {
 
+class SpillStore;
+
 class MachineAdmin;
 class NodeProvider;
 class ReplicatedLog;
@@ -112,6 +114,7 @@ struct ControlOptions {
     // Called on the control strand whenever the engine's state changes.
     std::function<void(EngineState, const Error*)> onState;
     std::vector<StageSnapshot> stages = {};  // without figures
+    std::shared_ptr<SpillStore> spill = {};  // see NodeOptions
 };
 
 // In the first shard map, at most.

@@ -188,6 +188,8 @@ void SnapshotBuilder::addNodes(ClusterSnapshot& snapshot, Instant now) const
         node.incarnation = known.report.incarnation;
         node.cpu = parts_.loads.nodeCpu(node.id);
         node.rssBytes = known.report.rssBytes;
+        node.residentBytes = known.report.residentBytes;
+        node.spilledBytes = known.report.spilledBytes;
         node.netBytes = known.report.netBytes;
         node.cordoned = view_.assignment.cordoned.contains(id);
         node.lastHeardMs = static_cast<std::int64_t>(toMillis(now - known.lastHeard));

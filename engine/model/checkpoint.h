@@ -76,6 +76,7 @@ struct CheckpointInfo {
     std::uint32_t keepMin = 2;
     // The state is that of a shard with the slots it has had since this epoch.
     Epoch slotsSince;
+    std::uint64_t spilledBytes = 0;  // of the state files that it refers to
     friend bool operator==(const CheckpointInfo&, const CheckpointInfo&) = default;
 };
 

@@ -90,6 +90,7 @@ struct NodeJob {
     SinkMode sinkMode = SinkMode::kCommitted;
     std::uint64_t outputBytesMax = 0;
     std::string repository;  // of checkpoints
+    std::uint64_t stateMemory = 0;  // --state-memory; 0: no limit
 };
 
 // Every machine -> every machine with kControl, ten times a second.

@@ -219,6 +219,8 @@ struct NodeReport {
     std::vector<RecordCost> costs;                    // once a second; empty in the reports between
     std::vector<std::uint64_t> outputLatencyBuckets;  // likewise; empty without a sink
     std::vector<NodeShardReport> followers;           // live: as far as the owner was when it began
+    std::uint64_t residentBytes = 0;                  // memory that the state of its shards uses
+    std::uint64_t spilledBytes = 0;                   // size of their state files
 };
 // control -> edge: what records cost, from what all nodes have measured.
 struct RecordCosts {

@@ -126,6 +126,8 @@ struct NodeSnapshot {
     bool cordoned = false;  // gets no shard unless somebody names it
     NodePlace place = {};
     Ppm speed = 0;  // measured; kOneNode: it takes for a record what nodes usually do; 0: unknown
+    std::uint64_t residentBytes = 0;  // memory that the state of its shards uses
+    std::uint64_t spilledBytes = 0;   // size of their state files
 };
 
 struct RaftMemberSnapshot {

@@ -17,6 +17,8 @@
 
 namespace foreshard {
 
+class SpillStore;
+
 struct NodeOptions {
     NodeId node;
     std::uint32_t incarnation = 1;  // grows with every start of this node in one run of the engine
@@ -35,6 +37,7 @@ struct NodeOptions {
     const std::atomic<std::int64_t>* edgeAhead = nullptr;
     // The edge runs in this process and passes frames by pointer, so no transport can damage them.
     bool sharesEdgeMemory = false;
+    std::shared_ptr<SpillStore> spill = {};  // of this process; null: state stays in memory
 };
 
 class NodeDriver {

@@ -30,6 +30,7 @@ FS_MESSAGE(CheckpointInfo)
     FS_FIELD(state, State);
     FS_DETAIL(keepMin, KeepMin);
     FS_DETAIL(slotsSince, SlotsSince);
+    FS_DETAIL(spilledBytes, SpilledBytes);
 }
 
 FS_DESCRIBE(Savepoint)

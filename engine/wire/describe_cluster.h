@@ -82,6 +82,7 @@ FS_DESCRIBE(NodeJob)
     FS_DETAIL(sinkMode, SinkMode);
     FS_DETAIL(outputBytesMax, OutputBytesMax);
     FS_DETAIL(repository, Repository);
+    FS_DETAIL(stateMemory, StateMemory);
 }
 
 FS_DESCRIBE(Hello)

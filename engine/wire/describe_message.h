@@ -233,6 +233,8 @@ FS_MESSAGE(NodeReport)
     FS_DETAIL(costs, Costs);
     FS_DETAIL(outputLatencyBuckets, OutputLatencyBuckets);
     FS_FIELD(followers, Followers);
+    FS_DETAIL(residentBytes, ResidentBytes);
+    FS_DETAIL(spilledBytes, SpilledBytes);
 }
 
 FS_MESSAGE(Produce)

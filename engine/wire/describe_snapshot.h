@@ -89,6 +89,8 @@ FS_DESCRIBE(NodeSnapshot)
     FS_DETAIL(cordoned, Cordoned);
     FS_DETAIL(place, Place);
     FS_DETAIL(speed, Speed);
+    FS_DETAIL(residentBytes, ResidentBytes);
+    FS_DETAIL(spilledBytes, SpilledBytes);
 }
 
 FS_DESCRIBE(EventSnapshot)

@@ -116,6 +116,7 @@ struct CheckpointInfo {
   state @20 :UInt8;
   keepMin @21 :UInt32;
   slotsSince @22 :UInt64;
+  spilledBytes @23 :UInt64;
 }
 
 struct LoadForecast {
@@ -607,6 +608,8 @@ struct NodeReport {
   costs @10 :List(RecordCost);
   outputLatencyBuckets @11 :List(UInt64);
   followers @12 :List(NodeShardReport);
+  residentBytes @13 :UInt64;
+  spilledBytes @14 :UInt64;
 }
 
 struct RecordCost {
@@ -950,6 +953,8 @@ struct NodeSnapshot {
   cordoned @10 :Bool;
   place @11 :NodePlace;
   speed @12 :Int32;
+  residentBytes @13 :UInt64;
+  spilledBytes @14 :UInt64;
 }
 
 struct RaftMemberSnapshot {
@@ -1718,6 +1723,7 @@ struct NodeJob {
   sinkMode @4 :UInt8;
   outputBytesMax @5 :UInt64;
   repository @6 :Text;
+  stateMemory @7 :UInt64;
 }
 
 struct Hello {
