@@ -1,4 +1,5 @@
 """The test broker's partitions and transaction coordinator. No sockets and no locking."""
+import bisect
 import collections
 import dataclasses
 
@@ -13,7 +14,7 @@ AbortedRange = collections.namedtuple("AbortedRange", "producer first marker")
 class Partition:
     def __init__(self):
         self.batches = []
-        self.high_watermark = 0
+        self.start = self.high_watermark = 0
         self.open_since = {}
         self.aborted = []
         self.holds_markers = False
@@ -48,12 +49,12 @@ class Partition:
     def read(self, offset, bytes_max, read_committed):
         """Returns aborted ranges and batches. As in Kafka, the client drops aborted messages."""
         data, reached, end = bytearray(), offset, self.end(read_committed)
-        for batch in self.batches:
+        first = bisect.bisect_right(self.batches, offset, key=lambda batch: batch.end)
+        for batch in self.batches[first:]:
             if batch.first >= end or data and len(data) + len(batch.data) > bytes_max:
                 break
-            if batch.end > offset:
-                data += batch.data
-                reached = batch.end
+            data += batch.data
+            reached = batch.end
         return [(one.producer, one.first) for one in self.aborted
                 if read_committed and one.first < reached and one.marker >= offset], bytes(data)
 

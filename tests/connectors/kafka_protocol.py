@@ -132,7 +132,7 @@ class Connection(socketserver.StreamRequestHandler):
 
         def read(topic, index, offset, bytes_max):
             error, partition = self.broker.find(topic, index)
-            if error or offset > partition.high_watermark:
+            if error or not partition.start <= offset <= partition.high_watermark:
                 return error or OFFSET_OUT_OF_RANGE, -1, -1, [], b""
             return (0, partition.high_watermark, partition.end(read_committed=True),
                     *partition.read(offset, bytes_max, read_committed))
@@ -148,8 +148,18 @@ class Connection(socketserver.StreamRequestHandler):
             error, partition = self.broker.find(topic, index)
             if error:
                 return error, -1, -1
-            return 0, -1, 0 if time == EARLIEST else partition.end(read_committed)
+            return 0, -1, partition.start if time == EARLIEST else partition.end(read_committed)
         return NO_THROTTLE, per_partition(topics, look_up)
+
+    @api(21, 1, "[str [i32 i64]] i32", "i32 [str [i32 i64 i16]]")
+    def delete_records(self, topics, _timeout):
+        def delete(topic, index, offset):
+            error, partition = self.broker.find(topic, index)
+            if error or offset > partition.high_watermark:
+                return -1, error or OFFSET_OUT_OF_RANGE
+            partition.start = max(partition.start, offset)
+            return partition.start, 0
+        return NO_THROTTLE, per_partition(topics, delete)
 
     @api(10, 1, "str i8", "i32 i16 str i32 str i32")
     def find_coordinator(self, _key, _kind):

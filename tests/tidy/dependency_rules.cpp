@@ -115,6 +115,7 @@ const FolderTable& allowedFolders()
             {"format", {"base", "model", "wire", "expression"}},
             {"source", {"base", "model", "env", "wire", "expression"}},
             {"broker", {"base", "model", "env", "env/real", "wire", "source", "encoding"}},
+            {"broker/logs", {"base", "model", "env", "env/real", "format", "broker"}},
             {"repository", {"base", "model", "env", "env/real", "wire", "source", "broker"}},
             {"sqlite", {"base"}},
             {"history", {"base", "model", "env", "sqlite", "wire"}},

@@ -4,7 +4,7 @@
 
 namespace foreshard {
 
-// `uri` is jetstream:SERVERS or kafka:SERVERS, each with the settings of a source. Connects to
+// `uri` is jetstream:SERVERS or kafka:SERVERS, each with the settings of a source. Waits for
 // nothing. kInvalid: the URI or a setting.
 Result<std::shared_ptr<BrokerLogs>> openBrokerLogs(const std::string& uri, std::uint64_t cluster);
 

@@ -1,6 +1,6 @@
 #include "engine/sink/real/kafka_store.h"
 
-#include "engine/broker/kafka_client.h"
+#include "engine/broker/kafka_topics.h"
 #include "engine/sink/keyed_messages.h"
 
 #include <algorithm>
@@ -166,26 +166,10 @@ public:
     // With the cluster's usual numbers, but for a topic of progress.
     Status create(const std::string& name, bool ofProgress)
     {
-        std::array<char, 256> unused{};
-        const Handle<rd_kafka_NewTopic_t, rd_kafka_NewTopic_destroy> wanted(rd_kafka_NewTopic_new(
-            name.c_str(), ofProgress ? 1 : -1, -1, unused.data(), unused.size()));
-        if (!wanted) return outcome(RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION);
-        rd_kafka_NewTopic_t* one = wanted.get();
-        if (ofProgress)
-            FS_TRY_STATUS(outcome(rd_kafka_NewTopic_set_config(one, "cleanup.policy", "compact")));
-        const KafkaQueue answers(rd_kafka_queue_new(client_->get()));
-        rd_kafka_CreateTopics(client_->get(), &one, 1, nullptr, answers.get());
-        // The library answers by itself after socket.timeout.ms.
-        const KafkaEvent answer(rd_kafka_queue_poll(answers.get(), -1));
-        if (answer && rd_kafka_event_error(answer.get()) == kNoFeature)
-            return unsupported(kNoFeature);
-        FS_TRY_STATUS(
-            outcome(answer ? rd_kafka_event_error(answer.get()) : RD_KAFKA_RESP_ERR__TIMED_OUT));
-        std::size_t count = 0;
-        const auto* const results = rd_kafka_CreateTopics_result_topics(
-            rd_kafka_event_CreateTopics_result(answer.get()), &count);
-        const rd_kafka_resp_err_t code = count == 0 ? kFine : rd_kafka_topic_result_error(*results);
-        return code == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS ? Status{} : outcome(code);
+        const rd_kafka_resp_err_t code =
+            ofProgress ? createKafkaTopic(get(), name, 1, -1, {{"cleanup.policy", "compact"}})
+                       : createKafkaTopic(get(), name, -1, -1, {});
+        return code == kNoFeature ? unsupported(code) : outcome(code);
     }
 
 private:
