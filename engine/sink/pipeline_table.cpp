@@ -4,6 +4,7 @@
 #include "engine/model/key_hash.h"
 #include "engine/model/plain_text.h"
 #include "engine/sink/keyed_messages.h"
+#include "engine/sink/partition_sink.h"
 #include "engine/sink/sql_values.h"
 #include "engine/wire/little_endian.h"
 #include "engine/wire/output_codec.h"
@@ -197,6 +198,8 @@ private:
         std::map<BytesView, std::pair<const RowChange*, std::int64_t>> balance;
         for (RowChange& change : changes) {
             change.hash = rowHashOf(packedCells(table_.columns, change.row));
+            if (const std::uint32_t partition = change.batch->shard.value / kShardsPerPartition)
+                change.hash += '.' + std::to_string(partition);
             auto& [row, copies] = balance[change.hash];
             row = &change;
             copies += isRetraction(table_.effect, change.row) ? -1 : 1;

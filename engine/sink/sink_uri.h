@@ -25,6 +25,9 @@ struct SinkUri {
     std::string uri = "null:";                           // without mode and secrets
     std::map<std::string, std::string> parameters = {};  // beside the mode
     std::string output = {};  // the view or table of a pipeline whose rows it receives
+    // Of a table or topic that the partitions of a cluster share; see sinkOfPartition().
+    std::uint32_t partition = 0;
+    std::uint64_t firstStream = 0;  // of partition 0
 };
 
 // Any kind of `--sink`. Of a server `uri` is only the scheme: resolveSinkUri() in real/targets.h

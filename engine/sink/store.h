@@ -47,6 +47,8 @@ public:
     virtual Status checkMayBegin() { return {}; }
     // Makes it ready for a first row. kInvalid: it holds rows that must stay.
     virtual Status begin(Clearing clearing) = 0;
+    // In place of begin(), where another partition has prepared the table or topic.
+    virtual Status join() { return {}; }
     // kGap: rows that the progress speaks of are gone. Adds what is there beyond it.
     virtual Status compare(StoreProgress& progress) = 0;
     // `progress` has the frames of the batches already, and gets the store's marks. REQUIRES: the

@@ -198,10 +198,11 @@ private:
 
 class KafkaStore final : public Store {
 public:
-    KafkaStore(BrokerAddress address, OutputLayout layout)
+    KafkaStore(BrokerAddress address, OutputLayout layout, std::string writerSuffix)
         : layout_(std::move(layout)),
           address_(std::move(address)),
-          progressTopic_(address_.target + ".foreshard")
+          progressTopic_(address_.target + ".foreshard" + writerSuffix),
+          transactionalId_("foreshard-" + address_.target + std::move(writerSuffix))
     {
     }
 
@@ -252,6 +253,11 @@ public:
     Status begin(Clearing /*clearing*/) override
     {
         FS_TRY_STATUS(checkMayBegin());
+        return join();
+    }
+
+    Status join() override
+    {
         for (const std::string& name : {address_.target, progressTopic_}) {
             FS_TRY(const int partitions, reader_->partitions(name));
             if (partitions == 0)
@@ -315,12 +321,12 @@ private:
     Status openProducer()
     {
         // The partitioner is that of Java's clients.
-        const KafkaRole writes{RD_KAFKA_PRODUCER,
-                               {{"partitioner", "murmur2"},
-                                {"enable.sparse.connections", "false"},
-                                {"batch.size", std::to_string(batchBytes_)}},
-                               {{"transactional.id", "foreshard-" + address_.target},
-                                {"allow.auto.create.topics", "false"}}};
+        const KafkaRole writes{
+            RD_KAFKA_PRODUCER,
+            {{"partitioner", "murmur2"},
+             {"enable.sparse.connections", "false"},
+             {"batch.size", std::to_string(batchBytes_)}},
+            {{"transactional.id", transactionalId_}, {"allow.auto.create.topics", "false"}}};
         BrokerAddress address = address_;
         address.settings["isolation.level"] = "read_uncommitted";  // for allOffsets()
         FS_TRY(std::unique_ptr<KafkaClient> client, KafkaClient::open(address, writes));
@@ -392,6 +398,7 @@ private:
     OutputLayout layout_;
     BrokerAddress address_;
     std::string progressTopic_;
+    std::string transactionalId_;
     std::optional<TopicClient> reader_;
     std::optional<TopicClient> producer_;
     std::string transaction_;
@@ -401,9 +408,11 @@ private:
 
 }  // namespace
 
-std::unique_ptr<Store> kafkaStore(BrokerAddress address, OutputLayout layout)
+std::unique_ptr<Store> kafkaStore(BrokerAddress address, OutputLayout layout,
+                                  std::string writerSuffix)
 {
-    return std::make_unique<KafkaStore>(std::move(address), std::move(layout));
+    return std::make_unique<KafkaStore>(std::move(address), std::move(layout),
+                                        std::move(writerSuffix));
 }
 
 }  // namespace foreshard

@@ -8,7 +8,9 @@
 
 namespace foreshard {
 
-// Opens nothing yet. REQUIRES: `address` is from withSettingsFile().
-std::unique_ptr<Store> kafkaStore(BrokerAddress address, OutputLayout layout);
+// Opens nothing yet. REQUIRES: `address` is from withSettingsFile(). `writerSuffix` ends the names
+// of the progress topic and the transactional id.
+std::unique_ptr<Store> kafkaStore(BrokerAddress address, OutputLayout layout,
+                                  std::string writerSuffix = {});
 
 }  // namespace foreshard

@@ -4,6 +4,7 @@
 #include "engine/model/event_time.h"
 #include "engine/sink/fan_out_target.h"
 #include "engine/sink/file_target.h"
+#include "engine/sink/partition_sink.h"
 #include "engine/sink/real/file_publisher.h"
 #include "engine/sink/real/kafka_store.h"
 #include "engine/sink/real/nats_store.h"
@@ -143,6 +144,22 @@ Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions
     return target;
 }
 
+Result<std::unique_ptr<Store>> storeOfWriter(const SinkUri& uri, const OutputLayout& layout,
+                                             const std::string& suffix)
+{
+    if (isSql(uri)) {
+        FS_TRY(std::unique_ptr<SqlConnection> connection, connectionOf(uri));
+        FS_TRY(SqlTables tables,
+               SqlTables::of(layout, tableOf(uri), !holdsResults(uri), connection->dialect()));
+        return {std::make_unique<SqlStore>(std::move(connection), tableOf(uri) + suffix,
+                                           std::move(tables))};
+    }
+    FS_TRY(BrokerAddress address, brokerOf(uri));
+    FS_TRY(address, withSettingsFile(std::move(address)));
+    return uri.kind == Kind::kKafka ? kafkaStore(std::move(address), layout, suffix)
+                                    : natsStore(std::move(address));
+}
+
 }  // namespace
 
 Result<SinkUri> resolveSinkUri(const std::string& text)
@@ -168,16 +185,10 @@ bool holdsResults(const SinkUri& uri) { return isSql(uri) && parameter(uri, "for
 
 Result<std::unique_ptr<Store>> makeStore(const SinkUri& uri, const OutputLayout& layout)
 {
-    if (isSql(uri)) {
-        FS_TRY(std::unique_ptr<SqlConnection> connection, connectionOf(uri));
-        FS_TRY(SqlTables tables,
-               SqlTables::of(layout, tableOf(uri), !holdsResults(uri), connection->dialect()));
-        return {std::make_unique<SqlStore>(std::move(connection), tableOf(uri), std::move(tables))};
-    }
-    FS_TRY(BrokerAddress address, brokerOf(uri));
-    FS_TRY(address, withSettingsFile(std::move(address)));
-    return uri.kind == Kind::kKafka ? kafkaStore(std::move(address), layout)
-                                    : natsStore(std::move(address));
+    FS_TRY(std::unique_ptr<Store> first, storeOfWriter(uri, layout, ""));
+    if (uri.partition == 0) return first;
+    FS_TRY(auto own, storeOfWriter(uri, layout, ".p" + std::to_string(uri.partition)));
+    return sharedStore(uri, std::move(own), std::move(first));
 }
 
 Result<std::unique_ptr<SinkTarget>> openTarget(const TargetOptions& options, Env& env,
