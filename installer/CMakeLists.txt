@@ -54,7 +54,8 @@ if(TARGET foreshard)
         ${CMAKE_SOURCE_DIR}/resources/default.toml
         ${CMAKE_SOURCE_DIR}/resources/examples/rises.c ${CMAKE_SOURCE_DIR}/resources/examples/rises.lua
         ${CMAKE_SOURCE_DIR}/resources/examples/producer.cpp ${CMAKE_SOURCE_DIR}/resources/examples/producer.py
-        ${CMAKE_SOURCE_DIR}/resources/examples/kubernetes.yaml
+        DESTINATION share/doc/foreshard/examples COMPONENT engine)
+    install(FILES kubernetes/nodes.yaml RENAME kubernetes.yaml
         DESTINATION share/doc/foreshard/examples COMPONENT engine)
     install(DIRECTORY ${CMAKE_SOURCE_DIR}/resources/grafana ${CMAKE_SOURCE_DIR}/resources/prometheus
         DESTINATION share/foreshard COMPONENT engine)

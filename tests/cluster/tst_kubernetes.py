@@ -5,6 +5,7 @@ The tests play the kubelet: they start and stop a process for each replica.
 import http.client
 import http.server
 import json
+import os
 import re
 import shutil
 import signal
@@ -13,9 +14,11 @@ import threading
 import unittest
 
 from elastic import ElasticTest
-from machines import Feed, Service
-from program import ROOT
+from hosts import Loopback
+from machines import Feed, Machine, Service
+from program import PROGRAM, ROOT
 
+MANIFESTS = ROOT / "installer/kubernetes"
 NAME = "foreshard-node"
 SCALE = f"/apis/apps/v1/namespaces/default/statefulsets/{NAME}/scale"
 
@@ -41,6 +44,8 @@ class MockApi(http.server.BaseHTTPRequestHandler):
 
 
 class Kubernetes(ElasticTest):
+    namespace = "default"
+
     def setUp(self):
         super().setUp()
         self.host = self.hosts(1)[0]
@@ -102,6 +107,7 @@ class Kubernetes(ElasticTest):
             connection.request("POST" if body else "GET", path, body, {
                 "Authorization": "Bearer admin", "Content-Type": "application/yaml"})
             reply = connection.getresponse()
+            self.assertIsNone(reply.getheader("Warning"))
             return json.load(reply) if reply.status < 300 else None
         except OSError:
             return None
@@ -124,14 +130,49 @@ class Kubernetes(ElasticTest):
             f"--service-account-signing-key-file={self.key}"]).start()
         self.wait_for(lambda: self.api("/api/v1/namespaces/default"), 180)
 
-    def create(self, kind):
-        """Creates that object of the example manifest."""
-        documents = (ROOT / "resources/examples/kubernetes.yaml").read_text().split("---\n")
+    def create(self, kind, manifest="nodes.yaml"):
+        """Creates that object of a manifest."""
+        documents = (MANIFESTS / manifest).read_text().split("---\n")
         [text] = [one for one in documents if f"\nkind: {kind}\n" in one]
         version = re.search("^apiVersion: (.*)", text, re.MULTILINE)[1]
         group = "/api/v1" if version == "v1" else f"/apis/{version}"
         self.assertTrue(self.api(
-            f"{group}/namespaces/default/{kind.lower()}s?fieldValidation=Strict", text), kind)
+            f"{group}/namespaces/{self.namespace}/{kind.lower()}s?fieldValidation=Strict", text),
+            kind)
+
+    def assert_manifests_are_valid(self):
+        self.namespace = "strict"
+        self.assertTrue(self.api("/api/v1/namespaces", json.dumps({"metadata": {
+            "name": "strict", "labels": {"pod-security.kubernetes.io/warn": "restricted"}}})))
+        for manifest in ("edges.yaml", "nodes.yaml"):
+            for kind in re.findall("^kind: (.*)", (MANIFESTS / manifest).read_text(), re.MULTILINE):
+                self.create(kind, manifest)
+
+    def test_edge_pods_enroll_and_answer_their_probes(self):
+        token = self.folder / "token"
+        options = ("--config", self.write_settings(), "--replica", self.jetstream([self.host]))
+
+        def enroll(pod):
+            return self.host.spawn(
+                ROOT / "installer/container/foreshard-enroll", pod.data, pod.name,
+                pod.host.at("machines"), token, *options,
+                env=dict(os.environ, PATH=f"{PROGRAM.parent}:{os.environ['PATH']}"))
+
+        def answers(pod, path):
+            return self.host.run("curl", "-fs", "--noproxy", "*", pod.host.at("metrics") + path,
+                                 check=False).returncode == 0
+
+        self.machines = [Machine(Loopback(self, f"pod{n}"), f"foreshard-edge-{n}", "edge,node")
+                         for n in range(2)]
+        paths = re.findall(r"{path: (/\w+)", (MANIFESTS / "edges.yaml").read_text())
+        self.assertEqual(len(paths), 2)
+        for pod, enrolling in [(pod, enroll(pod)) for pod in self.machines]:
+            self.assertEqual(enrolling.wait(120), 0)
+            self.assertEqual(enroll(pod).wait(60), 0)  # a restarted pod
+            pod.start("--metrics", pod.host.at("metrics"))
+            self.wait_for(lambda: all(answers(pod, path) for path in paths))
+            token.write_text(self.machines[0].call("cluster", "token").stdout)
+        self.assertEqual(len(self.whole()["machines"]), 2)
 
     @unittest.skipUnless(shutil.which("kube-apiserver") and shutil.which("etcd"),
                          "kube-apiserver or etcd is not installed")
@@ -159,6 +200,7 @@ class Kubernetes(ElasticTest):
         self.scale(1)
         self.wait_for(lambda: replicas() == 0)
         self.assert_exact(feed)
+        self.assert_manifests_are_valid()
 
 
 if __name__ == "__main__":

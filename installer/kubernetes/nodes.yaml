@@ -1,4 +1,4 @@
-# Node pods for `provisioner = "kubernetes:foreshard-node"`. See docs/reference/provisioners.md.
+# Node pods for `provisioner = "kubernetes:foreshard-node"`. See docs/kubernetes.md.
 # The machines with the edge role use this service account.
 apiVersion: v1
 kind: ServiceAccount
@@ -43,10 +43,15 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 130  # longer than --drain-timeout
-      securityContext: {runAsNonRoot: true, runAsUser: 10001}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: node
-          image: registry.example/foreshard  # your image: Debian 12 with the foreshard package
+          image: registry.example/foreshard
           command:
             - foreshard
             - serve
@@ -54,6 +59,20 @@ spec:
             - --join=/join/token
             - --host=$(HOST)
             - --drain-timeout=120
+            - --metrics=0.0.0.0:9464
+          ports:
+            - {name: metrics, containerPort: 9464}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          livenessProbe:
+            httpGet: {path: /healthz, port: metrics}
+            timeoutSeconds: 5
+            failureThreshold: 12
+          readinessProbe:
+            httpGet: {path: /readyz, port: metrics}
+            timeoutSeconds: 5
           env:
             - name: HOST
               valueFrom:
@@ -63,8 +82,23 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: join, mountPath: /join, readOnly: true}
+            - {name: job, mountPath: /job, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: tmp
+          emptyDir: {}
         - name: data
           emptyDir: {}
+        - name: job
+          secret: {secretName: foreshard-job, optional: true}
         - name: join
           secret: {secretName: foreshard-join}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: foreshard-node
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: foreshard-node}
