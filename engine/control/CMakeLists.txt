@@ -52,6 +52,7 @@ fs_add_module(engine_control_core
         shards/reshard_core.cpp
         shards/restore_core.cpp
         shards/restore_points.cpp
+        shards/route_core.cpp
         shards/savepoint_core.cpp
         shards/standby_core.cpp
         view/closing_forecast.cpp

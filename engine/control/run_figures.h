@@ -7,7 +7,7 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
+#include <unordered_map>
 
 namespace foreshard {
 
@@ -38,7 +38,7 @@ private:
         std::uint64_t bytes = 0;
     };
 
-    std::map<ShardId, std::uint64_t> applied_;  // the most that each has had
+    std::unordered_map<ShardId, std::uint64_t> applied_;  // the most that each has had
     std::uint64_t recent_ = 0;                  // applied for the first time in this run
     std::uint64_t replayed_ = 0;                // replayed at the start of the run
     std::deque<Rate> rates_;

@@ -97,6 +97,9 @@ void SnapshotBuilder::heard(const NodeReport& report)
     outputLatency_.heard(report.node, report.incarnation, report.outputLatencyBuckets);
     for (const NodeShardReport& entry : report.shards) {
         if (entry.state != ShardState::kLive) continue;
+        if (figures_.knows(entry.shard)
+            && entry.recordsApplied <= figures_.mostApplied(entry.shard))
+            continue;
         if (!view_.isOwner(entry.shard, report.node, entry.epoch)) continue;
         if (!countsRecords(view_, entry.shard)) continue;
         // The shard's Recovered was lost: all records beyond its checkpoint may be replayed ones.

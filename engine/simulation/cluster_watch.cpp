@@ -4,6 +4,7 @@
 #include "engine/base/overloaded.h"
 #include "engine/model/addresses.h"
 #include "engine/operator/operator_set.h"
+#include "engine/sharding/route_changes.h"
 #include "engine/simulation/checkers/stage_checker.h"
 #include "engine/simulation/message_text.h"
 #include "engine/simulation/pipeline_stream.h"
@@ -171,7 +172,10 @@ void ClusterWatch::onMessage(const Message& message)
                    },
                    [this](const Retain& m) { replacement_.onRetain(m); },
                    [this](const Subscribe& m) { replacement_.onSubscribe(m); },
-                   [this](const RouteTable& m) {
+                   [this](const RouteTable& update) {
+                       if (update.base == 0) life_.routes = update;
+                       applyRoutes(update, life_.routes);
+                       const RouteTable& m = life_.routes;
                        replacement_.onRoutes(m);
                        ownership_.onRoutes(m);
                        records_.onRoutes(m);

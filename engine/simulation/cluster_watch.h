@@ -82,6 +82,7 @@ private:
     struct Life {  // of the engine
         SimEngine* engine = nullptr;
         std::uint32_t number = 0;
+        RouteTable routes = {};
     };
     struct Listeners {  // each may be empty
         std::function<void(const std::string&)> say;

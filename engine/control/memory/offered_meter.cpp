@@ -75,7 +75,7 @@ double OfferedMeter::takeClosingWork(Instant now, const EdgeReport& report)
     double seconds = 0;
     for (const auto& [id, shard] : view_.assignment.shards) {
         closings_.setStage(id, shard.stage);
-        if (const NodeShardReport* entry = view_.reported(id))
+        if (const NodeShardReport* entry = view_.nodes.reported(shard))
             closings_.onReport(id, entry->timers);
         // The first report that a new leader gets covers the owner's whole life.
         const Nanos spent = closings_.takeSpent(id);

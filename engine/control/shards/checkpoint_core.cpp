@@ -1,6 +1,7 @@
 #include "engine/control/shards/checkpoint_core.h"
 
 #include "engine/base/mutant.h"
+#include "engine/base/slow_pace.h"
 #include "engine/control/log/savepoints.h"
 #include "engine/control/shards/restore_points.h"
 #include "engine/model/addresses.h"
@@ -30,6 +31,14 @@ Nanos roundPause(std::uint64_t bytes)
 {
     const std::uint64_t millis = bytes * 1000 / kRoundBytesPerSecond;
     return std::max<Nanos>(kRoundStep, std::chrono::milliseconds(millis));
+}
+
+std::uint64_t bytesToRead(const std::vector<CheckpointInfo>& checkpoints)
+{
+    std::uint64_t bytes = 0;
+    for (const CheckpointInfo& info : checkpoints)
+        bytes += info.bytes;
+    return bytes;
 }
 
 bool isDamage(Errc code)
@@ -311,7 +320,11 @@ void CheckpointCore::askForFull(Instant now, Effects& effects)
 
 void CheckpointCore::scrub(Instant now, Effects& effects)
 {
-    if (scrub_.noting > 0 || now - scrub_.sent < kScrubGather) return;
+    // The search visits every shard, so many shards wait longer unless the last request was full.
+    const bool full =
+        scrub_.chain.size() >= kScrubAtOnce || bytesToRead(scrub_.chain) >= kScrubBytesAtOnce;
+    const std::uint32_t pace = full ? 1 : std::min(4U, slowPace(view_.assignment.shards.size()));
+    if (scrub_.noting > 0 || now - scrub_.sent < kScrubGather * pace * pace) return;
     if (scrub_.waiting && now - scrub_.sent < scrub_.patience) return;
     scrub_.waiting = false;
     ScrubRequest request;
@@ -323,9 +336,7 @@ void CheckpointCore::scrub(Instant now, Effects& effects)
     scrub_.chain = request.chain;
     scrub_.sent = now;
     scrub_.waiting = true;
-    std::uint64_t bytes = 0;
-    for (const CheckpointInfo& info : scrub_.chain)
-        bytes += info.bytes;
+    const std::uint64_t bytes = bytesToRead(scrub_.chain);
     scrub_.patience = kScrubPatience + std::chrono::seconds(bytes / kScrubBytesPerSecond);
     effects.send("query", std::move(request));
 }

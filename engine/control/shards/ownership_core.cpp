@@ -79,8 +79,10 @@ std::vector<const ShardAssignment*> concerning(const ControlView& view, const No
                                                std::vector<ShardId> shards,
                                                const std::vector<MoveCore>& moves)
 {
-    for (const NodeShardReport& entry : report.shards)
-        shards.push_back(entry.shard);
+    if (!std::ranges::equal(shards, report.shards, {}, {}, &NodeShardReport::shard)) {
+        for (const NodeShardReport& entry : report.shards)
+            shards.push_back(entry.shard);
+    }
     for (const MoveCore& move : moves)
         if (move.to() == report.node) shards.push_back(move.shard());
     std::sort(shards.begin(), shards.end());
@@ -190,15 +192,18 @@ void OwnershipCore::begin(Instant began, bool adopts)
 void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& effects)
 {
     std::vector<ShardAssignment> unowned;
-    std::map<ShardId, const NodeShardReport*> has;
+    std::vector<const NodeShardReport*> has;
     for (const NodeShardReport& shard : report.shards)
-        has[shard.shard] = &shard;
+        has.push_back(&shard);
+    if (!std::ranges::is_sorted(has, {}, &NodeShardReport::shard))
+        std::ranges::sort(has, {}, &NodeShardReport::shard);
+    auto next = has.begin();
     const std::vector<ShardId>& owned = owned_.by(report.node, view_.assignment);
     for (const ShardAssignment* one : concerning(view_, report, owned, moves_)) {
         const ShardAssignment& owner = *one;
         const ShardId id = owner.shard;
-        const auto it = has.find(id);
-        const NodeShardReport* entry = it == has.end() ? nullptr : it->second;
+        next = std::find_if(next, has.end(), [id](const auto* its) { return its->shard >= id; });
+        const NodeShardReport* entry = next != has.end() && (*next)->shard == id ? *next : nullptr;
         MoveCore* move = moveOf(moves_, id);
         if (owner.node != report.node) {
             if (entry != nullptr) effects.send(nodeAddress(report.node), Revoke{id, entry->epoch});
@@ -539,10 +544,11 @@ void OwnershipCore::noteLive(Instant now, const NodeReport& report, Effects& eff
 {
     for (const NodeShardReport& entry : report.shards) {
         Shard& shard = shards_[entry.shard];
-        const bool goesOn = entry.state == ShardState::kLive
+        const bool goesOn = shard.standbyBegins && entry.state == ShardState::kLive
                             && view_.isOwner(entry.shard, report.node, entry.epoch);
         // What has followed its owner restores nothing, and so says nothing of a recovery.
-        if (goesOn && std::exchange(shard.standbyBegins, false)) {
+        if (goesOn) {
+            shard.standbyBegins = false;
             ++recoveriesDone_;
             RecoverySnapshot recovery;
             recovery.shard = entry.shard;
@@ -576,8 +582,8 @@ void OwnershipCore::setBack(Instant now, ShardId id)
 
 std::uint64_t OwnershipCore::assignedRecords(ShardId shard) const
 {
-    const auto it = shards_.find(shard);
-    return it == shards_.end() ? 0 : it->second.assignedRecords;
+    const Shard* const known = shards_.find(shard);
+    return known == nullptr ? 0 : known->assignedRecords;
 }
 
 }  // namespace foreshard

@@ -126,7 +126,7 @@ private:
     const ControlView& view_;
     const LoadTracker& loads_;
     bool endedWell_;
-    std::map<ShardId, Shard> shards_;
+    ShardTable<Shard> shards_;
     std::vector<MoveCore> moves_;
     OwnedShards owned_;
     Placement placement_;

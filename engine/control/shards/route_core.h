@@ -1,11 +1,13 @@
 #pragma once
 // RouteCore tells the edge the shard map: at once when it has changed, and now and then, because
-// any message may be lost. Pure.
+// any message may be lost. The edge gets only the changes after the version that it has reported,
+// unless that version is older than the known changes. Pure.
 #include "engine/base/time.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/effects.h"
 
-#include <utility>
+#include <map>
+#include <vector>
 
 namespace foreshard {
 
@@ -15,21 +17,7 @@ public:
 
     // From now on the changes of a large map that come close together are told as one.
     void gather() { gathers_ = true; }
-    void send(Instant now, Effects& effects)
-    {
-        constexpr std::int64_t kLarge = 1024;
-        constexpr Nanos kRestAShard = 5us;  // some times what it costs control and the edge
-        const auto shards = static_cast<std::int64_t>(view_.assignment.shards.size());
-        owed_ = gathers_ && shards > kLarge && now - last_ < shards * kRestAShard;
-        if (owed_) return;
-        last_ = now;
-        RouteTable table;
-        table.version = view_.assignment.version;
-        table.routing = view_.assignment.routing;
-        for (const auto& [id, shard] : view_.assignment.shards)
-            table.shards.push_back(shard);
-        effects.send("edge", std::move(table), "routes.sent");
-    }
+    void send(Instant now, Effects& effects);
     // With every tick.
     void sendOwed(Instant now, Effects& effects)
     {
@@ -42,7 +30,13 @@ public:
     }
 
 private:
+    void findChanges();
+
     const ControlView& view_;
+    std::vector<ShardAssignment> sent_;
+    LogIndex version_ = 0;  // of sent_
+    LogIndex base_ = 0;     // changedAt_ has every change after this version
+    std::map<ShardId, LogIndex> changedAt_;
     Instant last_;
     bool gathers_ = false;
     bool owed_ = false;

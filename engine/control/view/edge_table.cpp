@@ -75,8 +75,11 @@ bool EdgeTable::heard(const EdgeReport& report, Effects& effects)
     // When the edge has failed, the engine's own failure says why.
     if (!report.failure) sayNews(report, effects);
     report_ = report;
-    for (const EdgeShardReport& entry : report.shards)
-        shards_[entry.tick.shard] = entry;
+    for (const EdgeShardReport& entry : report.shards) {
+        const std::size_t id = entry.tick.shard.value;
+        if (id >= shards_.size()) shards_.resize(id + 1);
+        shards_[id] = entry;
+    }
     return true;
 }
 
@@ -109,8 +112,7 @@ void EdgeTable::sayNews(const EdgeReport& report, Effects& effects)
 const EdgeShardReport& EdgeTable::of(ShardId shard) const
 {
     static const EdgeShardReport kNone;
-    const auto it = shards_.find(shard);
-    return it == shards_.end() ? kNone : it->second;
+    return shard.value < shards_.size() ? shards_[shard.value] : kNone;
 }
 
 }  // namespace foreshard

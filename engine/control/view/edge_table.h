@@ -4,7 +4,7 @@
 #include "engine/control/view/effects.h"
 #include "engine/model/message.h"
 
-#include <map>
+#include <vector>
 
 namespace foreshard {
 
@@ -22,7 +22,7 @@ private:
 
     EdgeReport report_;
     std::uint64_t saidRejected_ = 0;
-    std::map<ShardId, EdgeShardReport> shards_;
+    std::vector<EdgeShardReport> shards_;  // by id
 };
 
 }  // namespace foreshard

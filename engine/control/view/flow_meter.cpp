@@ -9,6 +9,10 @@ void ArrivalMarks::update(Instant now, std::uint64_t arrived, std::uint64_t reco
                           std::uint64_t processed)
 {
     Mark newest{now, arrived, records};
+    if (marks_.empty() && arrived <= processed) {
+        processed_ = newest;
+        return;
+    }
     for (; !marks_.empty() && marks_.back().position >= arrived; marks_.pop_back())
         newest.at = marks_.back().at;
     marks_.push_back(newest);
@@ -50,13 +54,13 @@ void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentStat
     if (restarted) *this = {};
     flow_ = {.measured = true};
     measureRates(totals);
-    std::erase_if(
-        shards_, [&assignment](const auto& one) { return !assignment.shards.contains(one.first); });
     Nanos lag{0};
     for (const EdgeShardReport& shard : edge.shards) {
-        if (!assignment.shards.contains(shard.tick.shard)) continue;
-        const NodeShardReport* owner = reported(shard.tick.shard);
-        ArrivalMarks& marks = shards_[shard.tick.shard];
+        const ShardId id = shard.tick.shard;
+        if (!assignment.shards.contains(id)) continue;
+        const NodeShardReport* owner = reported(id);
+        if (id.value >= shards_.size()) shards_.resize(std::size_t{id.value} + 1);
+        ArrivalMarks& marks = shards_[id.value];
         // A pipeline lags by the source records that were read since its slowest shard caught up.
         const bool staged = assignment.stages > 0;
         marks.update(now, shard.lastN, staged ? totals.read : shard.recordsIn,

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <vector>
 
 namespace foreshard {
@@ -53,8 +52,8 @@ private:
     void measureRates(const Totals& newest);
 
     std::deque<Totals> totals_;
-    std::map<ShardId, ArrivalMarks> shards_;  // by frame number
-    ArrivalMarks source_;                     // by record count
+    std::vector<ArrivalMarks> shards_;  // of frame numbers, by shard id
+    ArrivalMarks source_;               // by record count
     FlowSnapshot flow_;
 };
 

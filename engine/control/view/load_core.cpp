@@ -2,6 +2,8 @@
 
 #include "engine/model/addresses.h"
 
+#include <utility>
+
 namespace foreshard {
 namespace {
 
@@ -11,10 +13,12 @@ constexpr Nanos kPriceEvery = 1s;
 
 void LoadCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects)
 {
-    std::map<ShardId, NodeId> owners;
-    for (const auto& [id, shard] : view_.assignment.shards)
-        owners[id] = shard.node;
-    effects.send(predictor_, tracker_.onEdgeReport(report, owners, now));
+    if (std::exchange(ownersVersion_, view_.assignment.version) != view_.assignment.version) {
+        owners_.clear();
+        for (const auto& [id, shard] : view_.assignment.shards)
+            owners_.emplace_hint(owners_.end(), id, shard.node);
+    }
+    effects.send(predictor_, tracker_.onEdgeReport(report, owners_, now));
     // Said again and again: an edge that began anew knows no costs.
     if (now - pricedAt_ >= kPriceEvery) {
         pricedAt_ = now;
@@ -23,11 +27,10 @@ void LoadCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects
     }
     tracker_.decide(view_.assignment, now);
     effects.add(NoteLoads{});
-    for (const auto& [id, load] : tracker_.all()) {
-        const NodeShardReport* entry = view_.reported(id);
-        const std::uint32_t wanted = load.interval.ms;
+    for (const auto& [id, owner] : view_.assignment.shards) {
+        const NodeShardReport* entry = view_.nodes.reported(owner);
+        const std::uint32_t wanted = tracker_.of(id).interval.ms;
         if (entry == nullptr || wanted == 0 || entry->intervalMs == wanted) continue;
-        const ShardAssignment& owner = *view_.owner(id);
         effects.send(nodeAddress(owner.node), SetInterval{{id, owner.epoch}, wanted});
     }
 }

@@ -29,6 +29,8 @@ private:
     LoadTracker tracker_;
     std::string predictor_;
     Instant pricedAt_;
+    std::map<ShardId, NodeId> owners_;
+    std::optional<LogIndex> ownersVersion_;
 };
 
 }  // namespace foreshard

@@ -46,8 +46,13 @@ bool NodeTable::heard(const NodeReport& report, Instant now)
     if (report.incarnation < node.report.incarnation) return false;
     node.report = report;
     // A node reports in this order; reported() relies on it.
-    std::sort(node.report.shards.begin(), node.report.shards.end(),
-              [](const auto& a, const auto& b) { return a.shard < b.shard; });
+    std::vector<NodeShardReport>& shards = node.report.shards;
+    if (!std::ranges::is_sorted(shards, {}, &NodeShardReport::shard))
+        std::ranges::sort(shards, {}, &NodeShardReport::shard);
+    if (!shards.empty() && shards.back().shard.value >= positions_.size())
+        positions_.resize(std::size_t{shards.back().shard.value} + 1);
+    for (std::uint32_t i = 0; i < shards.size(); ++i)
+        positions_[shards[i].shard.value] = i;
     node.lastHeard = newestHeard_ = now;
     node.silence.end();
     return true;
@@ -103,13 +108,21 @@ void NodeTable::noteDown(Node& node, RestoreCause cause, Instant since)
 const NodeShardReport* NodeTable::reported(const AssignmentState& assignment, ShardId shard) const
 {
     const auto owner = assignment.shards.find(shard);
-    if (owner == assignment.shards.end()) return nullptr;
-    const auto node = nodes_.find(owner->second.node);
-    if (node == nodes_.end()) return nullptr;
+    return owner == assignment.shards.end() ? nullptr : reported(owner->second);
+}
+
+const NodeShardReport* NodeTable::reported(const ShardAssignment& owner) const
+{
+    const ShardId shard = owner.shard;
+    const auto node = nodes_.find(owner.node);
+    if (node == nodes_.end() || shard.value >= positions_.size()) return nullptr;
     const std::vector<NodeShardReport>& shards = node->second.report.shards;
-    const auto entry = std::lower_bound(shards.begin(), shards.end(), shard, before);
+    const std::uint32_t at = positions_[shard.value];
+    const auto entry = at < shards.size() && shards[at].shard == shard
+                           ? shards.begin() + at
+                           : std::lower_bound(shards.begin(), shards.end(), shard, before);
     const bool found = entry != shards.end() && entry->shard == shard;
-    return found && entry->epoch == owner->second.epoch ? &*entry : nullptr;
+    return found && entry->epoch == owner.epoch ? &*entry : nullptr;
 }
 
 }  // namespace foreshard

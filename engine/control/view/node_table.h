@@ -67,6 +67,7 @@ public:
     }
     // What the shard's owner last said of it in the epoch in force; null when it said nothing yet.
     const NodeShardReport* reported(const AssignmentState& assignment, ShardId shard) const;
+    const NodeShardReport* reported(const ShardAssignment& owner) const;
 
 private:
     void noteDown(Node& node, RestoreCause cause, Instant since);
@@ -74,6 +75,7 @@ private:
     Nanos patience_;
     std::map<NodeId, Node> nodes_;  // those in service
     Instant newestHeard_;
+    std::vector<std::uint32_t> positions_;  // of each shard in the last report that named it
 };
 
 }  // namespace foreshard

@@ -1,6 +1,7 @@
 // All parts of control among nodes that have places, differ in speed, and may stay away.
 #include "engine/control/control_core.h"
 #include "engine/model/addresses.h"
+#include "engine/sharding/route_changes.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>
@@ -483,6 +484,40 @@ private Q_SLOTS:
         QCOMPARE(speeds.of(NodeId{2}), 1 / 1.1);
         QCOMPARE(speeds.of(NodeId{3}), 0.0);
         QCOMPARE(speeds.costRatio(NodeId{3}, NodeId{2}), 1.0);
+    }
+
+    void routes_travelAsDifferences_andSurviveALoss()
+    {
+        ControlStage stage(100);
+        RouteCore routes(stage.view);
+        std::uint64_t tick = 0;
+        const auto update = [&](LogIndex known) {
+            Effects effects;
+            EdgeReport report;
+            report.tick = ++tick;
+            report.routeVersion = known;
+            stage.edge.heard(report, effects);
+            ++stage.assignment.version;
+            routes.send(kNow, effects);
+            return sent<RouteTable>(effects).back();
+        };
+        RouteTable table;
+        QVERIFY(applyRoutes(update(0), table));
+        RouteTable behind = table;
+        auto& shards = stage.assignment.shards;
+        ++shards[ShardId{7}].epoch.value;
+        shards.erase(ShardId{99});
+        const RouteTable late = update(table.version);
+        shards[ShardId{100}].shard = ShardId{100};
+
+        const RouteTable next = update(table.version);
+
+        QCOMPARE(next.shards.size(), std::size_t{2});
+        QVERIFY(applyRoutes(next, table) && !applyRoutes(late, table));
+        const RouteTable empty = update(table.version);
+        QVERIFY(empty.shards.empty() && empty.removed.empty() && !applyRoutes(empty, behind));
+        const RouteTable whole = update(behind.version);
+        QVERIFY(whole.base == 0 && whole.shards == table.shards);
     }
 
     void changesOfALargeMap_thatComeTogether_areToldAsOne()
