@@ -43,6 +43,8 @@ public:
 private:
     struct Worker {
         WorkerReport report;
+        std::vector<ClusterSnapshot> summary;  // the newest, if any
+        bool unsent = false;
         Epoch wanted;  // 0: the worker must not run
         Instant started;
         Instant heard;
