@@ -3,6 +3,7 @@ set(FORESHARD_ENGINE_FOLDERS base model env env/real env/zmq env/sim sqlite wire
     repository consensus control/log operator node sink sink/real edge replica capacity predict predict/training predict/torch archive control cluster assembly history simulation
     capacity/forecast capacity/study predict/capacity simulation/raft etcd migration directory
     pipeline pipeline/scalar pipeline/steps pipeline/table pipeline/operators pipeline/stage sql lookup)
+list(APPEND FORESHARD_ENGINE_FOLDERS partition/coordinator)
 foreach(folder IN LISTS FORESHARD_ENGINE_FOLDERS)
     add_subdirectory(${folder})
 endforeach()

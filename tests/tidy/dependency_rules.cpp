@@ -145,6 +145,8 @@ const FolderTable& allowedFolders()
         };
         table["cluster"] = kBelowControl;
         table["cluster"].insert({"control", "consensus"});
+        table["partition/coordinator"] = table["cluster"];
+        table["partition/coordinator"].insert("cluster");
         addControlLayers(table, kBelowControl);
         table["migration"] = kBelowArchive;
         table["migration"].insert("archive");

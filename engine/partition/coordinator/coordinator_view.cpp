@@ -250,6 +250,8 @@ ClusterSnapshot CoordinatorView::snapshot() const
             for (const NodeSnapshot& process : partitions_[row.id].summary.nodes) {
                 add(node.cpu, process.cpu);
                 node.rssBytes += process.rssBytes;
+                node.residentBytes += process.residentBytes;
+                node.spilledBytes += process.spilledBytes;
                 node.netBytes += process.netBytes;
             }
         }

@@ -13,7 +13,10 @@ constexpr WallMillis kEventsKeptMs = 5000;
 // Another machine might not have this problem.
 bool isBlocked(const SourceSnapshot& source)
 {
-    return !source.problem.empty() && source.problemCode != ProblemCode::kRowUnterminated;
+    const bool awaitsFile =
+        source.problemCode == ProblemCode::kSourceWaiting && source.sight.unit != "messages";
+    return !source.problem.empty() && !awaitsFile
+           && source.problemCode != ProblemCode::kRowUnterminated;
 }
 
 PartitionState partitionStateOf(const ClusterSnapshot& engine)
@@ -164,7 +167,8 @@ ClusterSnapshot summarizeWorker(ClusterSnapshot engine)
     engine.partitions = {partitionRowOf(engine)};
     NodeSnapshot process;
     for (const NodeSnapshot& node : engine.nodes) {
-        addMembers(process, node, &NodeSnapshot::cpu, &NodeSnapshot::netBytes);
+        addMembers(process, node, &NodeSnapshot::cpu, &NodeSnapshot::netBytes,
+                   &NodeSnapshot::residentBytes, &NodeSnapshot::spilledBytes);
         maxMembers(process, node, &NodeSnapshot::rssBytes);
     }
     engine.nodes = {process};
