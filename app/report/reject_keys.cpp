@@ -41,7 +41,8 @@ constexpr std::array kRejectKeys = {
     "a value does not fit the type of its column",
     "a NOT NULL column has no value",
     "change event cannot be applied",
-    "message cannot be decoded with its schema"};
+    "message cannot be decoded with its schema",
+    "partitioned-by value belongs to another partition"};
 static_assert(kRejectKeys.size() == kRejectReasonCount);
 
 }  // namespace

@@ -82,7 +82,7 @@ std::size_t countMissing(const std::vector<LogPartition>& partitions)
         partitions, [](const LogPartition& one) { return one.place.missing; }));
 }
 
-std::optional<LogLoss> findLoss(const LogPlace& place, const LogBounds& bounds)
+std::optional<LogLoss> findLoss(const FeedPlace& place, const LogBounds& bounds)
 {
     if (bounds.end < place.next) return LogLoss{LogLoss::Kind::kReplaced, bounds.first};
     if (bounds.first > place.next) return LogLoss{LogLoss::Kind::kRemoved, bounds.first};

@@ -27,7 +27,7 @@ struct PartitionId {
     friend auto operator<=>(const PartitionId&, const PartitionId&) = default;
 };
 
-struct LogPlace {
+struct FeedPlace {
     std::uint64_t next = 0;
     // By the last message that was taken, the log is known again.
     std::uint64_t behindLast = 0;  // its offset + 1, at most `next`; 0: there is none
@@ -42,7 +42,7 @@ struct LogBounds {
 
 struct LogPartition {
     PartitionId id;
-    LogPlace place = {};
+    FeedPlace place = {};
     std::uint64_t end = 0;  // as far as is known; like the next, not in the cursor
     bool waits = false;     // it cannot be read just now
 };
@@ -64,7 +64,7 @@ struct LogLoss {
     std::uint64_t goOnAt = 0;
 };
 
-std::optional<LogLoss> findLoss(const LogPlace& place, const LogBounds& bounds);
+std::optional<LogLoss> findLoss(const FeedPlace& place, const LogBounds& bounds);
 // "what happened: likely cause".
 std::string describeLoss(const LogPartition& partition, const LogLoss& loss);
 

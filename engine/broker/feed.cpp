@@ -97,7 +97,7 @@ void FeedWriter::add(std::size_t index, const BrokerMessage& message)
 
 void FeedWriter::passTo(std::size_t index, std::uint64_t next)
 {
-    LogPlace& place = state_.partitions[index].place;
+    FeedPlace& place = state_.partitions[index].place;
     if (next <= place.next || !failure_.ok()) return;
     place.next = next;
     addEntry(index, 0, RejectReason::kNone);

@@ -1,7 +1,10 @@
 #pragma once
 // What the URI of a kafka: or nats: source asks for. Pure.
+#include "engine/base/partition_share.h"
 #include "engine/base/time.h"
 #include "engine/broker/broker_address.h"
+#include "engine/broker/cursor_core.h"
+#include "engine/source/shares/partitioning.h"
 
 #include <cstdint>
 #include <string>
@@ -38,6 +41,25 @@ struct FeedOptions {
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
     std::string registry;  // URL; if set, messages are converted to JSON before `format` applies
+    Partitioning partitioning;
+    bool replay = true;  // false: the partition log stores whole frames
+
+    // These are not from the URI.
+    PartitionShare share;
+    std::map<PartitionId, std::uint64_t> until;  // of a replay: what it reads, and up to where
+    bool simulated = false;                      // see FeedMaker
+
+    // `index` is a Kafka partition's number, or the position in a range.
+    bool reads(const PartitionId& id, std::uint32_t index) const
+    {
+        return until.empty() ? share.owns(index) : until.contains(id);
+    }
+    // With finishAtEnd: where to stop in a partition that ends at `end`.
+    std::uint64_t stopOf(const PartitionId& id, std::uint64_t end) const
+    {
+        return until.empty() ? end : std::min(end, until.at(id));
+    }
+    bool makesTraces() const { return share.isPartitioned() && replay && until.empty(); }
 };
 
 // kInvalid.

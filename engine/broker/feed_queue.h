@@ -18,7 +18,7 @@ struct FeedChunk {
     static constexpr std::uint32_t kNoPartition = UINT32_MAX;  // of a bookmark
 
     struct Entry {
-        LogPlace after;
+        FeedPlace after;
         std::uint32_t partition = 0;  // index into FeedState::partitions
         std::uint32_t rowBytes = 0;   // 0: no row, only the place moves
         RejectReason reason = RejectReason::kNone;

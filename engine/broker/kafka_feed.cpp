@@ -177,7 +177,7 @@ Status KafkaFeed::resume(std::size_t index, const LogBounds& bounds)
     reading.bounds = bounds;
     if (reading.isOn() || (finishes && reading.phase == Phase::kDone)) return {};
     if (finishes) reading.stopAt = std::min(reading.stopAt.value_or(bounds.end), bounds.end);
-    const LogPlace& place = out_.partitions()[index].place;
+    const FeedPlace& place = out_.partitions()[index].place;
     // A recreated partition restarts at 0, where retention can cause a second loss.
     while (const auto loss = findLoss(place, bounds))
         FS_TRY_STATUS(out_.lose(index, *loss));
@@ -305,7 +305,7 @@ void KafkaFeed::takeMessage(std::size_t index, const rd_kafka_message_t& message
 {
     Reading& reading = readings_[index];
     const LogPartition& partition = out_.partitions()[index];
-    const LogPlace& place = partition.place;
+    const FeedPlace& place = partition.place;
     describe(message, partition.id);
     if (message_.offset >= place.next) {
         if (message_.offset < reading.stopAt.value_or(UINT64_MAX)) out_.add(index, message_);

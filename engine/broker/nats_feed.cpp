@@ -177,7 +177,7 @@ Status NatsFeed::checkKind(const jsStreamConfig& config)
 
 Status NatsFeed::checkLog()
 {
-    const LogPlace& place = out_.partitions()[kStream].place;
+    const FeedPlace& place = out_.partitions()[kStream].place;
     if (const auto loss = findLoss(place, bounds_)) return out_.lose(kStream, *loss);
     if (place.behindLast <= bounds_.first) return {};
     NatsDelivery last;

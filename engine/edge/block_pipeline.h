@@ -33,6 +33,7 @@ public:
         std::optional<SourceSight> sight;
         bool hasBacklog = false;
         SourceTiming due = {};
+        bool noInput = false;
     };
     // Called on the strand.
     struct Heard {

@@ -13,6 +13,8 @@
 
 namespace foreshard {
 
+struct BlockRecipe;
+
 // A file of the data directory that a source needs beside its cursor to go on (source/FORMAT.md).
 struct SourceAid {
     std::string name;
@@ -37,6 +39,7 @@ struct ReplicaBatch {
     std::uint64_t batch = 0;
     std::vector<SealedFrame> frames;    // in the order of their parts
     std::vector<SourceAid> files = {};  // written since the batch before
+    std::shared_ptr<const BlockRecipe> recipe = {};  // for makeCut(); may be null
 };
 
 class BoxReplica {

@@ -189,6 +189,7 @@ bool Ingest::spaceIsLow()
 void Ingest::onRead(BlockPipeline::ReadNews news)
 {
     reading_.ended = news.last;
+    reading_.noInput = news.noInput;
     reading_.holds = !news.heldFor.empty();
     reading_.openRowLine = news.openRowLine;
     const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);

@@ -21,6 +21,8 @@
 
 namespace foreshard {
 
+struct InputTrace;
+
 // When the records of a batch were due at their source. For latency only.
 struct SourceTiming {
     Instant first;   // the first one; when it was read, if the source has no pace
@@ -54,6 +56,8 @@ struct ParsedBatch {
     // Where files are mixed: the origin of the rejected rows from each of these rows on.
     std::map<std::size_t, std::string> rejectOrigins = {};
     std::uint64_t letBytes = 0;  // that lets add to the records, if that can be much: let_budget.h
+    // See source/shares/input_trace.h. Whoever adds, removes or changes rows must reset it.
+    std::shared_ptr<InputTrace> trace = {};
 
     const std::string& originOf(std::size_t rejectedRow) const
     {

@@ -47,6 +47,9 @@ constexpr auto kRejectWords = std::to_array<RejectWords>({
     {"column-null", "a NOT NULL column has no value"},
     {"invalid-change", "change event cannot be applied"},
     {"undecodable", "message cannot be decoded with its schema"},
+    {"wrong-partition",
+     "partitioned-by value belongs to another partition: correct the producer or partitioner=, or "
+     "remove partitioned-by"},
 });
 static_assert(kRejectWords.size() == kRejectReasonCount);
 

@@ -52,8 +52,9 @@ enum class RejectReason : std::uint8_t {
     kColumnNull,
     kInvalidChange,
     kUndecodable,
+    kWrongPartition,  // see edge/placement_check.h
 };
-inline constexpr int kRejectReasonCount = 35;
+inline constexpr int kRejectReasonCount = 36;
 
 // There is nothing to read in such a row.
 constexpr bool isEmpty(RejectReason reason)

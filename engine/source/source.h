@@ -57,6 +57,8 @@ public:
         std::optional<SourceSight> sight = {};  // about ten times a second, and at the end
         bool timesChecked = false;              // the edge need not apply a TimeCheck
         bool hasBacklog = false;                // more input waits, even if this batch is empty
+        // No input partition or file is in this partition's share, so it holds no watermark back.
+        bool noInput = false;
     };
 
     virtual ~Source() = default;

@@ -4,6 +4,7 @@
 #include "engine/base/names.h"
 #include "engine/base/partition_share.h"
 #include "engine/env/file_tree.h"
+#include "engine/source/shares/input_trace.h"
 #include "engine/source/source.h"
 
 #include <functional>
@@ -43,6 +44,10 @@ struct SourceDoors {
     bool adopt = false;  // the files may lie elsewhere than before
 
     PartitionShare partition = {};  // only its input partitions and files are read
+    // Reads batches of the source `help.only` again (shares/input_trace.h). Waits for nothing.
+    std::function<Result<std::unique_ptr<SourceReplay>>(const SourceRequest&,
+                                                        std::vector<InputTrace>)>
+        openReplay = {};
 };
 
 }  // namespace foreshard

@@ -110,6 +110,12 @@ BytesView UnsealedFrame::records() const
     return BytesView(plain_.bytes).substr(kRecordsAt, plain_.bodyBytes);
 }
 
+std::uint32_t UnsealedFrame::checksum() const
+{
+    if (isStageFrame(records())) return plain_.crc;
+    return crc32c(records().substr(plain_.bodyBytes - kStageTailBytes, kWord), plain_.crc);
+}
+
 bool UnsealedFrame::compress()
 {
     const std::size_t tail = isStageFrame(records()) ? kStageTailBytes : kWord;

@@ -18,6 +18,8 @@ public:
 
     bool empty() const { return plain_.bytes.empty(); }
     BytesView records() const;
+    // Of the records, without stream time floor and watermark. Takes constant time.
+    std::uint32_t checksum() const;
     // Adds a compressed form of the frame, unless that would save less than a quarter: false.
     bool compress();
     // No record's stream time is earlier than this.
