@@ -115,6 +115,7 @@ struct ControlOptions {
     std::function<void(EngineState, const Error*)> onState;
     std::vector<StageSnapshot> stages = {};  // without figures
     std::shared_ptr<SpillStore> spill = {};  // see NodeOptions
+    std::function<void(const Command&, WallMillis)> onCommand = {};  // before it is executed
 };
 
 // In the first shard map, at most.

@@ -7,6 +7,7 @@
 #include "engine/directory/sink_output.h"
 #include "engine/directory/source_guard.h"
 #include "engine/model/data_directory.h"
+#include "engine/model/plain_text.h"
 #include "engine/node/output_core.h"
 #include "engine/sink/real/targets.h"
 #include "engine/sink/sink_file.h"
@@ -18,7 +19,9 @@ namespace {
 // Checked before any record is taken: the sink itself would refuse only with the first outputs.
 Status checkSink(Disk& disk, const SinkSettings& options, const SinkUri& sink, std::uint64_t stream)
 {
-    if (disk.readWhole(DataDirectory(options.dataDirectory).at(kResinkMarker)).ok())
+    const auto marker = disk.readWhole(DataDirectory(options.dataDirectory).at(kResinkMarker));
+    if (marker.ok() && !marker->empty()) return Error{Errc::kGap, printable(*marker)};
+    if (marker.ok())
         return Error{
             Errc::kGap,
             "sink " + sink.uri + " is incomplete: `foreshard resink` did not finish: run it again"};

@@ -2,6 +2,7 @@
 // What an edge is told at its start.
 #include "engine/base/partition_share.h"
 #include "engine/box/box_store.h"
+#include "engine/model/output.h"
 #include "engine/model/record.h"
 
 #include <cstdint>
@@ -60,6 +61,8 @@ struct EdgeOptions {
     // Of a partitioned job.
     PartitionShare partition = {};
     std::shared_ptr<BrokerLogs> logs = {};
+    // Called on the edge's strand before the first record is read. An error ends the start.
+    std::function<Status(const BoxEnds&)> opened = {};
 
     bool acknowledgesEarly() const { return replica && ack == AckMode::kLocal; }
 };

@@ -91,6 +91,7 @@ struct NodeJob {
     std::uint64_t outputBytesMax = 0;
     std::string repository;  // of checkpoints
     std::uint64_t stateMemory = 0;  // --state-memory; 0: no limit
+    BoxEnds boxEnds = {};           // at the start of the term; older leaders send none
 };
 
 // Every machine -> every machine with kControl, ten times a second.

@@ -83,6 +83,16 @@ struct SinkProgress {
     std::int64_t begunMs = 0;     // wall clock at its first row; 0: not known
 };
 
+// The end of a shard's frames in the buffer boxes when an edge starts. A sink or a node that is
+// further has seen frames that were lost, and whose numbers the edge will use again.
+struct BoxEnd {
+    ShardId shard;
+    FrameNo n = 0;
+    Epoch epoch;          // in which frame n was cut; 0: unknown
+    FrameNo outputN = 0;  // the newest frame whose outputs the next stage has
+};
+using BoxEnds = std::vector<BoxEnd>;
+
 // Which sink a data directory belongs to.
 struct SinkBinding {
     std::string uri;  // without the mode and any password; a path is absolute

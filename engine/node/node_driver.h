@@ -19,6 +19,8 @@ namespace foreshard {
 
 class SpillStore;
 
+class ParkedShards;
+
 struct NodeOptions {
     NodeId node;
     std::uint32_t incarnation = 1;  // grows with every start of this node in one run of the engine
@@ -38,6 +40,7 @@ struct NodeOptions {
     // The edge runs in this process and passes frames by pointer, so no transport can damage them.
     bool sharesEdgeMemory = false;
     std::shared_ptr<SpillStore> spill = {};  // of this process; null: state stays in memory
+    ParkedShards* parked = nullptr;          // null: the node never outlives its edge
 };
 
 class NodeDriver {
@@ -48,6 +51,9 @@ public:
     NodeDriver& operator=(const NodeDriver&) = delete;
 
     Status start();
+    // Parks all shards and continues under a new leader. REQUIRES: NodeOptions::parked is set, and
+    // the node's address is closed. After an error the driver must be replaced.
+    Status changeLeader(std::uint32_t incarnation, const BoxEnds& ends);
 
 private:
     void onMessage(const std::string& from, SharedBytes message);

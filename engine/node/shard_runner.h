@@ -106,6 +106,7 @@ public:
     NodeShardReport report() const;
 
 private:
+    friend class ParkedShards;
     void setSeam();
     void subscribeAgain(Instant now);
     void startCheckpoint(Instant now, const ShardCore::Due& due);

@@ -29,6 +29,38 @@ Status SinkDriver::start()
     return {};
 }
 
+Status SinkDriver::checkAgainst(const BoxEnds& ends)
+{
+    boxEnds_.emplace();
+    for (const BoxEnd& end : ends) {
+        boxEnds_->emplace(end.shard, end.n);
+        FS_TRY_STATUS(checkNotAhead(end.shard));
+    }
+    return {};
+}
+
+Status SinkDriver::checkNotAhead(ShardId shard) const
+{
+    if (!boxEnds_ || waiting_.contains(shard)) return {};
+    const FrameNo has = target_->has(shard);
+    const FrameNo end = frameOf(*boxEnds_, shard);
+    if (has <= end) return {};
+    return Error{Errc::kGap,
+                 "sink " + target_->name() + " has the outputs of " + nameOf(shard) + " up to frame "
+                     + std::to_string(has) + ", but the buffer boxes end at frame "
+                     + std::to_string(end)
+                     + ": the data directory is an older copy or has lost its newest records, so "
+                       "the sink would miss outputs: " + kResinkAdvice};
+}
+
+void SinkDriver::failAhead(const Error& error)
+{
+    // The engine stops with the error even if the marker cannot be written.
+    if (!options_.aheadMarker.empty())
+        static_cast<void>(env_.disk.writeWhole(options_.aheadMarker, error.message));
+    fail(error);
+}
+
 void SinkDriver::onMessage(const std::string& from, const Bytes& message)
 {
     if (const auto description = unpackDescription(message)) return target_->describe(*description);
@@ -84,6 +116,8 @@ void SinkDriver::onBatch(const std::string& from, const OutputBatch& batch)
     to.confirmed = target.durable(batch.shard);
     if (const Status status = check(target, batch); !status.ok())
         return answer(batch.shard, to, status);
+    if (const Status status = checkNotAhead(batch.shard); !status.ok())
+        return failAhead(status.error());
     if (target.status().stream == 0) {
         const Status bound = target.bind(batch.stream, batch.columns);
         const bool noSpace = !bound.ok() && bound.error().code == Errc::kNoSpace;

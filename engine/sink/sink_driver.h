@@ -29,6 +29,9 @@ public:
         // The target takes no more rows: end this sink. The next one goes on from what is durable.
         std::function<void(const Error&)> onFailure;
         LogSink log = {};  // told of a problem, and when it is over
+        // A file to create if the target turns out to be ahead after the edge has begun to read.
+        // A later start could not see that any more. May be empty.
+        std::string aheadMarker = {};
     };
 
     SinkDriver(Env& env, Options options);
@@ -37,6 +40,9 @@ public:
     SinkDriver& operator=(const SinkDriver&) = delete;
 
     Status start();
+    // kGap if the target has outputs of frames after `ends`. A target that is not open yet is
+    // checked later. REQUIRES: no batch has arrived.
+    Status checkAgainst(const BoxEnds& ends);
 
 private:
     struct Waiting {
@@ -52,6 +58,8 @@ private:
     void onBatch(const std::string& from, const OutputBatch& batch);
     // Why the batch can never be taken; ok when it can.
     static Status check(const SinkTarget& target, const OutputBatch& batch);
+    Status checkNotAhead(ShardId shard) const;
+    void failAhead(const Error& error);
     void answer(ShardId shard, const Waiting& to, const Status& status = {});
     void confirmDurable();
     void sayProblem();
@@ -63,6 +71,7 @@ private:
     Lifetime lifetime_;
     std::unique_ptr<SinkTarget> target_;
     std::map<ShardId, Waiting> waiting_;  // the sender to answer when more rows are durable
+    std::optional<ShardFrames> boxEnds_;
     std::string saidProblem_;
     bool failed_ = false;
 };

@@ -73,6 +73,14 @@ FS_DESCRIBE(OperatorMark)
     FS_DETAIL(reason, Reason);
 }
 
+FS_DESCRIBE(BoxEnd)
+{
+    FS_DETAIL(shard, Shard);
+    FS_DETAIL(n, N);
+    FS_DETAIL(epoch, Epoch);
+    FS_DETAIL(outputN, OutputN);
+}
+
 FS_DESCRIBE(NodeJob)
 {
     FS_DETAIL(schema, Schema);
@@ -83,6 +91,7 @@ FS_DESCRIBE(NodeJob)
     FS_DETAIL(outputBytesMax, OutputBytesMax);
     FS_DETAIL(repository, Repository);
     FS_DETAIL(stateMemory, StateMemory);
+    FS_DETAIL(boxEnds, BoxEnds);
 }
 
 FS_DESCRIBE(Hello)

@@ -1724,6 +1724,14 @@ struct NodeJob {
   outputBytesMax @5 :UInt64;
   repository @6 :Text;
   stateMemory @7 :UInt64;
+  boxEnds @8 :List(BoxEnd);
+}
+
+struct BoxEnd {
+  shard @0 :UInt32;
+  n @1 :UInt64;
+  epoch @2 :UInt64;
+  outputN @3 :UInt64;
 }
 
 struct Hello {
