@@ -22,7 +22,7 @@ struct PartitionLogOptions {
     std::uint32_t keepCheckpoints = 0;  // these two as in ControlOptions
     std::uint64_t logSnapshotBytesMin = SingleControlLog::kSnapshotBytesMin;
     std::uint64_t snapshotBytes = 1U << 20U;  // of the log between snapshots; small in simulations
-    Log log;                                  // may be empty
+    LogSink log;                              // may be empty
 };
 
 class PartitionLog {
