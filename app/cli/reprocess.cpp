@@ -165,6 +165,7 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     build.nodes = words.nodes;
     build.segmentBytes = words.segmentBytes;
     build.operatorTimeout = words.operatorTimeout;
+    build.stateMemory = words.stateMemory;
     build.historyBytes = 0;
     FS_TRY(EngineHostOptions options, engineOptions(build, schema));
     options.edge.idleMs = 0;

@@ -2,6 +2,7 @@
 
 #include "app/host/engine_sink_door.h"
 #include "app/host/predictor_model.h"
+#include "app/host/state_memory.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/member_binding.h"
 #include "engine/directory/sink_output.h"
@@ -56,6 +57,13 @@ std::uint64_t batchBytes(std::uint32_t shards)
     return std::clamp(shards * kForEach, kMin, kMax);
 }
 
+// Machines that read only format 2 could not restore a spilled shard.
+std::uint64_t stateMemoryOfNodes(const EngineHostOptions& options)
+{
+    const auto& hasFormat3 = options.edge.mayWriteColumns;
+    return !hasFormat3 || hasFormat3() ? options.stateMemory : 0;
+}
+
 std::string sinkNamesOf(const EngineHostOptions& options)
 {
     const auto plan = sql::planOf(options.edge.schema);
@@ -99,6 +107,7 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
     node.outputs.pendingBytesMax = outputBytesMax(control.shards);
     node.sharesEdgeMemory = true;
     node.rssBytes = [] { return readProcessStats().rssBytes; };
+    limitStateMemory(engine, options.stateMemory);
     return engine;
 }
 
@@ -200,7 +209,8 @@ NodeJob EngineHost::nodeJob() const
             directory_.stream,
             options_.sink.mode,
             outputBytesMax(options_.control.shards),
-            {}};
+            {},
+            stateMemoryOfNodes(options_)};
 }
 
 EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options)) {}

@@ -5,6 +5,7 @@
 #include "app/host/model_keys.h"
 #include "app/host/pipeline_options.h"
 #include "app/host/program_paths.h"
+#include "app/host/state_memory.h"
 #include "engine/broker/broker_source.h"
 #include "engine/broker/feed_options.h"
 #include "engine/directory/sink_name.h"
@@ -431,6 +432,10 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
         return invalid("--operator-timeout", std::to_string(words.operatorTimeout),
                        "0.05 to 86400 seconds");
     options.operatorTimeout = Nanos{static_cast<std::int64_t>(words.operatorTimeout * 1e9)};
+    if (words.stateMemory != 0 && words.stateMemory < kStateMemoryMin)
+        return invalid("--state-memory", std::to_string(words.stateMemory),
+                       "at least 1MB, or 0 for no limit");
+    options.stateMemory = words.stateMemory;
     control.dataDirectory = words.data;
     control.sourceUri = sourcesOf(edge.schema);
     control.reserveBytes = words.diskReserve == 0 ? 0 : kReserveFileBytes;

@@ -1,6 +1,7 @@
 #include "app/machine/machine_node.h"
 
 #include "app/host/engine_doors.h"
+#include "app/host/state_memory.h"
 #include "engine/directory/repository_binding.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/process_stats.h"
@@ -90,6 +91,7 @@ Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
     options.beat = &beat_;
     options.outputs = {job.stream != 0, job.sinkMode, job.stream, job.outputBytesMax};
     options.rssBytes = [] { return readProcessStats().rssBytes; };
+    options.spill = makeSpillStore(job.stateMemory, options_.dataDirectory);
     options.edgeAhead = &door.edgeAhead();
     life_.reset(new Life{{door, life}});
     life_->env.emplace(Env{strand_, disk_, life_->port, random_});

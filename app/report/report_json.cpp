@@ -145,6 +145,8 @@ Json nodeJson(const NodeSnapshot& node)
             {"load", shareOf(node.load)},
             {"predicted", shareOf(node.predicted)},
             {"rss_bytes", node.rssBytes},
+            {"state_resident_bytes", node.residentBytes},
+            {"state_spilled_bytes", node.spilledBytes},
             {"net_bytes", node.netBytes},
             {"last_heard_ms", node.lastHeardMs},
             {"cordoned", node.cordoned},
@@ -400,6 +402,10 @@ std::string nodeLines(const ClusterSnapshot& s)
                     nameOf(node.state), node.shards, percentOf(node.cpu), percentOf(node.load),
                     waiting, static_cast<long long>(backMs), node.incarnation,
                     placeText(node).c_str(), node.cordoned ? "  cordoned" : "");
+        if (node.spilledBytes == 0) continue;
+        out += line("      state: %.1f MB resident, %.1f MB spilled\n",
+                    static_cast<double>(node.residentBytes) / 1e6,
+                    static_cast<double>(node.spilledBytes) / 1e6);
     }
     return out;
 }

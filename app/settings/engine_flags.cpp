@@ -154,6 +154,10 @@ void addAutoscaleOptions(CLI::App& command, AutoscaleWords& words)
 // What lies on the disk, and for how long.
 void addStorageOptions(CLI::App& command, RunWords& words)
 {
+    addOption(command, "--state-memory SIZE", words.stateMemory,
+              "memory for the process, such as 2GB; state that does not fit spills to disk "
+              "(default: 0, no limit)")
+        ->transform(CLI::AsSizeValue(false).description(""));
     addOption(command, "--disk-reserve BYTES", words.diskReserve,
               "pause reading when free disk space falls below this many bytes (64 MiB); 0: never");
     addOption(command, "--retain-bytes BYTES", words.retain,

@@ -2,6 +2,7 @@
 
 #include "engine/archive/locate.h"
 #include "engine/checkpoint/checkpoint_store.h"
+#include "engine/checkpoint/state_files.h"
 #include "engine/operator/keyed_state.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -17,6 +18,7 @@ constexpr Nanos kFetchingMax = 3s;
 
 Status QueryDriver::start()
 {
+    stateFiles_ = std::make_shared<StateFileChecker>();
     return env_.network.open(
         "query", env_.strand,
         [this](const std::string& from, const Bytes& message) { onMessage(from, message); });
@@ -63,9 +65,13 @@ void QueryDriver::onScrub(const std::string& from, const ScrubRequest& request)
         }
         // Each checkpoint is loaded alone: whether its bytes are a state does not depend on its
         // base.
-        const Status status = CheckpointStore::readKept(
-            env_.disk, dataDirectory_, info,
-            [this](const CheckpointData& data) { return KeyedState(operator_).load(data.state); });
+        Status status = CheckpointStore::readKept(
+            env_.disk, dataDirectory_, info, [this](const CheckpointData& data) {
+                return StateManifest::isOne(data.state) ? Status{}
+                                                        : KeyedState(operator_).load(data.state);
+            });
+        const bool again = info.state == CheckpointState::kVerified;
+        if (status.ok()) status = stateFiles_->check(env_.disk, dataDirectory_, info, again);
         if (status.ok()) continue;
         answer.bad = info.id;
         answer.code = status.error().code;

@@ -11,6 +11,8 @@
 
 namespace foreshard {
 
+class StateFileChecker;
+
 class QueryDriver {
 public:
     // Borrows both.
@@ -35,6 +37,7 @@ private:
     const KeyedOperator& operator_;
     DataDirectory dataDirectory_;
     std::atomic<bool> ended_ = false;
+    std::shared_ptr<StateFileChecker> stateFiles_;
 };
 
 }  // namespace foreshard

@@ -6,6 +6,7 @@
 #include "engine/base/crc32c.h"
 #include "engine/box/indexed_segment.h"
 #include "engine/checkpoint/checkpoint_store.h"
+#include "engine/checkpoint/state_files.h"
 #include "engine/control/log/control_reader.h"
 #include "engine/control/log/savepoints.h"
 #include "engine/control/log/single_control_log.h"
@@ -229,10 +230,12 @@ private:
         std::vector<CheckpointInfo> kept = known->checkpoints.all();
         for (const CheckpointInfo& info : pinnedCheckpoints(*known))
             if (std::ranges::count(kept, info.id, &CheckpointInfo::id) == 0) kept.push_back(info);
+        StateFileChecker stateFiles;
         for (const CheckpointInfo& info : kept) {
             ++report_.checkpoints;
-            const Status status = CheckpointStore::readKept(
+            Status status = CheckpointStore::readKept(
                 disk_, data_, info, [](const CheckpointData&) { return Status{}; });
+            if (status.ok()) status = stateFiles.check(disk_, data_, info);
             work_.did(info.bytes);
             if (status.ok()) continue;
             if (status.error().code == Errc::kUnavailable) return status.error();
@@ -253,11 +256,12 @@ private:
         for (const auto& [id, shard] : known.assignment.shards) {
             KeyedState state(**keyed);
             const auto load = [&state](const CheckpointData& part) {
+                if (StateManifest::isOne(part.state)) return Status{};
                 return state.load(part.state, [](BytesView) { return false; });
             };
             for (const CheckpointInfo& info : known.checkpoints.chain(id))
                 static_cast<void>(
-                    CheckpointStore::read(disk_, data_, info, load));  // reported above
+                    CheckpointStore::readStored(disk_, data_, info, load));  // reported above
             for (const SpilledRows& rows : state.finalRows().spilled())
                 names.insert(rows.file);
         }

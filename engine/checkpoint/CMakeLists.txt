@@ -1,2 +1,3 @@
 fs_add_module(engine_checkpoint SOURCES checkpoint_object.cpp checkpoint_store.cpp manifest_core.cpp row_files.cpp
-    DEPENDS fs_engine_journal)
+        state_file_collector.cpp state_files.cpp
+    DEPENDS fs_engine_journal fs_engine_spill)

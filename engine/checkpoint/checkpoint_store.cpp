@@ -2,6 +2,7 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/checkpoint/checkpoint_object.h"
+#include "engine/checkpoint/state_file_collector.h"
 #include "engine/env/repository.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -124,12 +125,37 @@ Result<std::unique_ptr<CheckpointStore>> CheckpointStore::open(Env& env,
 void CheckpointStore::store(CheckpointInfo info, Pieces state,
                             std::function<void(Result<CheckpointInfo>)> done, Bytes outputs)
 {
-    rowFiles_.whenDurable(lifetime_.guard(
-        [this, info = std::move(info), state = std::move(state), done = std::move(done),
-         outputs = std::move(outputs)](const Status& rows) mutable {
-            if (!rows.ok()) return done(rows.error());
-            sealAndAppend(std::move(info), std::move(state), std::move(done), std::move(outputs));
-        }));
+    auto published = [this, done = std::move(done), outputs = std::move(outputs)](
+                         const Status& files, const CheckpointInfo& whole,
+                         const Pieces& parts) mutable {
+        if (!files.ok()) return done(files.error());
+        rowFiles_.whenDurable(
+            lifetime_.guard([this, whole, parts, done = std::move(done),
+                             outputs = std::move(outputs)](const Status& rows) mutable {
+                if (!rows.ok()) return done(rows.error());
+                sealAndAppend(whole, parts, std::move(done), std::move(outputs));
+            }));
+    };
+    if (!stateFiles_) return published({}, info, state);
+    stateFiles_->publish(info, std::move(state), std::move(published));
+}
+
+void CheckpointStore::useStateFiles(const std::shared_ptr<SpillStore>& spill)
+{
+    constexpr Nanos kTimeToRestore = 30s;  // shards may still need what an earlier process left
+    stateFiles_ = std::make_shared<StateFilePublisher>(env_, spill);
+    if (env_.disk.repository() == nullptr) return;
+    cachedStateFiles_ =
+        std::make_shared<StateFileCollector>(env_, spill->options().dataDirectory, spill);
+    trimStateFilesAfter(kTimeToRestore);
+}
+
+void CheckpointStore::trimStateFilesAfter(Nanos delay)
+{
+    // The next round retries after a failure; a faulty disk shows in writes.
+    env_.strand.postAfter(delay, lifetime_.guard([this] {
+        cachedStateFiles_->collect({}, [this](const Status&) { trimStateFilesAfter(5s); });
+    }));
 }
 
 void CheckpointStore::sealAndAppend(CheckpointInfo info, Pieces state,
@@ -198,6 +224,18 @@ void CheckpointStore::trimCache()
 Status CheckpointStore::read(Disk& disk, const DataDirectory& dataDirectory,
                              const CheckpointInfo& info, const Take& take)
 {
+    return readStored(disk, dataDirectory, info, [&](const CheckpointData& data) -> Status {
+        if (!StateManifest::isOne(data.state)) return take(data);
+        FS_TRY_STATUS(take({data.shard, data.epoch, data.n, data.kind, {}, data.outputs}));
+        return expandManifest(disk, dataDirectory, data.state, [&](Bytes pack) {
+            return take({data.shard, data.epoch, data.n, data.kind, std::move(pack)});
+        });
+    });
+}
+
+Status CheckpointStore::readStored(Disk& disk, const DataDirectory& dataDirectory,
+                                   const CheckpointInfo& info, const Take& take)
+{
     if (disk.repository() != nullptr) {
         const std::string path = dataDirectory.at(info.file);
         const Result<Bytes> cached = cachedCopy(disk, path, info);
@@ -236,15 +274,20 @@ Status CheckpointStore::readKept(Disk& disk, const DataDirectory& dataDirectory,
 
 Result<std::vector<CheckpointStore::Part>> CheckpointStore::load(
     Disk& disk, const DataDirectory& dataDirectory, const std::vector<CheckpointInfo>& chain,
-    CheckpointId* bad)
+    CheckpointId* bad, SpillStore* spill)
 {
     std::vector<Part> parts;
     for (const CheckpointInfo& info : chain) {
         if (bad != nullptr) *bad = info.id;
-        FS_TRY_STATUS(read(disk, dataDirectory, info, [&](const CheckpointData& data) -> Status {
+        const auto keep = [&](const CheckpointData& data) -> Status {
             parts.push_back({info.id, data.state});
+            if (spill == nullptr || !StateManifest::isOne(data.state)) return {};
+            FS_TRY(StateManifest manifest, StateManifest::decode(data.state));
+            FS_TRY_STATUS(spill->open(disk, manifest));
+            parts.back().files = std::make_shared<StateManifest>(std::move(manifest));
             return {};
-        }));
+        };
+        FS_TRY_STATUS((spill == nullptr ? read : readStored)(disk, dataDirectory, info, keep));
     }
     if (bad != nullptr) *bad = {};
     return parts;
@@ -254,10 +297,11 @@ Result<Bytes> CheckpointStore::loadOutputs(Disk& disk, const DataDirectory& data
                                            const CheckpointInfo& info)
 {
     Bytes outputs;
-    FS_TRY_STATUS(read(disk, dataDirectory, info, [&outputs](const CheckpointData& data) -> Status {
-        outputs += data.outputs;
-        return {};
-    }));
+    FS_TRY_STATUS(
+        readStored(disk, dataDirectory, info, [&outputs](const CheckpointData& data) -> Status {
+            outputs += data.outputs;
+            return {};
+        }));
     return outputs;
 }
 

@@ -19,6 +19,10 @@
 
 namespace foreshard {
 
+class SpillStore;
+class StateFileCollector;
+class StateFilePublisher;
+
 class CheckpointStore {
 public:
     static Result<std::unique_ptr<CheckpointStore>> open(Env& env,
@@ -39,11 +43,18 @@ public:
                Bytes outputs = {});
     // store() waits for the files that were added before it, because the state may refer to them.
     RowFileWriter& rowFiles() { return rowFiles_; }
+    // Lets store() take the manifests of spilled states. Without it, stateFiles() is null.
+    void useStateFiles(const std::shared_ptr<SpillStore>& spill);
+    StateFilePublisher* stateFiles() const { return stateFiles_.get(); }
 
     // Gives what a checkpoint holds, part by part; an error of `take` ends it. kCorrupt or
     // kNotFound names file and offset; what was given before counts for nothing then.
     static Status read(Disk& disk, const DataDirectory& dataDirectory, const CheckpointInfo& info,
                        const std::function<Status(const CheckpointData&)>& take);
+    // The same, but gives the manifest of a spilled state instead of the keys in its files.
+    static Status readStored(Disk& disk, const DataDirectory& dataDirectory,
+                             const CheckpointInfo& info,
+                             const std::function<Status(const CheckpointData&)>& take);
     // The same of the copy that counts, whatever a cache has.
     static Status readKept(Disk& disk, const DataDirectory& dataDirectory,
                            const CheckpointInfo& info,
@@ -52,10 +63,12 @@ public:
     struct Part {
         CheckpointId id;
         SharedBytes state;
+        std::shared_ptr<void> files = {};  // keeps those of a manifest open
     };
+    // With `spill`, manifests are given as they are stored.
     static Result<std::vector<Part>> load(Disk& disk, const DataDirectory& dataDirectory,
                                           const std::vector<CheckpointInfo>& chain,
-                                          CheckpointId* bad = nullptr);
+                                          CheckpointId* bad = nullptr, SpillStore* spill = nullptr);
     // The pending outputs that one checkpoint holds.
     static Result<Bytes> loadOutputs(Disk& disk, const DataDirectory& dataDirectory,
                                      const CheckpointInfo& info);
@@ -70,10 +83,13 @@ private:
     void append(CheckpointInfo info, Pieces sealed,
                 std::function<void(Result<CheckpointInfo>)> done);
     void trimCache();
+    void trimStateFilesAfter(Nanos delay);
 
     Env& env_;
     NodeId node_;
     RowFileWriter rowFiles_;
+    std::shared_ptr<StateFilePublisher> stateFiles_;
+    std::shared_ptr<StateFileCollector> cachedStateFiles_;
     Lifetime lifetime_;
     std::unique_ptr<Journal> journal_;
 };

@@ -71,5 +71,5 @@ fs_add_module(engine_control_core
 # How it meets the world.
 fs_add_module(engine_control
     SOURCES cluster_driver.cpp
-        control_driver.cpp history_watch.cpp log_writer.cpp repository_keeper.cpp space_reserve.cpp
+        control_driver.cpp history_watch.cpp log_writer.cpp repository_keeper.cpp state_file_keeper.cpp space_reserve.cpp
     DEPENDS fs_engine_control_core)

@@ -6,6 +6,7 @@
 #include "engine/control/cluster_driver.h"
 #include "engine/control/pool/node_provider.h"
 #include "engine/control/repository_keeper.h"
+#include "engine/control/state_file_keeper.h"
 #include "engine/model/data_directory.h"
 #include "engine/wire/cluster_codec.h"
 #include "engine/wire/senders.h"
@@ -55,8 +56,10 @@ LogLevel levelOf(EventSeverity severity)
 Status checkKept(Disk& disk, const DataDirectory& data, const std::vector<CheckpointInfo>& chain)
 {
     const auto nothing = [](const CheckpointData&) { return Status{}; };
-    for (const CheckpointInfo& info : chain)
+    for (const CheckpointInfo& info : chain) {
         FS_TRY_STATUS(CheckpointStore::readKept(disk, data, info, nothing));
+        FS_TRY_STATUS(StateFileChecker().check(disk, data, info));
+    }
     return {};
 }
 
@@ -86,7 +89,7 @@ ControlDriver::ControlDriver(Env& env, NodeSupervisor& supervisor, ControlOption
       running_(kTick),
       began_(env.strand.now()),
       // Garbage is collected at once: a process that dies again and again must not pile it up.
-      looked_{began_ - kGarbageEvery, {}, {}}
+      looked_{began_ - kGarbageEvery, {}, {}, {}}
 {
     options_.wallNow = [this] { return env_.strand.wallNow(); };
 }
@@ -147,6 +150,10 @@ Status ControlDriver::open()
         core_->balancer().goOn(core_->snapshots().lastProposal());
     }
     gate_ = std::make_unique<MessageGate>(options_, supervisor_, core_->view());
+    looked_.stateFiles = std::make_unique<StateFileKeeper>(
+        env_, options_.dataDirectory, options_.spill, log_->state().state, [this](const Error& e) {
+            note(EventSeverity::kWarning, EventCode::kCleanupFailed, e.message);
+        });
     if (Repository* const repository = env_.disk.repository()) {
         looked_.keeper = std::make_unique<RepositoryKeeper>(
             env_.strand, *repository, log_->state().state,
@@ -374,6 +381,7 @@ void ControlDriver::endIfSettled()
 void ControlDriver::watchFiles(Instant now)
 {
     if (!core_->ready() || state_ == EngineState::kFailed) return;
+    looked_.stateFiles->tick();
     if (looked_.keeper) {
         looked_.keeper->tick();  // nodes look after their own files then
     } else if (now - looked_.garbage >= kGarbageEvery) {

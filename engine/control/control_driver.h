@@ -22,7 +22,7 @@ namespace foreshard {
 
 class ClusterDriver;
 class RepositoryKeeper;
-class StateFileCollector;
+class StateFileKeeper;
 
 class ControlDriver {
 public:
@@ -95,6 +95,7 @@ private:
         Instant garbage;
         Instant files;
         std::unique_ptr<RepositoryKeeper> keeper;  // empty: checkpoints have no repository
+        std::unique_ptr<StateFileKeeper> stateFiles;
     } looked_;
     struct Shown {
         Bytes sealed;  // a whole snapshot

@@ -5,6 +5,7 @@
 #include "engine/directory/resink.h"
 #include "engine/env/real/directory_owner.h"
 #include "engine/migration/migration.h"
+#include "engine/spill/spill_store.h"
 
 #include <filesystem>
 #include <fstream>
@@ -29,7 +30,7 @@ std::vector<std::string> jobEntries()
     const DataDirectory names = DataDirectory::names();
     return {names.controlLog(),  names.replication(), names.boxes(),         names.checkpoints(),
             names.deadLetters(), names.schema(),      names.streamNumbers(), kResinkMarker,
-            "stream.migrated",   kRowFolder};
+            "stream.migrated",   kRowFolder,          kStateFolder};
 }
 
 // May be repeated after any step.

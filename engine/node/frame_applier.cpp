@@ -1,7 +1,7 @@
 #include "engine/node/frame_applier.h"
 
 #include "engine/model/key_hashes.h"
-#include "engine/operator/keyed_state.h"
+#include "engine/operator/state_spill.h"
 #include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/wire/column_codec.h"
 
@@ -24,7 +24,11 @@ FrameApplier::~FrameApplier() = default;
 
 std::optional<FrameApplier::Done> FrameApplier::apply(const SharedFrame& frame, const Shard& shard)
 {
-    if (shard.outputs.stage() > 0) return applyToStage(frame, shard);
+    try {
+        if (shard.outputs.stage() > 0) return applyToStage(frame, shard);
+    } catch (const StateUnreadable&) {
+        return std::nullopt;
+    }
     // The envelope's checksum held, so records that do not decode were encoded wrongly here.
     const Status decoded = decodeRecords(frame.records, scratch_->records);
     FS_CHECK(decoded.ok());

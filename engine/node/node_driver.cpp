@@ -4,7 +4,7 @@
 #include "engine/base/mutant.h"
 #include "engine/base/overloaded.h"
 #include "engine/model/addresses.h"
-#include "engine/operator/keyed_state.h"
+#include "engine/operator/state_spill.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/column_frame.h"
 #include "engine/wire/envelope.h"
@@ -50,6 +50,7 @@ NodeDriver::~NodeDriver() { env_.network.close(address_); }
 Status NodeDriver::start()
 {
     FS_TRY(store_, CheckpointStore::open(env_, options_.dataDirectory, options_.node));
+    if (options_.spill) store_->useStateFiles(options_.spill);
     context_.emplace(NodeContext{
         env_,
         options_.node,
@@ -242,10 +243,11 @@ void NodeDriver::onAssign(const Assign& assign)
     auto runner = std::make_unique<ShardRunner>(*context_, assign);
     std::uint64_t bytes = 0;
     for (const CheckpointInfo& info : assign.chain)
-        bytes += info.bytes;
+        bytes += info.bytes + info.spilledBytes;
     auto load = [&disk = env_.disk, data = options_.dataDirectory, &keyed = *options_.keyed,
-                 chain = assign.chain, outputs = options_.outputs.on || assign.stage > 0] {
-        return restoreShard(disk, data, keyed, chain, outputs);
+                 chain = assign.chain, outputs = options_.outputs.on || assign.stage > 0,
+                 spill = options_.spill] {
+        return restoreShard(disk, data, keyed, chain, outputs, spill);
     };
     const Nanos pause = bytes > 0 ? options_.operatorSpec.declaredLoading() : Nanos{0};
     const bool mayWait = bytes > 0 && env_.disk.repository() != nullptr;
@@ -266,10 +268,12 @@ void NodeDriver::beginBirth(const ShardAssignment& child, const CheckpointInfo& 
     assign.epoch = child.epoch;
     assign.stage = child.stage;
     assign.chain = {first};
-    auto load = [&keyed = *options_.keyed, keys = first.keys, state] {
+    auto load = [&keyed = *options_.keyed, keys = first.keys, state, spill = options_.spill,
+                 &disk = env_.disk] {
         RestoredShard restored;
         restored.state = std::make_unique<KeyedState>(keyed);
-        restored.state->reserve(keys);
+        if (!spill) restored.state->reserve(keys);
+        StateSpill::attach(*restored.state, spill, disk);
         for (const SharedBytes& piece : state)
             if (restored.status.ok()) restored.status = restored.state->load(piece);
         return restored;
@@ -392,8 +396,10 @@ void NodeDriver::sendReport(Instant now)
     report.netBytes = netBytes_;
     report.latencyBuckets = latency_.counts();
     if (options_.outputs.on) report.outputLatencyBuckets = outputLatency_.counts();
-    for (const auto& [id, runner] : shards_)
+    for (const auto& [id, runner] : shards_) {
         (runner->follows() ? report.followers : report.shards).push_back(runner->report());
+        runner->state().addSizesTo(report);
+    }
     // Control lets the boxes keep what they need next.
     for (const auto& [id, loading] : loading_) {
         if (!loading.runner->follows()) continue;

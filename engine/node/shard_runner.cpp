@@ -2,7 +2,7 @@
 
 #include "engine/base/crash_point.h"
 #include "engine/base/mutant.h"
-#include "engine/operator/keyed_state.h"
+#include "engine/operator/state_spill.h"
 #include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/wire/column_codec.h"
 
@@ -50,7 +50,7 @@ ShardRunner::ShardRunner(NodeContext& context, Assign assign)
       assigned_(std::move(assign)),
       core_(restoredN(assigned_), newestOf(assigned_),
             Nanos{std::chrono::milliseconds(assigned_.intervalMs)}, context.env.strand.now()),
-      state_(std::make_unique<KeyedState>(context.keyed)),
+      state_(context),
       guard_(context.operatorSpec, context.watch, assigned_),
       outputs_(context.outputs, context.keyed, context.node, assigned_, context.send,
                context.outputLatency),
@@ -72,16 +72,19 @@ void ShardRunner::setSeam()
 }
 
 RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const KeyedOperator& keyed,
-                           const std::vector<CheckpointInfo>& chain, bool withOutputs)
+                           const std::vector<CheckpointInfo>& chain, bool withOutputs,
+                           const std::shared_ptr<SpillStore>& spill)
 {
     RestoredShard restored;
     restored.state = std::make_unique<KeyedState>(keyed);
     // The table is sized once, from the full state: growing it while loading is quadratic.
-    if (!chain.empty()) restored.state->reserve(chain.front().keys);
+    if (!chain.empty() && !spill) restored.state->reserve(chain.front().keys);
+    StateSpill::attach(*restored.state, spill, disk);
+    const auto read = spill ? CheckpointStore::readStored : CheckpointStore::read;
     const auto load = [&](const CheckpointData& data) { return restored.state->load(data.state); };
     for (const CheckpointInfo& info : chain) {
         restored.bad = info.id;
-        restored.status = CheckpointStore::read(disk, dataDirectory, info, load);
+        restored.status = read(disk, dataDirectory, info, load);
         if (!restored.status.ok()) return restored;
     }
     if (withOutputs && !chain.empty()) {
@@ -98,7 +101,7 @@ RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const K
 
 Status ShardRunner::restore(RestoredShard restored)
 {
-    state_ = std::move(restored.state);
+    state_.reset(std::move(restored.state));
     if (!assigned_.chain.empty()) {
         appliedOffset_ = assigned_.chain.back().offset;
         recordsApplied_ = assigned_.chain.back().recordsApplied;
@@ -124,7 +127,7 @@ void ShardRunner::subscribeAgain(Instant now)
 
 void ShardRunner::tick(Instant now, bool mayCheckpoint)
 {
-    if (fenced_ || gaveUp()) return;
+    if (fenced_ || gaveUp() || !state_.maintain()) return;
     if (!subscribed_ && now - lastSubscribe_ >= kRepeat) subscribeAgain(now);
     if (announcing_ && now - lastAnnounce_ >= kRepeat) {
         lastAnnounce_ = now;
@@ -152,18 +155,16 @@ void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
     info.offset = appliedOffset_;
     info.kind = due.kind;
     info.base = due.base;
-    const bool full = due.kind == CheckpointKind::kFull;
-    info.keys = full ? state_->keys() : state_->changedKeys();
     info.recordsApplied = recordsApplied_;
     info.wallMs = context_.env.strand.wallNow();
     info.intervalMs = static_cast<std::uint32_t>(
         duration_cast<std::chrono::milliseconds>(core_.interval()).count());
     info.reason = due.reason;
     info.slotsSince = seam_->stateSince();
-    state_->beginPack(full ? KeyedState::Pack::kFull : KeyedState::Pack::kChanges);
+    state_.beginCheckpoint(info);
     const Nanos toSpend = context_.operatorSpec.declaredPacking(info.keys);
     packed_ = std::make_unique<Packed>(Packed{std::move(info), outputs_.pack(), toSpend});
-    core_.started(now, due.kind);
+    core_.started(now, packed_->info.kind);
     packSome();
 }
 
@@ -187,6 +188,7 @@ void ShardRunner::packSome()
 void ShardRunner::storePacked()
 {
     const std::unique_ptr<Packed> packed = std::move(packed_);
+    if (state_.failed()) return;
     storeStarted_ = context_.env.strand.now();
     packed->info.snapshotMicros = packed->took.count() / 1000;
     crashPoint("checkpoint.store.before");
@@ -197,8 +199,8 @@ void ShardRunner::storePacked()
         core_.failed();
         core_.rebase(context_.env.strand.now());
     };
-    context_.store.store(std::move(packed->info), state_->takePacked(), lifetime_.guard(back),
-                         std::move(packed->outputs));
+    context_.store.store(std::move(packed->info), state_.takeCheckpoint(assigned_),
+                         lifetime_.guard(back), std::move(packed->outputs));
     checkpointNanos_ += context_.clock.lap().count();
 }
 
@@ -224,6 +226,7 @@ void ShardRunner::stored(const Result<CheckpointInfo>& info)
 void ShardRunner::onAnswer(const CheckpointAnswer& answer)
 {
     const Instant now = context_.env.strand.now();
+    state_.noteAnswer(answer);
     if (!announcing_) {
         const bool damaged = answer.outcome == CheckpointOutcome::kFullWanted
                              || answer.outcome == CheckpointOutcome::kInvalidated;
@@ -267,6 +270,7 @@ void ShardRunner::listed(CheckpointId id, Instant now)
     crashPoint("checkpoint.committed");
     announcing_ = false;
     core_.committed(id, announced_.bytes);
+    state_.noteCommitted(announced_);
     outputs_.checkpointed(announced_.n, now);
 }
 
@@ -303,7 +307,8 @@ void ShardRunner::onFrame(const SharedFrame& frame)
     const ShardCore::Verdict verdict = core_.judge(frame.header.n);
     const bool atSeam =
         verdict == ShardCore::Verdict::kApply && seam_->isBefore(frame.header.epoch) && !passSeam();
-    const bool waits = outputs_.full() || poisoned_ || !waiting_.empty() || atSeam;
+    const bool waits =
+        outputs_.full() || state_.stalls() || poisoned_ || !waiting_.empty() || atSeam;
     if (!waits || verdict == ShardCore::Verdict::kDuplicate) return applyFrame(frame);
     keepWaiting(frame);
     // Else the shard would be only as fast as its ticks for as long as frames come.
@@ -378,13 +383,13 @@ void ShardRunner::keepWaiting(const SharedFrame& frame)
 void ShardRunner::applyWaiting()
 {
     for (int left = kWaitingAtOnce; left > 0 && !waiting_.empty(); --left) {
-        if (outputs_.full() || poisoned_) return;
+        if (outputs_.full() || state_.stalls() || poisoned_) return;
         if (seam_->isBefore(waiting_.front().header.epoch) && !passSeam()) return;
         const SharedFrame frame = std::move(waiting_.front());
         waiting_.pop_front();
         applyFrame(frame);
     }
-    if (assigned_.stage > 0 && !waiting_.empty())
+    if ((assigned_.stage > 0 || state_->spill() != nullptr) && !waiting_.empty())
         context_.env.strand.post(lifetime_.guard([this] { applyWaiting(); }));
 }
 
@@ -398,7 +403,7 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
         crashPoint("frame.apply.before");
         if (seam_->passEarlier(*state_, frame.header.epoch)) core_.reshaped();
         const bool live = core_.state() == ShardState::kLive && !follows();
-        if (!applyInTurn(frame)) return;
+        if (!applyInTurn(frame) || !state_.maintain()) return;
         // With what it took to receive the frame.
         const Nanos cost = context_.clock.lap();
         busyNanos_ += cost.count();
@@ -444,6 +449,7 @@ bool ShardRunner::applyInTurn(const SharedFrame& frame)
 bool ShardRunner::applyRecords(const SharedFrame& frame)
 {
     while (!tryRecords(frame)) {
+        if (state_.failed()) return false;
         state_->takeBack();
         if (guard_.mayTryAgain()) continue;
         poisoned_ = frame;
@@ -516,7 +522,7 @@ const KeyedState* ShardRunner::lastState(Epoch since) const
 {
     const bool complete =
         !follows() && !fenced_ && !poisoned_ && !seam_->cuts() && seam_->stateSince() >= since;
-    return complete ? state_.get() : nullptr;
+    return complete ? &*state_ : nullptr;
 }
 
 NodeShardReport ShardRunner::report() const

@@ -8,6 +8,7 @@
 #include "engine/model/message.h"
 #include "engine/model/operator_spec.h"
 #include "engine/node/frame_applier.h"
+#include "engine/node/managed_state.h"
 #include "engine/node/shard_core.h"
 #include "engine/node/shard_outputs.h"
 #include "engine/node/shard_seam.h"
@@ -59,7 +60,8 @@ struct RestoredShard {
 };
 // Any thread, as long as disk and operator are there.
 RestoredShard restoreShard(Disk& disk, const std::string& dataDirectory, const KeyedOperator& keyed,
-                           const std::vector<CheckpointInfo>& chain, bool withOutputs);
+                           const std::vector<CheckpointInfo>& chain, bool withOutputs,
+                           const std::shared_ptr<SpillStore>& spill);
 
 class ShardRunner {
 public:
@@ -104,6 +106,7 @@ public:
     // See NodeKin.
     const KeyedState* lastState(Epoch since) const;
     NodeShardReport report() const;
+    const ManagedState& state() const { return state_; }
 
 private:
     friend class ParkedShards;
@@ -134,7 +137,7 @@ private:
     Assign assigned_;
     Lifetime lifetime_;
     ShardCore core_;
-    std::unique_ptr<KeyedState> state_;
+    ManagedState state_;
     OperatorGuard guard_;
     std::optional<ShardSeam> seam_;        // never empty
     std::optional<SharedFrame> poisoned_;  // the frame that cannot be applied for now

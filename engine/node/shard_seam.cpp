@@ -1,6 +1,7 @@
 #include "engine/node/shard_seam.h"
 
-#include "engine/operator/keyed_state.h"
+#include "engine/checkpoint/state_files.h"
+#include "engine/operator/state_spill.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,6 +12,11 @@ namespace {
 constexpr Nanos kAnnounceAgain = 100ms;
 constexpr Nanos kRepositoryAgain = 500ms;
 constexpr std::size_t kBytesAnEntry = 32;  // about
+
+std::shared_ptr<SpillStore> spillStoreOf(const CheckpointStore& store)
+{
+    return store.stateFiles() == nullptr ? nullptr : store.stateFiles()->store();
+}
 
 }  // namespace
 
@@ -48,9 +54,10 @@ std::optional<ShardSeam::Taken> ShardSeam::loadTaken()
 {
     if (fetched_ || fetching_) return std::exchange(fetched_, std::nullopt);
     Env& env = context_.env;
-    auto load = [&disk = env.disk, data = context_.dataDirectory, chain = seam_.taken] {
+    auto load = [&disk = env.disk, data = context_.dataDirectory, chain = seam_.taken,
+                 spill = spillStoreOf(context_.store)] {
         CheckpointId bad;
-        auto parts = CheckpointStore::load(disk, data, chain, &bad);
+        auto parts = CheckpointStore::load(disk, data, chain, &bad, spill.get());
         return Taken{std::move(parts), bad};
     };
     if (env.disk.repository() == nullptr) return load();
@@ -87,6 +94,7 @@ Result<bool> ShardSeam::takeOver(KeyedState& state, CheckpointId& bad)
     bad = taken->bad;
     if (!taken->parts.ok()) return taken->parts.error();
     KeyedState parts(state.keyed());
+    StateSpill::attach(parts, spillStoreOf(context_.store), context_.env.disk);
     for (const CheckpointStore::Part& part : *taken->parts) {
         bad = part.id;
         FS_TRY_STATUS(parts.load(part.state));
@@ -142,6 +150,7 @@ void ShardSeam::cutSome(KeyedState& state, std::size_t entries)
     }
     cuts_ = false;
     std::vector<KeyedState::Part> cut = state.takeCut();
+    if (state.spill() != nullptr && !state.spill()->status().ok()) return;  // the runner reports it
     for (std::size_t i = 0; i < cut.size(); ++i) {
         const ShardAssignment& child = seam_.births[i];
         births_[i].info.keys = cut[i].keys;

@@ -4,7 +4,8 @@ fs_add_module(engine_operator
         keyed_state.cpp keyed_state_frames.cpp operator_guard.cpp quantile_sketch.cpp stored_sum.cpp
         final_rows.cpp item_operator.cpp merged_keys.cpp operator_set.cpp record_operators.cpp sorted_items.cpp
         entry_store.cpp operator_layout.cpp spilled_rows.cpp timer_queue.cpp window_grid.cpp window_operators.cpp
-    DEPENDS fs_engine_env fs_engine_wire)
+        spill_reshard.cpp state_spill.cpp
+    DEPENDS fs_engine_spill fs_engine_env fs_engine_wire)
 
 # Scripts and plug-ins: a target of their own, so that nothing else sees LuaJIT.
 fs_add_module(engine_operator_user

@@ -2,10 +2,12 @@
 #include "engine/operator/entry_store.h"
 
 #include "engine/operator/key_changes.h"
+#include "engine/operator/state_spill.h"
 
 namespace foreshard {
 
-EntryStore::EntryStore(KeyedState& state) : state_(state), table_(state.table())
+EntryStore::EntryStore(KeyedState& state)
+    : state_(state), table_(state.table()), spilled_(state.spilled_)
 {
     state.beginFrame();
 }
@@ -17,9 +19,17 @@ EntryStore::~EntryStore()
         if (entry->touched) close(*entry);
 }
 
+KeyEntry* EntryStore::findSpilled(BytesView key, std::uint64_t hash) const
+{
+    KeyEntry* const entry = KeyedState::Changes(state_).find(key, hash);
+    // Operators rely on finding the entries that others refer to.
+    if (!state_.spill_->status().ok()) throw StateUnreadable();
+    return entry;
+}
+
 KeyEntry& EntryStore::open(BytesView key, std::uint64_t hash)
 {
-    KeyEntry* const found = table_.find(key, hash);
+    KeyEntry* const found = find(key, hash);
     KeyEntry& entry = found != nullptr ? *found : state_.add(key, hash);
     open(entry);
     return entry;

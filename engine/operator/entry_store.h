@@ -1,7 +1,7 @@
 #pragma once
 // EntryStore is a shard's state as a map, for the operators of a pipeline. An entry has a timer, a
-// 64-bit word and bytes of any length, and never moves. A delta checkpoint copies each changed
-// entry whole, so operators divide large state into many entries.
+// 64-bit word and bytes of any length, and never moves while the store exists. A checkpoint copies
+// each changed entry whole, so operators divide large state into many entries.
 #include "engine/operator/key_table.h"
 
 namespace foreshard {
@@ -18,8 +18,11 @@ public:
 
     // For prefetching.
     const KeyTable& table() const { return table_; }
-    // `hash` is keyHash(key). Null: there is no such entry.
-    KeyEntry* find(BytesView key, std::uint64_t hash) const { return table_.find(key, hash); }
+    // `hash` is keyHash(key). Null: there is no such entry. May throw StateUnreadable.
+    KeyEntry* find(BytesView key, std::uint64_t hash) const
+    {
+        return spilled_ ? findSpilled(key, hash) : table_.find(key, hash);
+    }
     // Finds or adds the entry, ready to be changed. A new one has the word 0 and no bytes or timer;
     // an entry that is left like that may be forgotten.
     KeyEntry& open(BytesView key, std::uint64_t hash);
@@ -60,12 +63,14 @@ public:
     }
 
 private:
+    KeyEntry* findSpilled(BytesView key, std::uint64_t hash) const;
     void beginChange(KeyEntry& entry);
     void close(KeyEntry& entry);
     void changeTimer(KeyEntry& entry, std::int64_t ms);
 
     KeyedState& state_;
     const KeyTable& table_;
+    const bool spilled_;
     std::vector<KeyEntry*> opened_;
 };
 

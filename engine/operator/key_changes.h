@@ -5,6 +5,13 @@
 
 namespace foreshard {
 
+inline void appendPackedKey(Bytes& out, BytesView key, BytesView fixed, BytesView rest)
+{
+    appendNumber(out, static_cast<std::uint32_t>(key.size()));
+    appendNumber(out, static_cast<std::uint32_t>(rest.size()));
+    out.append(key).append(fixed).append(rest);
+}
+
 class KeyedState::Changes {
 public:
     explicit Changes(KeyedState& all) : all_(all) {}
@@ -13,6 +20,19 @@ public:
     void touch(Entry& entry, bool added);
     void remember(Entry& entry, bool added);  // for takeBack()
     void markChanged(Entry& entry);           // for the next pack
+    void markDirty(Entry& entry)
+    {
+        if (entry.changedIn != all_.packNumber_) markChanged(entry);
+    }
+    // Loads the key if it is spilled. Null: it does not exist.
+    Entry* find(BytesView key, std::uint64_t hash);
+    void assign(Entry& entry, const KeyStateView& value, std::uint64_t hash);
+    // One key of KeyedState::unite().
+    void unite(BytesView key, std::uint64_t hash, const KeyStateView& theirs,
+               const KeyFilter& merged);
+    // The entry is about to get a state from a checkpoint or from another shard.
+    void markLoaded(Entry& entry);
+    bool packSome(std::size_t bytes);  // see packMore()
     // Called before and after a change of the entry's state. The first returns the key's timer.
     std::int64_t beginChange(const Entry& entry)
     {

@@ -162,6 +162,52 @@ void KeyTable::erase(KeyEntry& entry)
     entry.gone = 1;
 }
 
+std::size_t KeyTable::erasedEntries() const
+{
+    std::size_t count = 0;
+    for (const auto& [bytes, numbers] : erased_)
+        count += numbers.size();
+    return count;
+}
+
+void KeyTable::compact()
+{
+    erased_.clear();
+    slots_ = std::vector<Slot>();
+    reserve(std::exchange(size_, 0));
+    for (Block& block : std::exchange(blocks_, {})) {
+        for (std::size_t at = 0; at < block.used;) {
+            auto* const entry = reinterpret_cast<KeyEntry*>(block.bytes.get() + at);
+            at += bytesOf(entry->keyLength);
+            if (entry->gone) {
+                entry->rest.reset();
+                continue;
+            }
+            KeyEntry& moved = add(entry->key(), keyHash(entry->key()));
+            std::memcpy(moved.fixed(), entry->fixed(), initial_.size());
+            moved = std::move(*entry);
+        }
+        block.bytes.reset();
+    }
+}
+
+std::size_t KeyTable::overheadBytes() const
+{
+    constexpr std::size_t kSamples = 32;
+    constexpr std::size_t kSpareBytesMax = 128;  // one large rest must not distort the sample
+    std::size_t samples = 0;
+    std::size_t bytes = 0;
+    for (std::size_t at = 0; at < std::min(slots_.size(), 8 * kSamples) && samples < kSamples;
+         ++at) {
+        if (slots_[at].entry == kFree) continue;
+        ++samples;
+        if (const Bytes* const rest = entryOf(slots_[at].entry)->rest.get())
+            bytes += sizeof(Bytes) + std::min(rest->capacity() - rest->size(), kSpareBytesMax);
+    }
+    return slots_.size() * sizeof(Slot)
+           + size_ * (bytesOf(0) + bytes / std::max<std::size_t>(1, samples));
+}
+
 KeyTable::Place KeyTable::end() const
 {
     return blocks_.empty() ? Place{} : Place{blocks_.size() - 1, blocks_.back().used};

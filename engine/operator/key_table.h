@@ -24,7 +24,8 @@ struct KeyEntry {
     std::uint32_t gone : 1 = 0;     // erased: only its memory is left
     std::uint32_t side : 1 = 0;     // another than KeyedState's: the full pack under way lacks it
     std::uint32_t inPack : 1 = 0;   // some pack holds it, so a delta must say when it is forgotten
-    std::uint32_t changedIn : 28 = 0;  // number of the pack that is to hold its newest change
+    std::uint32_t reused : 1 = 0;   // since it was loaded, or since eviction last passed it
+    std::uint32_t changedIn : 27 = 0;  // number of the pack that is to hold its newest change
 
     BytesView key() const { return {reinterpret_cast<const char*>(this + 1), keyLength}; }
     // As key() == other, without a call for short keys.
@@ -82,6 +83,11 @@ public:
     // Its memory stays until the table ends, and add() gives it to another key of the same size,
     // with `changedIn` as it was.
     void erase(KeyEntry& entry);
+    std::size_t erasedEntries() const;
+    // Releases the memory of erased entries. The only call that moves entries.
+    void compact();
+    // Estimates the memory in use, without the bytes of keys and rests.
+    std::size_t overheadBytes() const;
 
     // Begin to fetch what find() will need: first the place in the index; and once that had time to
     // arrive, the entry.

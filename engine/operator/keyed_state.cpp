@@ -2,6 +2,7 @@
 
 #include "engine/operator/key_changes.h"
 #include "engine/operator/key_emitter.h"
+#include "engine/operator/spill_reshard.h"
 #include "engine/wire/little_endian.h"
 
 #include <algorithm>
@@ -18,19 +19,12 @@ namespace {
 // Of a packed entry: two lengths.
 constexpr std::size_t kHeadBytes = 2 * sizeof(std::uint32_t);
 // What an entry has room for. A full pack forgets all numbers, long before one comes again.
-constexpr std::uint32_t kPackNumberMax = (1U << 28U) - 1;
+constexpr std::uint32_t kPackNumberMax = (1U << 27U) - 1;
 constexpr std::size_t kUndoBytesKept = 1U << 20U;  // between two frames
-
-void appendEntry(Bytes& out, BytesView key, BytesView fixed, BytesView rest)
-{
-    appendNumber(out, static_cast<std::uint32_t>(key.size()));
-    appendNumber(out, static_cast<std::uint32_t>(rest.size()));
-    out.append(key).append(fixed).append(rest);
-}
 
 void pack(Bytes& out, KeyEntry& entry, std::size_t fixedBytes, std::uint32_t side)
 {
-    appendEntry(out, entry.key(), {entry.fixed(), fixedBytes}, entry.state().rest);
+    appendPackedKey(out, entry.key(), {entry.fixed(), fixedBytes}, entry.state().rest);
     entry.changedIn = 0;
     entry.inPack = 1;
     entry.side = side & 1U;
@@ -83,6 +77,8 @@ KeyedState::Entry& KeyedState::add(BytesView key, std::uint64_t hash)
     Entry& entry = table_.add(key, hash);
     entry.side = side_ & 1U;
     entry.inPack = 0;
+    entry.reused = 0;
+    entry.touched = 0;
     // In the memory of a forgotten key it may be among the changed ones already.
     if (entry.changedIn != packNumber_) entry.changedIn = 0;
     keyBytes_ += key.size();
@@ -99,14 +95,16 @@ void KeyedState::erase(Entry& entry)
 
 std::vector<OperatorFigures> KeyedState::figures() const
 {
-    const std::size_t bytes = keyBytes_ + keys() * (kHeadBytes + fixedBytes_);
+    const std::size_t bytes = keyBytes_ + evicted_.bytes + keys() * (kHeadBytes + fixedBytes_);
     if (open_.empty()) return {{.open = keys(), .bytes = bytes}};
+    KeyTotals totals{.open = open_};
+    totals.add(evicted_, true);
     std::size_t shared = bytes;
-    for (const OperatorFigures& own : open_)
+    for (const OperatorFigures& own : totals.open)
         shared -= own.bytes;
     std::vector<OperatorFigures> all = final_.figures();
     for (std::size_t i = 0; i < all.size(); ++i) {
-        all[i].add(open_[i]);
+        all[i].add(totals.open[i]);
         all[i].bytes += shared / all.size();
     }
     return all;
@@ -133,9 +131,10 @@ void KeyedState::Changes::settle()
 void KeyedState::Changes::forgetIfSpent(Entry& entry)
 {
     if (all_.open_.empty() || !timed().isSpent(entry.state())) return;
+    if (all_.spilled_ && entry.inPack) all_.spill_->noteDeleted(entry.key());
     if (auto& spent = all_.spent_; spent && entry.inPack) {
         if (spent->empty() || spent->back().size() >= kPartBytes) spent->emplace_back();
-        appendEntry(spent->back(), entry.key(), all_.operator_.initial(), {});
+        appendPackedKey(spent->back(), entry.key(), all_.operator_.initial(), {});
     }
     all_.erase(entry);
 }
@@ -160,15 +159,49 @@ void KeyedState::Changes::markChanged(Entry& entry)
 {
     if (all_.packing_ && all_.packing_->lacks(entry)) {
         pack(all_.packing_->out, entry, all_.fixedBytes_, all_.side_);
-        cutOff(all_.packing_->out, all_.packing_->parts);
+        if (!all_.spilled_) cutOff(all_.packing_->out, all_.packing_->parts);
     }
     all_.changed_.push_back(&entry);
     entry.changedIn = all_.packNumber_ & kPackNumberMax;
 }
 
+KeyEntry* KeyedState::Changes::find(BytesView key, std::uint64_t hash)
+{
+    Entry* const entry = all_.table_.find(key, hash);
+    if (!all_.spilled_) return entry;
+    if (entry == nullptr) return all_.spill_->fetch(key, hash);
+    entry->reused = 1;
+    return entry;
+}
+
+void KeyedState::Changes::assign(Entry& entry, const KeyStateView& value, std::uint64_t hash)
+{
+    const auto copy = [&](const KeyState&) {
+        std::memcpy(entry.fixed(), value.fixed, all_.fixedBytes_);
+        entry.rest = value.rest.empty() ? nullptr : std::make_unique<Bytes>(value.rest);
+    };
+    changeState(entry, copy, hash);
+}
+
+void KeyedState::Changes::markLoaded(Entry& entry)
+{
+    if (all_.spilled_) return markDirty(entry);
+    entry.inPack = 1;
+}
+
+void KeyedState::Changes::unite(BytesView key, std::uint64_t hash, const KeyStateView& theirs,
+                                const KeyFilter& merged)
+{
+    Entry* const found = find(key, hash);
+    Entry& entry = found == nullptr ? all_.add(key, hash) : *found;
+    markLoaded(entry);
+    if (found == nullptr || (merged && !merged(key))) return assign(entry, theirs, hash);
+    changeState(entry, [&](const KeyState& state) { all_.operator_.merge(state, theirs); });
+}
+
 void KeyedState::apply(const RecordView& record, std::uint64_t hash, RowTaker* rows)
 {
-    Entry* const found = table_.find(record.key, hash);
+    Entry* const found = Changes(*this).find(record.key, hash);
     Entry& entry = found == nullptr ? add(record.key, hash) : *found;
     Changes(*this).touch(entry, found == nullptr);
     KeyEmitter out(*this, rows, record.offset, entry.key());
@@ -240,14 +273,15 @@ void KeyedState::beginPack(Pack what)
     beginFrame();
     packing_ = std::make_unique<Packing>();
     Packing& packing = *packing_;
-    packing.what = what;
+    packing.what = spilled_ ? Pack::kChanges : what;
     packing.number = packNumber_;
     packNumber_ = packNumber_ % kPackNumberMax + 1;
     packing.changed = std::exchange(changed_, {});
-    const bool full = what == Pack::kFull;
+    const bool full = packing.what == Pack::kFull;
     if (full) side_ ^= 1U;
     packing.side = side_;
-    packing.parts = final_.pack(full);
+    packing.parts = final_.pack(full || spilled_);
+    if (spilled_) return spill_->beginPack();
     // In front of the states: a forgotten key may have come again.
     if (!full && spent_)
         for (Bytes& keys : *spent_)
@@ -261,17 +295,27 @@ void KeyedState::beginPack(Pack what)
 bool KeyedState::packMore(std::size_t bytes)
 {
     Packing& packing = *packing_;
-    cutOff(packing.out, packing.parts);
+    if (packing.complete) return true;
+    if (!spilled_) cutOff(packing.out, packing.parts);
+    packing.complete = Changes(*this).packSome(bytes);
+    if (spilled_) spill_->drainPack(packing.complete);
+    return packing.complete;
+}
+
+bool KeyedState::Changes::packSome(std::size_t bytes)
+{
+    Packing& packing = *all_.packing_;
     const std::size_t until = packing.out.size() + bytes;
     while (packing.what == Pack::kFull && packing.out.size() < until) {
-        Entry* const entry = table_.next(packing.from, packing.end);
+        Entry* const entry = all_.table_.next(packing.from, packing.end);
         if (entry == nullptr) return true;
-        if (packing.lacks(*entry)) pack(packing.out, *entry, fixedBytes_, side_);
+        if (packing.lacks(*entry)) pack(packing.out, *entry, all_.fixedBytes_, all_.side_);
     }
     if (packing.what == Pack::kFull) return packing.from == packing.end;
     for (; packing.next < packing.changed.size() && packing.out.size() < until; ++packing.next) {
         Entry& entry = *packing.changed[packing.next];
-        if (!entry.gone && packing.lacks(entry)) pack(packing.out, entry, fixedBytes_, side_);
+        if (!entry.gone && packing.lacks(entry))
+            pack(packing.out, entry, all_.fixedBytes_, all_.side_);
     }
     return packing.next == packing.changed.size();
 }
@@ -289,6 +333,7 @@ Bytes KeyedState::packChanges() { return packAtOnce(*this, Pack::kChanges); }
 Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
 {
     beginFrame();
+    if (spill_ && StateManifest::isOne(packed)) return spill_->adopt(packed);
     NumberReader reader(packed);
     // Read ahead, so that the table has time to fetch their places: with millions of keys the load
     // is waiting for memory and little else.
@@ -318,30 +363,31 @@ Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
             table_.fetchEntry(some[i].hash);
         for (std::size_t i = 0; i < count; ++i)
             FS_TRY_STATUS(loadOne(some[i], reinterpret_cast<char*>(fixed.data())));
+        if (spill_) spill_->relieveAndCompact();
     }
-    return {};
+    return spill_ ? spill_->status() : Status{};
 }
 
 Status KeyedState::loadOne(const Packed& packed, char* fixed)
 {
     std::memcpy(fixed, packed.fixed.data(), fixedBytes_);
     FS_TRY_STATUS(operator_.check({fixed, packed.rest}));
-    Entry* const found = table_.find(packed.key, packed.hash);
+    Entry* const found = Changes(*this).find(packed.key, packed.hash);
     Entry& entry = found == nullptr ? add(packed.key, packed.hash) : *found;
-    entry.inPack = 1;
-    Changes(*this).changeState(entry, [&](const KeyState&) {
-        std::memcpy(entry.fixed(), fixed, fixedBytes_);
-        entry.rest = packed.rest.empty() ? nullptr : std::make_unique<Bytes>(packed.rest);
-    });
-    if (operator_.isSpent(entry.state())) erase(entry);
+    Changes(*this).markLoaded(entry);
+    Changes(*this).assign(entry, {fixed, packed.rest}, packed.hash);
+    if (!operator_.isSpent(entry.state())) return {};
+    if (spilled_ && entry.inPack) spill_->noteDeleted(entry.key());
+    erase(entry);
     return {};
 }
 
 void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
 {
     beginFrame();
-    reserve(keys() + other.keys());
     final_.unite(other.final_);
+    if (spilled_ || other.spilled_) return SpillReshard::unite(*this, other, merged);
+    reserve(keys() + other.keys());
     // Some at a time, as in load(): else it waits for memory at every key.
     struct Theirs {
         BytesView key;
@@ -353,18 +399,8 @@ void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
     const auto take = [&] {
         for (std::size_t i = 0; i < count; ++i)
             table_.fetchEntry(some[i].hash);
-        for (std::size_t i = 0; i < count; ++i) {
-            const auto& [key, theirs, hash] = some[i];
-            Entry* const found = table_.find(key, hash);
-            const bool both = found != nullptr && (!merged || merged(key));
-            Entry& entry = found == nullptr ? add(key, hash) : *found;
-            entry.inPack = 1;
-            Changes(*this).changeState(entry, [&, &theirs = theirs](const KeyState& state) {
-                if (both) return operator_.merge(state, theirs);
-                std::memcpy(entry.fixed(), theirs.fixed, fixedBytes_);
-                entry.rest = theirs.rest.empty() ? nullptr : std::make_unique<Bytes>(theirs.rest);
-            });
-        }
+        for (std::size_t i = 0; i < count; ++i)
+            Changes(*this).unite(some[i].key, some[i].hash, some[i].state, merged);
         count = 0;
     };
     other.forEach([&](BytesView key, const KeyStateView& theirs) {
@@ -383,6 +419,7 @@ void KeyedState::beginCut(const SlotShare& ofSlot, std::size_t parts)
     auto share = [ofSlot](BytesView key) { return ofSlot(slotOfHash(keyHash(key))); };
     timers_.removeIf([&](BytesView key) { return share(key) != kStays; });
     cutting_ = std::make_unique<Cutting>();
+    if (spilled_) cutting_->spilled = std::make_shared<SpillReshard>(*this, ofSlot, parts);
     cutting_->share = std::move(share);
     cutting_->end = table_.end();
     cutting_->parts.resize(parts);
@@ -407,6 +444,10 @@ bool KeyedState::cutMore(std::size_t entries)
         if (entry == nullptr) break;
         const std::size_t part = cutting.share(entry->key());
         if (part == kStays) continue;
+        if (cutting.spilled) {
+            cutting.spilled->take(*entry, part);
+            continue;
+        }
         if (packing_ && packing_->lacks(*entry)) pack(packing_->out, *entry, fixedBytes_, side_);
         if (part != kForgotten) {
             Bytes& out = cutting.out[part];
@@ -417,6 +458,7 @@ bool KeyedState::cutMore(std::size_t entries)
         erase(*entry);
     }
     if (entries == 0) return false;
+    if (cutting.spilled && !cutting.spilled->finishSome(entries, cutting.parts)) return false;
     for (Entry* const entry : changed_)
         if (entry->gone) entry->changedIn = 0;
     std::erase_if(changed_, [](const Entry* entry) { return entry->gone != 0; });

@@ -10,6 +10,7 @@
 #include "engine/model/key_hash.h"
 #include "engine/operator/final_rows.h"
 #include "engine/operator/key_table.h"
+#include "engine/operator/key_totals.h"
 #include "engine/operator/keyed_operator.h"
 #include "engine/operator/row_taker.h"
 #include "engine/operator/timer_queue.h"
@@ -24,6 +25,8 @@
 namespace foreshard {
 
 class RecordColumns;
+class SpillReshard;
+class StateSpill;
 
 // Which keys are wanted.
 using KeyFilter = std::function<bool(BytesView key)>;
@@ -94,7 +97,9 @@ public:
     // By operator.
     std::vector<OperatorFigures> figures() const;
     const KeyedOperator& keyed() const { return operator_; }
-    std::size_t keys() const { return table_.size(); }
+    std::size_t keys() const { return table_.size() + evicted_.keys; }
+    // Null without a memory limit. With one, table() and forEach() have the resident keys only.
+    StateSpill* spill() const { return spill_.get(); }
     std::size_t changedKeys() const { return changed_.size(); }
     // All keys, or those changed since the last pack of either kind; both forget the changes.
     enum class Pack : std::uint8_t {
@@ -138,6 +143,9 @@ public:
 
 private:
     friend class EntryStore;
+    friend class SpillReshard;
+    friend class StateSpill;
+    friend std::uint64_t residentBytesOf(const KeyedState& state);
     using Entry = KeyEntry;
     // Its fixed part and its rest are in undoBytes_, in the same order.
     struct Undo {
@@ -150,6 +158,7 @@ private:
         // Must hold the entry, and does not yet.
         bool lacks(const Entry& entry) const
         {
+            if (complete) return false;
             return what == Pack::kFull ? entry.side != side : entry.changedIn == number;
         }
 
@@ -161,12 +170,14 @@ private:
         KeyTable::Place from, end;    // full: those that were there, without those behind us
         std::vector<Entry*> changed;  // changes: those, and the next of them
         std::size_t next = 0;
+        bool complete = false;
     };
     struct Cutting {
         std::function<std::size_t(BytesView key)> share;
         KeyTable::Place from, end;
         std::vector<Part> parts;
         std::vector<Bytes> out;  // of each, its last piece
+        std::shared_ptr<SpillReshard> spilled;
     };
     struct Packed {
         BytesView key, fixed, rest;
@@ -199,6 +210,9 @@ private:
     std::size_t rowBytes_ = 0;           // that this frame has put out, about
     // The keys that were forgotten since the last pack, packed. Nothing before the first one.
     std::optional<std::vector<Bytes>> spent_;
+    std::shared_ptr<StateSpill> spill_;
+    bool spilled_ = false;  // see StateSpill::isActive()
+    KeyTotals evicted_;     // open_ and keyBytes_ count the resident keys
 };
 
 // Takes these keys out at once; gives them like takeCut().

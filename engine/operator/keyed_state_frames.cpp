@@ -47,6 +47,7 @@ void KeyedState::WholeFrame::findEntries(const RecordColumns& records, FrameScra
         table.fetchPlace(hashes[rows[i]]);
     for (std::size_t i = 0; i < std::min(count, kAhead); ++i)
         entries[i] = table.fetchEntry(hashes[rows[i]]);
+    const bool spilled = all_.spilled_;
     const bool undoes = !all_.open_.empty();
     for (std::size_t i = 0; i < count; ++i) {
         if (i + 2 * kAhead < count) table.fetchPlace(hashes[rows[i + 2 * kAhead]]);
@@ -56,9 +57,11 @@ void KeyedState::WholeFrame::findEntries(const RecordColumns& records, FrameScra
         bool added = false;
         if (entry == nullptr || !entry->hasKey(key)) {
             const std::uint64_t hash = hashes[rows[i]];
-            entry = all_.table_.find(key, hash);
+            entry = changes_.find(key, hash);
             added = entry == nullptr;
             if (added) entry = &all_.add(key, hash);
+        } else if (spilled) {
+            entry->reused = 1;
         }
         if (!undoes) {
             if (entry->changedIn != all_.packNumber_) changes_.markChanged(*entry);

@@ -67,7 +67,18 @@ void TimerQueue::pop()
     heap_.clear();
 }
 
-const TimerQueue::Timer* TimerQueue::next()
+void TimerQueue::rebuild(const KeyTable& table)
+{
+    if (size() == 0) return;
+    heap_ = std::vector<Timer>();
+    sorted_ = std::vector<Timer>();
+    table.forEach([this](KeyEntry& entry) {
+        const std::int64_t ms = operator_.wakeAt(entry.state());
+        if (ms != kNeverMs) add(entry, ms, keyHash(entry.key()));
+    });
+}
+
+const TimerQueue::Timer* TimerQueue::nextResident()
 {
     for (; size() > 0; pop()) {
         const Timer& first = heapIsNext() ? heap_.front() : sorted_.back();

@@ -148,6 +148,7 @@ std::string describe(const ClusterShape& shape)
     all += " log=" + std::to_string(shape.logSnapshotBytesMin);
     if (shape.frameOutputBytes != 0) all += " output=" + std::to_string(shape.frameOutputBytes);
     if (shape.members > 1) all += " members=" + std::to_string(shape.members);
+    if (shape.stateMemory != 0) all += " state-memory=" + std::to_string(shape.stateMemory);
     if (shape.piecesOfBytes != 0) all += " pieces=" + std::to_string(shape.piecesOfBytes);
     if (shape.standby != StandbyFor::kNone) all += std::string(" standby=") + nameOf(shape.standby);
     for (const NodePlace& place : shape.places)

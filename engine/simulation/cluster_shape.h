@@ -32,6 +32,7 @@ struct ClusterShape {
     Nanos format2For{0};  // at the start, as in a cluster that is not fully upgraded
     std::uint64_t windowBytes = 0;
     std::size_t piecesOfBytes = 0;  // see NodeOptions; 0: as usual
+    std::size_t stateMemory = 0;    // see SpillStore; 0: no limit
     std::uint64_t retainBytes = 0;  // 0: everything
     std::uint32_t keepCheckpoints = 0;
     std::uint64_t logSnapshotBytesMin = 1U << 20U;

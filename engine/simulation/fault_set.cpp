@@ -35,7 +35,8 @@ bool drawsPipeline(const SimulationOptions& options)
 Status checkFaultSet(const std::string& faultSet)
 {
     std::set<std::string> known = faultWords(
-        "all,none,network,disk,commands,poison,reshard,plans,standby,members,pieces,scale,hostile,"
+        "all,none,network,disk,commands,poison,reshard,plans,standby,members,pieces,spill,scale,"
+        "hostile,"
         "crash-sink,remove-segment,replace-source,replace-control,operators,machines,savepoints,"
         "pipelines");
     for (const FaultKind kind : kFaultKinds)

@@ -4,6 +4,7 @@
 #include "engine/journal/clean_seal.h"
 #include "engine/simulation/pipeline_stream.h"
 #include "engine/simulation/scripted_forecaster.h"
+#include "engine/spill/spill_store.h"
 
 #include <utility>
 
@@ -13,6 +14,15 @@ namespace {
 constexpr Nanos kOperatorTimeout = 1s;
 constexpr std::size_t kWorkers = 3;
 constexpr Nanos kWorkerDelayMax = 2ms;
+
+std::shared_ptr<SpillStore> simulatedSpill(const ClusterShape& shape, const std::string& data,
+                                           Instant now)
+{
+    if (shape.stateMemory == 0) return nullptr;
+    const std::uint64_t firstFileId = static_cast<std::uint64_t>(now.nanos) << 20U;
+    return std::make_shared<SpillStore>(SpillStore::Options{
+        data, shape.stateMemory, shape.stateMemory, firstFileId, TableKind::kSimulated});
+}
 
 }  // namespace
 
@@ -105,6 +115,7 @@ EngineOptions SimEngine::engineOptions() const
 
     engine.node.windowBytes = shape.windowBytes;
     if (shape.piecesOfBytes != 0) engine.node.piecesOfBytes = shape.piecesOfBytes;
+    engine.node.spill = control.spill = simulatedSpill(shape, control.dataDirectory, world_.now());
     engine.node.outputs = {shape.sink, shape.sinkMode, 1, shape.outputBytesMax};
     return engine;
 }

@@ -96,6 +96,7 @@ public:
         if (options.seed % 4 == 2 && !stream_.pipeline) shape_.format2For = 3s;
         // States that are packed and loaded in many pieces, with frames between them.
         if (faults_.contains("pieces")) shape_.piecesOfBytes = 1U + options.seed % 300;
+        if (faults_.contains("spill")) shape_.stateMemory = 1000U << options.seed % 5;
         if (faults_.contains("standby")) drawStandby(shape_, options.seed);
         if (faults_.contains("members")) drawMembers(shape_, options.seed);
         if (faults_.contains("machines")) {

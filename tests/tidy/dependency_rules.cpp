@@ -60,6 +60,15 @@ void addAssemblyAndSimulation(FolderTable& table, const Names& belowArchive)
     table["simulation/checkers"].insert("simulation");
 }
 
+// State files are part of checkpoints.
+void addSpill(FolderTable& table)
+{
+    for (auto& [folder, visible] : table)
+        if (folder == "checkpoint" || folder == "operator" || visible.contains("checkpoint"))
+            visible.insert("spill");
+    table["spill"] = {"base", "model", "env", "wire"};
+}
+
 // Each layer of a pipeline sees the ones before it.
 void addPipeline(FolderTable& table)
 {
@@ -156,6 +165,7 @@ const FolderTable& allowedFolders()
         addAssemblyAndSimulation(table, kBelowArchive);
         addCapacity(table);
         addPipeline(table);
+        addSpill(table);
         addLowerParts(table);
         return table;
     }();
@@ -274,6 +284,7 @@ const std::vector<LibraryHome>& libraryHomes()
           "app/bench/", "tests/"}},
         {"libpq", {"libpq"}, {"engine/sink/real/"}},
         {"libpg_query", {"pg_query"}, {"engine/sql/syntax.cpp"}},
+        {"RocksDB", {"rocksdb/"}, {"engine/spill/rocksdb_tables.cpp"}},
         {"LuaJIT", {"lua", "lauxlib"}, {"engine/operator/lua_code.cpp"}},
         {"Cap'n Proto", {"capnp/", "kj/"}, {"engine/wire/", "tests/engine/wire/"}},
         {"monitoring", {"prometheus/", "systemd/"}, {"app/monitor/"}},

@@ -379,7 +379,9 @@ std::vector<CheckpointInfo> CheckpointCore::nextOfRound(Instant now)
     if (first == nullptr) return {};
     const CheckpointInfo& next = *first;
     scrub_.lastOfRound = next.id;
-    scrub_.nextRound = now + roundPause(next.bytes);
+    // A round rereads one state file.
+    scrub_.nextRound =
+        now + roundPause(next.bytes + std::min(next.spilledBytes, kScrubBytesAtOnce));
     return {next};
 }
 

@@ -33,6 +33,10 @@ void RecoveryForecast::add(const ShardAssignment& owner, Instant now, Node& node
         return info.kind == CheckpointKind::kFull;
     });
     if (full != listed.rend()) node.loads += static_cast<double>(full->snapshotMicros) / 1e6;
+    // A restore reads and verifies every state file, however few of them a checkpoint wrote.
+    constexpr double kStateFileBytesPerSecond = 500e6;
+    if (newest != nullptr)
+        node.loads += static_cast<double>(newest->spilledBytes) / kStateFileBytesPerSecond;
     node.replays.push_back({owner.shard, seconds + records * load.nanosPerRecord / 1e9});
     node.load += load.forecast.p50 / 1e6;
 }

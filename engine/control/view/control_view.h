@@ -74,7 +74,7 @@ struct ControlView {
     {
         std::uint64_t bytes = 0;
         for (const CheckpointInfo& info : checkpoints.chain(shard))
-            bytes += info.bytes;
+            bytes += info.bytes + info.spilledBytes;
         return bytes;
     }
 };

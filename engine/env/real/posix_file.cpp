@@ -223,6 +223,9 @@ std::uint64_t PosixFile::size() const
 
 Result<Bytes> PosixFile::read(std::uint64_t position, std::size_t length) const
 {
+    constexpr std::size_t kSmallRead = 8U << 10U;
+    if (length <= kSmallRead && position <= UINT32_MAX)
+        return readAt(state_->fd.get(), position, length, state_->path);
     // The length is checked first, so that an absurd one allocates nothing.
     FS_TRY(const std::uint64_t size, sizeOf(state_->fd.get(), state_->path));
     if (position >= size) return Bytes{};

@@ -1,0 +1,120 @@
+#include "engine/node/managed_state.h"
+
+#include "engine/checkpoint/state_files.h"
+#include "engine/node/shard_runner.h"
+#include "engine/operator/state_spill.h"
+
+namespace foreshard {
+namespace {
+
+constexpr double kStallingBacklog = 2.5;  // see SpillStore::writeBacklog()
+constexpr std::size_t kStallingRuns = 128;
+constexpr Nanos kFullDiskRetry = 200ms;
+
+}  // namespace
+
+ManagedState::ManagedState(NodeContext& context)
+    : context_(context), state_(std::make_unique<KeyedState>(context.keyed))
+{
+}
+
+ManagedState::~ManagedState() = default;
+
+void ManagedState::reset(std::unique_ptr<KeyedState> state) { state_ = std::move(state); }
+
+bool ManagedState::failed() const
+{
+    return failedInBackground_ || (state_->spill() != nullptr && !state_->spill()->status().ok());
+}
+
+bool ManagedState::stalls() const
+{
+    StateSpill* const spill = state_->spill();
+    if (spill == nullptr || !spill->isActive()) return false;
+    return failed() || spill->store()->writeBacklog() > kStallingBacklog
+           || (working_ && spill->cold().runs().size() > kStallingRuns);
+}
+
+bool ManagedState::maintain()
+{
+    StateSpill* const spill = state_->spill();
+    if (spill == nullptr) return true;
+    if (!failed()) spill->relieve();
+    if (!spill->status().ok()) context_.fail(spill->status().error());
+    if (spill->isActive()) workInBackground();
+    return !failed();
+}
+
+void ManagedState::workInBackground()
+{
+    Env& env = context_.env;
+    if (working_ || failed() || env.strand.now() < retryAt_) return;
+    const std::shared_ptr<SpillStore>& store = state_->spill()->store();
+    const auto compaction = state_->spill()->cold().nextCompaction(store, state_->keys());
+    if (!compaction && store->writeBacklog() == 0) return;
+    working_ = true;
+    const File::Done back =
+        lifetime_.guard([this, compacts = compaction != nullptr](const Status& status) {
+            working_ = false;
+            if (isTransientWriteError(status)) {
+                retryAt_ = context_.env.strand.now() + kFullDiskRetry;
+            } else if (!status.ok()) {
+                failedInBackground_ = true;
+                context_.fail(status.error().during("maintain spilled state"));
+            }
+            if (compacts) workInBackground();
+        });
+    env.disk.workLater(
+        [store, compaction, &disk = env.disk, back]() -> Disk::Then {
+            Status status = store->persist(disk);
+            if (status.ok() && compaction) status = compaction->step();
+            if (status.ok() && compaction) status = store->persist(disk);
+            return [back, status] { back(status); };
+        },
+        env.strand);
+}
+
+void ManagedState::beginCheckpoint(CheckpointInfo& info)
+{
+    if (state_->spill() != nullptr && state_->spill()->isActive()) {
+        info.kind = CheckpointKind::kFull;
+        info.base = {};
+    }
+    const bool full = info.kind == CheckpointKind::kFull;
+    info.keys = full ? state_->keys() : state_->changedKeys();
+    state_->beginPack(full ? KeyedState::Pack::kFull : KeyedState::Pack::kChanges);
+}
+
+Pieces ManagedState::takeCheckpoint(const Assign& assign)
+{
+    if (StateFilePublisher* const publisher = context_.store.stateFiles()) {
+        StateFilePublisher::Basis basis{{}, damaged_};
+        if (committed_ && committed_->epoch == assign.epoch)
+            basis.committed = *committed_;
+        else if (!assign.chain.empty())
+            basis.committed = assign.chain.back();
+        publisher->setBasis(assign.shard, std::move(basis));
+    }
+    return state_->takePacked();
+}
+
+void ManagedState::noteCommitted(const CheckpointInfo& info)
+{
+    if (state_->spill() != nullptr) committed_ = std::make_unique<CheckpointInfo>(info);
+    damaged_ = false;
+}
+
+void ManagedState::noteAnswer(const CheckpointAnswer& answer)
+{
+    damaged_ = damaged_ || answer.outcome == CheckpointOutcome::kInvalidated
+               || (answer.outcome == CheckpointOutcome::kFullWanted && answer.id == CheckpointId{});
+}
+
+void ManagedState::addSizesTo(NodeReport& report) const
+{
+    report.residentBytes += residentBytesOf(*state_);
+    if (StateSpill* const spill = state_->spill())
+        report.spilledBytes += fileBytesOf(spill->cold().runs());
+}
+
+}  // namespace foreshard
