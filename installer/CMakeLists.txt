@@ -49,6 +49,7 @@ set(components "")
 if(TARGET foreshard)
     list(APPEND components engine)
     install(TARGETS foreshard RUNTIME DESTINATION bin COMPONENT engine)
+    install(TARGETS foreshard_rocksdb LIBRARY DESTINATION lib/foreshard COMPONENT engine)
     fs_install_manual(foreshard engine MANUAL manual COMPLETION completion)
     install(FILES foreshard@.service foreshard-machine@.service
         ${CMAKE_SOURCE_DIR}/resources/default.toml

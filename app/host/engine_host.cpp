@@ -57,13 +57,6 @@ std::uint64_t batchBytes(std::uint32_t shards)
     return std::clamp(shards * kForEach, kMin, kMax);
 }
 
-// Machines that read only format 2 could not restore a spilled shard.
-std::uint64_t stateMemoryOfNodes(const EngineHostOptions& options)
-{
-    const auto& hasFormat3 = options.edge.mayWriteColumns;
-    return !hasFormat3 || hasFormat3() ? options.stateMemory : 0;
-}
-
 std::string sinkNamesOf(const EngineHostOptions& options)
 {
     const auto plan = sql::planOf(options.edge.schema);
@@ -210,7 +203,7 @@ NodeJob EngineHost::nodeJob() const
             options_.sink.mode,
             outputBytesMax(options_.control.shards),
             {},
-            stateMemoryOfNodes(options_)};
+            options_.stateMemory};
 }
 
 EngineHost::EngineHost(EngineHostOptions options) : options_(std::move(options)) {}

@@ -34,7 +34,7 @@ public:
         const auto now = std::chrono::steady_clock::now();
         if (!lock || now < next_ || mallctl == nullptr) return;
         next_ = now + 10ms;
-        if (readProcessStats().rssBytes <= limit_ + limit_ / 8) return;
+        if (readRssBytes() <= limit_ + limit_ / 8) return;
         // One byte in use would keep a huge page resident.
         ::prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0);
         mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0);  // all arenas

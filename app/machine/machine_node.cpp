@@ -9,6 +9,7 @@
 #include "engine/model/addresses.h"
 #include "engine/operator/operator_set.h"
 #include "engine/pipeline/stage/pipeline_operator.h"
+#include "engine/spill/spill_store.h"
 
 namespace foreshard {
 namespace {
@@ -92,6 +93,7 @@ Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
     options.outputs = {job.stream != 0, job.sinkMode, job.stream, job.outputBytesMax};
     options.rssBytes = [] { return readProcessStats().rssBytes; };
     options.spill = makeSpillStore(job.stateMemory, options_.dataDirectory);
+    if (options.spill) options.spill->setEnabled(false);  // until a frame shows the data format
     options.edgeAhead = &door.edgeAhead();
     life_.reset(new Life{{door, life}});
     life_->env.emplace(Env{strand_, disk_, life_->port, random_});

@@ -168,6 +168,10 @@ void addNode(Families& out, const NodeSnapshot& node)
             ofOneNode(node.load), labels);
     out.add("foreshard_node_predicted_load_ratio", "The load forecast for the next second.",
             ofOneNode(node.predicted), labels);
+    out.add("foreshard_node_state_resident_bytes",
+            "Estimated memory of the keys that are not spilled.", node.residentBytes, labels);
+    out.add("foreshard_node_state_spilled_bytes", "Size of the state files of the node's shards.",
+            node.spilledBytes, labels);
 }
 
 void addOperator(Families& out, const OperatorSnapshot& one)

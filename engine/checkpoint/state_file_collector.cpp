@@ -24,7 +24,7 @@ struct StateFileCollector::Sweep {
             // An unreadable checkpoint may be repaired, and may need any file then.
             FS_TRY(const std::vector<StateFileRef> files, stateFilesOf(disk, data, info));
             for (const StateFileRef& ref : files)
-                garbage.erase(round.isSettled ? ref.object : ref.name);
+                garbage.erase(round.isSettled ? stateObjectOf(ref) : ref.name);
         }
         return garbage;
     }

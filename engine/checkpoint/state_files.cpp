@@ -46,7 +46,8 @@ Status expandManifest(Disk& disk, const DataDirectory& data, BytesView manifest,
     for (const StateFileRef* listed : decoded.files()) {
         StateFileRef ref = *listed;
         Result<Bytes> content = readLocalStateFile(disk, data, ref.name);
-        if (!content.ok() && !ref.object.empty()) content = readKeptStateFile(disk, data, ref);
+        if (!content.ok() && disk.repository() != nullptr)
+            content = readKeptStateFile(disk, data, ref);
         if (!content.ok()) return content.error();
         FS_TRY(ref.file, StateFile::open(std::move(*content), stateFilePath(data, ref.name),
                                          std::make_shared<FileMemory>()));
@@ -83,7 +84,7 @@ Status StateFileChecker::check(Disk& disk, const DataDirectory& data, const Chec
     if (verifiedAt_.size() > kRememberedMax) verifiedAt_.clear();
     FS_TRY(const std::vector<StateFileRef> files, stateFilesOf(disk, data, info));
     const auto verifiedAt = [this](const StateFileRef& ref) -> std::uint64_t& {
-        return verifiedAt_[ref.object.empty() ? ref.name : ref.object];
+        return verifiedAt_[stateObjectOf(ref)];
     };
     if (again && !files.empty()) verifiedAt(*std::ranges::min_element(files, {}, verifiedAt)) = 0;
     for (const StateFileRef& ref : files) {
@@ -104,7 +105,7 @@ struct StateFilePublisher::Job {
             const auto known = stateFilesOf(disk, data, basis.committed);
             if (!known.ok() && known.error().code == Errc::kUnavailable) return known.error();
             for (std::size_t i = 0; known.ok() && i < known->size(); ++i)
-                objects[(*known)[i].name] = (*known)[i].object;
+                objects[(*known)[i].name] = stateObjectOf((*known)[i]);
             basis.committed = {};
         }
         for (; !left.empty(); left.pop_back()) {

@@ -4,6 +4,7 @@
 #include "engine/base/mutant.h"
 #include "engine/base/overloaded.h"
 #include "engine/model/addresses.h"
+#include "engine/node/parked_shards.h"
 #include "engine/operator/state_spill.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/column_frame.h"
@@ -177,6 +178,7 @@ void NodeDriver::onCommand(const Command& command)
 
 void NodeDriver::applyNextFrame()
 {
+    if (inbox_.empty()) return;  // the leader has changed
     SharedBytes message = inbox_.next(env_.strand.now());
     Result<SharedFrame> frame = (options_.sharesEdgeMemory ? openOwnFrame : openFrame)(message);
     if (frame.ok()) {  // a frame that was damaged on its way is sent again by the edge
@@ -238,6 +240,11 @@ void NodeDriver::onAssign(const Assign& assign)
             return;
         }
         shards_.erase(it);
+    }
+    if (auto kept = options_.parked != nullptr ? options_.parked->resume(assign) : nullptr) {
+        shards_[assign.shard] = std::move(kept);
+        ticks_.report = {};
+        return;
     }
     crashPoint("restore.before");
     auto runner = std::make_unique<ShardRunner>(*context_, assign);

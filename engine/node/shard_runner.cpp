@@ -36,6 +36,7 @@ std::int64_t nextTimerMs(KeyedState& state)
 void spillFinalRows(NodeContext& context, const Assign& assign, KeyedState& state)
 {
     constexpr std::size_t kPiecesPerFile = 4;
+    if (state.spill() != nullptr) state.spill()->store()->setEnabled(true);
     RowFileWriter& files = context.store.rowFiles();
     state.finalRows().spill(kPiecesPerFile * context.piecesOfBytes, [&files, &assign](Bytes rows) {
         return assign.follows ? files.addAsFollower(assign.shard, std::move(rows))

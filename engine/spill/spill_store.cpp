@@ -42,6 +42,11 @@ std::string stateFilePath(const DataDirectory& data, const std::string& name)
     return data.at(kStateFolder) + "/" + name;
 }
 
+std::string stateObjectOf(const StateFileRef& ref)
+{
+    return ref.object.empty() ? "state-0-0-0-" + ref.name : ref.object;
+}
+
 Result<Bytes> readLocalStateFile(Disk& disk, const DataDirectory& data, const std::string& name)
 {
     const std::string path = stateFilePath(data, name);
@@ -50,10 +55,9 @@ Result<Bytes> readLocalStateFile(Disk& disk, const DataDirectory& data, const st
 
 Result<Bytes> readKeptStateFile(Disk& disk, const DataDirectory& data, const StateFileRef& ref)
 {
-    if (disk.repository() == nullptr || ref.object.empty())
-        return readLocalStateFile(disk, data, ref.name);
-    return verifyStateFile(disk.repository()->get(ref.object), ref.name,
-                           "the repository's object " + ref.object);
+    if (disk.repository() == nullptr) return readLocalStateFile(disk, data, ref.name);
+    return verifyStateFile(disk.repository()->get(stateObjectOf(ref)), ref.name,
+                           "the repository's object " + stateObjectOf(ref));
 }
 
 bool isTransientWriteError(const Status& status)
@@ -75,6 +79,7 @@ void SpillStore::account(std::uint64_t before, std::uint64_t after)
 
 double SpillStore::pressure() const
 {
+    if (!enabled_) return 0;
     const auto budget = static_cast<double>(options_.budgetBytes);
     return static_cast<double>(units_ * unitBytesOf(options_))
            / std::max(budget / 4, budget - static_cast<double>(memory_->indexBytes));
@@ -110,7 +115,7 @@ Result<std::shared_ptr<StateFile>> SpillStore::load(Disk& disk, const StateFileR
 {
     const DataDirectory data(options_.dataDirectory);
     Result<Bytes> content = readLocalStateFile(disk, data, ref.name);
-    const bool fetches = !content.ok() && !ref.object.empty();
+    const bool fetches = !content.ok() && disk.repository() != nullptr;
     if (fetches) content = readKeptStateFile(disk, data, ref);
     if (!content.ok()) return content.error();
     FS_TRY(std::shared_ptr<StateFile> file,
@@ -122,6 +127,7 @@ Result<std::shared_ptr<StateFile>> SpillStore::load(Disk& disk, const StateFileR
 
 Status SpillStore::open(Disk& disk, StateManifest& manifest)
 {
+    enabled_ = true;
     for (StateFileRef* const ref : manifest.files()) {
         const auto share = [&] {
             Known& known = files_[ref->name];

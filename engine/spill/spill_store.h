@@ -11,6 +11,8 @@ namespace foreshard {
 inline constexpr const char* kStateFolder = "state";
 
 std::string stateFilePath(const DataDirectory& data, const std::string& name);
+// The name of the copy in a repository. A file from before `cluster init` has no `object`.
+std::string stateObjectOf(const StateFileRef& ref);
 // Reads and verifies a file. kCorrupt: it is damaged or missing.
 Result<Bytes> readLocalStateFile(Disk& disk, const DataDirectory& data, const std::string& name);
 // The same for the copy that counts, which is the repository's if there is one.
@@ -39,6 +41,8 @@ public:
     {
     }
     const Options& options() const { return options_; }
+    // A cluster spills only once all its machines can read state files. open() implies that.
+    void setEnabled(bool enabled) { enabled_ = enabled; }
 
     // The resident size of one shard has changed.
     void account(std::uint64_t before, std::uint64_t after);
@@ -68,6 +72,7 @@ private:
 
     const Options options_;
     const std::shared_ptr<FileMemory> memory_ = std::make_shared<FileMemory>();
+    std::atomic<bool> enabled_ = true;
     std::atomic<std::uint64_t> nextFileId_;
     std::atomic<std::uint64_t> units_ = 0;    // the sum of the shards' sizes
     std::atomic<std::uint64_t> squares_ = 0;  // and of their squares

@@ -336,7 +336,9 @@ void CheckpointCore::scrub(Instant now, Effects& effects)
     scrub_.chain = request.chain;
     scrub_.sent = now;
     scrub_.waiting = true;
-    const std::uint64_t bytes = bytesToRead(scrub_.chain);
+    std::uint64_t bytes = bytesToRead(scrub_.chain);
+    for (const CheckpointInfo& info : scrub_.chain)
+        bytes += info.spilledBytes;
     scrub_.patience = kScrubPatience + std::chrono::seconds(bytes / kScrubBytesPerSecond);
     effects.send("query", std::move(request));
 }

@@ -103,6 +103,8 @@ ProcessStats readProcessStats()
             .machineCpu = busyShareSinceLastCall()};
 }
 
+std::uint64_t readRssBytes() { return residentBytes(); }
+
 std::uint64_t virtualBytes()
 {
     std::ifstream file("/proc/self/statm");

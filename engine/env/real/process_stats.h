@@ -14,6 +14,7 @@ struct ProcessStats {
 };
 
 ProcessStats readProcessStats();
+std::uint64_t readRssBytes();  // much cheaper
 
 std::uint64_t memoryTotalBytes();
 // Of this process's address space that is taken.
