@@ -4,6 +4,7 @@ set(FORESHARD_ENGINE_FOLDERS base model env env/real env/zmq env/sim sqlite wire
     capacity/forecast capacity/study predict/capacity simulation/raft etcd migration directory
     pipeline pipeline/scalar pipeline/steps pipeline/table pipeline/operators pipeline/stage sql lookup)
 list(APPEND FORESHARD_ENGINE_FOLDERS partition/coordinator)
+list(APPEND FORESHARD_ENGINE_FOLDERS partition/shuffle)
 foreach(folder IN LISTS FORESHARD_ENGINE_FOLDERS)
     add_subdirectory(${folder})
 endforeach()

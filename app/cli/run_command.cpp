@@ -531,9 +531,14 @@ void addExplainCommand(CLI::App& app, int& exitCode)
     command->get_option("--data")->required(false)->description(
         "explain the job that is stored in this data directory");
     const CLI::Option* json = command->add_flag("--json")->description("print one JSON document");
-    command->callback([words, json, &exitCode] {
+    const auto partitions = std::make_shared<std::uint32_t>(0);
+    addOption(*command, "--partitions N", *partitions,
+              "show the shuffles that a cluster with this many partitions adds")
+        ->check(CLI::Range(1U, PartitionShare::kCountMax));
+    command->callback([words, json, partitions, &exitCode] {
         const Result<StreamSchema> schema = schemaToExplain(*words);
-        const auto text = schema.ok() ? explainJob(*schema, json->as<bool>()) : schema.error();
+        const auto text =
+            schema.ok() ? explainJob(*schema, json->as<bool>(), *partitions) : schema.error();
         exitCode = text.ok() ? printOut(*text) : reportError(text.error());
     });
 }

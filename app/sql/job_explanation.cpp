@@ -2,6 +2,7 @@
 
 #include "engine/format/source_kinds.h"
 #include "engine/model/job.h"
+#include "engine/partition/shuffle/partitioned_job.h"
 #include "engine/pipeline/plan_codec.h"
 #include "engine/pipeline/scalar/value_text.h"
 #include "engine/sql/compile.h"
@@ -53,6 +54,8 @@ Document pipelineJson(const sql::Plan& plan, const StreamSchema& schema)
                                       {"inputs", inputs},
                                       {"columns", columnsJson(stage.columns)},
                                       {"retracts", stage.retracts}});
+        if (stage.shuffle)
+            document["stages"].back()["shuffle"] = namesJson(stage.columns, *stage.shuffle);
         if (!stage.output) continue;
         const sql::Output& output = plan.outputs[*stage.output];
         document["outputs"].push_back(
@@ -91,7 +94,7 @@ std::string documentText(const Document& document)
     return document.dump(2, ' ', false, Document::error_handler_t::replace) + '\n';
 }
 
-Result<std::string> explainFlags(const StreamSchema& schema, bool json)
+Result<std::string> explainFlags(const StreamSchema& schema, bool json, bool shuffles)
 {
     FS_TRY(const Job job, jobOf(schema));
     const std::string& stage = job.operators.front().name;
@@ -109,6 +112,9 @@ Result<std::string> explainFlags(const StreamSchema& schema, bool json)
         text += "  input: " + name + "; key " + commaList(keyFieldsOf(own)) + '\n';
         if (!own.lets.empty()) text += "    compute " + commaList(own.lets) + '\n';
         if (!own.where.empty()) text += "    filter " + own.where + '\n';
+        if (!shuffles) continue;
+        inputs.back()["shuffle"] = keyFieldsOf(own);
+        text += "    shuffle by " + commaList(keyFieldsOf(own)) + '\n';
     }
     document["stages"].push_back(
         {{"name", stage}, {"summary", summaryOf(job)}, {"inputs", inputs}});
@@ -121,10 +127,12 @@ Result<std::string> explainFlags(const StreamSchema& schema, bool json)
 
 }  // namespace
 
-Result<std::string> explainJob(const StreamSchema& schema, bool json)
+Result<std::string> explainJob(const StreamSchema& whole, bool json, std::uint32_t partitions)
 {
+    FS_TRY(const PartitionedJob job, partitionJob(whole, partitions));
+    const StreamSchema& schema = job.schema;
     FS_TRY(const auto plan, sql::planOf(schema));
-    if (!plan) return explainFlags(schema, json);
+    if (!plan) return explainFlags(schema, json, job.shuffles);
     return json ? documentText(pipelineJson(*plan, schema)) : sql::explainPlan(*plan);
 }
 

@@ -5,6 +5,7 @@
 
 namespace foreshard {
 
-Result<std::string> explainJob(const StreamSchema& schema, bool json);
+// With `partitions`, as a partitioned cluster runs the job.
+Result<std::string> explainJob(const StreamSchema& whole, bool json, std::uint32_t partitions = 0);
 
 }  // namespace foreshard

@@ -45,7 +45,7 @@ Result<std::vector<FrameEntry>> framesToReplay(const Archive& archive, const Man
     std::map<ShardId, std::pair<FrameEntry, FrameEntry>> later;
     const auto take = [&](const FrameEntry& frame) {
         if (frame.n <= floor(frame.shard)) return;
-        if (frame.firstOffset < to) return frames.push_back(frame);
+        if (beginsBefore(frame, to)) return frames.push_back(frame);
         auto& [first, last] = later.try_emplace(frame.shard, frame, frame).first->second;
         if (frame.n < first.n) first = frame;
         if (frame.n > last.n) last = frame;
@@ -68,7 +68,7 @@ Result<std::vector<FrameEntry>> lastBatchBefore(const BoxCatalog& catalog, Offse
         return segment.summary.firstOffset < to && segment.summary.endOffset > to;
     };
     FS_TRY_STATUS(catalog.forEachFrame(straddles, [&](const FrameEntry& frame) {
-        if (frame.firstOffset < to) batch = std::max(batch, frame.batch);
+        if (beginsBefore(frame, to)) batch = std::max(batch, frame.batch);
     }));
     return catalog.framesOfBatches(batch, batch);
 }

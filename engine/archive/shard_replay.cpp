@@ -46,7 +46,7 @@ bool ShardReplay::crossesSeam(const Start& start, Offset to) const
         const std::size_t first = indexBehind(start.n);
         return std::any_of(frames_.begin() + static_cast<std::ptrdiff_t>(first), frames_.end(),
                            [&](const FrameEntry* frame) {
-                               return frame->firstOffset < to && frame->epoch >= info.slotsSince;
+                               return beginsBefore(*frame, to) && frame->epoch >= info.slotsSince;
                            });
     });
 }
@@ -71,7 +71,7 @@ FrameNo ShardReplay::missing(const Start& start, Offset to) const
     for (std::size_t i = indexBehind(start.n); i < frames_.size(); ++i, ++next) {
         // A gap counts even in front of a frame behind `to`: the missing one may lie before `to`.
         if (frames_[i]->n != next) return next;
-        if (frames_[i]->firstOffset >= to) return 0;
+        if (!beginsBefore(*frames_[i], to)) return 0;
     }
     return next <= lastKnown() ? next : 0;
 }
@@ -132,7 +132,7 @@ std::vector<ShardReplay::Pending> ShardReplay::behind(const Start& start, Offset
                                                       const Cut* cut) const
 {
     std::vector<Pending> pending;
-    for (std::size_t i = indexBehind(start.n); i < frames_.size() && frames_[i]->firstOffset < to;
+    for (std::size_t i = indexBehind(start.n); i < frames_.size() && beginsBefore(*frames_[i], to);
          ++i) {
         const bool before = cut != nullptr && frames_[i]->epoch < cut->since;
         pending.push_back({frames_[i], before ? KeyFilter(cut->keys) : KeyFilter{}});
@@ -192,7 +192,7 @@ std::uint64_t ShardReplay::bytesFor(Offset to) const
     for (const CheckpointInfo& info : manifest_.chain(shard_, newestFirst.front().id))
         bytes += info.bytes;
     for (std::size_t i = indexBehind(newestFirst.front().n); i < frames_.size(); ++i) {
-        if (frames_[i]->firstOffset >= to) break;
+        if (!beginsBefore(*frames_[i], to)) break;
         bytes += frames_[i]->place.size;
     }
     return bytes;

@@ -77,6 +77,10 @@ StageSearch::Trails StageSearch::trailsInto(const sql::StageInput& input, const 
 {
     const sql::Stage& from = plan_.stages[input.from];
     Trails trails = emitted_[input.from];
+    if (from.shuffle && !trails.empty()) {
+        note("not followed through the shuffle after stage " + from.name);
+        return {};
+    }
     for (RowTrail& trail : trails) {
         if (trail.passThrough(from.steps) && trail.passThrough(input.steps)) continue;
         note("not followed from stage " + from.name + " to " + stage.name

@@ -55,6 +55,9 @@ inline Offset beginOffsetOf(const FrameEntry& frame)
     return frame.firstOffset + (frame.records == 0 ? 1 : 0);
 }
 
+// Also true for a frame of shuffled rows before the first record, whose offset is 0 - 1.
+inline bool beginsBefore(const FrameEntry& frame, Offset to) { return frame.firstOffset + 1 <= to; }
+
 SegmentSummary summarize(const FrameList& frames);
 Bytes encodeSummary(SegmentSummary summary, std::uint64_t segmentBytes);
 // Fails if the bytes are damaged, or describe a segment of another length.

@@ -12,7 +12,7 @@ BlockPipeline::BlockPipeline(Env& env, const EdgeOptions& options, Heard heard)
     : strand_(env.strand),
       options_(options),
       heard_(std::move(heard)),
-      reader_(env.disk, options),
+      reader_(env, options),
       workers_(options.makeWorkers ? options.makeWorkers(env)
                                    : std::make_unique<StrandWorkers>(env.strand))
 {

@@ -1,6 +1,7 @@
 #include "engine/edge/ingest.h"
 
 #include "engine/base/crash_point.h"
+#include "engine/edge/shuffle/shuffled_source.h"
 #include "engine/model/job.h"
 #include "engine/source/pipe_resume.h"
 #include "engine/source/row_origins.h"
@@ -78,6 +79,7 @@ Status Ingest::open(PushQueue* pushed)
 {
     position_ = boxes_.sourcePosition();
     FS_TRY_STATUS(pipeline_.open(boxes_, pushed));
+    reading_.shuffled = needsShuffledSource(options_);
     notes_.begin(options_.schema.source, position_.nextOffset);
     FS_TRY(const Job job, jobOf(options_.schema));
     FS_TRY(stages_, StageDriver::open({env_, options_, boxes_.core(), backlog_, batches_,
@@ -236,7 +238,9 @@ void Ingest::appendBlocks()
 StageDriver::Input Ingest::stageInput() const
 {
     const bool reads = pipeline_.reading() || pipeline_.blocks() > 0 || reading_.holds;
-    return {time_.nowMs(), pipeline_.oldestArrivalMs(), time_.hasEnded(), isOver() && !reads};
+    return {time_.nowMs(),    pipeline_.oldestArrivalMs(),
+            time_.hasEnded(), isOver() && !reads,
+            stopped_,         time_.latestMs()};
 }
 
 void Ingest::pollStages()
@@ -297,7 +301,11 @@ void Ingest::bringTime()
     if (!routed_ || halted_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();
     const std::int64_t quietMs = pipeline_.blocks() == 0 ? reading_.quiet.quietMs() : 0;
-    if (!stopped_ && options_.idleMs > 0 && quietMs >= options_.idleMs)
+    if (!isOver() && stages_ && stages_->shuffles() != nullptr) {
+        const std::int64_t othersMs = stages_->shuffles()->follow(quietMs);
+        time_.take(othersMs, othersMs);
+    }
+    if (!stopped_ && !reading_.shuffled && options_.idleMs > 0 && quietMs >= options_.idleMs)
         time_.idle(quietMs, env_.strand.wallNow() - options_.idleMs);
     if (stages_) {
         appendBlocks();  // a lookup may be due again

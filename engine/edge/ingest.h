@@ -100,6 +100,7 @@ private:
         bool holds = false;    // see SourceReader::Read::heldFor
         bool ended = false;    // the last block was read
         bool noInput = false;  // see Source::Batch
+        bool shuffled = false;  // the source decides when time passes
         std::uint64_t openRowLine = 0;
         std::uint64_t lastBatch = 0;       // the newest with a block
         std::optional<Instant> blockedAt;  // by backpressure

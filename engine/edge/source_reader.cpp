@@ -1,12 +1,14 @@
 #include "engine/edge/source_reader.h"
 
+#include "engine/edge/shuffle/shuffled_source.h"
+
 #include <algorithm>
 #include <utility>
 
 namespace foreshard {
 
-SourceReader::SourceReader(Disk& disk, const EdgeOptions& options)
-    : disk_(disk), options_(options), memory_(disk, options.dataDirectory)
+SourceReader::SourceReader(const Env& env, const EdgeOptions& options)
+    : env_(env), options_(options), memory_(env.disk, options.dataDirectory)
 {
 }
 
@@ -19,8 +21,10 @@ Status SourceReader::open(BoxStore& boxes, PushQueue* pushed, std::function<Wall
     FS_TRY_STATUS(memory_.load(boxes, options_.schema.recordBytesMax));
     const SourceHelp help{
         pushed, options_.batchBytes / kDeferredShare, {}, options_.doors.get(), std::move(wallNow)};
-    FS_TRY(source_, openSource(options_.schema, disk_, position, options_.ratePerSecond,
-                               &memory_.stored(), options_.finishAtEnd, help));
+    FS_TRY(source_, needsShuffledSource(options_)
+                        ? openShuffledSource(env_, options_, position, help)
+                        : openSource(options_.schema, env_.disk, position, options_.ratePerSecond,
+                                     &memory_.stored(), options_.finishAtEnd, help));
     if (options_.wrapSource) source_ = options_.wrapSource(std::move(source_));
     return {};
 }

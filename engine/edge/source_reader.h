@@ -24,7 +24,7 @@ public:
     };
 
     // Both outlive it.
-    SourceReader(Disk& disk, const EdgeOptions& options);
+    SourceReader(const Env& env, const EdgeOptions& options);
 
     // Opens the source after what the boxes have. `pushed`: see openSource().
     Status open(BoxStore& boxes, PushQueue* pushed, std::function<WallMillis()> wallNow);
@@ -38,7 +38,7 @@ public:
 private:
     Result<Source::Batch> next(Instant now);
 
-    Disk& disk_;
+    const Env& env_;
     const EdgeOptions& options_;
     SourceMemory memory_;
     std::unique_ptr<Source> source_;

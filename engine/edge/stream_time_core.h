@@ -22,6 +22,7 @@ public:
 
     bool on() const { return reachMs_ > 0; }
     std::int64_t nowMs() const { return nowMs_; }
+    std::int64_t latestMs() const { return latestMs_; }
     bool hasEnded() const { return ended_; }
     void assign(const RouteTable& routes);
     // The next block has these times (block_cutter.h).

@@ -93,6 +93,13 @@ struct PassOperator {};
 struct GroupOperator {
     std::vector<Aggregation> calls;
     std::optional<WindowSpec> window = {};
+    // Around a shuffle (operators/partial_groups.h): the operator emits partial rows, or its input
+    // is the partial rows of rows with these columns.
+    bool partial = false;
+    std::optional<Fields> merges = {};
+
+    // The columns that the calls refer to.
+    const Fields& argumentsIn(const Fields& input) const { return merges ? *merges : input; }
 };
 enum class JoinKind : std::uint8_t {
     kInner,
@@ -194,6 +201,8 @@ struct Stage {
     Fields columns;           // after the steps
     bool retracts = false;
     std::optional<std::size_t> output = {};  // index into Plan::outputs
+    // Each row goes to the partition that owns the hash of these columns.
+    std::optional<ColumnList> shuffle = {};
 };
 
 struct Output {

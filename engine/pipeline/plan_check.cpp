@@ -80,6 +80,21 @@ bool stepsFit(const Fields& before, const std::vector<Step>& steps, const Fields
     return width == after.size();
 }
 
+RowWidth groupWidth(const GroupOperator& group, const StageInput& input)
+{
+    const std::optional<WindowSpec>& window = group.window;
+    const std::size_t partialWidth = input.key.size() + (window ? 3 : 2);
+    const Fields& columns = input.columns;
+    if (window && (!input.timeColumn || window->sizeMs <= 0 || window->everyMs < 0)) return {};
+    if (group.merges
+        && (group.partial || columns.size() != partialWidth || !columns.back().type.isText()
+            || columns[partialWidth - 2].type.isText()))
+        return {};
+    return widthIf(
+        isWithin(group.calls, group.argumentsIn(columns).size()),
+        group.partial ? partialWidth : input.key.size() + (window ? 2 : 0) + group.calls.size());
+}
+
 RowWidth emittedWidth(const Operator& operation, const StageInput& left, const StageInput* right)
 {
     const std::size_t width = left.columns.size();
@@ -87,13 +102,7 @@ RowWidth emittedWidth(const Operator& operation, const StageInput& left, const S
     return std::visit(
         Overloaded{[&](const PassOperator&) { return RowWidth(width); },
                    [&](const UpsertOperator&) { return RowWidth(width); },
-                   [&](const GroupOperator& one) {
-                       const bool timed = !one.window
-                                          || (left.timeColumn && one.window->sizeMs > 0
-                                              && one.window->everyMs >= 0);
-                       return widthIf(timed && isWithin(one.calls, width),
-                                      left.key.size() + (one.window ? 2 : 0) + one.calls.size());
-                   },
+                   [&](const GroupOperator& one) { return groupWidth(one, left); },
                    [&](const JoinOperator& one) {
                        const std::size_t both = width + right->columns.size();
                        return widthIf(
@@ -134,6 +143,9 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
     if (!isWithin(stage.output, plan.outputs.size())
         || (stage.output && plan.outputs[*stage.output].columns.size() != stage.columns.size()))
         return "the output does not match its columns";
+    if (!isWithin(stage.shuffle.value_or(ColumnList{}), stage.columns.size())
+        || (stage.shuffle && stage.output))
+        return "the shuffle does not match its columns";
     return nullptr;
 }
 

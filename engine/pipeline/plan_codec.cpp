@@ -10,7 +10,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 1;
+constexpr std::int64_t kPlanVersion = 2;  // a plan without shuffles has version 1
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -20,6 +20,7 @@ struct PlanStream {
     std::string written = {};
     bool ok = true;
     std::size_t depth = 0;
+    bool hasShuffles = false;
 
     std::int64_t number(std::int64_t value)
     {
@@ -189,8 +190,9 @@ void transfer(PlanStream& stream, SortKey& value)
 
 void transfer(PlanStream& stream, GroupOperator& value)
 {
-    auto& [calls, window] = value;
+    auto& [calls, window, partial, merges] = value;
     transferAll(stream, calls, window);
+    if (stream.hasShuffles) transferAll(stream, partial, merges);
 }
 
 void transfer(PlanStream& stream, JoinOperator& value)
@@ -225,9 +227,11 @@ void transfer(PlanStream& stream, StageInput& value)
 
 void transfer(PlanStream& stream, Stage& value)
 {
-    auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output] = value;
+    auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output, shuffle] =
+        value;
     transferAll(stream, name, summary, inputs, operation, emitted, steps, columns, retracts,
                 output);
+    if (stream.hasShuffles) transfer(stream, shuffle);
 }
 
 void transfer(PlanStream& stream, Output& value)
@@ -253,7 +257,9 @@ Error damagedPlan(const std::string& cause)
 std::string encodePlan(const Plan& plan)
 {
     PlanStream stream{.written = std::string(kPlanMagic)};
-    stream.number(kPlanVersion);
+    for (const Stage& stage : plan.stages)
+        stream.hasShuffles = stream.hasShuffles || stage.shuffle;
+    stream.number(stream.hasShuffles ? kPlanVersion : 1);
     Plan copy = plan;
     transfer(stream, copy);
     return std::move(stream.written);
@@ -269,6 +275,7 @@ Result<Plan> decodePlan(std::string_view text)
                      "the job's plan has version " + std::to_string(version)
                          + ": a newer Foreshard wrote it: upgrade this program"};
     Plan plan;
+    stream.hasShuffles = version > 1;
     transfer(stream, plan);
     if (version < 1 || !stream.ok || !stream.rest.empty())
         return damagedPlan("it is truncated or damaged");

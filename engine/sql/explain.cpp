@@ -99,13 +99,14 @@ struct Describer {
 
     Description operator()(const GroupOperator& group) const
     {
+        if (group.partial) return {"group", stage.summary, {}, callsText(group.calls)};
+        const std::string calls = group.merges ? "merged partial results" : callsText(group.calls);
         const std::string summary =
             (group.calls.empty() ? "distinct" : "aggregate") + clause(" by ", key);
-        if (!group.window)
-            return {"group", summary, "every group, without expiry", callsText(group.calls)};
+        if (!group.window) return {"group", summary, "every group, without expiry", calls};
         return {"window",
                 group.window->sizeMs == 1 ? summary : summary + " in " + windowText(*group.window),
-                "until the watermark closes the window", callsText(group.calls)};
+                "until the watermark closes the window", calls};
     }
 
     Description operator()(const JoinOperator& join) const

@@ -91,6 +91,12 @@ void addPipeline(FolderTable& table)
     add("pipeline/operators", {"operator"});
     for (const char* user : {"edge", "edge/stages"})
         table[user].insert("pipeline/operators");
+    table["partition/shuffle"] = layers;
+    table["partition/shuffle"].insert({"env", "source/shares"});
+    for (const char* user : {"edge", "edge/stages"})
+        table[user].insert({"edge/shuffle", "partition/shuffle"});
+    table["edge/shuffle"] = table["edge"];
+    table["edge/shuffle"].insert("edge");
     add("pipeline/stage", {});
     add("sql", {});
     for (const char* user :

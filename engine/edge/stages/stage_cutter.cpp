@@ -28,11 +28,18 @@ void assignSlotsInRuns(sql::RowBatch& batch, SlotRange range)
 void routeInput(sql::RowBatch& batch, const sql::Stage& stage, const sql::StageInput& input,
                 SlotRange range)
 {
-    if (!input.key.empty() || !std::holds_alternative<sql::PassOperator>(stage.operation))
+    if (!input.key.empty() || stage.shuffle
+        || !std::holds_alternative<sql::PassOperator>(stage.operation))
         return sql::assignSlots(batch, input.key, range.first, range.last);
     if (!input.retracts) return assignSlotsInRuns(batch, range);
     // A retraction must reach the shard that has the row.
     sql::assignSlots(batch, sql::allColumns(batch.columns.size()), range.first, range.last);
+}
+
+bool isPartial(const sql::Stage& stage)
+{
+    const auto* const group = std::get_if<sql::GroupOperator>(&stage.operation);
+    return group != nullptr && group->partial;
 }
 
 void setStreamTimes(sql::RowBatch& batch, const RecordColumns& records)
@@ -111,6 +118,10 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
     out.arrivalMs = routing.arrivalMs;
     for (std::uint32_t index = 0; index < stages; ++index) {
         const sql::Stage& stage = plan_->stages[index];
+        // A stage that only sends drops the rows that its receiver would drop.
+        const bool sends =
+            stage.shuffle && std::holds_alternative<sql::PassOperator>(stage.operation);
+        const sql::Stage* const receiver = sends ? sql::soleConsumer(*plan_, index) : nullptr;
         sql::ValueContext values;
         std::vector<sql::RowBatch> batches;
         for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
@@ -121,9 +132,9 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
             sql::RowBatch& batch = batches[i];
             batch = compiled.lastReader ? std::move(rows[input.from]) : rows[input.from];
             FS_TRY_STATUS(compiled.steps.run(batch, values, routing.arrivalMs));
-            sql::keepTopCandidates(stage, input, batch);
+            sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
             routeInput(batch, stage, input, slotsOfStage(index + 1, stages));
-            if (fromSource && routing.timed && input.timeColumn
+            if (fromSource && routing.timed && input.timeColumn && !sends && !isPartial(stage)
                 && input.clock == sql::Clock::kEvent)
                 setStreamTimes(batch, *records);
         }

@@ -70,6 +70,10 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
 {
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
         pipelines_.emplace_back(context_.env.strand, context_.workers, stage, context_.poll);
+    if (progress_.shuffles.empty()) return;
+    shuffles_ = std::make_unique<StageShuffles>(StageShuffles::Context{
+        context_.env, context_.options, cutter_.plan(), context_.workers, exchange_, watermarks_,
+        progress_, lifetime_.guard([this] { pollSoon(); })});
 }
 
 Result<std::unique_ptr<StageDriver>> StageDriver::open(Context context,
@@ -80,6 +84,7 @@ Result<std::unique_ptr<StageDriver>> StageDriver::open(Context context,
     if (!plan) return std::unique_ptr<StageDriver>();
     FS_TRY(StageCutter cutter, StageCutter::make(plan, options.schema, options.openLookup));
     FS_TRY(StageProgress progress, decodeProgress(position.stageProgress, plan->stages.size()));
+    FS_TRY_STATUS(StageShuffles::bind(*plan, options, progress));
     return std::make_unique<StageDriver>(std::move(context), std::move(cutter),
                                          std::move(progress));
 }
@@ -167,18 +172,40 @@ void StageDriver::pollSoon()
     }));
 }
 
+// Only later stages may hold outputs back: the backlog of this one waits for their confirmation.
+bool StageDriver::hasRoomAfter(std::size_t stage) const
+{
+    return !pipelines_[stage].isFull() && !watermarks_.overflowsFrom(stage + 1)
+           && watermarks_.backlogAfter(stage) <= context_.options.backlogBytesMax / 2;
+}
+
+bool StageDriver::isWriting(std::size_t stage) const
+{
+    const auto hasStage = [stage](const Appended& one) { return (one.stages >> stage & 1U) != 0; };
+    return pipelines_[stage].blocks() > 0 || std::ranges::any_of(inFlight_, hasStage);
+}
+
+Status StageDriver::cutOutputs(std::size_t stage, const Input& input, const Routing& routing)
+{
+    OutputPipeline& pipeline = pipelines_[stage];
+    FS_TRY_STATUS(pipeline.repairFront(routing));
+    if (!cutter_.plan().stages[stage].shuffle) {
+        while (mayCut(stage))
+            pipeline.start(exchange_.take(stage, context_.options.batchBytes / 2), routing);
+    } else if (!input.stopped && hasRoomAfter(stage)) {
+        FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage)));
+        if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
+    }
+    return {};
+}
+
 bool StageDriver::mayCut(std::size_t stage)
 {
     const ExchangeCore::Queue& queue = exchange_.queue(stage);
     const EdgeOptions& options = context_.options;
-    if (queue.outputs.empty() || pipelines_[stage].isFull()) return false;
-    // Only later stages may hold outputs back: the backlog of this one waits for their
-    // confirmation.
-    if (watermarks_.backlogAfter(stage) > options.backlogBytesMax / 2) return false;
-    if (watermarks_.overflowsFrom(stage + 1)) return false;
+    if (queue.outputs.empty() || !hasRoomAfter(stage)) return false;
     if (queue.bytes >= options.batchBytes / 4) return true;
-    const auto hasStage = [stage](const Appended& one) { return (one.stages >> stage & 1U) != 0; };
-    if (pipelines_[stage].blocks() > 0 || std::ranges::any_of(inFlight_, hasStage)) return false;
+    if (isWriting(stage)) return false;
     const bool bulk = context_.backlog.bytes() > options.batchBytes;
     const Nanos left = (bulk ? kGatherOutputsInBulk : kGatherOutputs)
                        - (context_.env.strand.now() - queue.outputs.front().receivedAt);
@@ -196,7 +223,10 @@ void StageDriver::advanceWatermarks(const Input& input)
     WatermarkCore::Clocks clocks{input.streamMs, std::min(arrivalMs(), input.oldestArrivalMs)};
     for (const OutputPipeline& pipeline : pipelines_)
         clocks.arrivalMs = std::min(clocks.arrivalMs, pipeline.oldestArrivalMs());
-    if (input.closesWindows) clocks.finalArrivalMs = progress_.arrivalMs + cutter_.plan().reachMs;
+    if (input.closesWindows && !(shuffles_ && input.stopped))
+        clocks.finalArrivalMs = progress_.arrivalMs + cutter_.plan().reachMs;
+    if (shuffles_) clocks.arrivalMs = shuffles_->arrivalClock(clocks.arrivalMs);
+    clocks.awaitsSenders = (input.over || input.closesWindows) && !input.stopped;
     watermarks_.advance(clocks);
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
         progress_.stages[stage].watermarkMs = watermarks_.watermarkMs(stage);
@@ -206,23 +236,25 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
 {
     // After the end, no split or merge brings a row or a due timer.
     if (finished_) return {};
+    if (shuffles_) FS_TRY_STATUS(shuffles_->poll());
     advanceWatermarks(input);
+    if (shuffles_)
+        shuffles_->send(std::min(input.streamMs, input.latestMs), input.over && !input.stopped);
     Routing stamped = routing;
     stamped.arrivalMs = clockMs_;
-    for (std::size_t stage = 0; stage < pipelines_.size(); ++stage) {
-        FS_TRY_STATUS(pipelines_[stage].repairFront(stamped));
-        while (mayCut(stage))
-            pipelines_[stage].start(exchange_.take(stage, context_.options.batchBytes / 2),
-                                    stamped);
-    }
-    finished_ = input.over && (watermarks_.settled() || progress_.arrivalMs == kNoTime);
+    for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
+        FS_TRY_STATUS(cutOutputs(stage, input, stamped));
+    finished_ = input.over
+                && (shuffles_ ? watermarks_.settled() && shuffles_->isDrained(input.stopped)
+                              : watermarks_.settled() || progress_.arrivalMs == kNoTime);
     return {};
 }
 
 bool StageDriver::wantsBatch(const Routing& routing, bool diskIsIdle) const
 {
-    // A frame names the stream's newest record, so there is none before the first record.
-    if (finished_ || progress_.arrivalMs == kNoTime) return false;
+    // A frame names the stream's newest record, so only a shuffle has any before the first record.
+    if (finished_ || (!shuffles_ && progress_.arrivalMs == kNoTime)) return false;
+    if (shuffles_ && shuffles_->wantsBatch()) return true;
     const auto isReady = [&](const OutputPipeline& one) { return one.isReady(routing); };
     return std::ranges::any_of(pipelines_, isReady)
            || (diskIsIdle && !watermarks_.waiting().empty());
@@ -253,10 +285,12 @@ StageDriver::Appended StageDriver::addOutputs(BatchCore::Cut& batch, const Sourc
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage) {
         while (pipelines_[stage].isReady(routing)) {
             const std::shared_ptr<OutputPipeline::Block> block = pipelines_[stage].take();
+            const bool received = cutter_.plan().stages[stage].shuffle.has_value();
+            if (received) shuffles_->appended(stage);
             Instant dueAt = block->outputs.front().dueAt;
             for (const StageOutput& output : block->outputs) {
                 dueAt = std::min(dueAt, output.dueAt);
-                appended.outputs[output.shard] = output.n;
+                if (!received) appended.outputs[output.shard] = output.n;
             }
             appended.stages |= std::uint64_t{1} << stage;
             noteBlock(block->cut);
@@ -269,6 +303,7 @@ StageDriver::Appended StageDriver::addOutputs(BatchCore::Cut& batch, const Sourc
         progress_.shards[shard].outputN = n;
         watermarks_.appended(shard, n);
     }
+    if (shuffles_) shuffles_->addStored(appended.outputs);
     return appended;
 }
 
@@ -294,6 +329,7 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
     track(times.frames, dueAt, position);
     appendCut(batch, std::move(times));
     position.stageProgress = encodeProgress(progress_);
+    if (shuffles_) shuffles_->closeBatch();
     pollSoon();
 }
 
@@ -304,6 +340,7 @@ void StageDriver::onDurable()
         confirm(shard);
     }
     inFlight_.pop_front();
+    if (shuffles_) shuffles_->onDurable();
     pollSoon();
 }
 
@@ -311,6 +348,7 @@ void StageDriver::closeTick(EdgeReport& report)
 {
     watermarks_.probeSilent([this](ShardId shard) { return context_.backlog.settledN(shard); });
     report.stages = progress_.stages;
+    if (shuffles_) shuffles_->describe(report.source, finished_);
     for (EdgeShardReport& shard : report.shards)
         if (const auto found = buffered_.find(shard.tick.shard); found != buffered_.end())
             shard.bufferedRecords = found->second.rows();

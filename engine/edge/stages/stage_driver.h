@@ -5,6 +5,7 @@
 #include "engine/edge/backlog_core.h"
 #include "engine/edge/batch_core.h"
 #include "engine/edge/edge_options.h"
+#include "engine/edge/shuffle/stage_shuffles.h"
 #include "engine/edge/stages/buffered_rows.h"
 #include "engine/edge/stages/output_pipeline.h"
 #include "engine/edge/stages/watermark_core.h"
@@ -28,6 +29,8 @@ public:
         std::int64_t oldestArrivalMs = kNeverMs;  // of the blocks that are not
         bool closesWindows = false;
         bool over = false;  // no block will follow
+        bool stopped = false;
+        std::int64_t latestMs = kNoTime;  // event time
     };
 
     StageDriver(Context context, StageCutter cutter, StageProgress progress);
@@ -43,6 +46,8 @@ public:
     void confirm(ShardId shard);
 
     const StageCutter& cutter() const { return cutter_; }
+    // Null unless the plan has a shuffle.
+    StageShuffles* shuffles() const { return shuffles_.get(); }
     // The wall clock, but never earlier than before.
     std::int64_t arrivalMs();
     // For the source's oldest block.
@@ -73,7 +78,10 @@ private:
     };
 
     void pollSoon();
+    bool hasRoomAfter(std::size_t stage) const;
+    bool isWriting(std::size_t stage) const;
     bool mayCut(std::size_t stage);
+    Status cutOutputs(std::size_t stage, const Input& input, const Routing& routing);
     void advanceWatermarks(const Input& input);
     Appended addOutputs(BatchCore::Cut& batch, const SourcePosition& position);
     // Tracks and stamps the stage frames among these.
@@ -89,6 +97,7 @@ private:
     std::map<ShardId, BufferedRows> buffered_;
     LookupRetry sourceRetry_;
     Lifetime lifetime_;
+    std::unique_ptr<StageShuffles> shuffles_;
     std::int64_t clockMs_;
     bool pollPosted_ = false;
     bool gathering_ = false;

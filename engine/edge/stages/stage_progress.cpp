@@ -27,6 +27,13 @@ Bytes encodeProgress(const StageProgress& progress)
         appendVarint(out, shard.lastN);
         appendVarint(out, shard.outputN);
     }
+    if (progress.shuffles.empty()) return out;
+    appendNumber(out, progress.planHash);
+    appendVarint(out, progress.shuffles.size());
+    for (const auto& [stage, shuffle] : progress.shuffles) {
+        appendVarint(out, stage);
+        shuffle.write(out);
+    }
     return out;
 }
 
@@ -50,6 +57,13 @@ Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages)
     for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
         const ShardId id{static_cast<std::uint32_t>(takeVarint(reader))};
         progress.shards[id] = {takeVarint(reader), takeVarint(reader)};
+    }
+    if (!reader.rest().empty()) {
+        progress.planHash = reader.take<std::uint64_t>();
+        for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
+            const std::size_t stage = takeVarint(reader);
+            progress.shuffles[stage] = ShuffleProgress::read(reader);
+        }
     }
     if (matches && reader.ok() && reader.rest().empty()) return progress;
     return Error{Errc::kCorrupt,

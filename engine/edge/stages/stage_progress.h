@@ -5,6 +5,7 @@
 #include "engine/base/ids.h"
 #include "engine/base/result.h"
 #include "engine/model/stage_snapshot.h"
+#include "engine/partition/shuffle/shuffle_progress.h"
 
 #include <map>
 
@@ -20,6 +21,9 @@ struct StageProgress {
     std::vector<EdgeStageReport> stages;  // as Plan::stages
     ProgressByShard shards = {};
     std::int64_t arrivalMs = kNoTime;  // of the newest rows
+    // Of a plan with shuffles.
+    std::uint64_t planHash = 0;
+    std::map<std::size_t, ShuffleProgress> shuffles = {};  // by the stage that sends
 };
 
 Bytes encodeProgress(const StageProgress& progress);

@@ -83,6 +83,12 @@ void WatermarkCore::appended(ShardId id, FrameNo n)
     found->second.settle();
 }
 
+void WatermarkCore::received(std::size_t stage, std::int64_t ms, bool ended)
+{
+    stages_[stage].receivedMs = ms;
+    stages_[stage].sendersEnded = ended;
+}
+
 void WatermarkCore::probeSilent(const std::function<FrameNo(ShardId)>& confirmedN)
 {
     for (auto& [id, shard] : shards_)
@@ -92,6 +98,7 @@ void WatermarkCore::probeSilent(const std::function<FrameNo(ShardId)>& confirmed
 std::int64_t WatermarkCore::inputWatermark(const sql::StageInput& input, const Clocks& clocks) const
 {
     std::int64_t ms = input.fromSource ? clocks.streamMs : stages_[input.from].completeMs;
+    if (!input.fromSource && plan_.stages[input.from].shuffle) ms = stages_[input.from].receivedMs;
     if (input.clock == sql::Clock::kArrival) {
         // Rows keep arriving from a stage until it has finished.
         const bool last = input.fromSource || settled_;
@@ -118,6 +125,9 @@ void WatermarkCore::advance(const Clocks& clocks)
             if (!shard->frames.empty() || shard->settledWakeMs <= stage.watermarkMs)
                 settled_ = false;
         }
+        stage.settled = settled_;
+        if (clocks.awaitsSenders && plan_.stages[i].shuffle && !stage.sendersEnded)
+            settled_ = false;
     }
 }
 

@@ -19,6 +19,7 @@ public:
         std::int64_t arrivalMs = kNoTime;  // no row that is still to be appended arrived earlier
         // At the end of the input: the arrival time that closes every window.
         std::int64_t finalArrivalMs = kNoTime;
+        bool awaitsSenders = false;  // nothing after a shuffle is settled before they have ended
     };
     struct SentFrame {
         FrameNo n = 0;
@@ -39,6 +40,8 @@ public:
     void appended(ShardId id, FrameNo n);
     // Finds the shards whose last Applied was lost and will not be repeated.
     void probeSilent(const std::function<FrameNo(ShardId)>& confirmedN);
+    // The rows of the stage's shuffle are appended up to this watermark of all its senders.
+    void received(std::size_t stage, std::int64_t ms, bool ended);
     void advance(const Clocks& clocks);
 
     std::int64_t watermarkMs(std::size_t stage) const { return stages_[stage].watermarkMs; }
@@ -50,6 +53,9 @@ public:
 
     // The following are as of the last advance(). No stage has work left:
     bool settled() const { return settled_; }
+    // Neither has this stage or an earlier one:
+    bool isFinal(std::size_t stage) const { return stages_[stage].settled; }
+    std::int64_t completeMs(std::size_t stage) const { return stages_[stage].completeMs; }
     // Of the frames that the stage, or any later stage, has not applied:
     std::uint64_t backlogOf(std::size_t stage) const { return stages_[stage].backlogBytes; }
     std::uint64_t backlogAfter(std::size_t stage) const;
@@ -80,6 +86,9 @@ private:
         std::int64_t completeMs = kNoTime;
         std::uint64_t backlogBytes = 0;
         std::vector<const Shard*> shards = {};
+        bool settled = false;
+        std::int64_t receivedMs = kNoTime;
+        bool sendersEnded = false;
     };
 
     std::int64_t inputWatermark(const sql::StageInput& input, const Clocks& clocks) const;

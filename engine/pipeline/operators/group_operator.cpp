@@ -2,6 +2,7 @@
 #include "engine/pipeline/operators/accumulator.h"
 #include "engine/pipeline/operators/key_groups.h"
 #include "engine/pipeline/operators/operator_kinds.h"
+#include "engine/pipeline/operators/partial_groups.h"
 #include "engine/pipeline/operators/sort_key.h"
 #include "engine/pipeline/operators/sorted_map.h"
 
@@ -15,7 +16,10 @@ constexpr char kExtremeTag = 2;
 
 struct GroupSettings {
     GroupSettings(const GroupOperator& group, StageInput from)
-        : calls(group.calls), input(std::move(from)), empty(calls, input.columns)
+        : calls(group.calls),
+          input(std::move(from)),
+          empty(calls, group.argumentsIn(input.columns)),
+          merges(group.merges.has_value())
     {
         constexpr std::size_t kCallsPerSetMax = 63;
         for (std::size_t call = 0; call < calls.size(); ++call) {
@@ -31,6 +35,7 @@ struct GroupSettings {
     std::vector<Aggregation> calls;
     StageInput input;
     Accumulators empty;
+    bool merges;
     // The DISTINCT calls that share one entry for each value.
     std::vector<std::vector<std::size_t>> distinctSets;
 };
@@ -59,7 +64,7 @@ public:
             const std::uint64_t errors = work_.values.errors.count;
             if (existed) calls_.appendResults(work_.out, work_.values);
             work_.values.errors.count = errors;
-            update(countRows(entry));
+            settings_.merges ? mergePartials(entry) : update(countRows(entry));
             const bool exists = EntryStore::word(entry) > 0;
             if (exists) calls_.appendResults(work_.out, work_.values);
             if (!(existed && exists && dropsEqualResults())) {
@@ -74,6 +79,14 @@ public:
     }
 
 private:
+    void mergePartials(KeyEntry& entry)
+    {
+        for (const std::uint32_t row : groups_.rows(group_)) {
+            EntryStore::setWord(entry, EntryStore::word(entry) + rowsOfPartial(input_, row));
+            calls_.merge(callsOfPartial(input_, row));
+        }
+    }
+
     // Returns the group's rows without the retractions that find it empty.
     RowList countRows(KeyEntry& entry)
     {
@@ -224,8 +237,9 @@ private:
 MadeOperator makeGroupOperator(const Stage& stage, const GroupOperator& operation)
 {
     const StageInput input = unitedInput(stage);
-    FS_TRY_STATUS(
-        Accumulators::check(operation.calls, input.columns, {.retracts = input.retracts}));
+    FS_TRY_STATUS(Accumulators::check(operation.calls, operation.argumentsIn(input.columns),
+                                      {.retracts = input.retracts}));
+    if (operation.partial) return makePartialGroups(stage, operation);
     if (operation.window) return makeWindowGroups(stage, operation);
     return std::unique_ptr<StageOperator>(std::make_unique<Groups>(operation, input));
 }

@@ -3,6 +3,7 @@
 #include "engine/pipeline/operators/accumulator.h"
 #include "engine/pipeline/operators/key_groups.h"
 #include "engine/pipeline/operators/operator_kinds.h"
+#include "engine/pipeline/operators/partial_groups.h"
 #include "engine/pipeline/operators/sort_key.h"
 #include "engine/pipeline/operators/sorted_map.h"
 
@@ -20,10 +21,11 @@ struct WindowSettings {
         : calls(group.calls),
           input(unitedInput(stage)),
           window(group.window.value_or(WindowSpec{})),
-          empty(calls, input.columns),
+          empty(calls, group.argumentsIn(input.columns)),
           paneMs(std::gcd(window.sizeMs, window.everyMs)),
           hasDistinct(std::ranges::any_of(calls, &Aggregation::distinct)),
-          isUnion(stage.inputs.size() > 1)
+          isUnion(stage.inputs.size() > 1),
+          merges(group.merges.has_value())
     {
     }
 
@@ -42,6 +44,7 @@ struct WindowSettings {
     std::int64_t paneMs;
     bool hasDistinct;
     bool isUnion;  // one input's watermark may not close the windows of the others
+    bool merges;
 };
 
 struct WindowScratch {
@@ -82,7 +85,7 @@ public:
             const std::int64_t closedMs = settings_.isUnion ? work_.watermarkMs : watermarkMs;
             while (dueMs_ <= closedMs)
                 closeNext();
-            if (!admits(ms, watermarkMs))
+            if (!admits(ms, watermarkMs, settings_.merges ? rowsOfPartial(input, rows[i]) : 1))
                 ++first;
             else
                 settings_.isSession() ? loadSession(ms) : loadPane(ms, closedMs);
@@ -123,7 +126,7 @@ private:
         return pane;
     }
 
-    bool admits(std::int64_t ms, std::int64_t watermarkMs)
+    bool admits(std::int64_t ms, std::int64_t watermarkMs, std::int64_t rows)
     {
         const auto isInWindowAfter = [&](std::int64_t afterMs) {
             return settings_.endAfter(afterMs) - settings_.window.sizeMs <= ms;
@@ -132,7 +135,7 @@ private:
         if (!isEventTime(ms) || (!settings_.isSession() && !isInWindowAfter(ms))) return false;
         if (ms >= watermarkMs || (!settings_.isSession() && isInWindowAfter(watermarkMs)))
             return true;
-        ++work_.late;
+        work_.late += static_cast<std::uint64_t>(rows);
         return false;
     }
 
@@ -195,6 +198,11 @@ private:
 
     void add(const RowBatch& input, RowList rows)
     {
+        if (settings_.merges) {
+            for (const std::uint32_t row : rows)
+                calls_.merge(callsOfPartial(input, row));
+            return;
+        }
         for (std::size_t call = 0; call < calls_.size(); ++call) {
             Accumulator& one = calls_[call];
             if (!one.call().distinct) {

@@ -82,7 +82,9 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     RowBatch& rows = outcome.rows;
     EntryStore entries(state);
     OverflowQueue overflow(entries, frameOutputBytes_);
-    StageWork work{entries, rows, outcome.values, frame.watermarkMs, header.lastOffset};
+    // A partition may get shuffled rows before the first record of its own.
+    const Offset lastOrigin = header.lastOffset == UINT64_MAX ? 0 : header.lastOffset;
+    StageWork work{entries, rows, outcome.values, frame.watermarkMs, lastOrigin};
     std::vector<RowBatch> sides = sidesOf(frame);
     for (const RowBatch& side : sides)
         outcome.rowsIn += side.size();

@@ -1,0 +1,55 @@
+#pragma once
+// What the sender and the receiver of one shuffle share. Each is used by one thread at a time,
+// which need not be the strand's, and never blocks.
+#include "engine/base/partition_share.h"
+#include "engine/env/broker_log.h"
+
+#include <atomic>
+
+namespace foreshard {
+
+struct ShuffleLink {
+    BrokerLogs& logs;
+    Strand& strand;
+    PartitionShare partition;
+    std::size_t stage = 0;      // the number of the stage that sends; 0: a job made of flags
+    std::uint64_t job = 0;      // see ParcelLabel
+    Strand::Task wake = [] {};  // runs on the strand when poll() has work
+
+    std::string inboxName(std::size_t of) const
+    {
+        return "s-" + std::to_string(stage) + '-' + std::to_string(of);
+    }
+};
+
+// The partition that owns a key. It uses the bits of the hash that do not select the slot.
+constexpr std::size_t partitionOfHash(std::uint64_t hash, std::size_t partitions)
+{
+    return (hash & UINT32_MAX) * partitions >> 32U;
+}
+
+// Runs one call at a time on an inbox's own thread.
+class InboxCall {
+public:
+    InboxCall(const ShuffleLink& link, std::size_t partition);
+
+    // Until the call has ended, only `work` may touch what it refers to.
+    void start(std::function<Status(BrokerLog&)> work);
+    bool isRunning() const { return *running_; }
+    // Whether the last call has succeeded; a failure that a retry cannot cure is an error.
+    // REQUIRES: !isRunning().
+    Result<bool> outcome();
+    // Empty unless calls keep failing.
+    const std::string& problem() const { return problem_; }
+
+private:
+    ShuffleLink link_;
+    std::string task_;
+    std::shared_ptr<std::atomic<bool>> running_ = std::make_shared<std::atomic<bool>>(false);
+    Status status_;
+    bool failedBefore_ = false;
+    std::string problem_;
+    std::unique_ptr<BrokerLog> log_;  // last: it waits for the running call
+};
+
+}  // namespace foreshard
