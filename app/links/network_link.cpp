@@ -90,6 +90,10 @@ void NetworkLink::keepAlive()
     bool changed = false;
     {
         const std::lock_guard<std::mutex> lock(mutex_);
+        // A partition that stopped while it was being opened must not strand the console.
+        if (latest_ && latest_->partition != watched_.partition
+            && strand_->now() - watched_.since > kLostAfter)
+            watched_.partition = kNoPartition;
         // Repeated: it keeps snapshots coming, also after the engine was started again.
         ask(latest_ ? latest_->seq : 0);
         changed = now != told_;
@@ -99,10 +103,18 @@ void NetworkLink::keepAlive()
     strand_->postAfter(kKeepAlive, [this] { keepAlive(); });
 }
 
+void NetworkLink::watchPartition(std::uint32_t partition)
+{
+    const std::lock_guard<std::mutex> lock(mutex_);
+    watched_ = {partition, strand_->now()};
+    ask(0);
+}
+
 void NetworkLink::ask(std::uint64_t has)
 {
     Command follow;
-    follow.body = FollowCommand{has};
+    follow.partition = watched_.partition;
+    follow.body = FollowCommand{latest_ && latest_->partition == watched_.partition ? has : 0};
     network_->send(kName, to_, encode(follow));
 }
 
@@ -110,6 +122,7 @@ bool NetworkLink::isRecent() const { return latest_ && strand_->now() - latestAt
 
 void NetworkLink::takeWhole(ClusterSnapshot snapshot)
 {
+    if (snapshot.partition != watched_.partition) return;
     if (!hasSoundTimes(snapshot) || (isRecent() && isBehind(snapshot, *latest_))) return;
     if (!latest_ || snapshot.seq < latest_->seq
         || snapshot.dataDirectory != latest_->dataDirectory) {
@@ -123,6 +136,7 @@ void NetworkLink::takeWhole(ClusterSnapshot snapshot)
 
 void NetworkLink::takeChange(SnapshotChange change)
 {
+    if (latest_ && change.now.partition != latest_->partition) return;
     // Late, or twice. When only such ones come, they are of another leader, which counts anew.
     if (isRecent() && change.now.seq <= latest_->seq) return;
     auto next = latest_ ? changed(*latest_, std::move(change)) : std::nullopt;
@@ -198,6 +212,7 @@ Result<HistoryPeriod> NetworkLink::fetchHistory(const HistoryCommand& request)
 {
     std::unique_lock lock(mutex_);
     Command command;
+    command.partition = latest_->partition;
     command.body = request;
     command.id = fetch_.id = (fetch_.id + 1) | kHistoryIdBit;
     fetch_.reply.reset();

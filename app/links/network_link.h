@@ -38,6 +38,7 @@ public:
     bool requestHistory(const HistoryCommand& request) override;
     std::optional<Result<HistoryPeriod>> takeHistory() override { return history_.take(); }
     std::string directoryHere() const override;
+    void watchPartition(std::uint32_t partition) override;
 
 private:
     NetworkLink(std::string description, std::string to, bool readOnly);
@@ -74,6 +75,10 @@ private:
         bool closing = false;
         std::condition_variable changed;
     } fetch_;
+    struct {
+        std::uint32_t partition = kNoPartition;
+        Instant since;
+    } watched_;
     std::string directoryHere_;
     std::unique_ptr<StrandThread> strand_;
     HistoryFetcher history_{[this] { wake(); }};

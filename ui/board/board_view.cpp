@@ -111,6 +111,9 @@ QString widestIn(int column)
             return loadClassText(LoadClass::kMedium);
         case ShardTableModel::kCheckpoint:
             return QStringLiteral("00:00:00.000");
+        case ShardTableModel::kPredicted:
+        case ShardTableModel::kActual:
+            return QStringLiteral("0.0000 %");
         case ShardTableModel::kRate:
             return formatRate(99'000);
         default:

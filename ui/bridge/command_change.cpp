@@ -3,6 +3,7 @@
 #include "engine/base/overloaded.h"
 #include "ui/bridge/checkpoint_changes.h"
 #include "ui/bridge/cluster_changes.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_changes.h"
 
 #include <variant>
@@ -12,6 +13,7 @@ namespace foreshard::ui {
 std::optional<Change> describeChange(const CommandBody& body, const ClusterSnapshot& snapshot)
 {
     using Described = std::optional<Change>;
+    if (Described change = partitionedChange(body, snapshot)) return change;
     return std::visit(Overloaded{
                           [](const StatusCommand&) { return Described(); },
                           [](const LocateCommand&) { return Described(); },

@@ -87,7 +87,10 @@ void EngineBridge::takeSnapshot()
     SnapshotPtr latest = link_.latest();
     if (!latest || latest == newest_) return;
     const bool replaced = newest_ && newest_->dataDirectory != latest->dataDirectory;
-    if (replaced) history_.clear();
+    if (replaced) {
+        history_.clear();
+        moment_.figuresMs = 0;
+    }
     const bool wasSkewed = newest_ && isSkewed(newest_->protocol);
     newest_ = std::move(latest);
     sinceNewest_.start();
@@ -194,7 +197,8 @@ void EngineBridge::selectShards(std::vector<ShardId> shards, ShardId lead)
 
 void EngineBridge::selectNode(NodeId node)
 {
-    if (selected_.node == node) return;
+    // The inspector describes a node by its shards, which only the partitions know.
+    if (selected_.node == node || (newest_ && !newest_->partitions.empty())) return;
     selected_.node = node;
     selected_.shard.reset();
     selected_.shards.clear();
@@ -251,6 +255,7 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
         setPaused(false);
     }
     Command command;
+    command.partition = now->partition;
     command.dryRun = how.preview;
     command.expectVersion = how.expectVersion;
     command.body = std::move(body);

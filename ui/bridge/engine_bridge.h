@@ -58,6 +58,8 @@ public:
     // What others work out for the widgets; filled in by whoever builds the bridge.
     Insight& insight() { return insight_; }
 
+    // For watchPartition(). Commands must go through send().
+    EngineLink& link() const { return link_; }
     LinkState linkState() const { return linkState_; }
     QString linkDescription() const { return linkDescription_; }
     // Can something be changed now? Not while nobody hears it, nor from a picture of the past,

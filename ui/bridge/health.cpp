@@ -1,6 +1,7 @@
 #include "ui/bridge/health.h"
 
 #include "engine/model/machine_silence.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QCoreApplication>
@@ -108,6 +109,18 @@ void addNodes(const ClusterSnapshot& snapshot, const HealthLimits& limits,
          HealthTone::kPlain,
          false,
          {.page = boardPage()}});
+}
+
+void addPartitions(const std::vector<PartitionSnapshot>& all, std::vector<HealthPart>& parts)
+{
+    const Target target{.page = QStringLiteral("partitions")};
+    const auto running =
+        std::ranges::count(all, PartitionState::kRunning, &PartitionSnapshot::state);
+    const QString text = tr("%1 of %2 partitions running").arg(running).arg(all.size());
+    const auto failing = std::ranges::find_if(all, needsAction);
+    if (failing == all.end()) return parts.push_back({text, HealthTone::kPlain, false, target});
+    const QString why = tr("%1: %2").arg(partitionTitle(failing->id), engineText(failing->problem));
+    parts.push_back(failure(text, target, {"partitions", why}));
 }
 
 void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
@@ -230,7 +243,10 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     std::vector<HealthPart> parts;
     addFailures(snapshot, limits, parts);
     addMachines(snapshot, parts);
-    addNodes(snapshot, limits, parts);
+    if (snapshot.partitions.empty())
+        addNodes(snapshot, limits, parts);
+    else
+        addPartitions(snapshot.partitions, parts);
     addShards(snapshot, parts);
     addLate(snapshot, parts);
     addRejected(snapshot.source, parts);

@@ -197,7 +197,8 @@ void AutoscalePanel::refresh()
 {
     const SnapshotPtr& snapshot = bridge_.newest();
     // Neither a data directory nor the history has these figures.
-    const bool known = snapshot && bridge_.live() && !bridge_.rewound() && !bridge_.showsFuture();
+    const bool known = snapshot && bridge_.live() && !bridge_.rewound() && !bridge_.showsFuture()
+                       && snapshot->partitions.empty() && snapshot->partition == kNoPartition;
     setVisible(known);
     if (!known) return;
     if (const AutoscaleSettings now = settingsOf(*snapshot); now != engine_) {

@@ -83,8 +83,11 @@ void MachinesView::updateButtons()
     enableUnless(*cordon_, {locked, noNode});
     enableUnless(*remove_, {locked, stays});
     cordon_->setText(row.node && row.node->cordoned ? tr("Uncordon") : tr("Cordon"));
+    const bool partition = bridge_.newest() && bridge_.newest()->partition != kNoPartition;
     const QString single =
-        tr("This job runs in one process, and its nodes are threads.") + u' ' + noNode;
+        (partition ? tr("These nodes are the threads of this partition's worker.")
+                   : tr("This job runs in one process, and its nodes are threads."))
+        + u' ' + noNode;
     note_->setText(!locked.isEmpty() ? locked : cluster ? stays : single);
 }
 

@@ -109,11 +109,14 @@ std::vector<JobStage> operatorStages(const ClusterSnapshot& snapshot, StageMomen
         stages.emplace_back().title = QObject::tr("Operators");
         stages.back().details = QStringList{QObject::tr("Details are on the Operators tab")};
     }
-    const auto shards = static_cast<double>(std::max<std::size_t>(1, snapshot.shards.size()));
+    std::size_t shardCount = snapshot.shards.size();
+    for (const PartitionSnapshot& partition : snapshot.partitions)
+        shardCount += partition.shards;
+    const auto shards = static_cast<double>(std::max<std::size_t>(1, shardCount));
     const Ppm blocked = clampPpm(snapshot.flow.shardsBlocked / shards * kOneNode);
     for (JobStage& stage : stages) {
         stage.view = QStringLiteral("operators");
-        stage.state = shardCountText(snapshot.shards.size());
+        stage.state = shardCountText(shardCount);
         stage.figures.push_back(backpressureFigure(measuresFlow(snapshot, moment), blocked));
     }
     return stages;

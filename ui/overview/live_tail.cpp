@@ -36,6 +36,8 @@ QString LiveTail::whyUnavailable() const
     if (bridge_.rewound() || bridge_.showsFuture())
         return tr("Records are shown only for the present. Go live to see them.");
     const ClusterSnapshot& now = *bridge_.newest();
+    if (!now.partitions.empty())
+        return tr("Open a partition on the Shards page to see its records.");
     if (!bridge_.live() || now.flow.measured) return {};
     return now.recordsApplied == 0
                ? tr("No records yet.")

@@ -3,6 +3,7 @@
 #include "ui/board/board_view.h"
 #include "ui/cluster/drills_view.h"
 #include "ui/cluster/machines_view.h"
+#include "ui/cluster/partitions_view.h"
 #include "ui/cluster/raft_view.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/heatmap/heatmap_view.h"
@@ -40,24 +41,26 @@ std::vector<Page> pages()
         {QStringLiteral("shards"),
          QObject::tr("Shards"),
          {
-             {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>},
-             {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>},
-             {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>},
+             {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>, true},
+             {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>, true},
+             {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>, true},
+             {QStringLiteral("partitions"), QObject::tr("Partitions"), make<PartitionsView>},
          }},
         {QStringLiteral("forecast"),
          QObject::tr("Forecast"),
          {
-             {QStringLiteral("forecast"), QObject::tr("Forecast"), make<ForecastView>},
+             {QStringLiteral("forecast"), QObject::tr("Forecast"), make<ForecastView>, true},
          }},
         {QStringLiteral("checkpoints"),
          QObject::tr("Checkpoints"),
          {
-             {QStringLiteral("timeline"), QObject::tr("Timeline"), make<TimelineView>},
+             {QStringLiteral("timeline"), QObject::tr("Timeline"), make<TimelineView>, true},
          }},
         {QStringLiteral("correlation"),
          QObject::tr("Correlation"),
          {
-             {QStringLiteral("correlation"), QObject::tr("Correlation"), make<CorrelationView>},
+             {QStringLiteral("correlation"), QObject::tr("Correlation"), make<CorrelationView>,
+              true},
          }},
         {QStringLiteral("results"),
          QObject::tr("Results"),
@@ -69,7 +72,7 @@ std::vector<Page> pages()
          {
              {QStringLiteral("raft"), QObject::tr("Raft"), make<RaftView>},
              {QStringLiteral("machines"), QObject::tr("Machines"), make<MachinesView>},
-             {QStringLiteral("drills"), QObject::tr("Drills"), make<DrillsView>},
+             {QStringLiteral("drills"), QObject::tr("Drills"), make<DrillsView>, true},
          }},
     };
 }

@@ -17,6 +17,7 @@ struct PageView {
     QString name;  // for --view
     QString title;
     QWidget* (*make)(EngineBridge& bridge, const Theme& theme, QWidget* parent) = nullptr;
+    bool perPartition = false;  // has nothing to show for a whole partitioned cluster
 };
 
 struct Page {

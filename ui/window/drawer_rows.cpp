@@ -125,6 +125,8 @@ std::vector<DrawerRow> auditRows(const ClusterSnapshot& snapshot, const Snapshot
         rows.push_back(rowOf(drill.wallMs, engineText(describe(drill)), tr("drill")));
     // What a demo does to its cluster must not pass for a real fault.
     for (const EventSnapshot& event : history.events()) {
+        if (event.code == EventCode::kCommandReceived && !snapshot.partitions.empty())
+            rows.push_back(rowOf(event.wallMs, engineText(event.text), {}));
         if (event.code == EventCode::kScenarioStep)
             rows.push_back(rowOf(event.wallMs, engineText(event.text), tr("drill")));
     }

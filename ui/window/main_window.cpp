@@ -16,6 +16,7 @@
 #include "ui/window/navigation_bar.h"
 #include "ui/window/page_links.h"
 #include "ui/window/page_stack.h"
+#include "ui/window/partition_scope.h"
 #include "ui/window/places.h"
 #include "ui/window/popup_keys.h"
 #include "ui/window/shortcut_sheet.h"
@@ -111,6 +112,7 @@ void MainWindow::buildCentre()
     auto* column = new QVBoxLayout;
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);
+    column->addWidget(makePartitionBar(bridge_, centre));
     parts_.messages = new StatusMessageBar(theme_, centre);
     column->addWidget(parts_.messages);
     parts_.tour = new Tour(bridge_, theme_, centre);

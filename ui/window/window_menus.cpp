@@ -316,7 +316,8 @@ void WindowMenus::allowCommands()
     if (policies_ == nullptr) return;
     for (QAction* action : nodeActions_)
         action->setEnabled(bridge_.selectedNode().has_value() && bridge_.takesCommands());
-    policies_->setEnabled(bridge_.takesCommands());
+    const bool wholeCluster = bridge_.newest() && !bridge_.newest()->partitions.empty();
+    policies_->setEnabled(bridge_.takesCommands() && !wholeCluster);
 }
 
 }  // namespace foreshard::ui

@@ -17,7 +17,10 @@ WindowNews::WindowNews(const WindowParts& parts)
 {
     connect(&bridge_, &EngineBridge::replyArrived, this, &WindowNews::handleReply);
     connect(&bridge_, &EngineBridge::figuresChanged, this, &WindowNews::refreshStanding);
-    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this] {
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, [this, open = kNoPartition]() mutable {
+        // The user has opened or left a partition.
+        const std::uint32_t now = bridge_.newest()->partition;
+        if (std::exchange(open, now) != now) return parts_.messages->forget();
         const QString text = tr("Another cluster is now at this address: its data directory is %1.")
                                  .arg(plainText(bridge_.newest()->dataDirectory));
         parts_.messages->forget();

@@ -1,0 +1,22 @@
+#pragma once
+// Names of partitions, and the gate's descriptions of changes to a partitioned cluster. Pure.
+#include "engine/model/command.h"
+#include "engine/model/snapshot.h"
+#include "ui/bridge/change_gate.h"
+
+#include <optional>
+
+namespace foreshard::ui {
+
+QString partitionTitle(std::uint32_t partition);
+// A glyph and a word.
+QString partitionStateText(const PartitionSnapshot& partition);
+bool needsAction(const PartitionSnapshot& partition);
+// The partition's engine runs, so the console can connect to it.
+bool canOpen(const PartitionSnapshot& partition);
+
+Change changeFor(const MovePartitionCommand& move, const ClusterSnapshot& snapshot);
+// Empty unless the command means something else for partitions than for shards.
+std::optional<Change> partitionedChange(const CommandBody& body, const ClusterSnapshot& snapshot);
+
+}  // namespace foreshard::ui
