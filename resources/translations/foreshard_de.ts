@@ -1707,6 +1707,55 @@
     <message><source>△ Ignored retractions of unknown rows: %1</source><translation>△ Ignorierte Rücknahmen unbekannter Zeilen: %1</translation></message>
     <message><source>Latency</source><translation>Latenz</translation></message>
     <message><source>Stages</source><translation>Stufen</translation></message>
+    <message><source>%1 of %2 partitions running</source><translation>%1 von %2 Partitionen laufen</translation></message>
+    <message><source>Partition %1</source><translation>Partition %1</translation></message>
+    <message><source>✕ unassigned</source><translation>✕ nicht zugewiesen</translation></message>
+    <message><source>→ moving to %1</source><translation>→ zieht um nach %1</translation></message>
+    <message><source>✕ failing</source><translation>✕ gestört</translation></message>
+    <message><source>Move partition %1 to %2</source><translation>Partition %1 nach %2 verschieben</translation></message>
+    <message><source>Move partition</source><translation>Partition verschieben</translation></message>
+    <message><source>The partition pauses while the new machine restores %1 of state.</source><translation>Die Partition pausiert, während die neue Maschine %1 Zustand wiederherstellt.</translation></message>
+    <message><source>Each partition that moves pauses while it is restored.</source><translation>Jede verschobene Partition pausiert, während sie wiederhergestellt wird.</translation></message>
+    <message><source>Balance the partitions by forecast load</source><translation>Partitionen nach erwarteter Last verteilen</translation></message>
+    <message><source>Balance the partitions automatically</source><translation>Partitionen automatisch verteilen</translation></message>
+    <message><source>The machine receives partitions again.</source><translation>Die Maschine erhält wieder Partitionen.</translation></message>
+    <message><source>The machine keeps its partitions and gets no new ones.</source><translation>Die Maschine behält ihre Partitionen und erhält keine neuen.</translation></message>
+    <message><source>All partitions keep running.</source><translation>Alle Partitionen laufen weiter.</translation></message>
+    <message><source>That machine's partitions fail over; the others keep running.</source><translation>Die Partitionen dieser Maschine ziehen um; die anderen laufen weiter.</translation></message>
+    <message><source>These nodes are the threads of this partition's worker.</source><translation>Diese Knoten sind die Threads des Workers dieser Partition.</translation></message>
+    <message><source>Partitions by machine</source><translation>Partitionen nach Maschine</translation></message>
+    <message><source>load %1, forecast %2</source><translation>Last %1, Prognose %2</translation></message>
+    <message><source>No machine</source><translation>Keine Maschine</translation></message>
+    <message><source>Release to move; Esc cancels.</source><translation>Loslassen verschiebt; Esc bricht ab.</translation></message>
+    <message><source>Left and Right choose a machine, Enter moves, Esc cancels.</source><translation>Links und Rechts wählen eine Maschine, Enter verschiebt, Esc bricht ab.</translation></message>
+    <message><source>Choose another reachable machine.</source><translation>Eine andere erreichbare Maschine wählen.</translation></message>
+    <message><source>With partition %1, the forecast load of %2 would be %3.</source><translation>Mit Partition %1 läge die erwartete Last von %2 bei %3.</translation></message>
+    <message><source>No partitions</source><translation>Keine Partitionen</translation></message>
+    <message><source>reads %1</source><translation>liest %1</translation></message>
+    <message><source>no input</source><translation>keine Eingabe</translation></message>
+    <message><source>load %1</source><translation>Last %1</translation></message>
+    <message><source>p99 %1</source><translation>p99 %1</translation></message>
+    <message><source>state %1</source><translation>Zustand %1</translation></message>
+    <message><source>%1 records applied, %2 waiting</source><translation>%1 Records verarbeitet, %2 warten</translation></message>
+    <message><source>shards: %1, epoch: %2, worker restarts: %3</source><translation>Shards: %1, Epoche: %2, Neustarts des Workers: %3</translation></message>
+    <message><source>Partitions</source><translation>Partitionen</translation></message>
+    <message><source>Open partition</source><translation>Partition öffnen</translation></message>
+    <message><source>Move…</source><translation>Verschieben…</translation></message>
+    <message><source>Rebalance</source><translation>Neu verteilen</translation></message>
+    <message><source>Turn auto-balance on</source><translation>Automatik einschalten</translation></message>
+    <message><source>One partition is open. Choose All partitions to see the whole cluster.</source><translation>Eine Partition ist geöffnet. „Alle Partitionen“ zeigt den ganzen Cluster.</translation></message>
+    <message><source>This job has no partitions. To spread a job's input over several machines, create a cluster with “foreshard cluster init --partitions N”.</source><translation>Dieser Job hat keine Partitionen. Ein mit „foreshard cluster init --partitions N“ angelegter Cluster verteilt die Eingabe auf mehrere Maschinen.</translation></message>
+    <message><source>Partitions are shown only for the present. Past moves are on the Events tab.</source><translation>Partitionen werden nur für die Gegenwart gezeigt. Frühere Umzüge stehen unter „Ereignisse“.</translation></message>
+    <message><source>Select a partition first.</source><translation>Zuerst eine Partition auswählen.</translation></message>
+    <message><source>This partition's engine is not reachable.</source><translation>Die Engine dieser Partition ist nicht erreichbar.</translation></message>
+    <message><source>Turn auto-balance off</source><translation>Automatik ausschalten</translation></message>
+    <message><source>Drag a card or press M to move a partition. Double-click or press Enter to open it. A load of 100 % is one processor.</source><translation>Ziehen oder M verschiebt eine Partition, Doppelklick oder Enter öffnet sie. 100 % Last entsprechen einem Prozessor.</translation></message>
+    <message><source>This is the partition's own control log, which the broker replicates.</source><translation>Dies ist das eigene Control-Log der Partition; der Broker repliziert es.</translation></message>
+    <message><source>Each partition has its own forecast.</source><translation>Jede Partition hat ihre eigene Prognose.</translation></message>
+    <message><source>Open a partition on the Shards page to see its records.</source><translation>Auf der Seite „Shards“ eine Partition öffnen, um ihre Records zu sehen.</translation></message>
+    <message><source>← All partitions</source><translation>← Alle Partitionen</translation></message>
+    <message><source>All pages, figures and commands apply to partition %1.</source><translation>Alle Seiten, Zahlen und Befehle gelten für Partition %1.</translation></message>
+    <message><source>This view shows one partition at a time. Each partition has its own shards, checkpoints and forecasts.</source><translation>Diese Ansicht zeigt jeweils eine Partition. Jede Partition hat eigene Shards, Checkpoints und Prognosen.</translation></message>
 </context>
 <context>
     <name>engine</name>
@@ -2221,6 +2270,29 @@
     <message><source>%1: a record would be in %2 windows, but the maximum is 10000: increase every</source><translation>%1: ein Record läge in %2 Fenstern, höchstens 10000 sind möglich: ein längeres every angeben</translation></message>
     <message><source>the buffer box replica is writable again</source><translation>das Replikat der Pufferboxen ist wieder beschreibbar</translation></message>
     <message><source>stopping after a final checkpoint of every shard</source><translation>Ende nach einem letzten Checkpoint jedes Shards</translation></message>
+    <message><source>machine %1 is unreachable</source><translation>Maschine %1 ist nicht erreichbar</translation></message>
+    <message><source>partition %L1 is assigned to %2</source><translation>Partition %L1 wird %2 zugewiesen</translation></message>
+    <message><source>partition %L1 fails over from %2 to %3</source><translation>Partition %L1 wechselt nach dem Ausfall von %2 zu %3</translation></message>
+    <message><source>partition %L1 is running on %2 after %L3 ms</source><translation>Partition %L1 läuft nach %L3 ms auf %2</translation></message>
+    <message><source>partition %L1 failed on %2: %3</source><translation>Partition %L1 ist auf %2 ausgefallen: %3</translation></message>
+    <message><source>partition %L1 moves from %2 to %3: %4</source><translation>Partition %L1 zieht von %2 nach %3 um: %4</translation></message>
+    <message><source>partition %L1 moves from %2 to %3</source><translation>Partition %L1 zieht von %2 nach %3 um</translation></message>
+    <message><source>partition %L1 stays on %2: %3</source><translation>Partition %L1 bleibt auf %2: %3</translation></message>
+    <message><source>partition %L1: %2</source><translation>Partition %L1: %2</translation></message>
+    <message><source>the target is unavailable</source><translation>das Ziel ist nicht verfügbar</translation></message>
+    <message><source>the machine is being drained</source><translation>die Maschine wird geleert</translation></message>
+    <message><source>the machine receives its share</source><translation>die Maschine erhält ihren Anteil</translation></message>
+    <message><source>the forecast load is uneven</source><translation>die erwartete Last ist ungleich verteilt</translation></message>
+    <message><source>requested by an operator</source><translation>von Hand angefordert</translation></message>
+    <message><source>the partitions are already balanced</source><translation>die Partitionen sind schon gleichmäßig verteilt</translation></message>
+    <message><source>the worker stopped responding and was killed</source><translation>der Worker antwortete nicht mehr und wurde beendet</translation></message>
+    <message><source>machine %1 is reachable</source><translation>Maschine %1 ist erreichbar</translation></message>
+    <message><source>machine %1 is being drained</source><translation>Maschine %1 wird geleert</translation></message>
+    <message><source>machine %1 is cordoned</source><translation>Maschine %1 ist gesperrt</translation></message>
+    <message><source>machine %1 is uncordoned</source><translation>Maschine %1 ist freigegeben</translation></message>
+    <message><source>machine %1 is the leader in term %L2</source><translation>Maschine %1 ist Leader in Term %L2</translation></message>
+    <message><source>no machine is available: start or add a machine with the role node</source><translation>keine Maschine ist verfügbar: eine Maschine mit der Rolle node starten oder hinzufügen</translation></message>
+    <message><source>no other machine can take partitions: start, add or uncordon one</source><translation>keine andere Maschine kann Partitionen übernehmen: eine starten, hinzufügen oder freigeben</translation></message>
 </context>
 <context>
     <name>Qt</name>

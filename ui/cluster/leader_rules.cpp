@@ -55,7 +55,8 @@ QString membershipText(const RaftSnapshot& raft)
 QString failoverObstacle(const ClusterSnapshot& snapshot)
 {
     if (snapshot.raft.members.size() < 2) return QObject::tr("No other member could take over.");
-    if (!snapshot.machines.empty() && std::ranges::count_if(snapshot.machines, canLead) < 2)
+    if (!snapshot.machines.empty() && snapshot.partitions.empty()
+        && std::ranges::count_if(snapshot.machines, canLead) < 2)
         return QObject::tr("Only a machine with the role edge can take over.");
     return {};
 }
@@ -71,7 +72,7 @@ QString transferObstacle(const ClusterSnapshot& snapshot, std::optional<std::uin
     if (target == raft.members.end() || target->role != RaftRole::kFollower)
         return QObject::tr("Select a follower to make it the leader.");
     const MachineSnapshot* const machine = machineOfMember(snapshot, target->id);
-    if (machine == nullptr || canLead(*machine)) return {};
+    if (machine == nullptr || canLead(*machine) || !snapshot.partitions.empty()) return {};
     return QObject::tr("Only a machine with the role edge can take over.");
 }
 

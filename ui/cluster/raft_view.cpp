@@ -167,7 +167,10 @@ void RaftView::showNumbers(const ClusterSnapshot& snapshot)
     for (QLabel* number : numbers_)
         if (number->font().pointSize() != theme_.number().pointSize())
             number->setFont(theme_.number());
-    quorum_->setText(membershipText(raft));
+    quorum_->setText(
+        snapshot.partition == kNoPartition
+            ? membershipText(raft)
+            : tr("This is the partition's own control log, which the broker replicates."));
     failover_->setText(lastFailoverText(snapshot.drills));
 }
 
@@ -177,6 +180,7 @@ void RaftView::refresh()
     const SnapshotPtr& snapshot = bridge_.showsFuture() ? bridge_.newest() : bridge_.snapshot();
     pages_->setCurrentIndex(snapshot == nullptr ? 0 : 1);
     if (snapshot == nullptr) return;
+    showShardPanels();
     members_->refresh();
     showNumbers(*snapshot);
     strip_->setTimeline(leaderTimeline(*bridge_.newest(), bridge_.history(), laneRange(bridge_)),
@@ -192,11 +196,18 @@ void RaftView::refresh()
     showMap(*snapshot);
 }
 
+void RaftView::showShardPanels()
+{
+    const bool hasShards = !bridge_.newest() || bridge_.newest()->partitions.empty();
+    logPanel_->setVisible(hasShards);
+    mapPanel_->setVisible(hasShards && width() >= kMapFromWidth);
+    owners_->setVisible(hasShards && height() >= kOwnersFromHeight);
+}
+
 void RaftView::resizeEvent(QResizeEvent* event)
 {
     QWidget::resizeEvent(event);
-    mapPanel_->setVisible(width() >= kMapFromWidth);
-    owners_->setVisible(height() >= kOwnersFromHeight);
+    showShardPanels();
     if (isVisible()) refresh();
 }
 

@@ -43,6 +43,7 @@ private:
     QWidget* buildLeaders();
     QWidget* buildLog();
     QWidget* buildMap();
+    void showShardPanels();
     void showNumbers(const ClusterSnapshot& snapshot);
     void showMap(const ClusterSnapshot& snapshot);
     void refresh();

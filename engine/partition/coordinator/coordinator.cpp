@@ -37,6 +37,20 @@ Result<PartitionTable> storedTable(const ControlOptions& options, std::uint32_t 
     return table;
 }
 
+// Empty for queries and dry runs.
+std::string auditText(const Command& command)
+{
+    std::string text;
+    if (const auto* balance = std::get_if<BalanceCommand>(&command.body);
+        balance && !command.dryRun)
+        text = std::string("balance ") + nameOf(balance->mode);
+    HistoryWatch([&text](const HistoryEntry& entry) {
+        text = std::get<HistoryEvent>(entry).text;
+    }).command(command, 0);
+    if (text.empty() || command.partition == kNoPartition) return text;
+    return partitionName(command.partition) + ": " + text;
+}
+
 CommandReply replyTo(const Command& command, LogIndex version, const Result<std::string>& outcome)
 {
     CommandReply reply = outcome.ok()
@@ -171,12 +185,7 @@ Status Coordinator::authorize(const std::string& from, Command& command)
     }
     if (command.protocol != kProtocol)
         return Error{Errc::kReadOnly, skewText({.client = command.protocol})};
-    HistoryWatch([&](HistoryEntry entry) {
-        auto& event = std::get<HistoryEvent>(entry);
-        if (command.partition != kNoPartition)
-            event.text = partitionName(command.partition) + ": " + event.text;
-        audit(event);
-    }).command(command, env_.strand.wallNow());
+    if (const std::string text = auditText(command); !text.empty()) audit(text, command.actor);
     return {};
 }
 
@@ -241,20 +250,41 @@ bool Coordinator::drain(const Machine& machine)
 
 void Coordinator::note(const Say& event)
 {
-    const WallMillis now = env_.strand.wallNow();
-    const EventKind kind = kindOf(event.code);
-    const std::string text = printable(event.text.substr(0, kEventBytesMax));
-    events_.push({++eventSeq_, now, event.severity, kind, text, event.code});
-    if (options_.onHistory)
-        options_.onHistory(
-            HistoryEvent{now, event.severity, kind, text, {}, {}, {}, {}, event.code});
-    const bool info = event.severity == EventSeverity::kInfo;
-    options_.log(info ? LogLevel::kInfo : LogLevel::kWarning, nameOf(kind) + (": " + text));
+    record({env_.strand.wallNow(),
+            event.severity,
+            kindOf(event.code),
+            event.text,
+            {},
+            {},
+            {},
+            {},
+            event.code});
 }
 
-void Coordinator::audit(const HistoryEvent& event)
+void Coordinator::audit(const std::string& text, const std::string& actor)
+{
+    const HistoryEvent event{env_.strand.wallNow(),
+                             EventSeverity::kInfo,
+                             EventKind::kCommand,
+                             text,
+                             {},
+                             {},
+                             actor,
+                             {},
+                             EventCode::kCommandReceived};
+    audit_.record(text, actor, event.wallMs);
+    record(event);
+}
+
+void Coordinator::record(const HistoryEvent& event)
 {
     if (options_.onHistory) options_.onHistory(event);
+    const std::string text =
+        printable(event.text.substr(0, kEventBytesMax)
+                  + (event.actor.empty() ? "" : ", requested by " + event.actor));
+    events_.push({++eventSeq_, event.wallMs, event.severity, event.kind, text, event.code});
+    const bool info = event.severity == EventSeverity::kInfo;
+    options_.log(info ? LogLevel::kInfo : LogLevel::kWarning, nameOf(event.kind) + (": " + text));
 }
 
 void Coordinator::refused(const std::string& text)

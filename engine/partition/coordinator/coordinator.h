@@ -2,6 +2,7 @@
 // Coordinator runs on the leader of a partitioned cluster for one term. It commits the decisions of
 // CoordinatorCore, sends the table to the agents, and answers clients. No record passes through the
 // coordinator. Lives on the machine's strand.
+#include "engine/cluster/audit_log.h"
 #include "engine/cluster/roster_keeper.h"
 #include "engine/control/cluster_driver.h"
 #include "engine/partition/coordinator/client_sessions.h"
@@ -24,7 +25,7 @@ public:
     // For RosterKeeper::NodeRules.
     bool drain(const Machine& machine);
     void note(const Say& event);
-    void audit(const HistoryEvent& event);
+    void audit(const std::string& text, const std::string& actor = {});
     void refused(const std::string& text);
     // Empty until the agents have reported, because the totals would be too low.
     std::optional<ClusterSnapshot> snapshot();
@@ -39,6 +40,7 @@ private:
     Status authorize(const std::string& from, Command& command);
     Status dispatch(const std::string& from, const Command& command);
     void perform(Effects effects);
+    void record(const HistoryEvent& event);
 
     Env env_;
     RosterKeeper& keeper_;
@@ -47,6 +49,7 @@ private:
     CoordinatorCore core_{view_};
     ClientSessions clients_;
     ClusterDriver machines_;
+    AuditLog audit_{*options_.member};
     BoundedRing<EventSnapshot> events_{256};
     std::vector<DrillSnapshot> drills_;
     RunningTime running_;

@@ -126,8 +126,7 @@ RosterKeeper& PartitionMachine::attach(ReplicatedLog& log, RaftMember* raft,
         parts.door.answer(to, std::move(answered));
     };
     keeper.audit = [&parts](const std::string& text) {
-        if (parts.coordinator)
-            parts.coordinator->note({EventSeverity::kInfo, EventCode::kCommandReceived, text});
+        if (parts.coordinator) parts.coordinator->audit(text);
     };
     keeper.refused = [&parts](const std::string& text) { parts.refused(text); };
     parts.control.member = &log;
