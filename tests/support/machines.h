@@ -24,4 +24,26 @@ inline void spreadOverMachines(ClusterSnapshot& snapshot)
         "2.9.10): it outlasts the loss of any one machine, not a power loss of all";
 }
 
+// Eight partitions on those machines. Partition 5 is failing.
+inline void spreadOverPartitions(ClusterSnapshot& snapshot)
+{
+    spreadOverMachines(snapshot);
+    snapshot.nodes.back().state = NodeState::kDead;
+    for (std::uint32_t id = 0; id < 8; ++id) {
+        const ShardSnapshot& shard = snapshot.shards.at(id);
+        snapshot.partitions.push_back(
+            {.id = id,
+             .owner = snapshot.machines.at(id % 3).name,
+             .state = id == 5 ? PartitionState::kFailing : PartitionState::kRunning,
+             .inputs = "orders/" + std::to_string(id),
+             .recordsPerSecond = shard.recordsPerSecond,
+             .load = shard.actual,
+             .forecast = shard.predicted,
+             .stateBytes = 4'200'000,
+             .uptimeSeconds = id == 5 ? 0.0 : 60.0,
+             .problem = id == 5 ? "the disk is full" : ""});
+    }
+    snapshot.shards.clear();
+}
+
 }  // namespace foreshard

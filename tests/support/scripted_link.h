@@ -59,6 +59,8 @@ public:
     LinkState state() const override { return state_; }
     std::string description() const override { return description_; }
     bool readOnly() const override { return readOnly_; }
+    void watchPartition(std::uint32_t partition) override { watched_ = partition; }
+    std::uint32_t watched() const { return watched_; }
 
 private:
     struct Shard {
@@ -133,6 +135,7 @@ private:
     std::shared_ptr<const ClusterSnapshot> latest_;
     std::vector<Command> sent_;
     std::vector<CommandReply> replies_;
+    std::uint32_t watched_ = kNoPartition;
 };
 
 }  // namespace foreshard::ui

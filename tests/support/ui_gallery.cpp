@@ -374,6 +374,12 @@ private:
                      link.advance(500);
                  });
         }
+        shot(QStringLiteral("partitioned"),
+             [](MainWindow&, ScriptedLink& link, EngineBridge& bridge) {
+                 bridge.clearSelection();
+                 link.setEdit(spreadOverPartitions);
+                 link.advance(500);
+             });
         shot(QStringLiteral("skew"), [](MainWindow&, ScriptedLink& link, EngineBridge&) {
             link.setEdit([](ClusterSnapshot& snapshot) { ++snapshot.protocol; });
             link.advance(500);

@@ -6,9 +6,12 @@
 #include "ui/cluster/drills_view.h"
 #include "ui/cluster/join_dialog.h"
 #include "ui/cluster/machines_view.h"
+#include "ui/cluster/partition_board.h"
+#include "ui/cluster/partitions_view.h"
 #include "ui/cluster/raft_view.h"
 #include "ui/cluster/term_strip.h"
 #include "ui/models/raft_log_model.h"
+#include "ui/window/main_window.h"
 
 #include <QClipboard>
 #include <QComboBox>
@@ -73,6 +76,14 @@ struct PageBench : ConsoleBench {
 
     View view{bridge, theme};
 };
+
+void dragFirstCard(PartitionBoard& board, int column)
+{
+    const auto at = [&board](int i) { return board.visualItemRect(board.item(0, i)).center(); };
+    QTest::mousePress(board.viewport(), Qt::LeftButton, {}, at(0));
+    QTest::mouseMove(board.viewport(), at(column));
+    QTest::mouseRelease(board.viewport(), Qt::LeftButton, {}, at(column));
+}
 
 }  // namespace
 
@@ -274,6 +285,71 @@ private Q_SLOTS:
         QVERIFY(sent.mode == AutoscaleMode::kAuto && sent.minNodes == 9 && sent.maxNodes == 12);
         QCOMPARE(sent.lateAfterMs, 0);
         QVERIFY(page.sentBy<AutoscaleCommand>(u"Accept proposal"_s).accept);
+    }
+
+    void draggedPartition_movesAfterConsent_andOnlyToAReachableMachine()
+    {
+        PageBench<PartitionsView> page(spreadOverPartitions);
+        auto& board = page.child<PartitionBoard>(u"Partitions by machine"_s);
+        std::function<void()> agree;
+        page.bridge.access().ask = [&agree](const auto&, const auto& apply) { agree = apply; };
+        dragFirstCard(board, 3);
+        QVERIFY(!agree);
+        dragFirstCard(board, 2);
+        QVERIFY(agree && page.link.sent().empty());
+        agree();
+        const auto move = std::get<MovePartitionCommand>(page.link.sent().at(0).body);
+        QVERIFY(move.partition == 0 && move.machine == "m3");
+    }
+
+    void keyboard_movesAPartition_unlessCancelledOrReadOnly()
+    {
+        PageBench<PartitionsView> page(spreadOverPartitions);
+        auto& board = page.child<PartitionBoard>(u"Partitions by machine"_s);
+        const auto moveFailing = [&](Qt::Key last) {
+            board.setCurrentCell(1, 2);
+            QVERIFY(board.currentItem()->text().contains(u"the disk is full"_s));
+            for (const Qt::Key key : {Qt::Key_M, Qt::Key_Left, last}) {
+                QTest::keyClick(&board, key);
+                page.run(5);
+            }
+        };
+        moveFailing(Qt::Key_Escape);
+        moveFailing(Qt::Key_Return);
+        page.bridge.access().readOnly = true;
+        moveFailing(Qt::Key_Return);
+        QCOMPARE(page.link.sent().size(), 1U);
+        const auto move = std::get<MovePartitionCommand>(page.link.sent().front().body);
+        QVERIFY(move.partition == 5 && move.machine == "m2");
+    }
+
+    void openedPartition_getsAllPagesAndCommands_untilTheUserGoesBack()
+    {
+        ConsoleBench bench;
+        bench.link.setEdit([&bench](ClusterSnapshot& snapshot) {
+            snapshot.partition = bench.link.watched();
+            snapshot.dataDirectory = std::to_string(snapshot.partition);
+            if (snapshot.partition == kNoPartition) spreadOverPartitions(snapshot);
+        });
+        MainWindow window(bench.bridge, bench.theme, {.persist = false});
+        window.show();
+        bench.run(5);
+        QCOMPARE(window.currentView(), u"partitions"_s);
+        auto* board = window.findChild<PartitionBoard*>();
+        board->setCurrentCell(0, 1);
+        QTest::keyClick(board, Qt::Key_Return);
+        bench.run(5);
+        QCOMPARE(window.currentView(), u"board"_s);
+        bench.bridge.send(CheckpointCommand{}, {});
+        QCOMPARE(bench.link.sent().back().partition, 1U);
+        window.showView(u"drills"_s);
+        QVERIFY(window.findChild<DrillsView*>()->isVisible());
+        for (QPushButton* button : window.findChildren<QPushButton*>())
+            if (button->isVisible() && button->text().endsWith(u"All partitions"_s))
+                button->click();
+        bench.run(5);
+        QVERIFY(!window.findChild<DrillsView*>()->isVisible());
+        QVERIFY(!bench.bridge.newest()->partitions.empty());
     }
 };
 
