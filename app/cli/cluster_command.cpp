@@ -3,6 +3,7 @@
 #include "app/cli/run_settings.h"
 #include "app/machine/cluster_client.h"
 #include "app/machine/machine_host.h"
+#include "app/machine/take_over.h"
 #include "app/report/machine_report.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
@@ -33,7 +34,6 @@
 namespace foreshard {
 namespace {
 
-constexpr Nanos kStatusPatience = 3s;
 constexpr std::int64_t kHourMs = 3'600'000;
 constexpr std::uint32_t kUsualHours = 24;
 
@@ -48,6 +48,7 @@ struct ClusterFlags {
     std::string name;  // of who leaves
     std::uint32_t hours = kUsualHours;
     std::uint32_t timeout = 30;
+    std::uint32_t statusTimeout = 3;
     bool revoke = false;
     bool json = false;
     std::function<std::string()> configFile;
@@ -175,6 +176,19 @@ MachineRoles rolesOfToken(const Roster& roster)
            | bitOf(MachineRole::kPredictor);
 }
 
+Result<Roster> createFirstMachine(const ClusterFlags& flags, const EngineHostOptions& engine,
+                                  Machine first)
+{
+    const auto log = [](LogLevel, std::string_view text) { say(text); };
+    if (holdsRun(flags.folder))
+        return takeOverRun(flags.folder, engine, flags.roster, first, log)
+            .during("take over the data directory");
+    FS_TRY(first.key, flags.folder.prepare());
+    FS_TRY(Roster roster, founded(flags.roster, first));
+    FS_TRY_STATUS(flags.folder.keep(roster));
+    return roster;
+}
+
 Status printToken(const std::string& token)
 {
     if (writeOut(token + '\n') && std::fflush(stdout) == 0) return {};
@@ -201,18 +215,16 @@ Status init(ClusterFlags& flags)
     blank.sinkSecret = newSinkSecret();
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY_STATUS(checkInitialShards(engine.control));
-    FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
+    if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     if (isPipeline(engine.edge.schema))
         addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);
     tryBucket(blank);
     FS_TRY_STATUS(tryEtcd(blank));
-    FS_TRY(Machine first, machineOf(flags, *parseRoles("edge,node")));
-    FS_TRY(first.key, flags.folder.prepare());
+    FS_TRY(const Machine first, machineOf(flags, *parseRoles("edge,node")));
     const CurvePair token = newCurvePair();
     const WallMillis now = StrandThread("fs-clock").wallNow();
     blank.invitations = {{toHex(token.open), rolesOfToken(blank), now + kUsualHours * kHourMs}};
-    FS_TRY(const Roster roster, founded(blank, first));
-    FS_TRY_STATUS(flags.folder.keep(roster));
+    FS_TRY(const Roster roster, createFirstMachine(flags, engine, first));
     sayNextStep(flags.folder, first, "has created the cluster");
     say("the join token is on standard output and is valid for 24 hours: pass it to `foreshard "
         "cluster join --token`");
@@ -274,6 +286,25 @@ Status token(ClusterFlags& flags)
     FS_TRY(const Roster roster,
            ask(flags, here, InviteAsked{toHex(pair.open), roles, flags.hours * kHourMs}));
     return printToken(tokenText(roster, pair.secret, roles));
+}
+
+Status recoverEtcd(ClusterFlags& flags)
+{
+    FS_TRY(const Membership here, flags.folder.read());
+    FS_TRY_STATUS(checkOwner(flags.folder));
+    if (here.roster.etcd.empty())
+        return Error{Errc::kInvalid,
+                     "this machine does not use etcd: run this on the control machines of a "
+                     "cluster that was created with --etcd"};
+    PosixDisk disk;
+    FS_TRY(
+        const auto lock,
+        disk.lock(DataDirectory(flags.folder.path).lock()).during("stop `foreshard serve` first"));
+    FS_TRY(const bool copied, copyLogToEtcd(flags.folder, here.roster));
+    say(copied ? "copied this machine's control log to etcd"
+               : "etcd already has this machine's control log");
+    say("run this on every machine with the role control before you start any of them");
+    return {};
 }
 
 // Settings with which no edge could start would leave nobody to take them back.
@@ -339,7 +370,8 @@ std::string statusText(const ClusterSnapshot& snapshot, const Roster& roster, bo
 Status status(ClusterFlags& flags)
 {
     FS_TRY(const Membership here, flags.folder.read());
-    const Result<ClusterSnapshot> snapshot = askStatus(flags.folder, kStatusPatience);
+    const Result<ClusterSnapshot> snapshot =
+        askStatus(flags.folder, std::chrono::seconds(flags.statusTimeout));
     if (snapshot.ok()) {
         writeOut(statusText(*snapshot, here.roster, flags.json));
         return {};
@@ -403,7 +435,7 @@ void addClusterCommand(CLI::App& app, int& exitCode)
             ->required();
         if (work == init || work == settings)
             addOption(*command, "--sql FILE", flags->sql, "the job as SQL statements");
-        if (work != init && work != status)
+        if (work != init && work != status && work != recoverEtcd)
             addOption(*command, "--timeout SECONDS", flags->timeout,
                       "seconds to wait for a leader (default: 30)")
                 ->check(CLI::Range(1U, 3600U));
@@ -427,14 +459,19 @@ void addClusterCommand(CLI::App& app, int& exitCode)
     addMachineOptions(*next, *flags, "edge,node with --address, otherwise node");
     addOption(*add("leave", "drain a machine's node and remove the machine permanently", leave),
               "name NAME", flags->name, "name of the machine (this one)");
-    add("status", "list the machines and the leader", status)
-        ->add_flag("--json", flags->json, "print the full status as JSON");
+    CLI::App* show = add("status", "list the machines and the leader", status);
+    addOption(*show, "--timeout SECONDS", flags->statusTimeout,
+              "seconds to wait for a leader (default: 3)")
+        ->check(CLI::Range(1U, 3600U));
+    show->add_flag("--json", flags->json, "print the full status as JSON");
     CLI::App* invite = add("token", "print a new join token", token);
     addOption(*invite, "--roles LIST", flags->roles, "roles that the token permits (default: all)");
     addOption(*invite, "--hours N", flags->hours, "hours until the token expires (default: 24)")
         ->check(CLI::Range(1U, 8760U));
     invite->add_flag("--revoke", flags->revoke, "revoke all tokens instead");
     add("settings", "restart the engine with the [run] section of --config FILE", settings);
+    add("recover-etcd", "copy this machine's control log to an etcd that has lost entries",
+        recoverEtcd);
 }
 
 }  // namespace foreshard

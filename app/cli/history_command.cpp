@@ -1,8 +1,11 @@
 // `foreshard history`: what happened on a data directory.
 #include "app/cli/commands.h"
 #include "app/cli/moment.h"
+#include "app/machine/machine_folder.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
+#include "engine/cluster/audit_log.h"
+#include "engine/control/log/single_control_log.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/format/nearest_name.h"
 #include "engine/history/history_reader.h"
@@ -13,6 +16,7 @@
 #include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -62,17 +66,50 @@ Status checkKind(const std::string& kind)
                                      + nameAdvice(kind, kinds)};
 }
 
+// Entries that other leaders recorded have the id 0.
+Status addAuditLog(const HistoryFlags& flags, std::vector<HistoryRow>& rows)
+{
+    const std::string kind = nameOf(EventKind::kCommand);
+    if (!flags.query.kind.empty() && flags.query.kind != kind) return {};
+    PosixDisk disk;
+    FS_TRY(const ControlState state, SingleControlLog::read(disk, flags.data));
+    std::set<std::pair<WallMillis, std::string>> known;
+    for (const HistoryRow& row : rows)
+        known.emplace(row.event.wallMs, row.event.text.substr(0, AuditLog::kTextBytesMax));
+    for (HistoryEvent& event : AuditLog::read(state)) {
+        if (event.wallMs < flags.query.since || known.contains({event.wallMs, event.text}))
+            continue;
+        rows.emplace_back().kind = kind;
+        rows.back().event = std::move(event);
+    }
+    std::ranges::stable_sort(rows, {}, [](const HistoryRow& row) { return row.event.wallMs; });
+    if (rows.size() > flags.query.limit)
+        rows.erase(rows.begin(), rows.end() - static_cast<std::ptrdiff_t>(flags.query.limit));
+    return {};
+}
+
+Result<std::vector<HistoryRow>> readHistoryRows(const HistoryFlags& flags)
+{
+    const Result<Membership> machine = MachineFolder{flags.data}.read();
+    const bool hasAuditLog = machine.ok() && machine->self.is(MachineRole::kControl);
+    if (!hasAuditLog) FS_TRY_STATUS(checkDataFolder(flags.data));
+    std::vector<HistoryRow> rows;
+    if (const auto reader = openHistory(flags.data); reader.ok()) {
+        FS_TRY(rows, (*reader)->read(flags.query));
+    } else if (!hasAuditLog || reader.error().code != Errc::kNotFound) {
+        return reader.error();
+    }
+    if (hasAuditLog) FS_TRY_STATUS(addAuditLog(flags, rows));
+    return rows;
+}
+
 int history(HistoryFlags& flags)
 {
     const Result<WallMillis> since =
         flags.since.empty() ? WallMillis{0} : parseMoment("--since", flags.since);
     if (!since.ok()) return reportError(since.error());
     flags.query.since = *since;
-    if (const Status folder = checkDataFolder(flags.data); !folder.ok())
-        return reportError(folder.error());
-    const auto reader = openHistory(flags.data);
-    if (!reader.ok()) return reportError(reader.error());
-    const auto rows = (*reader)->read(flags.query);
+    const auto rows = readHistoryRows(flags);
     if (!rows.ok()) return reportError(rows.error());
     if (const Status kind = checkKind(flags.query.kind); rows->empty() && !kind.ok())
         return reportError(kind.error());

@@ -76,6 +76,13 @@ Result<std::string> MachineFolder::prepare() const
         return Error{Errc::kBusy, path + " contains other files, such as " + names.front()
                                       + ": use an empty directory for this machine"};
     }
+    return ensureKey();
+}
+
+Result<std::string> MachineFolder::ensureKey() const
+{
+    PosixDisk disk;
+    disk.keepPrivate(path);
     FS_TRY_STATUS(disk.createDirectories(keys().path).during("use data directory " + path));
     const Result<CurvePair> own = keys().ownKey();
     return own.ok() ? toHex(own->open) : makeCurveKey(keys());

@@ -29,6 +29,7 @@ struct MachineFolder {
     // Makes the folder and a key, or takes that of a join that has failed; gives the public one.
     // kBusy: it has other files.
     Result<std::string> prepare() const;
+    Result<std::string> ensureKey() const;  // the same, whatever files it has
     // kInvalid: it is of no machine, or of one that has left. kCorrupt.
     Result<Membership> read() const;
     // And lets its machines in.

@@ -3,12 +3,13 @@
 #include "app/host/predictor_model.h"
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
+#include "app/machine/take_over.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/directory/data_format.h"
-#include "engine/directory/repository_binding.h"
 #include "engine/directory/sink_binding.h"
 #include "engine/directory/source_binding.h"
 #include "engine/env/real/crash_handler.h"
+#include "engine/env/real/lock_probe.h"
 #include "engine/env/real/private_file.h"
 #include "engine/format/source_kinds.h"
 
@@ -59,12 +60,26 @@ void awaitNodes(Env& control, const RosterKeeper& keeper, const std::function<bo
 Status bindEdgeDirectory(Disk& disk, const EngineHostOptions& engine, const Roster& roster)
 {
     const std::string& data = engine.control.dataDirectory;
+    FS_TRY_STATUS(inheritJob(disk, {data}, roster));
     FS_TRY_STATUS(bindSource(disk, data, engine.edge.schema, engine.adoptSource));
-    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(engine), roster.cluster));
+    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(engine),
+                           roster.runStream != 0 ? roster.runStream : roster.cluster));
     const std::string secret = DataDirectory(data).sinkSecret();
     if (engine.sink.kind == SinkUri::Kind::kZmq && !disk.readWhole(secret).ok())
         FS_TRY_STATUS(writePrivate(secret, roster.sinkSecret));
     return {};
+}
+
+// The previous leader may still be exiting. A failed start would cost this machine's shards.
+void awaitSinkFiles(const EngineHostOptions& engine)
+{
+    for (const SinkUri& sink : sinkSettingsOf(engine).sinks) {
+        if (sink.kind != SinkUri::Kind::kFile) continue;
+        waitUntil(kHandOverMax, [&sink] {
+            const auto holder = lockHolder(sink.target + ".lock");
+            return !holder.ok() || !*holder;
+        });
+    }
 }
 
 // With --ack local the boxes may hold what was acknowledged and is nowhere else.
@@ -120,10 +135,9 @@ Status MachineHost::open()
     disk_->startThreads();
     CrashHandler::install({});
     wires_ = std::make_shared<ZmqNetwork>(WireSecurity{
-        folder.keys().path, false, [this](const std::string& text) { refused(text); }});
+        folder.keys().path, false, [this](const std::string& text) { refusedKey(text); }});
     if (self.is(MachineRole::kControl))
-        FS_TRY_STATUS(
-            bindRepository(*disk_, folder.path, now_.roster.checkpoints, now_.roster.cluster));
+        FS_TRY_STATUS(bindClusterRepository(*disk_, folder, now_.roster));
     if (self.is(MachineRole::kNode)) {
         FS_TRY(node_, MachineNode::open(
                           *disk_, random_,
@@ -144,7 +158,10 @@ Status MachineHost::open()
 Status MachineHost::openDoor()
 {
     MachineDoor::Heard heard;
-    heard.roster = [this](const Roster& roster) { follower_.offer(roster); };
+    heard.roster = [this](const Roster& roster) {
+        memberKeys_ = keysOf(roster);
+        follower_.offer(roster);
+    };
     heard.beginNode = [this](NodeLife life, const NodeJob& job) {
         node_->begin(*door_, life, job);
     };
@@ -276,6 +293,7 @@ Result<bool> MachineHost::step()
 void MachineHost::onLead(bool leads)
 {
     member_->leads = leads;
+    member_->audit.reset();
     if (member_->keeper) member_->keeper->lead(leads);
     if (leads || !edge_ || !edge_->began || stopping_) return;
     options_.log(LogLevel::kWarning, "machine: no longer the leader: restarting");
@@ -355,18 +373,23 @@ Status MachineHost::startEngine(Term term)
     edge_->admin.emplace(options_.folder, now_.self, *member_->keeper, stopping_);
     options.control.machineAdmin = &*edge_->admin;
     options.edge.mayWriteColumns = [this] { return edge_->writesColumns.load(); };
+    options.edge.opened = [this](const BoxEnds& ends) {
+        edge_->boxEnds = ends;
+        return Status{};
+    };
+    options.control.onCommand = [this](const Command& command, WallMillis now) {
+        member_->auditLog().record(command, now);
+    };
     options.control.log = options_.log;
     options.control.member = member_->log;
     options.control.machines = [this] { return member_->keeper->machines(); };
     options.machine = {
         disk_, wires_, door_.get(), &member_->strand, edge_->seats.get(), edge_->roster.cluster};
+    awaitSinkFiles(options);
     FS_TRY(std::unique_ptr<EngineHost> engine, EngineHost::start(std::move(options)));
     edge_->engine = engine.release();  // lives as long as the process
     letNodesIn(term, *edge_->engine);
-    member_->strand.post([this] {
-        for (const std::string& text : std::exchange(member_->untold, {}))
-            audit(text);
-    });
+    member_->strand.post([this] { tellAudit(); });
     if (options_.metrics != nullptr)
         edge_->monitor = EngineMonitor::start(*edge_->engine, options_.metrics);
     return {};
@@ -376,6 +399,7 @@ void MachineHost::letNodesIn(Term term, EngineHost& engine)
 {
     MachineDoor::Lead lead{term, engine.nodeJob(), edge_->seats.get(), &engine.partsNetwork()};
     lead.job.repository = edge_->roster.checkpoints;
+    lead.job.boxEnds = edge_->boxEnds;
     auto ended = lead.nodeEnded = [&engine](NodeId node) {
         engine.withControl([node](ControlDriver& control) { control.nodeGone(node); });
     };
@@ -431,9 +455,20 @@ Status MachineHost::stop()
 // On control's strand.
 void MachineHost::audit(const std::string& text)
 {
+    const WallMillis now = member_->strand.wallNow();
+    member_->auditLog().record(text, {}, now);
+    member_->untold.emplace_back(now, text);
+    tellAudit();
+}
+
+void MachineHost::tellAudit()
+{
     EngineHost* const engine = edge_->engine;
-    if (engine == nullptr) return member_->untold.push_back(text);
-    engine->note(EventSeverity::kInfo, EventCode::kCommandReceived, text);
+    if (engine == nullptr || member_->untold.empty()) return;
+    engine->withControl([lines = std::exchange(member_->untold, {})](ControlDriver& control) {
+        for (const auto& [wallMs, text] : lines)
+            control.note(EventSeverity::kInfo, EventCode::kCommandReceived, text, wallMs);
+    });
     edge_->auditWritten = std::chrono::steady_clock::now() + kAuditTakes;
 }
 
@@ -441,6 +476,19 @@ void MachineHost::audit(const std::string& text)
 void MachineHost::awaitAudit() const
 {
     if (edge_) std::this_thread::sleep_until(edge_->auditWritten.load());
+}
+
+// A machine that has just joined may connect before its key is in the allow-list.
+void MachineHost::refusedKey(const std::string& text)
+{
+    constexpr Nanos kRosterArrives = 2s;
+    if (!text.ends_with("`foreshard keys allow`")) return refused(text);
+    doorStrand_.postAfter(kRosterArrives, [this, text] {
+        const auto isNamed = [&](const PeerKey& peer) {
+            return text.starts_with(keyTitle(peer.key));
+        };
+        if (std::ranges::none_of(memberKeys_, isNamed)) refused(text);
+    });
 }
 
 void MachineHost::refused(const std::string& text)

@@ -13,6 +13,7 @@
 #include "app/machine/machine_setup.h"
 #include "app/machine/outage_watch.h"
 #include "app/monitor/engine_monitor.h"
+#include "engine/cluster/audit_log.h"
 #include "engine/cluster/roster_keeper.h"
 #include "engine/control/log/control_member.h"
 #include "engine/etcd/etcd_member.h"
@@ -47,7 +48,11 @@ private:
         std::optional<Env> env;
         std::unique_ptr<RosterKeeper> keeper;
         std::atomic<bool> leads{false};
-        std::vector<std::string> untold;  // audit lines that wait for an engine
+        std::optional<AuditLog> audit;  // while it leads
+        std::vector<std::pair<WallMillis, std::string>>
+            untold;  // audit lines that wait for an engine
+
+        AuditLog& auditLog() { return audit ? *audit : audit.emplace(*log); }
     };
     // Of a machine with kEdge.
     struct Edge {
@@ -62,6 +67,7 @@ private:
         std::atomic<std::chrono::steady_clock::time_point> auditWritten{};
         OutageWatch outage;
         ReplicaKnown known;  // when it began
+        BoxEnds boxEnds;     // likewise
         // Follows the newest committed roster.
         std::atomic<bool> writesColumns{false};
     };
@@ -88,7 +94,9 @@ private:
     void letNodesIn(Term term, EngineHost& engine);
     Result<EngineHostOptions> engineOptions(const Roster& roster) const;
     void audit(const std::string& text);
+    void tellAudit();
     void awaitAudit() const;
+    void refusedKey(const std::string& text);
     void refused(const std::string& text);
 
     MachineOptions options_;
@@ -100,6 +108,7 @@ private:
     RosterFollower follower_;
     StrandThread doorStrand_{"fs-door"};
     std::optional<Env> doorEnv_;
+    std::vector<PeerKey> memberKeys_;  // of the door's strand; the allow-list follows later
     std::unique_ptr<MachineDoor> door_;
     std::unique_ptr<Member> member_;
     std::unique_ptr<Edge> edge_;

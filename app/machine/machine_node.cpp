@@ -10,12 +10,22 @@
 #include "engine/operator/operator_set.h"
 #include "engine/pipeline/stage/pipeline_operator.h"
 #include "engine/spill/spill_store.h"
+#include "engine/wire/cluster_codec.h"
 
 namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kTroubleLasts = 3;  // seconds, before it is said
 constexpr std::uint64_t kTroubleRepeats = 10;  // seconds
+
+Bytes settingsOf(NodeJob job)
+{
+    job.boxEnds.clear();
+    job.outputBytesMax = 0;  // follows the number of shards
+    Welcome welcome;
+    welcome.job = {std::move(job)};
+    return encodeMachineMessage({kProtocol, 0, std::move(welcome)});
+}
 
 }  // namespace
 
@@ -79,8 +89,13 @@ void MachineNode::watchRepository()
 
 Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
 {
-    life_.reset();
     troubledFor_ = 0;
+    Bytes settings = settingsOf(job);
+    if (life_ && life_->port.life().term != life.term && life_->job == settings) {
+        life_->port.enter(life);
+        if (life_->driver->changeLeader(life.incarnation, job.boxEnds).ok()) return {};
+    }
+    life_.reset();
     if (!operator_) FS_TRY_STATUS(prepare(door, job));
     NodeOptions options;
     options.node = options_.id;
@@ -95,7 +110,8 @@ Status MachineNode::start(MachineDoor& door, NodeLife life, const NodeJob& job)
     options.spill = makeSpillStore(job.stateMemory, options_.dataDirectory);
     if (options.spill) options.spill->setEnabled(false);  // until a frame shows the data format
     options.edgeAhead = &door.edgeAhead();
-    life_.reset(new Life{{door, life}});
+    life_.reset(new Life{{door, life}, std::move(settings)});
+    options.parked = &life_->parked;
     life_->env.emplace(Env{strand_, disk_, life_->port, random_});
     life_->driver = std::make_unique<NodeDriver>(*life_->env, std::move(options));
     return life_->driver->start();

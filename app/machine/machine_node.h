@@ -8,6 +8,7 @@
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/strand_thread.h"
 #include "engine/node/node_driver.h"
+#include "engine/node/parked_shards.h"
 #include "engine/operator/hang_watch.h"
 
 #include <atomic>
@@ -37,8 +38,10 @@ public:
 private:
     struct Life {
         MachineDoor::NodePort port;
+        Bytes job;  // what must not change if the driver is to serve another leader
         std::optional<Env> env = {};
         std::unique_ptr<NodeDriver> driver = {};
+        ParkedShards parked = {};
     };
 
     MachineNode(PosixDisk& disk, Random& random, Options options)

@@ -100,6 +100,8 @@ Status MemberLog::open(Env& env, const MachineOptions& machine, const Membership
     options.raft.core.electionTimeout = kElectionTimeout;
     options.raft.core.seed = env.random.next();
     if (roster.version == 1) options.raft.first.members.voters = {now.self.member};
+    // The entries of the earlier run are not in Raft's log, so other members need a snapshot.
+    if (roster.version == 1 && !roster.runSchema.empty()) options.raft.first.last = {1, 1};
     options.raft.onRole = [&machine, id = now.self.member](const RoleChange& change) {
         machine.log(LogLevel::kDebug, "machine: " + describe(id, change));
     };

@@ -9,7 +9,6 @@ namespace {
 
 constexpr char kAuditKey[] = "audit/";
 constexpr std::uint64_t kAuditVersion = 1;
-constexpr std::size_t kAuditTextBytesMax = 1024;
 
 // The records of each page, by page number.
 std::map<std::uint64_t, BytesView> auditPages(const ControlState& state)
@@ -49,7 +48,7 @@ void AuditLog::record(const std::string& text, const std::string& actor, WallMil
     }
     appendVarint(page_, static_cast<std::uint64_t>(now));
     for (const BytesView field : {BytesView(text), BytesView(actor)}) {
-        const BytesView kept = field.substr(0, kAuditTextBytesMax);
+        const BytesView kept = field.substr(0, kTextBytesMax);
         appendVarint(page_, kept.size());
         page_ += kept;
     }

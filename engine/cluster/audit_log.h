@@ -13,6 +13,7 @@ class AuditLog {
 public:
     static constexpr std::size_t kPagesMax = 32;
     static constexpr std::size_t kPageBytes = 8U << 10U;
+    static constexpr std::size_t kTextBytesMax = 1024;
 
     // REQUIRES: the member leads and its log is settled. Create a new AuditLog for each term.
     explicit AuditLog(ControlLog& log);

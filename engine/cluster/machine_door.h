@@ -69,6 +69,13 @@ public:
     class NodePort final : public Network {
     public:
         NodePort(MachineDoor& door, NodeLife life) : door_(door), life_(life) {}
+        NodeLife life() const { return life_; }
+        // Closes the mailbox of the previous life.
+        void enter(NodeLife life)
+        {
+            close({});
+            life_ = life;
+        }
         Status open(const std::string& name, Strand& strand, Handler handler) override;
         void close(const std::string& name) override;
         void send(const std::string& from, const std::string& to, SharedBytes message) override;

@@ -69,7 +69,8 @@ void RosterKeeper::tick()
         handOver();
         return;
     }
-    const bool first = log_.state().index == 0 && log_.journal().isSettled();
+    const bool takesOver = log_.state().roster.empty() && !options_.roster.runSchema.empty();
+    const bool first = (log_.state().index == 0 || takesOver) && log_.journal().isSettled();
     if (first) return propose(options_.roster, [] {});
     if (!isReady()) return;
     settleMembers();

@@ -13,6 +13,9 @@ namespace foreshard {
 
 class PosixDisk;
 
+// In a data directory that `cluster init` has begun to take over.
+inline constexpr char kTakeOverNote[] = "cluster.takeover";
+
 // What the user has asked for.
 struct DirectorySettings {
     SinkSettings job;

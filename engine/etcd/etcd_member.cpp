@@ -1,5 +1,6 @@
 #include "engine/etcd/etcd_member.h"
 
+#include "engine/etcd/etcd_mark.h"
 #include "engine/etcd/etcd_worker.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
@@ -12,20 +13,6 @@ namespace {
 
 constexpr Nanos kLeaseCheckEvery = 50ms;
 constexpr Nanos kResignPatience = 900ms;
-
-std::string markPath(const DataDirectory& directory) { return directory.at("etcd.mark"); }
-
-// All zero when there is none.
-Result<EtcdSpan> readMark(Disk& disk, const std::string& path)
-{
-    const Result<Bytes> bytes = disk.readWhole(path);
-    if (!bytes.ok() && bytes.error().code == Errc::kNotFound) return EtcdSpan{};
-    if (!bytes.ok()) return bytes.error();
-    const Result<EtcdSpans> spans = decodeEtcdSpans(*bytes);
-    if (spans.ok()) return spans->front();
-    return Error{spans.error().code,
-                 path + ": " + spans.error().message + ": replace this member with a new one"};
-}
 
 }  // namespace
 
@@ -54,7 +41,7 @@ Status EtcdMember::start()
                                             options_.snapshotBytesMin));
     journal_->replicateBy([this](const SharedBytes& entries) { return replicate(entries); },
                           [this] { return term(); });
-    FS_TRY(work.mark, readMark(env_.disk, markPath(options_.dataDirectory)));
+    FS_TRY(work.mark, readEtcdMark(env_.disk, options_.dataDirectory));
     mark_ = encodeEtcd(EtcdSpans{work.mark});
     work.cluster = options_.cluster;
     work.self = {options_.id.value, state().assignment.version, options_.stands};
@@ -106,7 +93,7 @@ void EtcdMember::take(const EtcdDelivery& delivery)
 {
     if (failed_) return;
     if (Bytes mark = encodeEtcd(EtcdSpans{delivery.mark}); mark != mark_) {
-        const Status written = env_.disk.writeWhole(markPath(options_.dataDirectory), mark);
+        const Status written = env_.disk.writeWhole(etcdMarkPath(options_.dataDirectory), mark);
         if (!written.ok()) return fail(written.error());
         mark_ = std::move(mark);
     }

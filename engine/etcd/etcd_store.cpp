@@ -197,6 +197,34 @@ EtcdStore::Write EtcdStore::election(const EtcdLeader& leader, std::uint64_t ter
     return write;
 }
 
+EtcdTransaction::Put EtcdStore::putOfPart(const EtcdUpload& upload) const
+{
+    const EtcdPart part{
+        upload.first, upload.last, upload.written, upload.parts(),
+        BytesView(upload.bytes).substr(upload.written * kEtcdPartBytes, kEtcdPartBytes)};
+    return {keyOf(upload.isSnapshot ? kSnapshot : kEntries, upload.last) + digits(part.number, 4),
+            encodeEtcd(part)};
+}
+
+EtcdStore::Write EtcdStore::nextSeedPart(const EtcdUpload& upload, const EtcdSpans& spans) const
+{
+    Write write;
+    EtcdTransaction& transaction = write.transaction;
+    transaction.ifModified = {{prefix_ + kHead, {}, headModified_}, {prefix_ + kLeader, {}, 0}};
+    transaction.puts = {putOfPart(upload)};
+    if (upload.written + 1 < upload.parts()) return write;
+    const LogIndex last = upload.last;
+    write.head = {spans.back().term, spans.back().lease, last, last, last, upload.bytes.size()};
+    write.spans = spans;
+    transaction.removes = {{prefix_ + kSnapshot, keyOf(kSnapshot, last)},
+                           {transaction.puts.front().key + '\0', endOf(prefix_ + kSnapshot)},
+                           {prefix_ + kEntries, endOf(prefix_ + kEntries)}};
+    transaction.puts.push_back({prefix_ + kSpans, encodeEtcd(spans)});
+    transaction.puts.push_back({prefix_ + kHead, encodeEtcd(*write.head)});
+    transaction.reads = {{prefix_ + kHead}};
+    return write;
+}
+
 EtcdStore::Write EtcdStore::nextPart(const EtcdUpload& upload) const
 {
     FS_CHECK(leader_.has_value() && upload.written < upload.parts());
@@ -204,13 +232,8 @@ EtcdStore::Write EtcdStore::nextPart(const EtcdUpload& upload) const
     EtcdTransaction& transaction = write.transaction;
     transaction.ifModified = {{prefix_ + kHead, {}, headModified_}};
     transaction.ifValue = {{prefix_ + kLeader, encodeEtcd(*leader_)}};
-    const EtcdPart part{
-        upload.first, upload.last, upload.written, upload.parts(),
-        BytesView(upload.bytes).substr(upload.written * kEtcdPartBytes, kEtcdPartBytes)};
-    transaction.puts.push_back(
-        {keyOf(upload.isSnapshot ? kSnapshot : kEntries, upload.last) + digits(part.number, 4),
-         encodeEtcd(part)});
-    if (part.number + 1 < part.count) return write;
+    transaction.puts = {putOfPart(upload)};
+    if (upload.written + 1 < upload.parts()) return write;
     EtcdHead& head = write.head.emplace(head_);
     if (upload.isSnapshot) {
         // Entries behind the snapshot before stay, so a member that lags a little needs none.

@@ -65,12 +65,16 @@ public:
     Write election(const EtcdLeader& leader, std::uint64_t term) const;
     // The last part commits the whole. REQUIRES: leader() is this member.
     Write nextPart(const EtcdUpload& upload) const;
+    // Of a snapshot whose last part replaces the whole log. Fails while there is a leader.
+    // REQUIRES: upload.last > head().index.
+    Write nextSeedPart(const EtcdUpload& upload, const EtcdSpans& spans) const;
     // False: it was not made, or another leader has come since. May be repeated after an error:
     // it is made once, and true then also when the call before has made it.
     Result<bool> write(const Write& write);
 
 private:
     std::string keyOf(const char* folder, LogIndex last) const;
+    EtcdTransaction::Put putOfPart(const EtcdUpload& upload) const;
     Error damage(const std::string& key, const Error& why) const;
     Status readParts(const char* folder, LogIndex behind, LogIndex last, const Take& take);
     Status readSpans(const EtcdHead& head, EtcdRevision at);

@@ -71,6 +71,10 @@ struct Roster {
     // The format in which the cluster writes frames. It never falls; 0 stands for format 2.
     std::uint32_t dataFormat = 0;
     std::uint32_t partitions = 0;  // fixed; 0: a single-reader cluster
+    // Of the `run` whose data directory the cluster has taken over.
+    Bytes runSchema = {};         // its stream.schema; empty: the cluster started from scratch
+    std::uint64_t runStream = 0;  // by which its sinks know it
+    bool runMigrated = false;     // from data format 1
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 

@@ -52,6 +52,13 @@ public:
 
     FrameNo has(ShardId shard) const override { return least(&SinkTarget::has, shard); }
     FrameNo durable(ShardId shard) const override { return least(&SinkTarget::durable, shard); }
+    FrameNo furthest(ShardId shard) const override
+    {
+        FrameNo n = 0;
+        for (const auto& target : targets_)
+            n = std::max(n, target->furthest(shard));
+        return n;
+    }
     bool admits(ShardId shard, Epoch epoch) override
     {
         return std::ranges::all_of(targets_, [=](auto& one) { return one->admits(shard, epoch); });

@@ -42,7 +42,7 @@ Status SinkDriver::checkAgainst(const BoxEnds& ends)
 Status SinkDriver::checkNotAhead(ShardId shard) const
 {
     if (!boxEnds_ || waiting_.contains(shard)) return {};
-    const FrameNo has = target_->has(shard);
+    const FrameNo has = target_->furthest(shard);
     const FrameNo end = frameOf(*boxEnds_, shard);
     if (has <= end) return {};
     return Error{Errc::kGap,

@@ -41,6 +41,8 @@ public:
     // The last frame of the shard that it has taken; that is durable.
     virtual FrameNo has(ShardId shard) const = 0;
     virtual FrameNo durable(ShardId shard) const = 0;
+    // As has(), of the furthest of several sinks.
+    virtual FrameNo furthest(ShardId shard) const { return has(shard); }
     // Notes the epoch; false when a newer one was heard of already.
     virtual bool admits(ShardId shard, Epoch epoch) = 0;
     // A damaged batch is not taken. What waits is held in memory: callers bound bytesUnderWay().

@@ -41,6 +41,9 @@ FS_MESSAGE(Roster)
     FS_DETAIL(sinkSecret, SinkSecret);
     FS_DETAIL(dataFormat, DataFormat);
     FS_DETAIL(partitions, Partitions);
+    FS_DETAIL(runSchema, RunSchema);
+    FS_DETAIL(runStream, RunStream);
+    FS_DETAIL(runMigrated, RunMigrated);
 }
 
 FS_DESCRIBE(NodeLife)

@@ -1687,6 +1687,9 @@ struct Roster {
   sinkSecret @10 :Data;
   dataFormat @11 :UInt32;
   partitions @12 :UInt32;
+  runSchema @13 :Data;
+  runStream @14 :UInt64;
+  runMigrated @15 :Bool;
 }
 
 struct NodeLife {

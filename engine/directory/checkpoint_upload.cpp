@@ -1,0 +1,91 @@
+#include "engine/directory/checkpoint_upload.h"
+
+#include "engine/checkpoint/checkpoint_object.h"
+#include "engine/checkpoint/checkpoint_store.h"
+#include "engine/control/log/savepoints.h"
+#include "engine/control/log/single_control_log.h"
+#include "engine/env/real/strand_thread.h"
+#include "engine/env/repository.h"
+#include "engine/repository/open_repository.h"
+
+#include <future>
+
+namespace foreshard {
+namespace {
+
+using PutObject = std::function<Status(const std::string& name, Bytes content)>;
+
+Status putAndWait(Repository& repository, Strand& strand, const std::string& name, Bytes content)
+{
+    constexpr int kTroubleSecondsMax = 20;
+    const auto promise = std::make_shared<std::promise<Status>>();
+    std::future<Status> outcome = promise->get_future();
+    repository.put(name, {std::move(content)}, strand,
+                   [promise](const Status& status) { promise->set_value(status); });
+    for (int seconds = 0; outcome.wait_for(1s) != std::future_status::ready;) {
+        const std::string trouble = repository.trouble();
+        if (!trouble.empty() && ++seconds == kTroubleSecondsMax)
+            return Error{Errc::kUnavailable, trouble};
+    }
+    return outcome.get();
+}
+
+Status copyObjects(Repository& from, const PutObject& put)
+{
+    FS_TRY(const std::vector<std::string> names, from.list());
+    for (const std::string& name : names) {
+        Result<Bytes> content = from.get(name);
+        if (!content.ok() && content.error().code == Errc::kNotFound) continue;  // half written
+        FS_TRY_STATUS(content);
+        FS_TRY_STATUS(put(name, std::move(*content)));
+    }
+    return {};
+}
+
+// FOLDER/NAME becomes the object FOLDER-NAME.
+Status copyFolder(Disk& disk, const DataDirectory& data, const std::string& folder,
+                  const PutObject& put)
+{
+    const std::string path = data.at(folder) + '/';
+    const std::string prefix = folder + '-';
+    FS_TRY(const std::vector<std::string> names, disk.list(data.at(folder)));
+    for (const std::string& name : names) {
+        if (name.find('.') != std::string::npos) continue;  // half written
+        FS_TRY(Bytes content, disk.readWhole(path + name));
+        FS_TRY_STATUS(put(prefix + name, std::move(content)));
+    }
+    return {};
+}
+
+Status copyCheckpoint(Disk& disk, const DataDirectory& data, const CheckpointInfo& info,
+                      const PutObject& put)
+{
+    if (info.state == CheckpointState::kInvalidated) return {};
+    FS_TRY_STATUS(
+        CheckpointStore::readKept(disk, data, info, [](const auto&) { return Status{}; }));
+    if (disk.repository() != nullptr) return {};
+    FS_TRY(const std::unique_ptr<File> file, disk.open(data.at(info.file), OpenMode::kRead));
+    FS_TRY(Bytes sealed, file->read(info.position, info.bytes));
+    return put(objectName({storedAt(info), info.epoch}), std::move(sealed));
+}
+
+}  // namespace
+
+Status uploadCheckpoints(Disk& disk, const DataDirectory& data, const std::string& uri,
+                         std::uint64_t cluster)
+{
+    StrandThread strand("fs-upload");
+    FS_TRY(const std::shared_ptr<Repository> repository, openRepository(uri, cluster));
+    const PutObject put = [&](const std::string& name, Bytes content) -> Status {
+        if (const auto stored = repository->get(name); stored.ok() && *stored == content) return {};
+        return putAndWait(*repository, strand, name, std::move(content));
+    };
+    FS_TRY(const ControlState known, SingleControlLog::read(disk, data));
+    for (const auto& checkpoints : {known.checkpoints.all(), pinnedCheckpoints(known)})
+        for (const CheckpointInfo& info : checkpoints)
+            FS_TRY_STATUS(copyCheckpoint(disk, data, info, put));
+    if (Repository* const own = disk.repository()) return copyObjects(*own, put);
+    return copyFolder(disk, data, kRowFolder, put);
+}
+
+}  // namespace foreshard
