@@ -13,6 +13,7 @@ namespace {
 
 constexpr Nanos kCoordinatorTick = 100ms;
 constexpr std::uint64_t kTicksPerSnapshot = 2;
+constexpr Nanos kCommitWaitMax = 5s;
 constexpr Nanos kRefusalEventEvery = 10s;
 constexpr std::size_t kActorBytesMax = 256;
 constexpr std::size_t kEventBytesMax = 1000;
@@ -110,6 +111,10 @@ void Coordinator::tick()
     view_.tick(running_.tick(env_.strand.now()), keeper_.roster(), keeper_.machines());
     for (const Say& event : view_.takeEvents())
         note(event);
+    // A leader whose disk is full or hangs can move no partition, not even its own.
+    if (options_.member->journal().isSettled()
+        || (view_.now() - settledAt_ > kCommitWaitMax && keeper_.handOver()))
+        settledAt_ = view_.now();
     core_.decide();
     commit();
     if (++ticks_ % kTicksPerSnapshot == 0 && view_.isComplete())

@@ -202,6 +202,7 @@ void markStopped(ClusterSnapshot& summary)
     summary.diskFreeBytes = 0;
     summary.source.end = false;
     summary.source.problem.clear();
+    summary.source.problemCode = ProblemCode::kUnknown;
     summary.source.sight.waitingFor.clear();
     summary.sink.problem.clear();
     summary.nodes.clear();
