@@ -91,8 +91,8 @@ public:
     MachineDoor& operator=(const MachineDoor&) = delete;
 
     Status start();
-    void lead(Lead lead) { lead_ = std::move(lead); }
-    void resign() { lead_.reset(); }
+    // Empty: this machine has stopped leading.
+    void lead(std::optional<Lead> lead) { lead_ = std::move(lead); }
     void adopt(const Roster& roster);
     void answer(const std::string& to, RosterAnswered answered);
     // Asks the leader to drain this machine's node. `done` is called once, with false if no leader

@@ -56,12 +56,13 @@ public:
         heard.refused = [this](const std::string& text) { refused.push_back(text); };
         door.emplace(env_, MachineDoor::Options{roster().machines.front(), roster(), "1"}, heard);
         FS_CHECK(door->start().ok());
-        door->lead({kTerm,
-                    {},
-                    &seats,
-                    &*door,
-                    [](NodeId) {},
-                    [](NodeId, const std::vector<OperatorMark>&, const Task& done) { done(); }});
+        door->lead(MachineDoor::Lead{
+            kTerm,
+            {},
+            &seats,
+            &*door,
+            [](NodeId) {},
+            [](NodeId, const std::vector<OperatorMark>&, const Task& done) { done(); }});
     }
     ~DoorRig() override { door.reset(); }
 

@@ -72,7 +72,7 @@ void PartitionMachine::Parts::followLeadership()
 {
     if (std::exchange(deposed, false) || (coordinator && coordinator->hasFailed())) {
         coordinator.reset();
-        door.resign();
+        door.lead(std::nullopt);
     }
     if (coordinator || !keeper || !keeper->isReady()) return;
     // etcd may elect a machine that has not yet learned of its removal.
@@ -81,7 +81,7 @@ void PartitionMachine::Parts::followLeadership()
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
     const Term term = control.member->term();
-    door.lead({term, {}, &noSeats});
+    door.lead(MachineDoor::Lead{term, {}, &noSeats});
     coordinator->note(
         {EventSeverity::kInfo, EventCode::kLeaderChanged,
          "machine " + options.self.name + " is the leader in term " + std::to_string(term)});

@@ -57,6 +57,14 @@ private Q_SLOTS:
         QVERIFY(audit.at(0).text.starts_with("transfer") && audit[0].actor.starts_with("ann"));
     }
 
+    void leaderWithAFullDisk_doesNotBlockAFailover()
+    {
+        CoordinatorRig rig;
+        rig.disks[rig.leader()]->setCapacity(1);
+        rig.crash('d');
+        QCOMPARE(rig.countsAfter(12s), "3320");
+    }
+
     void networkOutage_touchesNoWorker()
     {
         CoordinatorRig rig;
