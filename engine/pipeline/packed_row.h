@@ -3,6 +3,16 @@
 #include "engine/model/key_hash.h"
 #include "engine/pipeline/row_batch.h"
 
+namespace foreshard {
+
+// The partition that owns a key. It uses the bits of the hash that do not select the slot.
+constexpr std::size_t partitionOfHash(std::uint64_t hash, std::size_t partitions)
+{
+    return (hash & UINT32_MAX) * partitions >> 32U;
+}
+
+}  // namespace foreshard
+
 namespace foreshard::sql {
 
 // Appends these cells of the row.

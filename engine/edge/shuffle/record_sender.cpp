@@ -3,7 +3,7 @@
 #include "engine/edge/block_cutter.h"
 #include "engine/format/row_reader.h"
 #include "engine/model/job.h"
-#include "engine/model/key_hash.h"
+#include "engine/pipeline/packed_row.h"
 #include "engine/source/row_origins.h"
 #include "engine/wire/column_codec.h"
 #include "engine/wire/varint.h"

@@ -22,12 +22,6 @@ struct ShuffleLink {
     }
 };
 
-// The partition that owns a key. It uses the bits of the hash that do not select the slot.
-constexpr std::size_t partitionOfHash(std::uint64_t hash, std::size_t partitions)
-{
-    return (hash & UINT32_MAX) * partitions >> 32U;
-}
-
 // Runs one call at a time on an inbox's own thread.
 class InboxCall {
 public:

@@ -28,11 +28,11 @@ struct OwnedRows {
     }
 };
 
-// The only shard of a stage.
+// The only shard of a stage in a partition.
 struct LocalShard {
     std::unique_ptr<KeyedState> state;
     std::vector<StepChain> inputs = {};
-    OwnedRows out = {};  // of this block; if the stage has an output, of all blocks
+    OwnedRows out = {};  // of this block; if the stage has an output, see shardsOfOutput()
     std::int64_t watermarkMs = kNoTime;
     std::vector<Bytes> checkpoints = {};
 
@@ -58,7 +58,8 @@ public:
 
     Status prepare(const OpenLookup& open)
     {
-        for (const Stage& stage : plan_.stages) {
+        for (std::size_t i = 0; i < plan_.stages.size() * options_.partitions; ++i) {
+            const Stage& stage = plan_.stages[i / options_.partitions];
             shards_.push_back({std::make_unique<KeyedState>(*pipeline_)});
             shards_.back().out.batch = RowBatch(stage.columns);
             for (const StageInput& input : stage.inputs) {
@@ -74,10 +75,13 @@ public:
         arrivalMs_ = std::max(arrivalMs_, arrivalMs);
         tables.resize(plan_.sources.size());
         setStreamTimes(tables);
-        for (std::uint32_t stage = 1; stage <= shards_.size(); ++stage)
-            FS_TRY_STATUS(runStage(stage, tables));
+        for (std::uint32_t stage = 1; stage <= plan_.stages.size(); ++stage)
+            for (std::size_t partition = 0; partition < options_.partitions; ++partition)
+                FS_TRY_STATUS(runStage(stage, partition, tables));
         return {};
     }
+
+    void choosePartition(std::size_t partition) override { reader_ = partition; }
 
     Status finish() override
     {
@@ -85,16 +89,20 @@ public:
         return feed({}, arrivalMs_ + plan_.reachMs);
     }
 
-    const RowBatch& changes(std::size_t output) const override { return shardOf(output).out.batch; }
+    const RowBatch& changes(std::size_t output) const override
+    {
+        return shardsOfOutput(output).front().out.batch;
+    }
 
     RowBatch rows(std::size_t output) const override
     {
         const Output& view = plan_.outputs.at(output);
         OwnedRows all{RowBatch(view.columns)};
-        readView(*shardOf(output).state, view.columns, [&all](const RowBatch& some) {
-            const Status appended = all.append(some);
-            FS_CHECK(appended.ok());
-        });
+        for (const LocalShard& shard : shardsOfOutput(output))
+            readView(*shard.state, view.columns, [&all](const RowBatch& some) {
+                const Status appended = all.append(some);
+                FS_CHECK(appended.ok());
+            });
         returnedTexts_.join(std::move(all.bytes));
         if (!view.retracts) return std::move(all.batch);
         const std::vector<SortKey> order = viewOrder(view.columns);
@@ -112,10 +120,16 @@ public:
     std::uint64_t entries() const override { return total().stateEntries; }
 
 private:
-    const LocalShard& shardOf(std::size_t output) const
+    std::span<const LocalShard> shardsOf(std::size_t stage) const
+    {
+        return std::span(shards_).subspan(stage * options_.partitions, options_.partitions);
+    }
+
+    // The first has the changes of all blocks and partitions.
+    std::span<const LocalShard> shardsOfOutput(std::size_t output) const
     {
         const auto stage = std::ranges::find(plan_.stages, std::optional(output), &Stage::output);
-        return shards_.at(static_cast<std::size_t>(stage - plan_.stages.begin()));
+        return shardsOf(static_cast<std::size_t>(stage - plan_.stages.begin()));
     }
 
     StageFigures total() const
@@ -149,24 +163,45 @@ private:
     {
         std::int64_t least = kNeverMs;
         for (const StageInput& input : stage.inputs) {
-            std::int64_t ms = input.fromSource ? streamTimeMs_ : shards_[input.from].watermarkMs;
+            std::int64_t ms =
+                input.fromSource ? streamTimeMs_ : shardsOf(input.from)[0].watermarkMs;
             if (input.clock == Clock::kArrival) ms = arrivalMs_;
             least = std::min(least, ms == kNoTime ? ms : ms - input.delayMs);
         }
         return least;
     }
 
-    Status runStage(std::uint32_t number, const std::vector<RowBatch>& tables)
+    RowBatch rowsFor(const StageInput& input, std::size_t partition,
+                     const std::vector<RowBatch>& tables) const
+    {
+        if (input.fromSource) return partition == reader_ ? tables[input.from] : RowBatch();
+        const Stage& from = plan_.stages[input.from];
+        if (!from.shuffle) return shardsOf(input.from)[partition].out.batch;
+        RowBatch rows(from.columns);
+        for (const LocalShard& sender : shardsOf(input.from)) {
+            const std::vector<std::uint64_t> hashes = hashRows(sender.out.batch, *from.shuffle);
+            for (std::uint32_t row = 0; row < hashes.size(); ++row)
+                if (partitionOfHash(hashes[row], options_.partitions) == partition)
+                    rows.append(sender.out.batch, {&row, 1});
+        }
+        return rows;
+    }
+
+    Status runStage(std::uint32_t number, std::size_t partition,
+                    const std::vector<RowBatch>& tables)
     {
         const CompiledStage& compiled = pipeline_->compiled(number);
         const Stage& stage = compiled.stage();
-        LocalShard& shard = shards_[number - 1];
-        const SlotRange slots = slotsOfStage(number, static_cast<std::uint32_t>(shards_.size()));
+        const std::size_t first = (number - 1) * options_.partitions;
+        LocalShard& shard = shards_[first + partition];
+        OwnedRows& out = stage.output ? shards_[first].out : shard.out;
+        const SlotRange slots =
+            slotsOfStage(number, static_cast<std::uint32_t>(plan_.stages.size()));
         ValueContext values;
         StageFrame frame{{}, kNoTime, shard.watermarkMs};
         for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
             const StageInput& input = stage.inputs[i];
-            RowBatch rows = input.fromSource ? tables[input.from] : shards_[input.from].out.batch;
+            RowBatch rows = rowsFor(input, partition, tables);
             if (rows.size() > 0) FS_TRY_STATUS(shard.inputs[i].run(rows, values, arrivalMs_));
             OwnedRows checked{RowBatch(input.columns)};
             FS_TRY_STATUS(checked.append(rows).during("compute the input of stage " + stage.name));
@@ -177,19 +212,20 @@ private:
         ofInputs_.add({.valueErrors = values.errors.count, .firstError = values.errors.first});
         if (!stage.output) shard.out = {RowBatch(stage.columns)};
         shard.watermarkMs = std::max(shard.watermarkMs, watermarkOf(stage));
-        FS_TRY_STATUS(applyFrame(compiled, shard, std::move(frame)));
+        FS_TRY_STATUS(applyFrame(compiled, shard, std::move(frame), out));
         while (EntryStore(*shard.state).nextDue(shard.watermarkMs) != nullptr)
-            FS_TRY_STATUS(applyFrame(compiled, shard, {{}, kNoTime, shard.watermarkMs}));
+            FS_TRY_STATUS(applyFrame(compiled, shard, {{}, kNoTime, shard.watermarkMs}, out));
         return {};
     }
 
-    Status applyFrame(const CompiledStage& compiled, LocalShard& shard, StageFrame frame) const
+    Status applyFrame(const CompiledStage& compiled, LocalShard& shard, StageFrame frame,
+                      OwnedRows& out) const
     {
         FrameHeader header;
         header.lastOffset = lastOrigin_;
         header.eventTimeMs = shard.watermarkMs;
         header.timers = options_.timersPerFrame;
-        FS_TRY_STATUS(shard.out.append(compiled.run(*shard.state, std::move(frame), header).rows)
+        FS_TRY_STATUS(out.append(compiled.run(*shard.state, std::move(frame), header).rows)
                           .during("compute the output of stage " + compiled.stage().name));
         return options_.restores ? shard.restore() : Status{};
     }
@@ -197,7 +233,8 @@ private:
     std::unique_ptr<PipelineOperator> pipeline_;
     const Plan& plan_;
     LocalOptions options_;
-    std::vector<LocalShard> shards_;
+    std::vector<LocalShard> shards_;  // by stage, then by partition
+    std::size_t reader_ = 0;
     std::int64_t streamTimeMs_ = kNoTime;
     std::int64_t arrivalMs_ = 0;
     std::uint64_t lastOrigin_ = 0;

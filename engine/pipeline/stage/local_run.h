@@ -10,6 +10,7 @@ struct LocalOptions {
     bool restores = false;
     std::uint32_t timersPerFrame = UINT32_MAX;
     std::size_t frameOutputBytes = SIZE_MAX;
+    std::size_t partitions = 1;  // more need a plan with shuffles
 };
 
 class LocalRun {
@@ -21,6 +22,8 @@ public:
     // One block: a batch for each source table, as SourceRows gives them. Stream times follow from
     // the time columns, in the order of the origins.
     virtual Status feed(std::vector<RowBatch> tables, std::int64_t arrivalMs) = 0;
+    // The following blocks are the input of this partition.
+    virtual void choosePartition(std::size_t partition) = 0;
     // Closes all windows.
     virtual Status finish() = 0;
     // All changes of an output so far, and the rows that remain of them.

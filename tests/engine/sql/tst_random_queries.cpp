@@ -1,6 +1,7 @@
 // Compares random jobs with SQLite. FORESHARD_QUERY_SEEDS=N runs N seeds, and
 // FORESHARD_QUERY_SEED=S begins at seed S.
 #include "engine/base/split_mix.h"
+#include "engine/partition/shuffle/partition_plan.h"
 #include "engine/pipeline/plan_codec.h"
 #include "engine/pipeline/stage/local_run.h"
 #include "engine/sql/compile.h"
@@ -150,6 +151,27 @@ public:
         FS_TRY_STATUS(addOutput("first", views_.back()));
         if (random_.chance(300)) FS_TRY_STATUS(addOutput("second", anyRelation()));
         FS_TRY(const Plan compiled, compileSql(sql_));
+        FS_TRY(const std::size_t rows, check(compiled, operators));
+        if (!random_.chance(400)) return rows;
+        partitions_ = 2 + random_.below(2);
+        std::vector<TablePartitioning> tables;
+        for (const SourceTable& table : compiled.sources) {
+            tables.emplace_back();
+            const auto k = std::ranges::find(table.columns, "k", &Field::name);
+            if (k == table.columns.end() || random_.chance(500)) continue;
+            tables.back().columns = {static_cast<std::size_t>(k - table.columns.begin())};
+            partitionedByK_.insert(table.name[0]);
+        }
+        const Result<Plan> partitioned = partitionPlan(compiled, tables);
+        if (partitioned.ok()) return check(*partitioned, operators);
+        // Each stage gets two send stages at most.
+        if (3 * compiled.stages.size() > Plan::kStagesMax) return rows;
+        return partitioned.error();
+    }
+
+private:
+    Result<std::size_t> check(const Plan& compiled, std::set<std::size_t>& operators)
+    {
         FS_TRY(const Plan plan, decodePlan(encodePlan(compiled)));
         sql_ += explainPlan(plan);
         for (const Stage& stage : plan.stages)
@@ -157,7 +179,7 @@ public:
         FS_TRY(const auto job,
                LocalRun::start(plan, {},
                                {random_.chance(150), random_.chance(200) ? 3 : UINT32_MAX,
-                                random_.chance(150) ? 4000 : SIZE_MAX}));
+                                random_.chance(150) ? 4000 : SIZE_MAX, partitions_}));
         FS_TRY_STATUS(feed(plan, *job));
         if (job->late() + job->unmatched() + job->errors().count > 0)
             return Error{Errc::kInvalid, std::to_string(job->late()) + " late, "
@@ -170,7 +192,6 @@ public:
         return job->rows(0).size();
     }
 
-private:
     std::int64_t below(std::uint64_t bound)
     {
         return static_cast<std::int64_t>(random_.below(bound));
@@ -290,12 +311,26 @@ private:
         rows.endRow(change.retracts, origin, 0);
     }
 
+    // Ends the block before the first row that belongs in another partition.
+    std::size_t partitionOfBlock(std::size_t begin, std::size_t& end)
+    {
+        std::optional<std::size_t> chosen;
+        for (std::size_t i = begin; i < end; ++i) {
+            if (!partitionedByK_.contains(changes_[i].table)) continue;
+            const auto owner = static_cast<std::size_t>(changes_[i].cells[0]) % partitions_;
+            if (!chosen) chosen = owner;
+            if (chosen != owner) end = i;
+        }
+        return chosen.value_or(random_.below(partitions_));
+    }
+
     Status feed(const Plan& plan, LocalRun& job)
     {
         const std::size_t blockMax =
             1 + (changes_.size() >> random_.below(changes_.size() > 1000 ? 6 : 9));
         for (std::size_t begin = 0, end = 0; begin < changes_.size(); begin = end) {
             end = std::min(changes_.size(), begin + 1 + random_.below(blockMax));
+            if (partitions_ > 1) job.choosePartition(partitionOfBlock(begin, end));
             std::vector<RowBatch> block;
             for (const SourceTable& table : plan.sources) {
                 block.emplace_back(table.columns);
@@ -333,6 +368,8 @@ private:
     std::unique_ptr<Sqlite> database_;
     std::vector<Change> changes_;
     std::map<char, std::vector<Cells>> tables_;  // after all changes
+    std::size_t partitions_ = 1;
+    std::set<char> partitionedByK_;
     Texts views_;
     std::string sql_ = inDialect(kTables, true);
 };

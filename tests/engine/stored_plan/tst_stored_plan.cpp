@@ -82,7 +82,7 @@ private Q_SLOTS:
 
     void newerVersion_isUnsupported()
     {
-        QCOMPARE(decodePlan("foreshard-plan 2 x").error().code, Errc::kUnsupported);
+        QCOMPARE(decodePlan("foreshard-plan 3 x").error().code, Errc::kUnsupported);
     }
 
     void truncatedPlan_isCorrupt()

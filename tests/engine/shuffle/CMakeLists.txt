@@ -1,0 +1,1 @@
+fs_add_test(tst_shuffle SOURCES tst_shuffle.cpp DEPENDS fs_engine_edge fs_engine_env_sim fs_engine_sql)
