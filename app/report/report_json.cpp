@@ -51,6 +51,7 @@ Json checkpointJson(const CheckpointInfo& info)
             {"state", nameOf(info.state)},
             {"file", info.file},
             {"position", info.position},
+            {"spilled_bytes", info.spilledBytes},
             {"wall_ms", info.wallMs}};
 }
 

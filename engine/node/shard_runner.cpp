@@ -27,6 +27,26 @@ CheckpointId newestOf(const Assign& assign)
     return assign.chain.empty() ? CheckpointId{} : assign.chain.back().id;
 }
 
+std::uint32_t intervalMsOf(const ShardCore& core)
+{
+    return static_cast<std::uint32_t>(
+        duration_cast<std::chrono::milliseconds>(core.interval()).count());
+}
+
+CheckpointInfo describeCheckpoint(const Assign& assign, const ShardCore& core,
+                                  const ShardCore::Due& due)
+{
+    CheckpointInfo info;
+    info.shard = assign.shard;
+    info.epoch = assign.epoch;
+    info.n = core.appliedN();
+    info.kind = due.kind;
+    info.base = due.base;
+    info.intervalMs = intervalMsOf(core);
+    info.reason = due.reason;
+    return info;
+}
+
 std::int64_t nextTimerMs(KeyedState& state)
 {
     const TimerQueue::Timer* const next = state.timers().next();
@@ -149,18 +169,10 @@ void ShardRunner::tick(Instant now, bool mayCheckpoint)
 
 void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
 {
-    CheckpointInfo info;
-    info.shard = assigned_.shard;
-    info.epoch = assigned_.epoch;
-    info.n = core_.appliedN();
+    CheckpointInfo info = describeCheckpoint(assigned_, core_, due);
     info.offset = appliedOffset_;
-    info.kind = due.kind;
-    info.base = due.base;
     info.recordsApplied = recordsApplied_;
     info.wallMs = context_.env.strand.wallNow();
-    info.intervalMs = static_cast<std::uint32_t>(
-        duration_cast<std::chrono::milliseconds>(core_.interval()).count());
-    info.reason = due.reason;
     info.slotsSince = seam_->stateSince();
     state_.beginCheckpoint(info);
     const Nanos toSpend = context_.operatorSpec.declaredPacking(info.keys);
@@ -536,8 +548,7 @@ NodeShardReport ShardRunner::report() const
     report.recordsApplied = recordsApplied_;
     report.busyNanos = busyNanos_;
     report.checkpointNanos = checkpointNanos_;
-    report.intervalMs = static_cast<std::uint32_t>(
-        duration_cast<std::chrono::milliseconds>(core_.interval()).count());
+    report.intervalMs = intervalMsOf(core_);
     outputs_.describe(report);
     report.unborn = seam_->isUnborn();
     if (assigned_.stage > 0) report.stage = sql::stageFiguresOf(*state_);

@@ -83,7 +83,7 @@ SavepointSnapshot snapshotOf(const ControlState& state, const Savepoint& savepoi
     SavepointSnapshot shown{savepoint.name, savepoint.createdMs, savepoint.checkpoint,
                             stateOf(state, savepoint, deletedN)};
     if (shown.state == SavepointState::kResharded) return shown;
-    shown.stateBytes = savepoint.checkpoint.bytes;
+    shown.stateBytes = savepoint.checkpoint.bytes + savepoint.checkpoint.spilledBytes;
     for (const CheckpointInfo& base : savepoint.bases)
         shown.stateBytes += base.bytes;
     return shown;
