@@ -246,6 +246,10 @@ Status openDoors(const RunWords& words, EdgeOptions& edge)
     edge.doors->openBroker = [given](const SourceRequest& request) {
         return openBrokerSource(splitName(given.at(request.help.only.value_or(0))).second, request);
     };
+    edge.doors->openReplay = [given](const SourceRequest& request, std::vector<InputTrace> traces) {
+        return openBrokerReplay(splitName(given.at(request.help.only.value_or(0))).second, request,
+                                std::move(traces));
+    };
     return {};
 }
 

@@ -4,7 +4,7 @@ fs_add_module(engine_broker SOURCES broker_address.cpp kafka_client.cpp kafka_to
     PRIVATE_DEPENDS fs_engine_source PkgConfig::RDKAFKA PkgConfig::NATS)
 fs_add_module(engine_broker_source
     SOURCES broker_source.cpp cursor_core.cpp feed.cpp feed_options.cpp feed_queue.cpp kafka_admin.cpp kafka_feed.cpp
-        jetstream_queries.cpp message_decoder.cpp registry_client.cpp
+        broker_replay.cpp feed_runner.cpp kafka_retention.cpp jetstream_queries.cpp message_decoder.cpp registry_client.cpp
         message_rows.cpp nats_consumer.cpp nats_feed.cpp nats_inbox.cpp
     DEPENDS fs_engine_broker fs_engine_source
     PRIVATE_DEPENDS fs_engine_env_real PkgConfig::RDKAFKA PkgConfig::NATS PkgConfig::RE2

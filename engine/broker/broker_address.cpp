@@ -1,6 +1,7 @@
 #include "engine/broker/broker_address.h"
 
 #include "engine/format/readable.h"
+#include "engine/format/source_uri.h"
 
 #include <charconv>
 #include <fstream>
@@ -23,23 +24,6 @@ Error invalid(BrokerKind kind, const std::string& why)
 }
 
 // A % that no two hex digits follow is itself.
-std::string decoded(std::string_view text)
-{
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        auto byte = static_cast<unsigned char>(text[i]);
-        if (byte == '%' && i + 2 < text.size()) {
-            const char* digits = &text[i + 1];
-            if (std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2)
-                i += 2;
-            else
-                byte = '%';
-        }
-        out.push_back(static_cast<char>(byte));
-    }
-    return out;
-}
-
 std::string encoded(std::string_view text)
 {
     static constexpr std::string_view kHex = "0123456789ABCDEF";
@@ -86,8 +70,9 @@ void takeLogin(std::string_view& server, BrokerSettings& settings)
     if (at == kNowhere) return;
     const std::string_view login = server.substr(0, at);
     const std::size_t colon = login.find(':');
-    settings[colon == kNowhere ? "auth.token" : "auth.user"] = decoded(login.substr(0, colon));
-    if (colon != kNowhere) settings["auth.password"] = decoded(login.substr(colon + 1));
+    settings[colon == kNowhere ? "auth.token" : "auth.user"] =
+        percentDecoded(login.substr(0, colon));
+    if (colon != kNowhere) settings["auth.password"] = percentDecoded(login.substr(colon + 1));
     server.remove_prefix(at + 1);
 }
 
@@ -119,7 +104,7 @@ Status takeParameters(std::string_view query, BrokerAddress& out)
         if (&into == &out.options && part.find('?') != kNowhere)
             return invalid(out.kind, "there is a second ?");
         if (equals == kNowhere || name.empty()
-            || !into.emplace(name, decoded(part.substr(equals + 1))).second)
+            || !into.emplace(name, percentDecoded(part.substr(equals + 1))).second)
             return invalid(out.kind, "parameters must be unique name=value pairs, joined by &");
     }
     const auto registry = out.options.find("registry");
@@ -162,7 +147,7 @@ Result<BrokerAddress> parseBrokerAddress(std::string_view uri)
     // Most likely the rest of a password with a slash in it.
     if (rest.find('@') != kNowhere) return invalid(out.kind, "there is an @ after the servers");
     if (rest.find('&') != kNowhere) return invalid(out.kind, "there is an & before the ?");
-    out.target = decoded(rest);
+    out.target = percentDecoded(rest);
     if (question != kNowhere) FS_TRY_STATUS(takeParameters(uri.substr(question + 1), out));
     return out;
 }

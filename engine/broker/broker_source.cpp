@@ -1,16 +1,12 @@
 #include "engine/broker/broker_source.h"
 
-#include "engine/broker/feed.h"
-#include "engine/env/real/helper_thread.h"
-#include "engine/format/dialect.h"
+#include "engine/broker/feed_runner.h"
 #include "engine/format/row_reader.h"
-#include "engine/model/job.h"
 #include "engine/source/pacer.h"
 #include "engine/source/time_check.h"
 
 #include <algorithm>
 #include <span>
-#include <system_error>
 #include <utility>
 
 namespace foreshard {
@@ -18,33 +14,6 @@ namespace {
 
 constexpr Nanos kSightEvery = 100ms;
 constexpr Nanos kReleaseAfter = 500ms;
-constexpr Nanos kClosePatience = 3s;
-
-Status checkDialectOfMessages(const StreamSchema& schema, std::size_t source)
-{
-    FS_TRY(const Dialect dialect, dialectOf(schema, source));
-    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
-    const bool ofFiles = !dialect.header || !dialect.columns.empty() || !dialect.comment.empty()
-                         || !dialect.recordStart.empty() || !dialect.encoding.empty();
-    if (!ofFiles) return checkDialect(dialect, uri.format);
-    return Error{Errc::kInvalid,
-                 "--no-header, --columns, --comment, --record-start and --encoding apply only to "
-                 "files: a message is one UTF-8 record: remove them, and name its columns with "
-                 "format=csv&columns=a,b"};
-}
-
-Result<std::unique_ptr<RecordFormat>> makeFormat(const StreamSchema& schema, ValueFormat format,
-                                                 std::size_t source)
-{
-    if (format == ValueFormat::kLines) return makeLinesFormat(schema, source);
-    FS_TRY(const StreamSchema own, schemaOfSource(schema, source));
-    if (!own.pattern.empty())
-        return Error{Errc::kInvalid,
-                     "--pattern cannot be used: the values are not read as lines: add format=lines "
-                     "to the source"};
-    return format == ValueFormat::kCsv ? makeCsvFormat(schema, source)
-                                       : makeJsonlFormat(schema, source);
-}
 
 // Checks each run of one partition's rows. A broker's rows are never held back for later ones.
 class PartitionTimeChecks {
@@ -85,8 +54,7 @@ public:
           streamTimeMs_(position_.streamTimeMs)
     {
     }
-    ~BrokerSource() override;
-    Status start(FeedOptions options, MessageRows rows);
+    Status start(FeedSetup setup);
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
     void durable(const SourcePosition& position) override;
@@ -101,6 +69,7 @@ private:
 
     bool hasEntries();
     void takeEntries(std::size_t rowsMax, ParsedBatch& out);
+    void trace(Entries entries, ParsedBatch& out) const;
     void addHeader(ParsedBatch& out);
     void releaseTime(ParsedBatch& out);
     void follow(Entries entries, std::size_t firstRow, ParsedBatch& out);
@@ -125,49 +94,26 @@ private:
     BytesView rowsLeft_;   // likewise
     std::vector<RowCut> cuts_;
     Instant nextSight_;
-    std::shared_ptr<FeedQueue> queue_ = std::make_shared<FeedQueue>();
-    std::thread thread_;
+    std::uint64_t firstOffset_ = 0;  // sequence numbers begin at 1
+    FeedRunner feed_;
 };
 
-BrokerSource::~BrokerSource()
+Status BrokerSource::start(FeedSetup setup)
 {
-    if (!thread_.joinable()) return;
-    if (queue_->close(kClosePatience))
-        thread_.join();
-    else
-        thread_.detach();  // it owns all that it uses
-}
-
-Status BrokerSource::start(FeedOptions options, MessageRows rows)
-{
-    headerLine_ = rows.headerLine();
-    if (!headerLine_.empty()) FS_TRY_STATUS(reader_.format().readHeader(headerLine_));
-    rowsAreJson_ = options.format == ValueFormat::kJson || options.format == ValueFormat::kBytes;
+    headerLine_ = setup.rows.headerLine();
+    rowsAreJson_ = setup.rowsAreJson();
+    firstOffset_ = setup.options.address.kind == BrokerKind::kNats ? 1 : 0;
     if (position_.nextOffset > 0) {
         FS_TRY(state_.partitions, decodeCursor(position_.cursor));
         durable(position_);
     }
-    const auto makeFeed = options.address.kind == BrokerKind::kKafka ? makeKafkaFeed : makeNatsFeed;
-    auto out = std::make_shared<FeedWriter>(std::move(options), std::move(rows), queue_,
-                                            state_.partitions, position_.nextOffset);
-    FS_TRY(std::shared_ptr<Feed> made, makeFeed(*out));
-    try {
-        thread_ = startHelperThread("fs-feed", [out, feed = std::move(made)]() mutable {
-            runFeed(*feed, *out);
-            feed.reset();
-            out->queue().leave();
-        });
-    } catch (const std::system_error&) {
-        return Error{
-            Errc::kIo,
-            "cannot start the broker reader thread: too many threads: raise the limit (ulimit -u)"};
-    }
-    return {};
+    return feed_.start(std::move(setup), state_.partitions, position_.nextOffset);
 }
 
 Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
 {
     Batch batch;
+    feed_.poll();
     const std::size_t rowsMax = pacer_.allowed(now);
     batch.due = pacer_.due(now);
     const RecordColumns& records = batch.parsed.records;
@@ -187,6 +133,7 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     }
     if (!records.empty()) position_.cursor = encodeCursor(state_.partitions);
     batch.after = position_;
+    batch.noInput = state_.noInput;
     batch.timesChecked = true;
     batch.parsed.absentField = reader_.format().absentField();
     if (now >= nextSight_ || batch.end) {
@@ -200,12 +147,12 @@ void BrokerSource::durable(const SourcePosition& position)
 {
     SourcePosition ofFeed = position;
     ofFeed.nextOffset -= std::min(releases_, position.nextOffset);
-    queue_->setDurable(ofFeed);
+    feed_.queue().setDurable(ofFeed);
 }
 
 bool BrokerSource::hasEntries()
 {
-    FeedQueue::Taken taken = queue_->take(entriesLeft_.empty());
+    FeedQueue::Taken taken = feed_.queue().take(entriesLeft_.empty());
     if (taken.state) {
         std::vector<LogPartition>& theirs = taken.state->partitions;
         state_.partitions.resize(theirs.size());
@@ -237,6 +184,7 @@ void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
     const BytesView block = whole ? out.arena.adopt(std::exchange(chunk_.rows, {}))
                                   : out.arena.store(rowsLeft_.substr(0, bytes));
     const std::size_t firstRow = out.records.size();
+    trace(entriesLeft_.first(count), out);
     reader_.read(block, cuts_, position_, out);
     times_.check(entriesLeft_.first(count), firstRow, out);
     follow(entriesLeft_.first(count), firstRow, out);
@@ -244,8 +192,35 @@ void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
     rowsLeft_.remove_prefix(bytes);
 }
 
+// Notes the rows that are parsed next. A batch with the header, a loss or a message that may become
+// decodable later gets no trace.
+void BrokerSource::trace(Entries entries, ParsedBatch& out) const
+{
+    if (!state_.replayable) return out.trace.reset();
+    if (out.records.empty()) out.trace = std::make_shared<InputTrace>();
+    if (!out.trace) return;
+    std::vector<InputRun>& runs = out.trace->runs;
+    std::optional<std::uint32_t> previous;
+    for (const FeedChunk::Entry& entry : entries) {
+        if (entry.rowBytes == 0) continue;
+        if (entry.reason == RejectReason::kLostInput || entry.reason == RejectReason::kUndecodable)
+            return out.trace.reset();
+        if (entry.partition == FeedChunk::kNoPartition) {
+            runs.push_back({{}, 0, 0, 0, 0, previous.has_value(), "\n", entry.reason});
+        } else if (previous != entry.partition) {
+            const PartitionId& id = state_.partitions[entry.partition].id;
+            runs.push_back({id.topic, id.number, entry.after.next - 1, 0, 0, previous.has_value()});
+        }
+        previous = entry.partition;
+        runs.back().end = entry.after.next;
+        ++runs.back().rows;
+        out.trace->bytes += entry.rowBytes;
+    }
+}
+
 void BrokerSource::addHeader(ParsedBatch& out)
 {
+    out.trace.reset();
     RecordView header;
     header.kind = RecordKind::kHeader;
     header.raw = out.arena.store(headerLine_);
@@ -259,6 +234,8 @@ void BrokerSource::releaseTime(ParsedBatch& out)
 {
     const std::int64_t ms = std::min(newestMs_, heldBackAt(FeedChunk::kNoPartition));
     if (ms <= streamTimeMs_) return;
+    trace(std::array{FeedChunk::Entry{{}, FeedChunk::kNoPartition, 1, RejectReason::kBlankLine}},
+          out);
     cuts_.assign(1, {1, RejectReason::kBlankLine, true, rowsAreJson_});
     reader_.read(out.arena.store("\n"), cuts_, position_, out);
     out.records.streamTimes.set(out.records.size() - 1, streamTimeMs_ = ms);
@@ -281,12 +258,10 @@ void BrokerSource::follow(Entries entries, std::size_t firstRow, ParsedBatch& ou
         partition.place = entry.after;
         if (entry.rowBytes == 0) continue;
         const std::size_t row = next++;
-        BytesView& raw = records.raw[row];
-        if (rowsAreJson_ && isFault(records.reasons[row]) && raw.starts_with('{')) {
-            const Bytes named =
-                withOrigin(raw, partition.id.name() + "@" + std::to_string(entry.after.next - 1));
-            position_.byte += named.size() - raw.size();
-            raw = out.arena.store(named);
+        if (rowsAreJson_ && isFault(records.reasons[row])) {
+            position_.byte -= records.raw[row].size();
+            nameFaultyRow(out, row, partition.id, entry.after.next - 1);
+            position_.byte += records.raw[row].size();
         }
         const std::int64_t ms = records.streamTimes[row];
         if (ms == kNoTime) continue;
@@ -305,7 +280,7 @@ std::int64_t BrokerSource::heldBackAt(std::size_t reading) const
     std::int64_t ms = INT64_MAX;
     for (std::size_t i = 0; i < state_.partitions.size(); ++i) {
         const LogPartition& other = state_.partitions[i];
-        if (i != reading && (other.waits || other.place.next < other.end))
+        if (i != reading && (other.waits || other.active || other.place.next < other.end))
             ms = std::min(ms, latestMs_[i]);
     }
     return ms;
@@ -317,8 +292,7 @@ SourceSight BrokerSource::sight() const
     for (const LogPartition& one : state_.partitions) {
         const std::uint64_t next = one.place.next;
         const char* state = next < one.end ? "reading" : "at its end";
-        // Sequence numbers begin at 1.
-        const std::uint64_t first = one.id.number == PartitionId::kWhole ? 1 : 0;
+        const std::uint64_t first = firstOffset_;
         sight.parts.push_back({one.id.name(), std::max(next, first) - first,
                                std::max({next, one.end, first}) - first,
                                one.waits ? "waiting" : state});
@@ -329,24 +303,15 @@ SourceSight BrokerSource::sight() const
 }  // namespace
 
 Result<std::unique_ptr<Source>> openBrokerSource(const std::string& uri,
-                                                 const SourceRequest& request)
+                                                 const SourceRequest& request,
+                                                 const FeedMaker& simulated)
 {
-    FS_TRY(FeedOptions options, parseFeedOptions(uri));
-    // In front of the settings file, which other programs may share.
-    if (options.address.kind == BrokerKind::kKafka)
-        options.address.settings.emplace("isolation.level", "read_committed");
-    FS_TRY(options.address, withSettingsFile(options.address));
-    options.finishAtEnd = request.finishAtEnd;
-    FS_TRY(const Job job, jobOf(request.schema));
-    const std::size_t which = request.help.only.value_or(0);
-    options.timed = job.reachMs() > 0;
-    FS_TRY_STATUS(checkDialectOfMessages(request.schema, which));
-    FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
-    FS_TRY(std::unique_ptr<RecordFormat> format, makeFormat(request.schema, options.format, which));
-    FS_TRY(TimeCheck check, TimeCheck::of(request.schema, which));
+    FS_TRY(FeedSetup setup, FeedSetup::of(uri, request, simulated));
+    FS_TRY(std::unique_ptr<RecordFormat> format, setup.makeFormat(request));
+    FS_TRY(TimeCheck check, TimeCheck::of(request.schema, request.help.only.value_or(0)));
     check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));
     auto source = std::make_unique<BrokerSource>(request, std::move(format), check);
-    FS_TRY_STATUS(source->start(std::move(options), std::move(rows)));
+    FS_TRY_STATUS(source->start(std::move(setup)));
     return std::unique_ptr<Source>(std::move(source));
 }
 

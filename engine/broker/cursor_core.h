@@ -45,6 +45,7 @@ struct LogPartition {
     FeedPlace place = {};
     std::uint64_t end = 0;  // as far as is known; like the next, not in the cursor
     bool waits = false;     // it cannot be read just now
+    bool active = false;    // messages keep arriving, so `end` may be out of date
 };
 
 // Never empty. Leaves out what stands at 0, where a partition begins that a cursor does not name.

@@ -22,6 +22,7 @@ FeedWriter::FeedWriter(FeedOptions options, MessageRows rows, std::shared_ptr<Fe
 {
     if (!options_.registry.empty())
         decoder_.emplace(options_, rows_, [shared = queue_] { return shared->waitForClose(0ms); });
+    state_.replayable = options_.makesTraces();
     state_.partitions = std::move(stored);
     for (std::size_t i = 0; i < state_.partitions.size(); ++i)
         indexes_[state_.partitions[i].id] = i;
@@ -53,14 +54,22 @@ Result<std::size_t> FeedWriter::indexOf(const PartitionId& id)
     return indexes_[id] = index;
 }
 
-void FeedWriter::show(std::size_t index, std::uint64_t end, bool waits)
+void FeedWriter::show(std::size_t index, std::uint64_t end, bool waits, bool active)
 {
     LogPartition& partition = state_.partitions[index];
     // What lags or waits holds the stream time back.
-    const bool changes = end != partition.end || waits != partition.waits;
+    const bool changes =
+        end != partition.end || waits != partition.waits || active != partition.active;
     if (changes && (options_.timed || partition.end == 0)) nextState_ = {};
     partition.end = end;
     partition.waits = waits;
+    partition.active = active;
+}
+
+void FeedWriter::setRetained(bool retained)
+{
+    const bool replayable = retained && options_.makesTraces();
+    if (std::exchange(state_.replayable, replayable) != replayable) nextState_ = {};
 }
 
 Result<BrokerMessage> FeedWriter::decode(const BrokerMessage& message)
@@ -169,7 +178,8 @@ void FeedWriter::addBookmark()
 
 void FeedWriter::pushChunks()
 {
-    if (const auto now = FeedClock::now(); now >= nextState_) {
+    if (const auto now = FeedClock::now(); now >= nextState_ || options_.simulated) {
+        state_.noInput = state_.partitions.empty() && state_.waitingFor.empty();
         nextState_ = now + kStateEvery;
         queue_->publish(state_);
     }
@@ -181,7 +191,7 @@ void FeedWriter::pushChunks()
 
 void FeedWriter::flush()
 {
-    if (FeedClock::now() >= nextBookmark_) addBookmark();
+    if (FeedClock::now() >= nextBookmark_ || options_.simulated) addBookmark();
     pushChunks();
 }
 
@@ -194,18 +204,29 @@ void FeedWriter::finish(const Status& outcome)
     queue_->publish(state_);
 }
 
+void stepFeed(Feed& feed, FeedWriter& out, Nanos patience)
+{
+    feed.confirm(false);
+    if (out.isOver()) return;
+    Status status = feed.step(out.queue().waitForRoom(patience));
+    if (!out.failure().ok()) status = out.failure();
+    if (!status.ok() || (out.options().finishAtEnd && feed.isAtEnd()))
+        out.finish(status);
+    else
+        out.flush();
+}
+
 void runFeed(Feed& feed, FeedWriter& out)
 {
-    FeedQueue& queue = out.queue();
-    while (!queue.waitForClose(out.isOver() ? kFeedWait : 0ms)) {
-        feed.confirm(false);
-        if (out.isOver()) continue;
-        Status status = feed.step(queue.waitForRoom(kFeedWait));
-        if (!out.failure().ok()) status = out.failure();
-        if (!status.ok() || (out.options().finishAtEnd && feed.isAtEnd()))
-            out.finish(status);
-        else
-            out.flush();
+    // A partition gathers a trickle of messages instead of waking for each one.
+    constexpr Offset kTrickleRecords = 256;
+    for (Nanos pause{0}; !out.queue().waitForClose(pause);) {
+        const Offset before = out.records();
+        stepFeed(feed, out, kFeedWait);
+        const Offset taken = out.records() - before;
+        const bool gathers =
+            out.options().share.isPartitioned() && taken > 0 && taken < kTrickleRecords;
+        pause = out.isOver() ? kFeedWait : gathers ? 2ms : 0ms;
     }
     feed.confirm(true);
 }

@@ -17,6 +17,8 @@ using FeedClock = std::chrono::steady_clock;
 inline constexpr std::chrono::milliseconds kFeedWait = 20ms;
 // Between two tries at a broker that is in trouble.
 inline constexpr std::chrono::milliseconds kFeedRetry = 100ms;
+// Input with a shorter retention is not relied on for recovery.
+inline constexpr Nanos kReplayRetentionMin = 1h;
 
 class FeedWriter {
 public:
@@ -29,6 +31,12 @@ public:
     FeedQueue& queue() const { return *queue_; }
     // Others name them by their index in here.
     const std::vector<LogPartition>& partitions() const { return state_.partitions; }
+    // How long to wait for a message. A machine may run the feeds of many idle partitions.
+    std::chrono::milliseconds patience() const
+    {
+        return kFeedWait * (options_.share.isPartitioned() ? 5 : 1);
+    }
+    Offset records() const { return records_; }
     bool hasBegun() const { return begun_; }
     bool isOver() const { return state_.outcome.has_value(); }
 
@@ -36,7 +44,9 @@ public:
     Status begin(const std::map<PartitionId, LogBounds>& logs);
     // One that is new stands at 0. kUnsupported: there are too many.
     Result<std::size_t> indexOf(const PartitionId& id);
-    void show(std::size_t index, std::uint64_t end, bool waits);
+    void show(std::size_t index, std::uint64_t end, bool waits, bool active = false);
+    // Whether the broker keeps what was read; assumed until this is called.
+    void setRetained(bool retained);
     void waitFor(std::string trouble) { state_.waitingFor = std::move(trouble); }
 
     // Waits while the schema registry is unavailable. REQUIRES: it is the next one of the log.
@@ -101,6 +111,8 @@ public:
 Result<std::unique_ptr<Feed>> makeKafkaFeed(FeedWriter& out);
 Result<std::unique_ptr<Feed>> makeNatsFeed(FeedWriter& out);
 
+// Waits `patience` for room in the queue.
+void stepFeed(Feed& feed, FeedWriter& out, Nanos patience);
 // Returns when the queue is closed.
 void runFeed(Feed& feed, FeedWriter& out);
 

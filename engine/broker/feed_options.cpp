@@ -80,15 +80,17 @@ Status takeRegistry(const Option& option, FeedOptions& out)
 Status takeOption(const Option& option, FeedOptions& out)
 {
     const auto& [name, value] = option;
-    Names known = {"format",  "columns", "keep",     "start",
-                   "on-loss", "refresh", "settings", "registry"};
+    Names known = {"format",   "columns",  "keep",   "start",          "on-loss",    "refresh",
+                   "settings", "registry", "replay", "partitioned-by", "partitioner"};
     if (out.address.kind == BrokerKind::kKafka)
-        known.emplace_back("group");
+        known.insert(known.end(), {"group", "partitions"});
     else
         known.insert(known.end(), {"consumer", "subject"});
     if (std::find(known.begin(), known.end(), name) == known.end())
         return Error{Errc::kInvalid, "there is no parameter " + readable(name) + ": the source "
                                          + nameAdvice(name, known)};
+    if (name.starts_with("partition")) return {};  // see partitioningOf()
+    if (name == "replay") return choose(option, "false|true", out.replay);
     if (name == "format") return takeFormat(option, out);
     if (name == "registry") return takeRegistry(option, out);
     if (name == "start") return choose(option, "earliest|latest", out.startAtLatest);
@@ -109,7 +111,8 @@ Status takeTarget(FeedOptions& out)
     const std::string& target = out.address.target;
     if (out.address.kind == BrokerKind::kNats) {
         out.topics = {target};
-        if (isName(target, kNotInNatsNames)) return {};
+        FS_TRY(out.streams, NameRange::parse(target));
+        if (isName(out.streams.at(0), kNotInNatsNames)) return {};
         return invalid({"stream", target}, "the name of a stream, and subjects as ?subject=");
     }
     if (target.starts_with('^')) {
@@ -134,6 +137,10 @@ Result<FeedOptions> parseFeedOptions(const std::string& uri)
     FS_TRY_STATUS(takeTarget(out));
     for (const Option& option : out.address.options)
         FS_TRY_STATUS(takeOption(option, out));
+    FS_TRY(out.partitioning, partitioningOf(uri));
+    FS_TRY(out.subjects, NameRange::parse(out.subject));
+    if (out.streams.count > 0 && out.subjects.count > 0 && out.streams.count != out.subjects.count)
+        return invalid({"subject", out.subject}, "a range as long as that of the streams");
     if ((out.format == ValueFormat::kCsv) != out.columns.empty()) return out;
     return Error{Errc::kInvalid,
                  "the source has only one of format=csv and columns: messages have no header line: "
@@ -148,7 +155,11 @@ bool isSameFeed(const std::string& storedUri, const std::string& wantedUri)
     };
     const Result<FeedOptions> stored = parseFeedOptions(storedUri);
     const Result<FeedOptions> wanted = parseFeedOptions(wantedUri);
-    return stored.ok() && wanted.ok() && essence(*stored) == essence(*wanted);
+    if (!stored.ok() || !wanted.ok() || essence(*stored) != essence(*wanted)) return false;
+    // Another declaration would send a key to a partition that lacks its state.
+    const Partitioning& before = stored->partitioning;
+    return before.field.empty() || wanted->partitioning.field.empty()
+           || before == wanted->partitioning;
 }
 
 }  // namespace foreshard

@@ -41,6 +41,7 @@ struct FeedOptions {
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
     std::string registry;  // URL; if set, messages are converted to JSON before `format` applies
+    NameRange streams, subjects;  // of NATS
     Partitioning partitioning;
     bool replay = true;  // false: the partition log stores whole frames
 

@@ -18,12 +18,21 @@ void FeedQueue::push(FeedChunk chunk)
 {
     const std::lock_guard lock(mutex_);
     bytes_ += bytesOf(chunks_.emplace_back(std::move(chunk)));
+    arrived_.notify_one();
 }
 
 void FeedQueue::publish(FeedState state)
 {
     const std::lock_guard lock(mutex_);
     state_ = std::move(state);
+    arrived_.notify_one();
+}
+
+void FeedQueue::waitForChunk(Nanos patience)
+{
+    std::unique_lock lock(mutex_);
+    arrived_.wait_for(lock, patience,
+                      [this] { return !chunks_.empty() || (state_ && state_->outcome); });
 }
 
 bool FeedQueue::waitForRoom(Nanos patience)

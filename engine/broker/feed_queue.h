@@ -31,6 +31,8 @@ struct FeedState {
     std::vector<LogPartition> partitions;  // only ever grows, at its end
     std::string waitingFor;
     std::optional<Status> outcome;  // no chunk follows: the end, or why not
+    bool replayable = false;        // batches get traces
+    bool noInput = false;           // see Source::Batch
 };
 
 class FeedQueue {
@@ -51,12 +53,15 @@ public:
 
     // For the source. Only close() waits; false: the feed has not left in time.
     Taken take(bool withChunk);
+    // For a replay. Also returns at the outcome.
+    void waitForChunk(Nanos patience);
     void setDurable(const SourcePosition& position);
     bool close(Nanos patience);
 
 private:
     std::mutex mutex_;  // guards all
     std::condition_variable changed_;
+    std::condition_variable arrived_;
     std::deque<FeedChunk> chunks_;
     std::size_t bytes_ = 0;
     std::optional<FeedState> state_;

@@ -36,6 +36,29 @@ void noteTopicError(const rd_kafka_metadata_topic& topic, KafkaSurvey& out)
                    + (refused ? ": check its name and this user's permissions" : ": retrying")});
 }
 
+// With an unsuitable count, reading stops instead of rejecting most records as misplaced.
+bool checkPartitionCount(const rd_kafka_metadata_topic& topic, const FeedOptions& options,
+                         KafkaSurvey& out)
+{
+    const Partitioning& declared = options.partitioning;
+    const std::uint32_t partitions = options.share.count;
+    Partitioning actual = declared;
+    actual.inputs = static_cast<std::uint32_t>(topic.partition_cnt);
+    if (partitions == 0 || declared.field.empty() || areCoPartitioned(declared, actual, partitions))
+        return true;
+    const std::string count = std::to_string(actual.inputs);
+    const bool mayGrow = declared.modulus(partitions) == partitions;
+    out.listIsWhole = false;
+    note(out,
+         {Errc::kUnavailable,
+          "topic " + PartitionId{topic.topic}.name() + " cannot be read: it has " + count
+              + " partitions, but partitioned-by needs " + (mayGrow ? "a multiple of " : "")
+              + std::to_string(declared.modulus(partitions))
+              + (mayGrow ? ": add partitions, or" : ":")
+              + " create a new cluster with partitions=" + count + " or without partitioned-by"});
+    return false;
+}
+
 // Asks for the offset that `which` stands for.
 KafkaPartitions listOf(const std::vector<PartitionId>& ids, std::int64_t which)
 {
@@ -67,6 +90,7 @@ Result<std::unique_ptr<KafkaAdmin>> KafkaAdmin::open(const FeedOptions& options,
                          {{"enable.auto.commit", "false"}}};
     FS_TRY(admin->client_, KafkaClient::open(address, role));
     rd_kafka_t* client = admin->client_->get();
+    admin->retention_.emplace(client);
     admin->answers_.reset(rd_kafka_queue_new(client));
     for (const std::string& name : options.topics) {
         if (admin->topics_.emplace_back(rd_kafka_topic_new(client, name.c_str(), nullptr)))
@@ -82,7 +106,7 @@ KafkaSurvey KafkaAdmin::survey()
 {
     KafkaSurvey out;
     ByLeader leaders;
-    if (topics_.empty() && list(nullptr, leaders, out) && leaders.empty())
+    if (topics_.empty() && list(nullptr, leaders, out) && !out.hasTopics)
         note(out,
              {Errc::kNotFound,
               "there is nothing to read: no topic matches the pattern: check it, or create one"});
@@ -123,7 +147,12 @@ bool KafkaAdmin::list(rd_kafka_topic_t* topic, ByLeader& leaders, KafkaSurvey& o
             noteTopicError(one, out);
             continue;
         }
+        out.hasTopics = true;
+        if (!checkPartitionCount(one, options_, out)) continue;
         for (const auto& partition : spanOf(one.partitions, one.partition_cnt)) {
+            if (!options_.reads({one.topic, partition.id},
+                                static_cast<std::uint32_t>(partition.id)))
+                continue;
             out.listed.insert({one.topic, partition.id});
             leaders[partition.leader].push_back({one.topic, partition.id});
         }

@@ -1,9 +1,9 @@
 #pragma once
 // KafkaAdmin does all of a Kafka source but fetching: it finds partitions and their bounds, and
 // commits the group's offsets. It has a client of its own, so that no answer waits behind messages.
-// It is no member of the group: one edge reads all partitions. On the feed's thread.
+// It is no member of the group: its partitions are fixed by its share. On the feed's thread.
 #include "engine/broker/feed.h"
-#include "engine/broker/kafka_client.h"
+#include "engine/broker/kafka_retention.h"
 
 #include <map>
 #include <memory>
@@ -21,6 +21,7 @@ inline constexpr int kKafkaPatienceMs = 2000;
 struct KafkaSurvey {
     std::set<PartitionId> listed;
     bool listIsWhole = true;
+    bool hasTopics = false;                   // even if the share has none of their partitions
     std::map<PartitionId, LogBounds> bounds;  // of those whose leader has answered
     // The first. kNotFound: no such topic; kInvalid: not allowed; kUnavailable.
     std::optional<Error> trouble;
@@ -44,6 +45,7 @@ public:
     KafkaSurvey survey();
     // Where each ends now; nothing: its leader, or another one, does not say.
     std::vector<std::optional<std::uint64_t>> askEnds(const std::vector<PartitionId>& ids);
+    bool keepsMessages(const KafkaSurvey& found) { return retention_->keepsMessages(found.listed); }
     // As Feed::confirm().
     void commit(const Bytes& cursor, bool last);
     // Why the last commit has failed; empty: it has not.
@@ -65,6 +67,7 @@ private:
     std::unique_ptr<KafkaClient> client_;
     std::vector<KafkaTopic> topics_;
     KafkaQueue answers_;
+    std::optional<KafkaRetention> retention_;
     std::optional<Error> cause_;  // of the silence; the library says it only once
     Bytes committed_;             // or on its way
     int commitsOpen_ = 0;

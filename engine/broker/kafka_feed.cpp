@@ -1,4 +1,4 @@
-// Reads all partitions of some Kafka topics, each from the offset in the cursor. After any trouble
+// Reads its share of some Kafka topics, each from the offset in the cursor. After any trouble
 // a partition begins as at a start: its bounds are asked for, and its last message is compared.
 #include "engine/broker/feed.h"
 #include "engine/broker/kafka_admin.h"
@@ -151,6 +151,7 @@ Status KafkaFeed::survey()
     }
     // Nothing is read before all is known: a backlog that is not would not hold the time back.
     if (!surveyed_ && !found.isWhole()) return {};
+    if (options.makesTraces()) out_.setRetained(admin_->keepsMessages(found));
     if (!out_.hasBegun()) FS_TRY_STATUS(out_.begin(found.bounds));
     if (!std::exchange(surveyed_, true) || !options.finishAtEnd) {
         for (const PartitionId& id : found.listed)
@@ -176,7 +177,8 @@ Status KafkaFeed::resume(std::size_t index, const LogBounds& bounds)
     const bool finishes = out_.options().finishAtEnd;
     reading.bounds = bounds;
     if (reading.isOn() || (finishes && reading.phase == Phase::kDone)) return {};
-    if (finishes) reading.stopAt = std::min(reading.stopAt.value_or(bounds.end), bounds.end);
+    const std::uint64_t end = out_.options().stopOf(out_.partitions()[index].id, bounds.end);
+    if (finishes) reading.stopAt = std::min(reading.stopAt.value_or(end), end);
     const FeedPlace& place = out_.partitions()[index].place;
     // A recreated partition restarts at 0, where retention can cause a second loss.
     while (const auto loss = findLoss(place, bounds))
@@ -253,7 +255,7 @@ void KafkaFeed::fetch()
         static_cast<KafkaFeed*>(self)->take(*message);
     };
     const int count = rd_kafka_consume_callback_queue(
-        fetched_.get(), static_cast<int>(kFeedWait.count()), onMessage, this);
+        fetched_.get(), static_cast<int>(out_.patience().count()), onMessage, this);
     if (std::cmp_greater(count, kManyMessages) || bytesFetched_ > kManyBytes) wakeFetchers();
     const FeedOptions& options = out_.options();
     if (count > 0 && options.timed && !options.finishAtEnd && readings_.size() > 1) renewEnds();

@@ -14,6 +14,7 @@ namespace {
 constexpr std::int64_t kBatchMessages = 8192;
 constexpr std::int64_t kBatchBytes = 8 << 20;  // beside the largest message
 constexpr Nanos kRequestLife = 1s;
+constexpr Nanos kSilenceMax = 250ms;
 constexpr Nanos kIdleLife = 30s;  // of a consumer that is not durable
 constexpr Nanos kAckWait = 1h;    // nothing relies on a second delivery
 
@@ -32,7 +33,7 @@ bool readReply(std::string_view reply, NatsDelivery& out)
         return std::from_chars(token.data(), token.data() + token.size(), number).ec == std::errc{};
     };
     return (count == 9 || count == 11) && read(4, out.sequence) && read(3, out.number)
-           && read(2, out.timeNanos);
+           && read(2, out.timeNanos) && read(1, out.pending);
 }
 
 std::string_view textOf(const char* text) { return text == nullptr ? "" : text; }
@@ -96,12 +97,12 @@ Result<JetStreamConsumerInfo> NatsConsumer::findOrCreate() const
         config.AckWait = kAckWait.count();
         config.MaxAckPending = 32 * kBatchMessages;
         status = js_GetConsumerInfo(Into(info), context, wanted_.stream.c_str(), config.Durable,
-                                    nullptr, nullptr);
+                                    wanted_.patience, nullptr);
     }
     jsErrCode code{};
     if (status == NATS_NOT_FOUND)
-        status =
-            js_AddConsumer(Into(info), context, wanted_.stream.c_str(), &config, nullptr, &code);
+        status = js_AddConsumer(Into(info), context, wanted_.stream.c_str(), &config,
+                                wanted_.patience, &code);
     if (status == NATS_OK) return info;
     if (code != JSConsumerFilterNotSubsetErr) return trouble(natsReason(status));
     return subjectNotInStream(wanted_.subject, wanted_.stream);
@@ -135,24 +136,40 @@ Status NatsConsumer::adopt(const jsConsumerInfo& info)
     return {};
 }
 
-Result<std::vector<NatsDelivery>> NatsConsumer::pull()
+Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
 {
     std::vector<NatsDelivery> out;
     FS_TRY_STATUS(request());
     if (natsConnection_IsClosed(client_.connection.get())) return trouble("the connection is lost");
-    for (NatsMessage& message : inbox_.take(kFeedWait))
+    for (NatsMessage& message : inbox_.take(patience))
         FS_TRY_STATUS(take(std::move(message), out));
     const auto now = FeedClock::now();
     if (out.empty()) {
         if (awaited_ > 0 && sent_ > received_ && now > sentDue_)
             return trouble("a delivery has not arrived");
+        if (awaited_ > 0 && now > answerDue_) FS_TRY_STATUS(checkSilence());
         return out;
     }
+    answerDue_ = now + kRequestLife + kSilenceMax;
     requestOver_ = sentDue_ = now + kRequestLife + kNatsPatience;
     if (!wanted_.durable.empty())
         receipts_.push_back({out.back().sequence, natsMsg_GetReply(out.back().message.get())});
     FS_TRY_STATUS(request());
     return out;
+}
+
+// The server reports when a request expires. If it has not, the consumer's server may have failed.
+Status NatsConsumer::checkSilence()
+{
+    jsOptions brief;
+    jsOptions_Init(&brief);
+    brief.Wait = 2 * kSilenceMax / 1ms;
+    JetStreamConsumerInfo info;
+    const natsStatus status =
+        js_GetConsumerInfo(Into(info), client_.jetStream.get(), wanted_.stream.c_str(),
+                           name_.c_str(), &brief, nullptr);
+    answerDue_ = FeedClock::now() + kRequestLife;
+    return status == NATS_OK || !inbox_.isEmpty() ? Status{} : trouble(natsReason(status));
 }
 
 // One at a time, which bounds what waits in the inbox.
@@ -161,6 +178,7 @@ Status NatsConsumer::request()
     if (awaited_ > 0 && (!inbox_.isEmpty() || FeedClock::now() < requestOver_)) return {};
     natsConnection* connection = client_.connection.get();
     awaited_ = batch_;
+    answerDue_ = FeedClock::now() + kRequestLife + kSilenceMax;
     requestOver_ = FeedClock::now() + kRequestLife + kNatsPatience;
     const std::string subject = "$JS.API.CONSUMER.MSG.NEXT." + wanted_.stream + "." + name_;
     const std::string body =

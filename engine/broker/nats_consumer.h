@@ -18,6 +18,7 @@ struct NatsDelivery {
     std::uint64_t sequence = 0;  // in the stream
     std::uint64_t number = 0;    // of the consumer's deliveries
     std::int64_t timeNanos = 0;
+    std::uint64_t pending = 0;  // messages that the consumer had left
 };
 
 Error subjectNotInStream(const std::string& subject, const std::string& stream);
@@ -29,14 +30,15 @@ public:
         std::string subject;     // empty: all
         std::string durable;     // empty: one without acknowledgements, which ends with this object
         std::uint64_t from = 1;  // unless the durable one is there already
+        jsOptions* patience = nullptr;  // for open(); null: kNatsPatience
     };
     static Result<std::unique_ptr<NatsConsumer>> open(const NatsClient& client, Wanted wanted);
     ~NatsConsumer();
 
     // What lies in front of this sequence was delivered before it was opened.
     std::uint64_t firstNew() const { return firstNew_; }
-    // What has arrived; waits kFeedWait for the first.
-    Result<std::vector<NatsDelivery>> pull();
+    // What has arrived; waits for the first.
+    Result<std::vector<NatsDelivery>> pull(Nanos patience);
     // Asks the server. When all that it has was pulled: the sequence that it looks at next.
     // From nats-server 2.11 on, that is the one after its last delivery.
     Result<std::optional<std::uint64_t>> askIfDrained();
@@ -53,6 +55,7 @@ private:
     Result<JetStreamConsumerInfo> findOrCreate() const;
     Status adopt(const jsConsumerInfo& info);
     Status request();
+    Status checkSilence();
     Status take(NatsMessage message, std::vector<NatsDelivery>& out);
     Error trouble(const std::string& why) const;
 
@@ -67,6 +70,7 @@ private:
     std::int64_t batch_ = 0;
     std::int64_t awaited_ = 0;  // of the open request
     FeedClock::time_point requestOver_;
+    FeedClock::time_point answerDue_;
     std::deque<Receipt> receipts_;
 };
 

@@ -27,15 +27,16 @@ Status BatchCore::assign(const RouteTable& routes)
     const auto sameSlots = [](const ShardAssignment& shard, const auto& known) {
         return shard.shard == known.first && shard.slots == known.second;
     };
-    if (slotsOf_.empty() || routes.routing != mode_
-        || !std::ranges::equal(routes.shards, slotsOf_, sameSlots)) {
+    if (!routing_.slots || routes.routing != mode_
+        || !std::ranges::equal(routes.shards, *routing_.slots, sameSlots)) {
         auto sharder = std::make_shared<Sharder>();
         FS_TRY_STATUS(sharder->assign(routes.shards, routes.routing));
         routing_.sharder = std::move(sharder);
         mode_ = routes.routing;
-        slotsOf_.clear();
+        const auto slots = std::make_shared<ShardSlots>();
         for (const ShardAssignment& owner : routes.shards)
-            slotsOf_.emplace_back(owner.shard, owner.slots);
+            slots->emplace_back(owner.shard, owner.slots);
+        routing_.slots = slots;
     }
     for (const ShardAssignment& owner : routes.shards) {
         Shard& shard = shardOf(owner.shard);

@@ -77,9 +77,7 @@ private:
     void count(const std::vector<SlotSample>& samples);
 
     Routing routing_;
-    // What routing_.sharder was made of.
-    RoutingMode mode_ = RoutingMode::kKeyed;
-    std::vector<std::pair<ShardId, std::vector<SlotRange>>> slotsOf_;
+    RoutingMode mode_ = RoutingMode::kKeyed;  // of routing_.sharder
     std::map<ShardId, Shard> shards_;
     std::vector<Shard*> byId_;  // of shards_, by number: for every frame and sample
     SlotLoads slots_;

@@ -14,6 +14,9 @@
 namespace foreshard {
 
 class StageCutter;
+struct BlockRecipe;
+
+using ShardSlots = std::vector<std::pair<ShardId, std::vector<SlotRange>>>;
 
 // The edge's tables at one moment.
 struct Routing {
@@ -26,6 +29,7 @@ struct Routing {
     // Of a pipeline: what cuts its blocks, and the arrival time of their rows.
     const StageCutter* stages = nullptr;
     std::int64_t arrivalMs = 0;
+    std::shared_ptr<const ShardSlots> slots = {};  // that the sharder was made of
 };
 
 // The data records of one frame.

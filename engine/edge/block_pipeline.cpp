@@ -1,6 +1,7 @@
 #include "engine/edge/block_pipeline.h"
 
 #include "engine/base/crash_point.h"
+#include "engine/edge/block_recipe.h"
 #include "engine/edge/stages/stage_cutter.h"
 
 #include <algorithm>
@@ -23,6 +24,7 @@ BlockPipeline::~BlockPipeline() { workers_->cancel(); }
 Status BlockPipeline::open(BoxStore& boxes, PushQueue* pushed)
 {
     FS_TRY_STATUS(reader_.open(boxes, pushed, [this] { return strand_.wallNow(); }));
+    FS_TRY(placement_, PlacementCheck::of(options_.schema, options_.partition));
     FS_TRY(TimeCheck check, TimeCheck::of(options_.schema));
     check.setLatest(boxes.sourcePosition().latestMs);
     times_ = BlockTimeCheck(check, options_.finishAtEnd && reader_.replayable());
@@ -77,8 +79,10 @@ void BlockPipeline::cut(const std::shared_ptr<Block>& block, const Routing& rout
 {
     ParsedBatch& parsed = block->batch.parsed;
     parsed.readFields();
+    placement_.check(parsed);
     block->cut = routing.stages != nullptr ? routing.stages->cutSource(parsed, routing)
                                            : cutBlock(parsed.records, routing);
+    block->recipe = BlockRecipe::take(parsed, block->cut, routing);
     strand_.post(lifetime_.guard([this, done = block.get()] { onCut(done); }));
 }
 

@@ -3,6 +3,7 @@
 // order. One worker at a time reads a block from the source; that worker then parses and cuts the
 // block while the next one reads. Lives on the edge's strand.
 #include "engine/edge/block_time_check.h"
+#include "engine/edge/placement_check.h"
 #include "engine/edge/source_reader.h"
 #include "engine/env/workers.h"
 
@@ -21,6 +22,7 @@ public:
         Source::Batch batch;
         Status status;
         CutBlock cut = {};
+        std::shared_ptr<const BlockRecipe> recipe = {};
     };
     // What is known of a read before its block is cut.
     struct ReadNews {
@@ -98,6 +100,7 @@ private:
     const EdgeOptions& options_;
     Heard heard_;
     BlockTimeCheck times_;
+    PlacementCheck placement_;
     Lifetime lifetime_;
     SourceReader reader_;
     std::unique_ptr<Workers> workers_;

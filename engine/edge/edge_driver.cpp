@@ -60,7 +60,10 @@ Status EdgeDriver::start()
                       [this](std::uint64_t byte) {
                           if (intake_) intake_->durable(byte);
                       },
-                      [this] { sayDrained(); }});
+                      [this] { sayDrained(); },
+                      [this](std::shared_ptr<const BlockRecipe> recipe) {
+                          if (replica_) replica_->attach(std::move(recipe));
+                      }});
     for (const ShardId shard : started.shards)
         ingest_->batches().know(shard);
     FS_TRY_STATUS(openIntake());

@@ -22,6 +22,9 @@ constexpr Nanos kSpaceAgain = 200ms;
 constexpr Nanos kGather = 1ms;
 constexpr Nanos kGatherForStages = 4ms;  // each stage adds a batch of its own
 constexpr Nanos kGatherForMany = 20ms;
+// In a partition, each batch also costs an append to the broker, and a machine has many idle edges.
+constexpr Nanos kGatherInPartition = 5ms;
+constexpr Nanos kIdleInPartitionMax = 50ms;
 constexpr std::size_t kManyShards = 256;
 constexpr std::size_t kFewRecords = 512;
 constexpr std::uint64_t kFullBytes = 1U << 20U;  // a batch of this size needs no more gathering
@@ -46,6 +49,13 @@ std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
     constexpr std::uint64_t kFrameOverheadBytes = 256;
     const std::uint64_t shards = std::min(routing.sharder->highestShard().value, kSlotCount) + 1;
     return options.batchBytes + shards * kFrameOverheadBytes;
+}
+
+// A partition polls less often the longer its source has been quiet.
+Nanos pollPause(Nanos usual, Nanos quiet, const EdgeOptions& options)
+{
+    if (!options.partition.isPartitioned()) return usual;
+    return std::clamp(quiet / 8, std::max(usual, kGatherInPartition), kIdleInPartitionMax);
 }
 
 void acknowledge(BlockPipeline& pipeline, const SourcePosition& after)
@@ -111,9 +121,10 @@ Status Ingest::assign(const RouteTable& routes)
         time_.assign(routes);
     routed_ = true;
     spaceAsked_ = {};  // the last answer may be old
-    reading_.gather = routes.shards.size() >= kManyShards ? kGatherForMany
-                      : stages_                           ? kGatherForStages
-                                                          : kGather;
+    reading_.gather = routes.shards.size() >= kManyShards  ? kGatherForMany
+                      : options_.partition.isPartitioned() ? kGatherInPartition
+                      : stages_                            ? kGatherForStages
+                                                           : kGather;
     if (!readScheduled_) readSoon(Nanos{0});
     return {};
 }
@@ -205,11 +216,14 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
     if (news.records > 0) reading_.keepsUp = !full;
-    const Nanos idle = news.hasBacklog ? kBacklogAgain : kIdle;
-    const Nanos pause = reading_.holds                        ? kSpaceAgain
-                        : news.records == 0                   ? idle
-                        : !full && news.records < kFewRecords ? reading_.gather
-                                                              : Nanos{0};
+    if (news.records > 0 || news.hasBacklog) reading_.activeAt = env_.strand.now();
+    const Nanos quiet = env_.strand.now() - reading_.activeAt;
+    const Nanos idle = news.hasBacklog ? kBacklogAgain : pollPause(kIdle, quiet, options_);
+    const bool few = news.records < kFewRecords || options_.partition.isPartitioned();
+    const Nanos pause = reading_.holds      ? kSpaceAgain
+                        : news.records == 0 ? idle
+                        : !full && few      ? reading_.gather
+                                            : Nanos{0};
     if (!readScheduled_ && !news.last) readSoon(pause);
     appendBlocks();
 }
@@ -281,6 +295,7 @@ Status Ingest::append(BlockPipeline::Block& block)
         stages_->sourceRetry().succeeded();
         stages_->noteBlock(block.cut);
     }
+    if (block.recipe && heard_.recipe) heard_.recipe(std::move(block.recipe));
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
     reading_.offer.noteBlock(batch.parsed.records, cut.dataRecords);
     if (options_.mayWriteColumns && !options_.mayWriteColumns()) rewriteAsRows(cut.frames);
@@ -297,7 +312,8 @@ bool Ingest::finished() const
 
 void Ingest::bringTime()
 {
-    env_.strand.postAfter(kTimeEvery, lifetime_.guard([this] { bringTime(); }));
+    const Nanos pause = pollPause(kTimeEvery, env_.strand.now() - reading_.activeAt, options_);
+    env_.strand.postAfter(pause, lifetime_.guard([this] { bringTime(); }));
     if (!routed_ || halted_ || batchesInFlight() >= kBatchesInFlightMax) return;
     const Instant now = env_.strand.now();
     const std::int64_t quietMs = pipeline_.blocks() == 0 ? reading_.quiet.quietMs() : 0;

@@ -36,6 +36,8 @@ public:
         // With EdgeOptions::acknowledgesEarly(), before `durable`: the disk has it up to this byte.
         std::function<void(std::uint64_t)> onDisk = {};
         std::function<void()> finished = {};  // finished() may have become true
+        // The next batch begins with the frames of this recipe.
+        std::function<void(std::shared_ptr<const BlockRecipe>)> recipe = {};
     };
 
     // All of them outlive it.
@@ -105,6 +107,7 @@ private:
         std::uint64_t lastBatch = 0;       // the newest with a block
         std::optional<Instant> blockedAt;  // by backpressure
         Nanos blocked{0};
+        Instant activeAt;  // of the last read that found input
         QuietTimer quiet;
         OfferCounter offer;
     };

@@ -52,7 +52,8 @@ ReplicaLink::~ReplicaLink() { options_.replica->end(); }
 void ReplicaLink::begin(bool pushed)
 {
     boxes_.copyTo([this](std::uint64_t batch, std::vector<SealedFrame> frames) {
-        options_.replica->publish({batch, std::move(frames), std::exchange(saved_, {})});
+        options_.replica->publish(
+            {batch, std::move(frames), std::exchange(saved_, {}), std::exchange(recipe_, {})});
     });
     const auto onStrand = lifetime_.guard([this](const Result<std::uint64_t>& copied) {
         if (!copied.ok()) return fail_(copied.error().during("replicate the buffer boxes"));

@@ -26,6 +26,8 @@ public:
     Env& sourceEnv() { return sourceEnv_; }
     // Before the first batch is appended.
     void begin(bool pushed);
+    // To the next batch.
+    void attach(std::shared_ptr<const BlockRecipe> recipe) { recipe_ = std::move(recipe); }
     void passRetentionOn();
     // Adds what there is to say of the copy.
     void describe(SourceSnapshot& source) const;
@@ -35,6 +37,7 @@ private:
     BoxStore& boxes_;
     std::function<void(const Error&)> fail_;
     std::vector<SourceAid> saved_;  // since the newest batch
+    std::shared_ptr<const BlockRecipe> recipe_;
     std::unique_ptr<Disk> sourceDisk_;
     Env sourceEnv_;
     Lifetime lifetime_;

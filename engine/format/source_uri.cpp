@@ -1,5 +1,6 @@
 #include "engine/format/source_uri.h"
 
+#include <charconv>
 #include <optional>
 #include <string_view>
 
@@ -125,6 +126,23 @@ Result<SourceUri> parseSynth(const std::string& uri, std::string_view rest)
 }
 
 }  // namespace
+
+std::string percentDecoded(std::string_view text)
+{
+    std::string out;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        auto byte = static_cast<unsigned char>(text[i]);
+        if (byte == '%' && i + 2 < text.size()) {
+            const char* digits = &text[i + 1];
+            if (std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2)
+                i += 2;
+            else
+                byte = '%';
+        }
+        out.push_back(static_cast<char>(byte));
+    }
+    return out;
+}
 
 Result<SourceUri> parseSourceUri(const std::string& uri)
 {

@@ -36,4 +36,7 @@ struct SourceUri {
 // kInvalid: not understood (names what is); kUnsupported: a transport this program does not read.
 Result<SourceUri> parseSourceUri(const std::string& uri);
 
+// Replaces each %XX by its byte.
+std::string percentDecoded(std::string_view text);
+
 }  // namespace foreshard

@@ -14,6 +14,8 @@ fs_add_module(engine_source
         push_queue.cpp
         pushed_source.cpp
         row_origins.cpp
+        shares/partitioning.cpp
+        shares/share.cpp
         shop_script.cpp
         shop_stream.cpp
         source.cpp
@@ -28,4 +30,4 @@ fs_add_module(engine_source
         time_merge.cpp
         warped_source.cpp
     DEPENDS fs_engine_env fs_engine_format
-    PRIVATE_DEPENDS PkgConfig::XXHASH)
+    PRIVATE_DEPENDS PkgConfig::XXHASH PkgConfig::ZLIB)

@@ -12,6 +12,7 @@ Result<FileCensus::Outcome> FileCensus::take(const Rules& rules, FileTree& tree,
                                              FileLedger& ledger)
 {
     FileCensus census(rules, shelf, ledger);
+    if (rules.share) rules.share->beginCensus();
     FS_TRY_STATUS(census.list(tree));
     // One listing may miss a file that is just being renamed.
     if (!census.isAsKnown()) FS_TRY_STATUS(census.list(tree));
@@ -34,6 +35,7 @@ Status FileCensus::list(FileTree& tree)
         one.wanted =
             one.matches || (rules_.follow && rules_.pattern.matches(unrotatedPath(one.file.path)));
         wanted += one.wanted ? 1 : 0;
+        if (rules_.share && rules_.share->isKnownAsForeign(one.file)) one.wanted = false;
         // Of several names for one file, the best fitting.
         Listed& known = found.try_emplace(one.file.id, one).first->second;
         if (std::tie(one.matches, one.wanted, known.file.path)
@@ -208,12 +210,14 @@ Result<bool> FileCensus::examine(Listed& one)
 {
     FS_TRY(Bytes text, shelf_.peek(one.file));
     one.head = shelf_.headOf(text);
+    if (rules_.share && !rules_.share->owns(one.file, one.head)) return false;
     const auto controls =
         std::count_if(text.begin(), text.end(), [](char c) { return c > 1 && c < 9; });
     one.binary = controls > std::ssize(text) / 64 && !isUtf8(text);
     FS_TRY(const bool copy, isCopy(one, text));
     // Without a row, a copy that is being made cannot be told from another file.
-    const bool unknown = !rules_.finishAtEnd && !one.head.hasRow() && one.rotated();
+    const bool unknown =
+        !rules_.finishAtEnd && !one.head.hasRow() && (one.rotated() || rules_.share);
     if (text.empty() || copy || unknown) {
         const bool duplicate = copy && !text.empty();
         outcome_.leftOut.push_back({one.file,

@@ -8,6 +8,7 @@
 // for being cut: whenever the cut comes, one of the two sees it.
 #include "engine/source/file_names.h"
 #include "engine/source/file_reader.h"
+#include "engine/source/shares/file_share.h"
 
 #include <optional>
 
@@ -22,6 +23,7 @@ public:
         bool follow = false;
         bool finishAtEnd = false;
         bool first = false;  // of a stream: what was rotated before is history
+        std::shared_ptr<FileShare> share = {};  // null: all files are read
     };
     struct LeftOut {
         FileFacts file;

@@ -7,6 +7,7 @@
 #include "engine/source/file_census.h"
 #include "engine/source/file_merge.h"
 #include "engine/source/joined_files.h"
+#include "engine/source/shares/share.h"
 
 #include <algorithm>
 #include <cstring>
@@ -119,6 +120,7 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
     FS_TRY(batch.parsed,
            merge_ ? readMerged(bytesMax, recordsMax, now) : readInTurn(bytesMax, recordsMax, now));
     batch.timesChecked = merge_.has_value();
+    batch.noInput = rules_.share && ledger_.marks().empty() && !mustLook_;
     batch.hasBacklog = merge_ && !merge_->isDrained();
     batch.parsed.records.renumber(position_.nextOffset);
     position_.nextOffset += batch.parsed.records.size();
@@ -188,7 +190,8 @@ Status FileSetSource::look(Instant now)
     if (rules_.first && rules_.follow && outcome.settled && outcome.folderThere
         && position_.byte == 0)
         FS_TRY_STATUS(ledger_.saveBeginning());
-    if (position_.nextOffset == 0 && !outcome.changed.empty())
+    // A column may exist only in the files of other partitions.
+    if (position_.nextOffset == 0 && !outcome.changed.empty() && !rules_.share)
         FS_TRY_STATUS(shelf_.checkColumns(ledger_));
     lookedAt_ = now;
     hinted_ = false;
@@ -412,6 +415,8 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
     }
     FileCensus::Rules rules{FilePattern::of(*doors.files, uri.path), doors.follow,
                             request.finishAtEnd};
+    if (doors.partition.count > 1 && isDivisible(request.schema.source, doors.files.get()))
+        rules.share = std::make_shared<FileShare>(doors.partition);
     rules.first = at.cursor.empty() && (at.byte > 0 || !ledger.loadBeginning());
     FS_TRY(const TimeCheck check, TimeCheck::of(request.schema, source));
     return {std::make_unique<FileSetSource>(request, std::move(rules), std::move(shelf),

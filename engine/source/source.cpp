@@ -5,6 +5,7 @@
 #include "engine/source/interleaved_source.h"
 #include "engine/source/merged_source.h"
 #include "engine/source/pushed_source.h"
+#include "engine/source/shares/share.h"
 #include "engine/source/synth.h"
 #include "engine/source/text_source.h"
 
@@ -65,6 +66,7 @@ Result<std::unique_ptr<Source>> openSource(const StreamSchema& schema, Disk& dis
                      "number, or 0 for no limit"};
     const SourceRequest request{schema, resumeAt, ratePerSecond, finishAtEnd, help};
     if (help.doors != nullptr && help.doors->openInstead) return help.doors->openInstead(request);
+    if (auto empty = openEmptyShare(request)) return empty;
     if (!schema.sources.empty() && !help.only)
         return needsInterleaving(request)
                    ? openInterleaved(request, disk)

@@ -51,7 +51,7 @@ Status SourceLane::loadPrefix()
 bool SourceLane::holdsTime(Instant now) const
 {
     const bool idle = idleMs_ > 0 && (now - quietSince_.value_or(now)) / 1ms >= idleMs_;
-    return timed_ && !ended_ && !idle;
+    return timed_ && !ended_ && !idle && !noInput_;
 }
 
 Result<ParsedBatch> SourceLane::read(std::size_t bytesMax, Instant now, WallMillis wallMs,
@@ -66,6 +66,7 @@ Result<ParsedBatch> SourceLane::read(std::size_t bytesMax, Instant now, WallMill
     const std::size_t rows = parsed.records.size();
     if (batch->sight) sight_ = std::move(*batch->sight);
     ended_ = batch->end;
+    noInput_ = batch->noInput;
     backlog_ = batch->hasBacklog || batch->after.byte > at_.position.byte + bytesMax / 2;
     quietSince_ = rows == 0 && !backlog_ ? std::optional(quietSince_.value_or(now)) : std::nullopt;
     if (rows == 0) return std::move(parsed);

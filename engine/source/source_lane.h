@@ -29,6 +29,7 @@ public:
     const SourceSight& sight() const { return sight_; }
     bool hasEnded() const { return ended_; }
     bool hasBacklog() const { return backlog_; }
+    bool hasNoInput() const { return noInput_; }
     bool isTimed() const { return timed_; }
     std::int64_t timeMs() const { return at_.position.streamTimeMs; }
     bool holdsTime(Instant now) const;
@@ -55,6 +56,7 @@ private:
     bool timed_ = false;
     bool ended_ = false;
     bool backlog_ = false;
+    bool noInput_ = false;
 };
 
 }  // namespace foreshard

@@ -73,7 +73,7 @@ std::size_t TimeCheck::check(ParsedBatch& batch, std::size_t first, std::size_t 
             const std::optional<bool> outlier = isOutlier(batch.records, row, end, outlook);
             if (!outlier) return row;
             if (*outlier) {
-                setAside(batch, row);
+                decide(batch, row, kNoTime);
                 continue;
             }
         }
@@ -106,15 +106,25 @@ void TimeCheck::placeRepeated(ParsedBatch& batch, std::size_t row)
     batch.hasRepeatedHour = true;
     RecordColumns& records = batch.records;
     if (latestMs_ - records.eventTimes[row] < clockStepMs_) return;
-    const std::int64_t secondMs = records.eventTimes[row] + repeated.mapped();
-    records.eventTimes.set(row, secondMs);
-    records.streamTimes.set(row, secondMs);
+    decide(batch, row, records.eventTimes[row] + repeated.mapped());
+}
+
+void TimeCheck::decide(ParsedBatch& batch, std::size_t row, std::int64_t ms)
+{
+    const TimeDecision decision{static_cast<std::uint32_t>(row), ms};
+    apply(decision, batch);
+    if (batch.trace) batch.trace->decisions.push_back(decision);
     ++changes_;
 }
 
-// A filtered row only loses its time.
-void TimeCheck::setAside(ParsedBatch& batch, std::size_t row)
+void TimeCheck::apply(TimeDecision decision, ParsedBatch& batch)
 {
+    const auto [row, ms] = decision;
+    if (ms != kNoTime) {
+        batch.records.eventTimes.set(row, ms);
+        return batch.records.streamTimes.set(row, ms);
+    }
+    // A filtered row only loses its time.
     const bool isData = batch.records.isData(row);
     RecordView record;
     record.raw = batch.records.raw[row];
@@ -122,7 +132,6 @@ void TimeCheck::setAside(ParsedBatch& batch, std::size_t row)
     if (isData) countRejected(record, true, batch);
     record.source = batch.records.sources[row];
     batch.records.setParsed(row, record);
-    ++changes_;
 }
 
 }  // namespace foreshard

@@ -4,6 +4,7 @@
 // daylight-saving hour. docs/reference/operators/event_time.md states the rules. Pure.
 #include "engine/base/result.h"
 #include "engine/format/parsed_batch.h"
+#include "engine/source/shares/input_trace.h"
 
 #include <optional>
 #include <span>
@@ -39,13 +40,15 @@ public:
     // Checks the rows [first, end). Returns `end`, or the first row that needs more following rows.
     std::size_t check(ParsedBatch& batch, std::size_t first, std::size_t end,
                       const Outlook& outlook);
+    // Repeats what a check has recorded in ParsedBatch::trace.
+    static void apply(TimeDecision decision, ParsedBatch& batch);
 
 private:
     // Nothing: undecided.
     std::optional<bool> isOutlier(const RecordColumns& records, std::size_t row, std::size_t end,
                                   const Outlook& outlook) const;
     void placeRepeated(ParsedBatch& batch, std::size_t row);
-    void setAside(ParsedBatch& batch, std::size_t row);
+    void decide(ParsedBatch& batch, std::size_t row, std::int64_t ms);
 
     std::int64_t boundMs_ = kNeverMs;
     bool placesRepeated_ = false;

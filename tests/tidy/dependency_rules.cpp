@@ -16,7 +16,7 @@ using FolderTable = std::map<std::string, Names, std::less<>>;
 void addLowerParts(FolderTable& table)
 {
     for (auto& [folder, seen] : table) {
-        if (folder == "source" || seen.contains("source")) seen.insert("format");
+        if (folder == "source" || seen.contains("source")) seen.insert({"format", "source/shares"});
         if (folder == "model" || seen.contains("model")) seen.insert("model/scaling");
         if (seen.contains("control"))
             seen.insert({"control/view", "control/memory", "control/shards", "control/plans",
@@ -88,6 +88,8 @@ void addPipeline(FolderTable& table)
     table["edge/stages"] = table["edge"];
     table["edge/stages"].insert("edge");
     table["edge"].insert("edge/stages");
+    table["partition/cuts"] = table["edge"];
+    table["partition/cuts"].insert("edge");
     add("pipeline/operators", {"operator"});
     for (const char* user : {"edge", "edge/stages"})
         table[user].insert("pipeline/operators");
@@ -129,6 +131,7 @@ const FolderTable& allowedFolders()
             {"expression", {"base", "model"}},
             {"format", {"base", "model", "wire", "expression"}},
             {"source", {"base", "model", "env", "wire", "expression"}},
+            {"source/shares", {"base", "model", "env", "wire", "source"}},
             {"broker", {"base", "model", "env", "env/real", "wire", "source", "encoding"}},
             {"broker/logs", {"base", "model", "env", "env/real", "format", "broker"}},
             {"repository", {"base", "model", "env", "env/real", "wire", "source", "broker"}},

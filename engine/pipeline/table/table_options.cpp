@@ -186,8 +186,10 @@ std::string brokerSource(OptionReader& options, bool kafka)
     const std::string start = options.take("start");
     addParameter(uri, "start", start.substr(0, start.rfind("-offset")));
     if (format == "csv") addParameter(uri, "columns", options.need("columns"));
-    options.moveTo(uri, {"registry", "keep", "on_loss", "refresh"});
-    options.moveTo(uri, kafka ? OptionNames{"group"} : OptionNames{"consumer", "subject"});
+    options.moveTo(
+        uri, {"registry", "keep", "on_loss", "refresh", "partitioned_by", "partitioner", "replay"});
+    options.moveTo(uri,
+                   kafka ? OptionNames{"group", "partitions"} : OptionNames{"consumer", "subject"});
     return uri;
 }
 

@@ -36,6 +36,7 @@ struct Partitioning {
     {
         return partitionHash(partitioner, value) % modulus(partitions) % partitions;
     }
+    friend bool operator==(const Partitioning&, const Partitioning&) = default;
 };
 
 // Of any source URI. kInvalid: one of the three parameters, or a range.
