@@ -41,6 +41,8 @@ private:
     std::map<std::size_t, TimeCheck> checks_;
 };
 
+bool hasMore(const LogPartition& one) { return one.waits || one.place.next < one.end; }
+
 class BrokerSource final : public Source {
 public:
     BrokerSource(const SourceRequest& request, std::unique_ptr<RecordFormat> format,
@@ -95,6 +97,7 @@ private:
     std::vector<RowCut> cuts_;
     Instant nextSight_;
     std::uint64_t firstOffset_ = 0;  // sequence numbers begin at 1
+    bool isShare_ = false;
     FeedRunner feed_;
 };
 
@@ -102,6 +105,7 @@ Status BrokerSource::start(FeedSetup setup)
 {
     headerLine_ = setup.rows.headerLine();
     rowsAreJson_ = setup.rowsAreJson();
+    isShare_ = setup.options.share.isPartitioned();
     firstOffset_ = setup.options.address.kind == BrokerKind::kNats ? 1 : 0;
     if (position_.nextOffset > 0) {
         FS_TRY(state_.partitions, decodeCursor(position_.cursor));
@@ -133,7 +137,11 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     }
     if (!records.empty()) position_.cursor = encodeCursor(state_.partitions);
     batch.after = position_;
-    batch.noInput = state_.noInput;
+    if (isShare_ && state_.waitingFor.empty() && !batch.end) {
+        // A partition that seems idle adopts the stream time of the others.
+        batch.hasBacklog = !state_.surveyed || std::ranges::any_of(state_.partitions, hasMore);
+        batch.noInput = state_.surveyed && state_.partitions.empty();
+    }
     batch.timesChecked = true;
     batch.parsed.absentField = reader_.format().absentField();
     if (now >= nextSight_ || batch.end) {
@@ -280,8 +288,7 @@ std::int64_t BrokerSource::heldBackAt(std::size_t reading) const
     std::int64_t ms = INT64_MAX;
     for (std::size_t i = 0; i < state_.partitions.size(); ++i) {
         const LogPartition& other = state_.partitions[i];
-        if (i != reading && (other.waits || other.active || other.place.next < other.end))
-            ms = std::min(ms, latestMs_[i]);
+        if (i != reading && (other.active || hasMore(other))) ms = std::min(ms, latestMs_[i]);
     }
     return ms;
 }

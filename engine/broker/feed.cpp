@@ -179,7 +179,7 @@ void FeedWriter::addBookmark()
 void FeedWriter::pushChunks()
 {
     if (const auto now = FeedClock::now(); now >= nextState_ || options_.simulated) {
-        state_.noInput = state_.partitions.empty() && state_.waitingFor.empty();
+        state_.surveyed = true;
         nextState_ = now + kStateEvery;
         queue_->publish(state_);
     }

@@ -32,7 +32,7 @@ struct FeedState {
     std::string waitingFor;
     std::optional<Status> outcome;  // no chunk follows: the end, or why not
     bool replayable = false;        // batches get traces
-    bool noInput = false;           // see Source::Batch
+    bool surveyed = false;          // the feed has looked at the broker
 };
 
 class FeedQueue {

@@ -63,8 +63,7 @@ void BlockPipeline::readBlock(const Routing& routing)
                   read.continues,
                   std::move(read.batch.sight),
                   read.batch.hasBacklog,
-                  read.batch.due,
-                  read.batch.noInput};
+                  read.batch.due};
     std::shared_ptr<Block> block;
     if (records > 0 || news.last)
         block = std::make_shared<Block>(Block{std::move(read.batch), std::move(read.status)});

@@ -35,7 +35,6 @@ public:
         std::optional<SourceSight> sight;
         bool hasBacklog = false;
         SourceTiming due = {};
-        bool noInput = false;
     };
     // Called on the strand.
     struct Heard {

@@ -2,6 +2,7 @@
 
 #include "engine/base/overloaded.h"
 #include "engine/base/slow_pace.h"
+#include "engine/edge/box_ends.h"
 #include "engine/edge/box_replica.h"
 #include "engine/edge/box_start.h"
 #include "engine/edge/edge_probe.h"
@@ -94,7 +95,8 @@ void EdgeDriver::onDurable(std::uint64_t byte, const std::vector<ShardId>& shard
 
 Status EdgeDriver::checkLog() const
 {
-    return checkControlLog(env_.disk, options_.dataDirectory, *boxes_);
+    FS_TRY_STATUS(checkControlLog(env_.disk, options_.dataDirectory, *boxes_));
+    return reportBoxEnds(env_.disk, options_, *boxes_);
 }
 
 void EdgeDriver::onMessage(const std::string& from, const Bytes& message)

@@ -55,7 +55,7 @@ std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
 Nanos pollPause(Nanos usual, Nanos quiet, const EdgeOptions& options)
 {
     if (!options.partition.isPartitioned()) return usual;
-    return std::clamp(quiet / 8, std::max(usual, kGatherInPartition), kIdleInPartitionMax);
+    return std::clamp(quiet / 8, std::max(usual, kIdle), kIdleInPartitionMax);
 }
 
 void acknowledge(BlockPipeline& pipeline, const SourcePosition& after)
@@ -202,7 +202,6 @@ bool Ingest::spaceIsLow()
 void Ingest::onRead(BlockPipeline::ReadNews news)
 {
     reading_.ended = news.last;
-    reading_.noInput = news.noInput;
     reading_.holds = !news.heldFor.empty();
     reading_.openRowLine = news.openRowLine;
     const bool full = news.bytes >= std::min(options_.batchBytes / 2, kFullBytes);
@@ -216,9 +215,10 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
     if (news.records > 0) reading_.keepsUp = !full;
-    if (news.records > 0 || news.hasBacklog) reading_.activeAt = env_.strand.now();
+    if (news.records > 0) reading_.activeAt = env_.strand.now();
     const Nanos quiet = env_.strand.now() - reading_.activeAt;
-    const Nanos idle = news.hasBacklog ? kBacklogAgain : pollPause(kIdle, quiet, options_);
+    const Nanos poll = pollPause(news.hasBacklog ? kBacklogAgain : kIdle, quiet, options_);
+    const Nanos idle = reading_.shuffled ? std::min(poll, kTimeEvery) : poll;
     const bool few = news.records < kFewRecords || options_.partition.isPartitioned();
     const Nanos pause = reading_.holds      ? kSpaceAgain
                         : news.records == 0 ? idle

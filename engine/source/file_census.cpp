@@ -210,14 +210,16 @@ Result<bool> FileCensus::examine(Listed& one)
 {
     FS_TRY(Bytes text, shelf_.peek(one.file));
     one.head = shelf_.headOf(text);
-    if (rules_.share && !rules_.share->owns(one.file, one.head)) return false;
+    const bool unassigned = rules_.share && !shelf_.hasFinalHead(text);
+    if (rules_.share && !rules_.share->owns(one.file, unassigned ? FileHead{} : one.head))
+        return false;
     const auto controls =
         std::count_if(text.begin(), text.end(), [](char c) { return c > 1 && c < 9; });
     one.binary = controls > std::ssize(text) / 64 && !isUtf8(text);
     FS_TRY(const bool copy, isCopy(one, text));
     // Without a row, a copy that is being made cannot be told from another file.
     const bool unknown =
-        !rules_.finishAtEnd && !one.head.hasRow() && (one.rotated() || rules_.share);
+        !rules_.finishAtEnd && (unassigned || (!one.head.hasRow() && one.rotated()));
     if (text.empty() || copy || unknown) {
         const bool duplicate = copy && !text.empty();
         outcome_.leftOut.push_back({one.file,

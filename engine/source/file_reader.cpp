@@ -108,6 +108,12 @@ Result<bool> FileShelf::mayEndIn(const FileFacts& file, const FileFacts& other) 
 
 FileHead FileShelf::headOf(BytesView text) const { return headWith(*headers_, text); }
 
+bool FileShelf::hasFinalHead(BytesView text) const
+{
+    const bool inHeader = headers_->needsHeader() && headers_->headerLength(text) == 0;
+    return text.size() >= kPeekBytes || (!inHeader && headOf(text).hasRow());
+}
+
 Status FileShelf::checkColumns(const FileLedger& ledger) const
 {
     if (!addedUnion_) return {};

@@ -43,6 +43,8 @@ public:
     // False: both are plain text, and `other` does not have the end of `file` at the same place.
     Result<bool> mayEndIn(const FileFacts& file, const FileFacts& other) const;
     FileHead headOf(BytesView text) const;
+    // FileHead::firstRow of what peek() has returned stays the same when the file grows.
+    bool hasFinalHead(BytesView text) const;
     // A file may lack a column that another one has. kInvalid: no file has it.
     Status checkColumns(const FileLedger& ledger) const;
     // Compares all in front of the mark; only then it replaces the reader that was there.

@@ -104,10 +104,7 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
     batch.after = position_;
     batch.timesChecked = true;
     batch.end = std::ranges::all_of(lanes_, &SourceLane::hasEnded);
-    const bool timed = std::ranges::any_of(lanes_, &SourceLane::isTimed);
-    batch.noInput = std::ranges::all_of(lanes_, [timed](const SourceLane& lane) {
-        return lane.hasNoInput() || (timed && !lane.isTimed());
-    });
+    batch.noInput = std::ranges::all_of(lanes_, &SourceLane::hasNoInput);
     batch.hasBacklog = std::ranges::any_of(
         lanes_, [](const SourceLane& lane) { return lane.hasBacklog() && !lane.hasEnded(); });
     if (now >= nextSight_ || batch.end) {

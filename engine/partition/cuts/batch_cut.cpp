@@ -39,14 +39,12 @@ SealedFrame sealAgain(UnsealedFrame& frame, const FrameStamp& stamp)
             compressed ? frame.sealCompressed(stamp.header) : frame.seal(stamp.header)};
 }
 
-// Leaves out the steps that no cut needs, so that no lookup table is opened.
+// No step that a cut needs has a lookup, so no table is opened.
 Result<StageCutter> cutterOfSource(sql::Plan plan, const StreamSchema& schema, bool withStages)
 {
     if (!withStages) plan.stages.clear();
-    for (sql::Stage& stage : plan.stages)
-        for (sql::StageInput& input : stage.inputs)
-            if (!input.fromSource) input.steps.clear();
-    return StageCutter::make(std::make_shared<sql::Plan>(std::move(plan)), schema, {});
+    const auto noTable = [](const sql::LookupStep&) { return std::shared_ptr<sql::LookupTable>(); };
+    return StageCutter::make(std::make_shared<sql::Plan>(std::move(plan)), schema, noTable);
 }
 
 }  // namespace
