@@ -7,6 +7,7 @@
 #include "engine/env/real/strand_thread.h"
 #include "engine/env/repository.h"
 #include "engine/repository/open_repository.h"
+#include "engine/spill/spill_store.h"
 
 #include <future>
 
@@ -42,13 +43,12 @@ Status copyObjects(Repository& from, const PutObject& put)
     return {};
 }
 
-// FOLDER/NAME becomes the object FOLDER-NAME.
-Status copyFolder(Disk& disk, const DataDirectory& data, const std::string& folder,
+// Each file becomes the object with its name after `prefix`.
+Status copyFolder(Disk& disk, const std::string& folder, const std::string& prefix,
                   const PutObject& put)
 {
-    const std::string path = data.at(folder) + '/';
-    const std::string prefix = folder + '-';
-    FS_TRY(const std::vector<std::string> names, disk.list(data.at(folder)));
+    const std::string path = folder + '/';
+    FS_TRY(const std::vector<std::string> names, disk.list(folder));
     for (const std::string& name : names) {
         if (name.find('.') != std::string::npos) continue;  // half written
         FS_TRY(Bytes content, disk.readWhole(path + name));
@@ -85,7 +85,8 @@ Status uploadCheckpoints(Disk& disk, const DataDirectory& data, const std::strin
         for (const CheckpointInfo& info : checkpoints)
             FS_TRY_STATUS(copyCheckpoint(disk, data, info, put));
     if (Repository* const own = disk.repository()) return copyObjects(*own, put);
-    return copyFolder(disk, data, kRowFolder, put);
+    FS_TRY_STATUS(copyFolder(disk, data.at(kStateFolder), stateObjectOf({}), put));
+    return copyFolder(disk, data.at(kRowFolder), std::string(kRowFolder) + '-', put);
 }
 
 }  // namespace foreshard

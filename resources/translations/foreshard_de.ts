@@ -1832,6 +1832,7 @@
     <message><source>%1 was restarted (%2), %3 shards are being restored</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
     <message><source>%1 was restarted (%2), and has no shards to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
     <message><source>%1 was restarted: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
+    <message><source>recent restores took %1 before any replay; the target is %2: check the checkpoint storage, add standbys, or raise the target</source><translation>die letzten Wiederherstellungen brauchten schon ohne Nachspielen %1; das Ziel ist %2: den Checkpoint-Speicher prüfen, Standbys hinzufügen oder das Ziel anheben</translation></message>
     <message><source>%1 would take %2 to recover if %3 failed now; the target is %4: its backlog is %5: move or split shards, add nodes, or add a standby</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 jetzt aus; das Ziel ist %4: sein Rückstand beträgt %5: Shards verschieben oder teilen, Knoten oder einen Standby hinzufügen</translation></message>
     <message><source>%1 would take %2 to recover if %3 failed; the target is %4</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 aus; das Ziel ist %4</translation></message>
     <message><source>%1 would recover in %2, %3 was forecast</source><translation>%1 wäre in %2 wiederhergestellt, Prognose %3</translation></message>

@@ -337,7 +337,7 @@ class Throughput(Trial):
         self.compare("three nodes and edges, --ack replicated", ["edge,node"] * 3, True)
 
 
-@unittest.skipUnless(asked("OLD", ""), "FORESHARD_OLD names no program of data format 2")
+@unittest.skipUnless(asked("OLD", ""), "FORESHARD_OLD names no earlier program")
 class Upgrade(ClusterTest):
     """On the loopback, so it needs no root."""
 
@@ -375,18 +375,20 @@ class Upgrade(ClusterTest):
     def test_one_machine_at_a_time(self):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
         hosts = self.hosts(4)
-        self.found(hosts, ["edge,node"] * 3 + ["node"], "--replica", self.jetstream(hosts[:1]))
+        self.found(hosts, ["edge,node"] * 3 + ["node"], "--replica", self.jetstream(hosts[:1]),
+                   sink=f"jsonl:{self.folder}/out.jsonl")
         feed = Feed(self, 300)
         *edges, last = self.machines
+        old_format = self.goes_on().get("data_format", 2)
         for machine in edges:
             self.restart(machine, PROGRAM)
-            self.assertEqual(self.format_seen_by(machine), 2)
+            self.assertEqual(self.format_seen_by(machine), old_format)
         tell("three of four machines are upgraded; one goes back and forth")
         self.restart(edges[0], self.program)
         self.restart(edges[0], PROGRAM)
         last.end(signal.SIGTERM)
         time.sleep(3)
-        self.assertEqual(self.format_seen_by(edges[0]), 2, "it switched without one machine")
+        self.assertEqual(self.format_seen_by(edges[0]), old_format, "it switched without a machine")
         rosters = {one: (one.data / "roster").read_bytes() for one in self.machines}
         self.restart(last, PROGRAM)
         self.wait_for(lambda: all(self.format_seen_by(one) == 3 for one in self.machines))
@@ -395,9 +397,13 @@ class Upgrade(ClusterTest):
         leader.end()
         self.goes_on()
         self.assertEqual(self.format_seen_by(self.leader()), 3)
-        self.assert_old_program_is_refused(leader, rosters[leader])
+        if old_format == 2:
+            self.assert_old_program_is_refused(leader, rosters[leader])
         self.restart(leader, PROGRAM)
         self.assert_exact(feed)
+        self.wait_for(lambda: self.read("out.jsonl").count("\n") >= len(feed.lines))
+        offsets = [json.loads(row)["offset"] for row in self.read("out.jsonl").splitlines()]
+        self.assertCountEqual(offsets, range(len(feed.lines)))
         tell(f"{len(feed.lines)} records exact")
 
 

@@ -36,9 +36,17 @@ void PromiseWatch::step(Instant now, Effects& effects)
                         "every shard meets the recovery target again");
         return;
     }
-    if (told_ && now - said_ < kSaidAgain) return;
+    // No move helps then, and only the next restore changes the estimate.
+    const bool restoresAreSlow = loads_.restoreTime() > promised;
+    if (told_ && (restoresAreSlow || now - said_ < kSaidAgain)) return;
     told_ = true;
     said_ = now;
+    if (restoresAreSlow)
+        return effects.say(
+            EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
+            "recent restores took " + seconds(loads_.restoreTime())
+                + " before any replay; the target is " + seconds(promised)
+                + ": check the checkpoint storage, add standbys, or raise the target");
     const ShardId shard = longest->first;
     effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
                 nameOf(shard) + " would take " + seconds(longest->second.time) + " to recover if "
