@@ -4,11 +4,14 @@
 #include "app/machine/cluster_client.h"
 #include "app/machine/machine_host.h"
 #include "app/machine/take_over.h"
+#include "app/partition/partition_options.h"
 #include "app/report/machine_report.h"
+#include "app/report/partition_report.h"
 #include "app/report/report_json.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_line.h"
 #include "engine/base/hex.h"
+#include "engine/broker/logs/open_logs.h"
 #include "engine/cluster/format_policy.h"
 #include "engine/directory/sink_binding.h"
 #include "engine/directory/source_binding.h"
@@ -103,7 +106,9 @@ Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster&
     FS_TRY(const RunWords words, runWordsOf(roster.settings, &unused).during(flags.configFile()));
     for (const std::string& key : unused)
         say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
-    FS_TRY(EngineHostOptions options, clusterEngineOptions(words, roster, flags.folder.path));
+    FS_TRY(EngineHostOptions options, roster.partitions != 0
+                                          ? partitionedJobOptions(words, roster)
+                                          : clusterEngineOptions(words, roster, flags.folder.path));
     if (!roster.replica.empty() && std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
         say("the sink is a file: failover works only to an edge that can reach the same file",
             Tone::kWarning);
@@ -138,7 +143,8 @@ Status checkPlaces(const ClusterFlags& flags)
     if (roster.checkpoints.empty())
         return Error{Errc::kInvalid,
                      "nodes need shared checkpoint storage: specify --checkpoints or --replica"};
-    if (!roster.replica.empty()) FS_TRY_STATUS(checkReplicaUri(roster.replica).during("--replica"));
+    if (!roster.replica.empty() && roster.partitions == 0)
+        FS_TRY_STATUS(checkReplicaUri(roster.replica).during("--replica"));
     FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints).during("--checkpoints"));
     if (roster.checkpoints.starts_with("dir:") && !roster.checkpoints.starts_with("dir:/"))
         return Error{Errc::kInvalid,
@@ -203,21 +209,41 @@ void sayNextStep(const MachineFolder& folder, const Machine& self, const std::st
         + "): start it with `foreshard serve --data " + folder.path + '`');
 }
 
+Status choosePartitionBroker(ClusterFlags& flags)
+{
+    Roster& roster = flags.roster;
+    FS_TRY(const RunWords words, runWordsOf(roster.settings).during(flags.configFile()));
+    FS_TRY_STATUS(partitionedJobOptions(words, roster));
+    if (roster.replica.empty()) {
+        FS_TRY(roster.replica, replicaOfSource(words));
+    }
+    FS_TRY_STATUS(openBrokerLogs(roster.replica, 1).during("--replica"));
+    if (!roster.checkpoints.empty() || !roster.replica.starts_with("kafka:")) return {};
+    return Error{Errc::kInvalid,
+                 "--checkpoints is required: Kafka does not store checkpoints: use s3:URL, "
+                 "jetstream:URLS, or dir:PATH on a shared file system"};
+}
+
 Status init(ClusterFlags& flags)
 {
     Roster& blank = flags.roster;
-    if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
-    FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(blank.settings, readSettings(flags));
     blank.settings += kCurrentRulesLine;
     blank.cluster = SystemRandom().next() | 1U;
     blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
+    if (blank.partitions != 0) FS_TRY_STATUS(choosePartitionBroker(flags));
+    if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
+    FS_TRY_STATUS(checkPlaces(flags));
     FS_TRY(const EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY_STATUS(checkInitialShards(engine.control));
     if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     if (isPipeline(engine.edge.schema))
         addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);
+    if (blank.partitions != 0) {
+        FS_TRY(const std::string advice, shuffleAdvice(engine.edge.schema, blank.partitions));
+        say(advice);
+    }
     tryBucket(blank);
     FS_TRY_STATUS(tryEtcd(blank));
     FS_TRY(const Machine first, machineOf(flags, *parseRoles("edge,node")));
@@ -327,9 +353,14 @@ Status settings(ClusterFlags& flags)
                      "shards, routing, policy and balance are stored in the control log: leave "
                      "them unchanged, and use `ctl rescale`, `ctl policy` or `ctl balance`"};
     FS_TRY(const EngineHostOptions options, checkSettings(flags, here.roster));
-    PosixDisk disk;
-    FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
-    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(options), 0));
+    if (here.roster.partitions != 0) {
+        FS_TRY(const EngineHostOptions running, partitionedJobOptions(before, here.roster));
+        FS_TRY_STATUS(checkSameJob(running, options));
+    } else {
+        PosixDisk disk;
+        FS_TRY_STATUS(bindSource(disk, flags.folder.path, options.edge.schema, false));
+        FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(options), 0));
+    }
     if (!before.storedPlan.empty()) addStoredPlan(here.roster.settings, before.storedPlan);
     FS_TRY_STATUS(ask(flags, here, SettingsAsked{here.roster.settings}));
     say(inForce == here.roster.settings ? "these settings are already in effect"
@@ -340,6 +371,7 @@ Status settings(ClusterFlags& flags)
 std::string healthOf(const ClusterSnapshot& snapshot)
 {
     std::string text = summaryLine(snapshot) + '\n';
+    if (!snapshot.partitions.empty()) return text + '\n' + partitionLines(snapshot);
     for (const std::string& problem : {snapshot.source.problem, snapshot.sink.problem})
         if (!problem.empty()) text += "PROBLEM: " + printable(problem) + '\n';
     const auto away = std::ranges::count_if(
@@ -406,9 +438,14 @@ void addMachineOptions(CLI::App& command, ClusterFlags& flags, const std::string
 
 void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 {
-    addOption(command, "--replica jetstream:URLS", flags.roster.replica,
+    addOption(command, "--partitions N", flags.roster.partitions,
+              "divide the job into this many partitions, so that all machines read and process; "
+              "the number is fixed")
+        ->check(CLI::Range(1U, PartitionShare::kCountMax));
+    addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "replicate the buffer boxes so that another edge can take over: "
-              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222");
+              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222; with --partitions, the broker "
+              "for the partition logs (that of the source)");
     addOption(
         command, "--ack replicated|local", flags.ack,
         "acknowledge a record once it is in both copies (replicated) or on the edge's disk (local)")

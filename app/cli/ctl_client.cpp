@@ -8,6 +8,7 @@
 #include "engine/model/version_skew.h"
 #include "engine/wire/codec.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <condition_variable>
@@ -58,11 +59,16 @@ public:
         FS_TRY_STATUS(network_.dial(endpoint_, kEngine, "ctl"));
         std::unique_lock<std::mutex> lock(mutex_);
         heardAt_ = Clock::now();
+        partition_ = command.partition;
         const auto patience = kSilenceMax + static_cast<int>(others_) * kSilenceOfMember;
         while (!snapshot_) {
             if (Clock::now() - heardAt_ > patience) return silenceAt(endpoint_);
-            probe(lock, [this] { return snapshot_.has_value(); });
+            probe(lock, [this] { return snapshot_ || reply_; });
+            if (reply_) return Error{reply_->code, reply_->message};
         }
+        if (partition_ != kNoPartition && snapshot_->partition != partition_)
+            return Error{Errc::kInvalid,
+                         "--partition: this is not a partitioned cluster: remove the flag"};
         if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
         // An older engine might not even know the command, and so could not refuse it.
         if (isSkewed(snapshot_->protocol) && !onlyAsks(command)) return Message{refusal(command)};
@@ -117,6 +123,7 @@ private:
         waiting_.at(0, 0);
         Command status;
         status.body = StatusCommand{};
+        status.partition = partition_;
         send(status);
         heard_.wait_for(lock, kProbeEvery, done);
     }
@@ -158,17 +165,21 @@ private:
         if (!decoded.ok()) return;
         const std::lock_guard<std::mutex> lock(mutex_);
         if (snapshot_ && from != member_) return;
+        auto* const reply = std::get_if<CommandReply>(&*decoded);
+        // The coordinator refuses a probe while the partition has no worker.
+        if (snapshot_ && partition_ != kNoPartition && reply != nullptr && reply->id == 0) return;
         if (snapshot_ && Clock::now() - heardAt_ > kGap) gapEnded_ = Clock::now();
         heardAt_ = Clock::now();
         if (auto* snapshot = std::get_if<ClusterSnapshot>(&*decoded)) {
             snapshot_ = std::move(*snapshot);
             member_ = from;
         }
-        if (auto* reply = std::get_if<CommandReply>(&*decoded)) reply_ = std::move(*reply);
+        if (reply != nullptr) reply_ = std::move(*reply);
         heard_.notify_all();
     }
 
     std::string endpoint_;
+    std::uint32_t partition_ = kNoPartition;
     std::size_t others_;                              // in the list, beside the first
     ProgressLine waiting_{"ctl", "", errorScreen()};  // e.g. for a restore
     std::mutex mutex_;                                // guards the next six
@@ -189,6 +200,13 @@ Result<Message> askEngine(const std::string& endpoint, const WireSecurity& secur
 {
     FS_TRY_STATUS(checkEndpointList("--connect", endpoint));
     return CtlClient(endpoint, security).ask(command);
+}
+
+Status checkHasPart(const ClusterSnapshot& snapshot, const std::string& part)
+{
+    const auto ofPartitions = {"shards", "checkpoints", "savepoints", "plans"};
+    if (snapshot.partitions.empty() || std::ranges::count(ofPartitions, part) == 0) return {};
+    return Error{Errc::kInvalid, part + ": each partition has its own: add --partition N"};
 }
 
 void saySkew(const ClusterSnapshot& snapshot)

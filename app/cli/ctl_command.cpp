@@ -32,6 +32,7 @@ struct CtlFlags {
     bool json = false;
     bool dryRun = false;
     LogIndex expectVersion = 0;
+    std::uint32_t partition = kNoPartition;
     // Of the subcommands; each uses its own.
     std::uint32_t shard = 0;
     std::uint32_t other = 0;
@@ -57,6 +58,7 @@ Result<Message> ask(const CtlFlags& flags, CommandBody body)
     command.id = 1;
     command.dryRun = flags.dryRun;
     command.expectVersion = flags.expectVersion;
+    command.partition = flags.partition;
     command.actor = "ctl";
     command.body = std::move(body);
     return askEngine(flags.endpoint, flags.security, command);
@@ -69,6 +71,8 @@ int show(const CtlFlags& flags, const std::string& part)
     auto* snapshot = std::get_if<ClusterSnapshot>(&*answer);
     if (snapshot == nullptr) return 1;
     saySkew(*snapshot);
+    if (const Status has = checkHasPart(*snapshot, part); !has.ok())
+        return reportError(has.error());
     if (!flags.json && onTerminal()) makePrintable(*snapshot);
     if (part.empty()) return printOut(flags.json ? statusJson(*snapshot) : statusText(*snapshot));
     return printOut(flags.json ? statusPartJson(*snapshot, part) : statusPartText(*snapshot, part));
@@ -270,7 +274,7 @@ void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
     ctl.add_subcommand("events", "list events since control started; `history` has earlier ones")
         ->callback([flags, &exitCode] { exitCode = show(*flags, "events"); });
     for (const char* part : {"shards", "nodes", "raft", "checkpoints", "plans", "proposals",
-                             "drills", "operators", "stages"}) {
+                             "drills", "operators", "stages", "partitions"}) {
         ctl.add_subcommand(part, part == std::string("raft")
                                      ? "show the control log and its members"
                                      : std::string("list the ") + part)
@@ -328,6 +332,12 @@ void addMachines(CLI::App& ctl, const Flags& flags, int& exitCode)
     addOption(*command, "name NAME", flags->word, "name of the machine")->required();
     command->callback(
         [flags, &exitCode] { exitCode = tell(*flags, RemoveMachineCommand{flags->word}); });
+    command = ctl.add_subcommand("move-partition", "move a partition to another machine");
+    command->add_option("number", flags->count, "number from `partitions`")->required();
+    addOption(*command, "machine NAME", flags->word, "name of the machine (the least loaded)");
+    command->callback([flags, &exitCode] {
+        exitCode = tell(*flags, MovePartitionCommand{flags->count, flags->word});
+    });
 }
 
 Result<std::string> samplesText(const CtlFlags& flags)
@@ -556,6 +566,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     ctl->add_flag("--dry-run", flags->dryRun, "show what would happen without changing anything");
     ctl->add_option("--expect-version", flags->expectVersion,
                     "refuse unless the shard map is at this version");
+    addOption(*ctl, "--partition N", flags->partition, "address the engine of this partition");
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
     addAutoscaling(*ctl, flags, exitCode);

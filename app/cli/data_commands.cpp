@@ -1,6 +1,7 @@
 // The commands that read a data directory: results, rebuild, locate, verify.
 #include "app/cli/commands.h"
 #include "app/cli/reply_output.h"
+#include "app/cli/run_settings.h"
 #include "app/report/operator_report.h"
 #include "app/settings/add_option.h"
 #include "engine/archive/archive.h"
@@ -17,6 +18,7 @@
 
 #include <cmath>
 #include <cstdio>
+#include <deque>
 #include <limits>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -84,6 +86,7 @@ struct ResultFlags {
     RowSelection rows;
     bool escapeFormulas = false;
     std::string view;
+    PartitionChoice partition;
 };
 
 void noteOtherResults(const ResultTable& table, const KeyedOperator& keyed)
@@ -103,26 +106,34 @@ void noteOtherResults(const ResultTable& table, const KeyedOperator& keyed)
 
 int results(const ResultFlags& flags)
 {
-    auto [data, format, query, rows, escapeFormulas, view] = flags;
+    auto [data, format, query, rows, escapeFormulas, view, partition] = flags;
     if (escapeFormulas && format != "csv")
         return reportError(
             {Errc::kInvalid,
              "results --escape-formulas: only CSV has formulas: omit --format " + format});
     // The rows of one key are selected afterwards, so that an unknown key can be reported.
     if (!query.key) std::swap(query.rows, rows);
-    if (const Status folder = checkDataFolder(data); !folder.ok())
-        return reportError(folder.error());
-    PosixDisk disk;
-    if (const Status attached = attachRepository(disk, data); !attached.ok())
-        return reportError(attached.error());
-    const auto keyed = operatorOf(disk, data);
+    const auto folders = foldersToRead(
+        data, partition, query.asOf ? Reading::kRecords : Reading::kState, !query.asOf);
+    if (!folders.ok()) return reportError(folders.error());
+    std::deque<PosixDisk> disks;
+    std::vector<ResultSource> sources;
+    for (const PartitionCopy& folder : *folders) {
+        sources.push_back({disks.emplace_back(), folder.path});
+        if (const Status attached = attachRepository(disks.back(), folder.path); !attached.ok())
+            return reportError(attached.error());
+    }
+    const auto& [disk, first] = sources.front();
+    const auto keyed = operatorOf(disk, first);
     if (!keyed.ok()) return reportError(keyed.error().during("read the results in " + data));
     if (!view.empty() && !(*keyed)->isPipeline())
         return reportError({Errc::kInvalid, "results --view " + printable(view)
                                                 + ": only a SQL job has views: use --operator"});
     if (!view.empty()) query.name = view;
     ProgressLine progress("results", "bytes", errorScreen());
-    Result<ResultTable> table = readResults(disk, data, **keyed, query, progress.watch());
+    Result<ResultTable> table = sources.size() > 1
+                                    ? readMergedResults(sources, **keyed, query)
+                                    : readResults(disk, first, **keyed, query, progress.watch());
     progress.clear();
     if (!table.ok()) return reportError(table.error());
     if (!table->isView()) sayBeyond(*table, format);
@@ -190,8 +201,6 @@ Result<std::optional<std::size_t>> sourceNamed(Disk& disk, const std::string& da
 int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
             const std::string& proofPath, const std::string& sourceName)
 {
-    if (const Status folder = checkDataFolder(data); !folder.ok())
-        return reportError(folder.error());
     PosixDisk disk;
     const Result<Archive> archive = Archive::open(disk, data);
     if (!archive.ok()) return reportError(archive.error());
@@ -218,13 +227,30 @@ int rebuild(const std::string& data, Offset from, std::optional<Offset> givenTo,
     return end.ok() ? 0 : reportError(end.error());
 }
 
-int locateRecords(const std::string& data, const LocateCommand& what, bool json)
+Result<CommandReply> locateIn(const std::vector<PartitionCopy>& folders, const LocateCommand& what,
+                              const WorkWatch& watch)
 {
-    if (const Status folder = checkDataFolder(data); !folder.ok())
-        return reportError(folder.error());
-    PosixDisk disk;
+    CommandReply reply;
+    for (const PartitionCopy& folder : folders) {
+        PosixDisk disk;
+        if (folder.partition != kNoPartition) FS_TRY_STATUS(attachRepository(disk, folder.path));
+        FS_TRY(reply, locate(disk, folder.path, what, kLocateHitsMax, watch));
+        if (reply.hits.empty() || folder.partition == kNoPartition) continue;
+        reply.message.insert(0, partitionName(folder.partition) + ": ");
+        for (LocateHit& hit : reply.hits)
+            hit.file = folder.shownPath(hit.file);
+        break;  // a key is in one partition
+    }
+    return reply;
+}
+
+int locateRecords(const std::string& data, PartitionChoice partition, const LocateCommand& what,
+                  bool json)
+{
+    const auto folders = foldersToRead(data, partition, Reading::kRecords, what.byKey);
+    if (!folders.ok()) return reportError(folders.error());
     ProgressLine progress("locate", "bytes", errorScreen());
-    const Result<CommandReply> reply = locate(disk, data, what, kLocateHitsMax, progress.watch());
+    const Result<CommandReply> reply = locateIn(*folders, what, progress.watch());
     progress.clear();
     if (!reply.ok()) return reportError(reply.error());
     if (json) return printOut(replyJson(*reply));
@@ -250,15 +276,32 @@ Json verifyJson(const VerifyReport& report)
     return json;
 }
 
-int verify(const std::string& data, bool json)
+Result<VerifyReport> verifyAll(const std::vector<PartitionCopy>& folders, const WorkWatch& watch)
 {
-    if (const Status folder = checkDataFolder(data); !folder.ok())
-        return reportError(folder.error());
-    PosixDisk disk;
-    if (const Status attached = attachRepository(disk, data); !attached.ok())
-        return reportError(attached.error());
+    using Report = VerifyReport;
+    Report all;
+    for (const PartitionCopy& folder : folders) {
+        PosixDisk disk;
+        FS_TRY_STATUS(attachRepository(disk, folder.path));
+        FS_TRY(const Report one, verifyDataDirectory(disk, folder.path, watch));
+        for (const auto count :
+             {&Report::files, &Report::bytes, &Report::frames, &Report::records, &Report::rejected,
+              &Report::deadLetters, &Report::checkpoints, &Report::shards})
+            all.*count += one.*count;
+        all.gap = all.gap || one.gap;
+        for (const VerifyProblem& problem : one.problems)
+            all.problems.push_back(
+                {folder.shownPath(problem.file), problem.position, problem.text});
+    }
+    return all;
+}
+
+int verify(const std::string& data, PartitionChoice partition, bool json)
+{
+    const auto folders = foldersToRead(data, partition, Reading::kRecords, true);
+    if (!folders.ok()) return reportError(folders.error());
     ProgressLine progress("verify", "bytes", errorScreen());
-    Result<VerifyReport> report = verifyDataDirectory(disk, data, progress.watch());
+    Result<VerifyReport> report = verifyAll(*folders, progress.watch());
     progress.clear();
     if (!report.ok()) return reportError(report.error());
     const auto history = openHistory(data);
@@ -302,6 +345,7 @@ void addLocate(CLI::App& app, int& exitCode)
     struct Flags {
         std::string data;
         LocateCommand what;
+        PartitionChoice partition;
         bool json = false;
     };
     const auto flags = std::make_shared<Flags>();
@@ -312,6 +356,7 @@ void addLocate(CLI::App& app, int& exitCode)
         addOption(*command, "--offset OFFSET", flags->what.offset, "record at this offset");
     CLI::Option* key = addOption(*command, "--key K", flags->what.key, "records of this key");
     offset->excludes(key);
+    addPartitionOption(*command, flags->partition);
     command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, offset, key, &exitCode] {
         if (offset->count() + key->count() == 0) {
@@ -320,7 +365,7 @@ void addLocate(CLI::App& app, int& exitCode)
             return;
         }
         flags->what.byKey = key->count() > 0;
-        exitCode = locateRecords(flags->data, flags->what, flags->json);
+        exitCode = locateRecords(flags->data, flags->partition, flags->what, flags->json);
     });
 }
 
@@ -376,6 +421,7 @@ void addVerify(CLI::App& app, int& exitCode)
 {
     struct Flags {
         std::string data, proof, stream;
+        PartitionChoice partition;
         bool json = false;
     };
     const auto flags = std::make_shared<Flags>();
@@ -386,6 +432,7 @@ void addVerify(CLI::App& app, int& exitCode)
               "check against this proof from `rebuild` instead");
     addOption(*command, "--stream FILE", flags->stream,
               "with --proof: check this rebuilt file, not a data directory");
+    addPartitionOption(*command, flags->partition);
     command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] {
         const bool sensible = flags->stream.empty() ? !flags->data.empty()
@@ -395,7 +442,12 @@ void addVerify(CLI::App& app, int& exitCode)
                                          "verify: nothing to check: specify --data DIR, or --proof "
                                          "FILE with --data DIR or --stream FILE"});
         } else if (flags->proof.empty()) {
-            exitCode = verify(flags->data, flags->json);
+            exitCode = verify(flags->data, flags->partition, flags->json);
+        } else if (flags->partition) {
+            const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords);
+            exitCode = folders.ok()
+                           ? verifyProof(flags->proof, folders->front().path, {}, flags->json)
+                           : reportError(folders.error());
         } else {
             exitCode = verifyProof(flags->proof, flags->data, flags->stream, flags->json);
         }
@@ -411,6 +463,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
         std::string data;
         std::string proof;
         std::string source;
+        PartitionChoice partition;
         Offset from = 0;
         std::optional<Offset> to;
     };
@@ -433,6 +486,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--order-by COLUMN", flags->results.rows.orderBy,
               "sort by this column (default: key); \"count desc\" sorts in descending order");
     addOption(*command, "--limit N", flags->results.rows.limit, "the first N rows only");
+    addPartitionOption(*command, flags->results.partition);
     command->add_flag("--escape-formulas", flags->results.escapeFormulas,
                       "in redirected CSV, put ' before text that a spreadsheet would run");
     command->callback([flags, &exitCode] { exitCode = results(flags->results); });
@@ -440,6 +494,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     command = app.add_subcommand("rebuild",
                                  "write the original stream, byte for byte, to standard output");
     addOption(*command, "--data DIR", flags->data, "data directory")->required();
+    addPartitionOption(*command, flags->partition);
     addOption(*command, "--from OFFSET", flags->from, "first offset");
     addOption(*command, "--to OFFSET", flags->to, "one past the last offset");
     addOption(*command, "--proof FILE", flags->proof,
@@ -448,7 +503,10 @@ void addDataCommands(CLI::App& app, int& exitCode)
               "rebuild only this source, as its original file")
         ->excludes("--proof");
     command->callback([flags, &exitCode] {
-        exitCode = rebuild(flags->data, flags->from, flags->to, flags->proof, flags->source);
+        const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords);
+        exitCode = folders.ok() ? rebuild(folders->front().path, flags->from, flags->to,
+                                          flags->proof, flags->source)
+                                : reportError(folders.error());
     });
 
     addLocate(app, exitCode);

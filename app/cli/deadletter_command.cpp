@@ -1,5 +1,6 @@
 // `foreshard deadletter`: the records that were given up because the operator failed on them.
 #include "app/cli/commands.h"
+#include "app/cli/run_settings.h"
 #include "app/settings/add_option.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/env/real/posix_disk.h"
@@ -47,8 +48,6 @@ Json letterJson(const DeadLetter& letter)
 
 int list(const std::string& data, bool json)
 {
-    if (const Status folder = checkDataFolder(data); !folder.ok())
-        return reportError(folder.error());
     PosixDisk disk;
     const Result<std::vector<DeadLetter>> letters = SingleControlLog::readLetters(disk, data);
     if (!letters.ok()) return reportError(letters.error());
@@ -74,6 +73,7 @@ void addDeadletterCommand(CLI::App& app, int& exitCode)
 {
     struct Flags {
         std::string data;
+        PartitionChoice partition;
         bool json = false;
     };
     const auto flags = std::make_shared<Flags>();
@@ -82,7 +82,12 @@ void addDeadletterCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--data DIR", flags->data, "data directory")->required();
     command->add_flag("--json", flags->json,
                       "print one JSON document, including the records' bytes");
-    command->callback([flags, &exitCode] { exitCode = list(flags->data, flags->json); });
+    addPartitionOption(*command, flags->partition);
+    command->callback([flags, &exitCode] {
+        const auto folders = foldersToRead(flags->data, flags->partition, Reading::kState);
+        exitCode =
+            folders.ok() ? list(folders->front().path, flags->json) : reportError(folders.error());
+    });
 }
 
 }  // namespace foreshard

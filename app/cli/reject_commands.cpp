@@ -1,6 +1,7 @@
 // `foreshard rejects` and `foreshard retry`: rows that could not be read.
 #include "app/cli/commands.h"
 #include "app/cli/retry.h"
+#include "app/cli/run_settings.h"
 #include "app/report/reject_keys.h"
 #include "app/settings/row_options.h"
 #include "engine/archive/proof_range.h"
@@ -22,6 +23,7 @@ struct Flags {
     std::uint64_t limit = UINT64_MAX;
     bool json = false;
     bool late = false;
+    PartitionChoice partition;
 };
 
 Status prepare(Flags& flags)
@@ -35,8 +37,7 @@ Status prepare(Flags& flags)
             flags.words.reason = reason;
         names += (names.empty() ? "" : ", ") + std::string(rejectReasonName(reason));
     }
-    if (flags.reason.empty() || flags.words.reason)
-        return checkDataFolder(flags.words.changes.data);
+    if (flags.reason.empty() || flags.words.reason) return {};
     return Error{Errc::kInvalid,
                  "--reason " + flags.reason + ": unknown reason: use one of " + names};
 }
@@ -108,7 +109,9 @@ Status listLate(const Flags& flags, const Archive& archive, const StreamSchema& 
 Status list(const Flags& flags)
 {
     PosixDisk disk;
-    const std::string& data = flags.words.changes.data;
+    FS_TRY(const auto folders,
+           foldersToRead(flags.words.changes.data, flags.partition, Reading::kRecords));
+    const std::string& data = folders.front().path;
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
     if (flags.late) return listLate(flags, archive, schema);
@@ -146,6 +149,7 @@ Status list(const Flags& flags)
 
 Status retry(const Flags& flags)
 {
+    FS_TRY_STATUS(checkDataFolder(flags.words.changes.data));
     FS_TRY(const RetryOutcome outcome, retryRejects(flags.words));
     const std::string fed = std::to_string(outcome.fed);
     FS_TRY_STATUS(print(
@@ -182,6 +186,7 @@ void addRejectCommands(CLI::App& app, int& exitCode)
     CLI::App& rejects = *app.add_subcommand(
         "rejects", "list the rejected rows with their position, reason and text");
     Flags& listed = *addCommon(rejects, list, exitCode);
+    addPartitionOption(rejects, listed.partition);
     addOption(rejects, "--limit N", listed.limit, "maximum number to list; all are counted");
     rejects
         .add_flag("--late", listed.late, "list the rows that arrived after the watermark instead")

@@ -2,13 +2,16 @@
 
 #include "app/cli/commands.h"
 #include "app/host/pipeline_options.h"
+#include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
 #include "engine/base/hex.h"
+#include "engine/directory/unused_directory.h"
 #include "engine/pipeline/table/sql_words.h"
 #include "engine/pipeline/table/stored_plan.h"
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <sstream>
 
 namespace foreshard {
@@ -73,6 +76,40 @@ Result<Bytes> withSqlText(const Bytes& settings)
             formatConfigLine("query", {ConfigValue::Kind::kString, {sql::withoutComments(text)}});
     }
     return result;
+}
+
+Result<std::vector<PartitionCopy>> foldersToRead(const std::string& data, PartitionChoice partition,
+                                                 Reading reading, bool takesAll)
+{
+    std::error_code unknown;
+    const MachineFolder folder{std::filesystem::absolute(data, unknown).lexically_normal()};
+    const Result<Membership> here = folder.read();
+    if (!here.ok() || here->roster.partitions == 0) {
+        if (partition)
+            return Error{Errc::kInvalid,
+                         "--partition: " + data
+                             + " is not a machine of a partitioned cluster: remove the flag"};
+        FS_TRY_STATUS(checkDataFolder(data));
+        return std::vector<PartitionCopy>{{kNoPartition, data}};
+    }
+    const std::uint32_t count = here->roster.partitions;
+    if (partition ? *partition >= count : !takesAll)
+        return Error{Errc::kInvalid,
+                     "each partition has its own stream and offsets: specify --partition with a "
+                     "number from 0 to "
+                         + std::to_string(count - 1)};
+    FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
+    FS_TRY(std::vector<PartitionCopy> copies,
+           copyPartitions(folder, *here, words, partition, reading));
+    PosixDisk disk;
+    std::erase_if(copies, [&disk](const auto& copy) { return tookNoStream(disk, copy.path); });
+    if (!copies.empty()) return copies;
+    return Error{Errc::kNotFound, (partition ? partitionName(*partition) : "the cluster") + " contains no stream: no record has been ingested yet: see `foreshard cluster status`"};
+}
+
+void addPartitionOption(CLI::App& command, PartitionChoice& partition)
+{
+    addOption(command, "--partition N", partition, "in a partitioned cluster, read this partition");
 }
 
 void addStoredPlan(Bytes& settings, const std::string& plan)

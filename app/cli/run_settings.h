@@ -1,6 +1,7 @@
 #pragma once
 // The settings of a cluster's engine are the section [run] of a --config file: the same that one
 // process is run with.
+#include "app/partition/partition_copies.h"
 #include "app/settings/engine_flags.h"
 
 #include <string>
@@ -20,5 +21,13 @@ void addStoredPlan(Bytes& settings, const std::string& plan);
 
 // `unused` gets the keys that mean nothing in a cluster; may be null. kInvalid names line and key.
 Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unused = nullptr);
+
+// The directories that a reading command uses: `data` itself, or on a machine of a partitioned
+// cluster the chosen partition. Without a choice: all that have records if `takesAll`, else
+// kInvalid. Never empty.
+using PartitionChoice = std::optional<std::uint32_t>;
+Result<std::vector<PartitionCopy>> foldersToRead(const std::string& data, PartitionChoice partition,
+                                                 Reading reading, bool takesAll = false);
+void addPartitionOption(CLI::App& command, PartitionChoice& partition);
 
 }  // namespace foreshard

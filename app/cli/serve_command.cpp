@@ -3,6 +3,8 @@
 #include "app/cli/run_settings.h"
 #include "app/machine/elastic_machine.h"
 #include "app/machine/machine_host.h"
+#include "app/partition/partitioned_host.h"
+#include "app/partition/worker.h"
 #include "app/settings/add_option.h"
 #include "engine/env/real/helper_thread.h"
 
@@ -24,7 +26,8 @@ struct ServeFlags {
     Machine joining;
     std::uint32_t drainSeconds = 20;
     bool exitWithStdin = false;
-    bool verbose = false;
+    std::optional<std::uint32_t> worker;
+    Epoch epoch;
 };
 
 // Every connection of a machine takes five.
@@ -38,13 +41,14 @@ void allowMoreFiles()
 }
 
 // The messages of a service are all that tells of it while no leader answers.
-LogSink logFor(bool verbose)
+LogSink logFor(bool verbose, std::optional<std::uint32_t> worker)
 {
-    return [verbose](LogLevel level, std::string_view text) {
+    const std::string prefix = worker ? partitionName(*worker) + ": " : "";
+    return [verbose, prefix](LogLevel level, std::string_view text) {
         const bool usual = level >= LogLevel::kWarning
                            || (level == LogLevel::kInfo
                                && (text.starts_with("machine: ") || text.starts_with("command: ")));
-        if (usual || verbose) say(text, toneOf(level));
+        if (usual || verbose) say(prefix + std::string(text), toneOf(level));
     };
 }
 
@@ -92,7 +96,8 @@ Status serve(ServeFlags& flags)
     FS_TRY(std::unique_ptr<MetricsServer> metrics, MetricsServer::listen(flags.metrics));
     options.metrics = metrics.release();  // lives as long as the process
     options.readSettings = [](const Bytes& settings) { return runWordsOf(settings); };
-    options.log = logFor(flags.verbose);
+    options.log = logFor(options.verbose, flags.worker);
+    if (flags.worker) return runWorker(options, *flags.worker, flags.epoch);
     const auto stopAsked = [asked = std::make_shared<bool>(false)](int millis) {
         return *asked = *asked || waitForSignal(millis) != 0;
     };
@@ -107,6 +112,8 @@ Status serve(ServeFlags& flags)
                            options.stopAsked, options.log));
         if (!joined) return {};
     }
+    FS_TRY(const Membership here, options.folder.read());
+    if (here.roster.partitions != 0) return servePartitions(std::move(options));
     FS_TRY(MachineHost* const host, MachineHost::start(std::move(options)));
     while (!stopAsked(kStepMillis)) {
         FS_TRY(const bool belongs, host->step());
@@ -135,12 +142,18 @@ void addServeCommand(CLI::App& app, int&)
     addOption(*command, "--producers ENDPOINT", machine.producers,
               "listen for producers on this address instead of the one in the zmq: source");
     addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
-              "serve Prometheus /metrics on this address while this machine is the leader");
+              "serve /healthz and /readyz on this address, and Prometheus /metrics while this "
+              "machine is the leader");
     addElasticOptions(*command, *flags);
     command
         ->add_option("--protocol", machine.protocol, "for tests: advertise this protocol version")
         ->check(CLI::Range(1U, 1000U));
-    command->add_flag("-v,--verbose", flags->verbose, "log every state change on standard error");
+    CLI::Option* const worker =
+        addOption(*command, "--worker N", flags->worker,
+                  "internal: a machine starts the worker of this partition");
+    addOption(*command, "--epoch N", flags->epoch.value, "internal: the worker's epoch")
+        ->needs(worker);
+    command->add_flag("-v,--verbose", machine.verbose, "log every state change on standard error");
     command->callback([flags] {
         const Status status = serve(*flags);
         leaveAtOnce(status.ok() ? 0 : reportError(status.error()));

@@ -1,10 +1,12 @@
 #include "app/host/engine_host.h"
 
 #include "app/host/engine_sink_door.h"
+#include "app/host/partition_hooks.h"
 #include "app/host/predictor_model.h"
 #include "app/host/state_memory.h"
 #include "engine/control/log/single_control_log.h"
 #include "engine/directory/member_binding.h"
+#include "engine/directory/resink.h"
 #include "engine/directory/sink_output.h"
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/crash_handler.h"
@@ -139,14 +141,12 @@ void sampleStages(EngineParts& parts, HistoryDriver& history)
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
 {
     std::unique_ptr<EngineHost> host(new EngineHost(std::move(options)));
-    if (!host->options_.machine) {
-        FS_TRY_STATUS(host->openAlone());
-        FS_TRY_STATUS(host->startParts());
-        return host;
-    }
-    const Status started = host->startOnMachine();
+    const bool alone = !host->options_.machine;
+    if (alone) FS_TRY_STATUS(host->openAlone());
+    const Status started = alone ? host->startParts() : host->startOnMachine();
     if (started.ok()) return host;
-    static_cast<void>(host.release());  // its parts share strands that go on until the process ends
+    // Others use its strands until the process ends.
+    if (!alone || host->options_.partition != nullptr) static_cast<void>(host.release());
     return started.error();
 }
 
@@ -163,6 +163,7 @@ Status EngineHost::openAlone()
         });
     };
     network_ = std::make_shared<ZmqNetwork>(options_.security);
+    if (options_.partition != nullptr) sinkDoor_ = options_.partition->wrapNetwork(*network_);
     return openSinkDoor();
 }
 
@@ -275,6 +276,7 @@ Status EngineHost::openDirectory()
         wanted.cluster = options_.machine->cluster;
         FS_TRY_STATUS(bindDirectory(*disk_, random_, wanted, directory_));
     } else {
+        if (options_.partition != nullptr) wanted.cluster = options_.partition->stream;
         wanted.repository = options_.repository;
         wanted.members = options_.members;
         wanted.membersElsewhere = !options_.membersEndpoint.empty();
@@ -320,6 +322,10 @@ EngineOptions EngineHost::engineOptions()
         control.marks = witness_->marks();
         control.marksTaken = [this] { witness_->clear(); };
     }
+    engine.edge.opened = [this](const BoxEnds& ends) -> Status {
+        if (options_.edge.opened) FS_TRY_STATUS(options_.edge.opened(ends));
+        return sink_ ? runOn(*sinkEnv_, [&] { return sink_->checkAgainst(ends); }) : Status{};
+    };
     prepareHistory(control);
     return engine;
 }
@@ -363,7 +369,10 @@ Status EngineHost::startParts()
     queryEnv_ = envOn(*queryStrand_);
     FS_TRY_STATUS(startWitness());
     prepareNodes();
-    parts_ = std::make_unique<EngineParts>(engineOptions(), seats());
+    EngineOptions engine = engineOptions();
+    if (const auto* hooks = options_.partition)
+        FS_TRY_STATUS(hooks->complete(*controlEnv_, engine));
+    parts_ = std::make_unique<EngineParts>(std::move(engine), seats());
     // Parts that may refuse start before the edge takes a record; early commands get kBusy.
     FS_TRY_STATUS(startSink());
     if (!options_.listenEndpoint.empty()) {
@@ -461,7 +470,7 @@ void EngineHost::prepareHistory(ControlOptions& control)
     history.restarted = [this](const std::string& text) {
         announce(*historyStrand_, *parts_, EventSeverity::kInfo, EventCode::kEngineRestarted, text);
     };
-    history.inCluster = static_cast<bool>(options_.machine);
+    history.inCluster = options_.machine || options_.partition != nullptr;
     history_.readStrand = std::make_unique<StrandThread>("fs-history-read");
     history_.reader = std::make_unique<HistoryService>(*network_, path);
     if (const Status status = history_.reader->start(*history_.readStrand);
@@ -503,6 +512,8 @@ Status EngineHost::startSink()
         SinkDriver::Options options;
         options.open = std::bind_front(openTargets, settings.sinks, streams, options_.control.log);
         options.onFailure = [this](const Error& e) { stateChanged(EngineState::kFailed, &e); };
+        if (!options_.machine && options_.partition == nullptr)
+            options.aheadMarker = DataDirectory(settings.dataDirectory).at(kResinkMarker);
         sink_ = std::make_unique<SinkDriver>(*sinkEnv_, std::move(options));
         return sink_->start();
     });

@@ -2,6 +2,7 @@
 
 #include "app/host/wire_keys.h"
 #include "engine/cluster/machine_table.h"
+#include "engine/cluster/roster_core.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/env/real/private_file.h"
 #include "engine/env/real/strand_thread.h"
@@ -60,8 +61,8 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
     std::vector<Dial> dials;
     std::string where;
     for (const Machine& machine : roster.machines) {
-        if (!machine.is(MachineRole::kEdge)) continue;
-        dials.push_back({endpointOf(keys, machine), PeerRole::kEdge});
+        if (!mayLead(roster, machine)) continue;
+        dials.push_back({endpointOf(keys, machine), peerRoleOf(machine)});
         where += (where.empty() ? "" : ", ") + machine.address;
     }
     const std::uint64_t id = SystemRandom().next();

@@ -2,6 +2,7 @@
 
 #include "engine/base/crc32c.h"
 #include "engine/base/hex.h"
+#include "engine/cluster/roster_core.h"
 #include "engine/env/real/posix_disk.h"
 #include "engine/model/peer_key.h"
 
@@ -30,7 +31,7 @@ std::string tokenText(const Roster& roster, const Bytes& secret, MachineRoles ro
     std::string text = std::string(kFirst) + ',' + std::to_string(roster.cluster) + ','
                        + std::to_string(roles) + ',' + toHex(secret);
     for (const Machine& machine : roster.machines)
-        if (machine.is(MachineRole::kEdge)) text += ',' + machine.key + '@' + machine.address;
+        if (mayLead(roster, machine)) text += ',' + machine.key + '@' + machine.address;
     return text + ',' + std::to_string(crc32c(text));
 }
 

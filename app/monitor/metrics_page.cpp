@@ -174,6 +174,27 @@ void addNode(Families& out, const NodeSnapshot& node)
             node.spilledBytes, labels);
 }
 
+void addPartition(Families& out, const PartitionSnapshot& one)
+{
+    const Labels labels = {{"partition", std::to_string(one.id)}};
+    out.add("foreshard_partition_info", "The partition's machine and state.", 1,
+            {labels[0], {"machine", labelOf(one.owner)}, {"state", nameOf(one.state)}});
+    out.add("foreshard_partition_up", "1 while the partition is running or done.",
+            one.state == PartitionState::kRunning || one.state == PartitionState::kDone, labels);
+    out.add("foreshard_partition_epoch", "Increases with every move and failover.", one.epoch.value,
+            labels);
+    out.add("foreshard_partition_applied_records", "Applied records of the whole stream.",
+            one.recordsApplied, labels);
+    out.add("foreshard_partition_lag_records", "Records that are unread or not yet applied.",
+            one.lagRecords, labels);
+    out.add("foreshard_partition_latency_p99_seconds", "Latency over the last 10 s.",
+            static_cast<double>(one.p99Micros) / 1e6, labels);
+    out.add("foreshard_partition_load_ratio", "Incoming load; 1 is a node's capacity.",
+            ofOneNode(one.load), labels);
+    out.add("foreshard_partition_problem", "1 while the partition has a problem.",
+            !one.problem.empty(), labels);
+}
+
 void addOperator(Families& out, const OperatorSnapshot& one)
 {
     const Labels labels = {{"operator", labelOf(one.name)}};
@@ -328,13 +349,15 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     Families out;
     addProcess(out, process);
     out.add("foreshard_raft_has_leader", "1 while the control log has a leader.", snapshot.seq > 0);
+    for (const PartitionSnapshot& partition : snapshot.partitions)
+        addPartition(out, partition);
     // Until the edge has reported to a new control its figures are zeros, and no box is that small.
     if (snapshot.boxBytes == 0) return out.text();
     addSource(out, snapshot.source);
     addParts(out, snapshot.source.sight);
     addLatency(out, "applied", snapshot.latency);
     addLatency(out, "output", snapshot.outputLatency);
-    addShards(out, snapshot.shards);
+    if (snapshot.partitions.empty()) addShards(out, snapshot.shards);
     for (const NodeSnapshot& node : snapshot.nodes)
         addNode(out, node);
     // The operators' figures are in the states of the shards.
@@ -347,6 +370,7 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     addSink(out, snapshot.sink);
     addTotals(out, snapshot);
     addRaft(out, snapshot.raft);
+    if (!snapshot.partitions.empty()) return out.text();
     addPredictor(out, snapshot.predictor);
     addCapacity(out, snapshot.capacity);
     return out.text();

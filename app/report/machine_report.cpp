@@ -5,7 +5,6 @@
 #include "engine/model/plain_text.h"
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 #include <vector>
 
@@ -13,7 +12,7 @@ namespace foreshard {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using Row = std::array<std::string, 9>;
+using Row = std::vector<std::string>;
 
 std::string cell(const std::string& text) { return text.empty() ? "-" : printable(text); }
 
@@ -55,13 +54,19 @@ std::string machinesTable(const ClusterSnapshot& snapshot)
     std::vector<Row> rows = {
         {"machine", "address", "host", "zone", "roles", "version", "protocol", "format", "state"}};
     for (const MachineSnapshot& one : snapshot.machines) {
-        rows.push_back({cell(one.name), cell(one.address), cell(one.place.host),
-                        cell(one.place.zone), cell(one.roles), cell(one.version),
-                        one.protocol == 0 ? "-" : std::to_string(one.protocol),
+        rows.push_back({one.name, one.address, one.place.host, one.place.zone, one.roles,
+                        one.version, one.protocol == 0 ? "-" : std::to_string(one.protocol),
                         one.dataFormat == 0 ? "-" : std::to_string(one.dataFormat),
                         stateOf(one, snapshot.uptimeSeconds)});
     }
-    std::array<std::size_t, std::tuple_size_v<Row>> widths{};
+    return alignedTable(std::move(rows));
+}
+
+std::string alignedTable(std::vector<Row> rows)
+{
+    for (Row& row : rows)
+        std::ranges::transform(row, row.begin(), cell);
+    std::vector<std::size_t> widths(rows.front().size());
     for (const Row& row : rows)
         for (std::size_t i = 0; i < row.size(); ++i)
             widths[i] = std::max(widths[i], row[i].size());

@@ -3,6 +3,7 @@
 #include "app/report/capacity_report.h"
 #include "app/report/machine_report.h"
 #include "app/report/operator_report.h"
+#include "app/report/partition_report.h"
 #include "app/report/plan_report.h"
 #include "app/report/savepoint_report.h"
 #include "app/report/source_report.h"
@@ -301,6 +302,7 @@ Json fullJson(const ClusterSnapshot& s)
     for (const NodeSnapshot& node : s.nodes)
         json["nodes"].push_back(nodeJson(node));
     json["machines"] = machinesJson(s);
+    json["partitions"] = partitionsJson(s);
     json["protocol"] = protocolMeant(s.protocol);
     json["raft"] = raftJson(s.raft);
     json["plans"] = plansJson(s);
@@ -548,6 +550,7 @@ void makePrintable(ClusterSnapshot& s)
 
 std::string statusText(const ClusterSnapshot& s)
 {
+    if (!s.partitions.empty()) return partitionedStatusText(s);
     const std::string& problem = s.source.problem.empty() ? s.sink.problem : s.source.problem;
     return summaryLine(s) + (problem.empty() ? "" : "\nPROBLEM: " + problem)
            + "\nshard map version " + std::to_string(s.raft.commit)
@@ -563,6 +566,7 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
 {
     if (part == "shards") return shardLines(s);
     if (part == "nodes") return nodeLines(s);
+    if (part == "partitions") return partitionLines(s);
     if (part == "raft") return raftLines(s);
     if (part == "checkpoints") return checkpointLines(s);
     if (part == "savepoints") return savepointLines(s);

@@ -144,6 +144,11 @@ void ResultTable::sortByKey()
     });
 }
 
+void ResultTable::keepKey(BytesView key)
+{
+    std::erase_if(rows_, [key](const MergedKeys::Row& row) { return row.key != key; });
+}
+
 void ResultTable::keepTop(const OperatorPlan& plan)
 {
     if (plan.top == 0 || plan.kind == OperatorKind::kTopRecords) return;

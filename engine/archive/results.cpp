@@ -418,6 +418,7 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
     if (!query.asOf) FS_TRY_STATUS(archive.endHolds());
     if (!mergesKeys(keyed) && !keyed.isPipeline()) {
         FS_TRY(request.streamTimeMs, streamTimeAt(archive, request.to()));
+        request.streamTimeMs = std::max(request.streamTimeMs, query.streamTimeMs);
     }
     return QueryRun(request, archive, known, watch).run();
 }
@@ -453,6 +454,33 @@ Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
                                      + ": use --as-of with that offset or an earlier one"};
     }
     return tableOf(disk, dataDirectory, keyed, archive, known, query, watch);
+}
+
+Result<ResultTable> readMergedResults(const std::vector<ResultSource>& sources,
+                                      const KeyedOperator& keyed, const ResultQuery& query)
+{
+    FS_TRY(const std::size_t member,
+           keyed.isPipeline() ? stageOfView(keyed, query) : memberOf(keyed, query.name));
+    const auto* const set = dynamic_cast<const OperatorSet*>(&keyed);
+    const bool ranks = set != nullptr && set->job().operators[member].top > 0;
+    // A top list is ranked before rows are selected from it.
+    ResultQuery each = ranks ? ResultQuery{{}, {}, query.name} : query;
+    for (const auto& [disk, directory] : sources) {
+        if (mergesKeys(keyed) || keyed.isPipeline()) break;
+        FS_TRY(const Archive archive, Archive::open(disk, directory));
+        FS_TRY(const std::int64_t ms, streamTimeAt(archive, UINT64_MAX));
+        each.streamTimeMs = std::max(each.streamTimeMs, ms);
+    }
+    ResultTable table(keyed, {}, member, each.streamTimeMs);
+    for (const auto& [disk, directory] : sources) {
+        FS_TRY(const ResultTable part, readResults(disk, directory, keyed, each));
+        table.append(part);
+    }
+    table.sortByKey();
+    if (ranks) table.keepTop(set->job().operators[member]);
+    if (query.key) table.keepKey(*query.key);
+    FS_TRY_STATUS(selectRows(table, query.rows));
+    return table;
 }
 
 Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,

@@ -56,13 +56,15 @@ public:
     // was created without states.
     void append(const ResultTable& other);
     void sortByKey();
+    void keepKey(BytesView key);
+    // Reduces the rows to the top list, if the operator has one. REQUIRES: sorted by key.
+    void keepTop(const OperatorPlan& plan);
     // Of all operators of the stream.
     const std::vector<OperatorSnapshot>& operators() const { return operators_; }
 
 private:
     void addRows(const OperatorSet& set, std::size_t member, std::int64_t streamTimeMs);
     void addViewRows(std::size_t stage);
-    void keepTop(const OperatorPlan& plan);
 
     const KeyedOperator* operator_;
     std::vector<std::unique_ptr<KeyedState>> shards_;
@@ -107,6 +109,7 @@ struct ResultQuery {
     std::optional<Bytes> key;  // the rows of this key only, if there are any
     std::string name = {};     // of the operator or view; empty: the first one
     RowSelection rows = {};
+    std::int64_t streamTimeMs = kNoTime;  // used if later than that of the directory
 };
 
 // With `asOf`: the state after exactly the records with an offset
@@ -119,6 +122,14 @@ struct ResultQuery {
 Result<ResultTable> readResults(Disk& disk, const DataDirectory& dataDirectory,
                                 const KeyedOperator& keyed, const ResultQuery& query = {},
                                 const WorkWatch& watch = {});
+
+struct ResultSource {
+    Disk& disk;
+    DataDirectory directory;
+};
+// The results of a job whose keys are divided among several directories, as one process has them.
+Result<ResultTable> readMergedResults(const std::vector<ResultSource>& sources,
+                                      const KeyedOperator& keyed, const ResultQuery& query);
 
 // Of boxes that an edge has filled alone: no control, so no checkpoints and no dead letters.
 Result<ResultTable> readBoxResults(Disk& disk, const DataDirectory& dataDirectory,

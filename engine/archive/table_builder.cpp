@@ -84,12 +84,7 @@ Result<ResultTable> TableBuilder::finish()
     const ResultQuery& query = request_.query;
     best_.sortByKey();
     ResultTable table = request_.isLimited() ? std::move(best_) : tableOf(std::move(states_));
-    if (query.key) {
-        std::vector<std::size_t> own;
-        for (std::size_t row = 0; row < table.size(); ++row)
-            if (table.key(row) == *query.key) own.push_back(row);
-        table.choose(own);
-    }
+    if (query.key) table.keepKey(*query.key);
     FS_TRY_STATUS(selectRows(table, query.rows));
     return table;
 }

@@ -222,9 +222,10 @@ const FolderTable& allowedProgramFolders()
         {"monitor", {"host", "report"}},
         {"provision", {}},
         {"machine", {"provision", "host", "report", "monitor"}},
+        {"partition", {"machine", "host", "monitor"}},
         {"cli",
          {"host", "settings", "manual", "report", "bench", "bench/capacity", "bench/nexmark",
-          "monitor", "machine", "sql"}},
+          "monitor", "machine", "partition", "sql"}},
         {"console/jobs", {"host", "sql", "settings", "links"}},
         {"console", {"host", "console/jobs", "manual", "report", "links"}},
     };

@@ -1,0 +1,15 @@
+#pragma once
+// What a worker of a partitioned cluster adds to its engine. Such an engine is never closed: the
+// worker exits instead.
+#include "engine/assembly/engine_parts.h"
+
+namespace foreshard {
+
+struct PartitionHooks {
+    std::uint64_t stream = 0;  // by which the sinks know the partition
+    std::function<std::unique_ptr<Network>(Network&)> wrapNetwork;
+    // Adds the control log and the replica, before any part starts. May block.
+    std::function<Status(Env& control, EngineOptions&)> complete;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,30 @@
+#pragma once
+// Current data directories of a cluster's partitions, for the commands that read one. A directory
+// of this machine counts only while the leader confirms that its worker runs here. Every other
+// partition is restored from the broker into a temporary directory; its worker is not disturbed.
+#include "app/host/run_options.h"
+#include "app/machine/machine_folder.h"
+
+namespace foreshard {
+
+struct PartitionCopy {
+    std::uint32_t partition = kNoPartition;
+    std::string path;
+    std::shared_ptr<void> temporary = {};  // removes the directory
+
+    // "partitions/3/box/0/..." for a file of a temporary directory.
+    std::string shownPath(const std::string& file) const;
+};
+
+enum class Reading : std::uint8_t {
+    kState,
+    kRecords
+};
+
+// Blocks. `only`: empty for all partitions.
+Result<std::vector<PartitionCopy>> copyPartitions(const MachineFolder& folder,
+                                                  const Membership& here, const RunWords& words,
+                                                  std::optional<std::uint32_t> only,
+                                                  Reading reading);
+
+}  // namespace foreshard

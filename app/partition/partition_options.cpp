@@ -1,0 +1,194 @@
+#include "app/partition/partition_options.h"
+
+#include "app/host/pipeline_options.h"
+#include "engine/broker/broker_address.h"
+#include "engine/broker/logs/open_logs.h"
+#include "engine/directory/data_format.h"
+#include "engine/directory/repository_binding.h"
+#include "engine/directory/sink_name.h"
+#include "engine/directory/source_binding.h"
+#include "engine/directory/stream_words.h"
+#include "engine/env/repository.h"
+#include "engine/format/source_kinds.h"
+#include "engine/model/job.h"
+#include "engine/partition/shuffle/partitioned_job.h"
+#include "engine/sink/partition_sink.h"
+#include "engine/source/shares/share.h"
+#include "engine/source/source_doors.h"
+
+namespace foreshard {
+namespace {
+
+constexpr std::uint32_t kShardsOfAPartition = 2;
+// A successor fetches from the broker what follows the checkpoints, which is slower than the local
+// replay that the recovery target assumes.
+constexpr char kPartitionPolicy[] = "promise:1s,10%,4MB";
+
+Error unsupported(const std::string& what, const std::string& advice)
+{
+    return {Errc::kInvalid, "a partitioned cluster does not support " + what + ": " + advice
+                                + ", or create the cluster without --partitions"};
+}
+
+Status checkWords(const RunWords& words, const Roster& roster)
+{
+    if (roster.localAck)
+        return unsupported("--ack local", "the broker decides who owns a partition: omit --ack");
+    const bool autoscales = !words.autoscale.nodes.empty() && words.autoscale.mode != "off";
+    if (autoscales || words.provisioner != RunWords{}.provisioner)
+        return unsupported("autoscale and provisioner", "add machines with `serve --join`");
+    if (words.standby != RunWords{}.standby)
+        return unsupported("standby", "a partition fails over as a whole: remove the setting");
+    return {};
+}
+
+Status checkConnectors(const EngineHostOptions& options)
+{
+    for (const auto& [kind, name] : {std::pair{SourceKind::kPushed, "a zmq: source"},
+                                     {SourceKind::kStandardInput, "standard input"},
+                                     {SourceKind::kSynth, "a synth: source"}}) {
+        if (sourceOfKind(options.edge.schema, kind))
+            return unsupported(name, "this input cannot be divided: use kafka:, nats: or files");
+    }
+    if (options.sink.kind == SinkUri::Kind::kZmq)
+        return unsupported("a zmq: sink",
+                           "its process accepts one writer: use a database, a broker or files");
+    return checkDivisible(options.edge.schema);
+}
+
+// Keeps the servers and the client settings as they were written.
+std::string withoutTarget(const std::string& uri)
+{
+    const std::size_t colon = uri.find(':');
+    const std::size_t query = std::min(uri.find('?'), uri.size());
+    std::string replica = uri.starts_with("kafka:") ? "kafka" : "jetstream";
+    replica += uri.substr(colon, uri.rfind('/', query) - colon);
+    char separator = '?';
+    for (const BytesView part :
+         splitAt(BytesView(uri).substr(std::min(query + 1, uri.size())), '&')) {
+        const BytesView name = part.substr(0, part.find('='));
+        if (name == "settings" || (name.find('.') != BytesView::npos && !isRegistrySetting(name)))
+            (replica += std::exchange(separator, '&')) += part;
+    }
+    return replica;
+}
+
+}  // namespace
+
+std::string partitionFolder(const std::string& machineData, std::uint32_t partition)
+{
+    return DataDirectory(machineData).at("partitions/" + std::to_string(partition));
+}
+
+Result<std::string> replicaOfSource(const RunWords& words)
+{
+    std::vector<std::string> sources = words.moreSources;
+    sources.insert(sources.begin(), words.source);
+    if (buildsPipeline(words)) {
+        FS_TRY(const SqlJob job, pipelineOf(words));
+        sources = job.sources;
+    }
+    for (const std::string& source : sources) {
+        const std::string uri = splitName(source).second;
+        if (!isBrokerUri(uri)) continue;
+        FS_TRY(const BrokerAddress address, parseBrokerAddress(uri));
+        // SQL takes its passwords from the environment, so that no machine stores them.
+        if (words.hasSql() && !address.settings.empty())
+            return Error{Errc::kInvalid,
+                         "--replica is required: every machine would store the source's client "
+                         "settings: pass --replica with ?settings=/FILE"};
+        return withoutTarget(uri);
+    }
+    return Error{Errc::kInvalid,
+                 "--partitions needs a broker for its logs: the job reads none: add --replica "
+                 "jetstream:HOST:PORT or --replica kafka:HOST:PORT"};
+}
+
+Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& roster)
+{
+    FS_TRY_STATUS(checkWords(words, roster));
+    words.nodes = 1;
+    words.balance = "off";  // the coordinator balances
+    if (words.policy == RunWords{}.policy) words.policy = kPartitionPolicy;
+    // Every worker would load LibTorch.
+    if (words.predictor.empty() && words.model.empty() && words.modelKeys.empty())
+        words.predictor = "off";
+    FS_TRY(EngineHostOptions options, engineOptions(words));
+    FS_TRY_STATUS(checkConnectors(options));
+    FS_TRY(PartitionedJob job, partitionJob(options.edge.schema, roster.partitions));
+    options.edge.schema = std::move(job.schema);
+    options.edge.ratePerSecond /= roster.partitions;
+    if (words.shards == 0) options.control.shards = kShardsOfAPartition;
+    options.shardsGiven = false;
+    options.noRestart.clear();
+    return options;
+}
+
+Result<EngineHostOptions> partitionOptions(const RunWords& words, const Roster& roster,
+                                           std::uint32_t partition)
+{
+    FS_TRY(EngineHostOptions options, partitionedJobOptions(words, roster));
+    EdgeOptions& edge = options.edge;
+    edge.dataDirectory = words.data;
+    edge.partition = edge.doors->partition = {partition, roster.partitions};
+    FS_TRY(edge.logs, openBrokerLogs(roster.replica, roster.cluster));
+    if (options.sink.kind != SinkUri::Kind::kNull)
+        options.sink = sinkOfPartition(options.sink, roster.cluster, partition);
+    for (SinkUri& sink : options.moreSinks)
+        sink = sinkOfPartition(sink, roster.cluster, partition);
+    return options;
+}
+
+Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Roster& roster)
+{
+    const std::string& data = options.control.dataDirectory;
+    FS_TRY_STATUS(checkDataFormat(disk, data));
+    FS_TRY_STATUS(stampDataFormat(disk, data));
+    FS_TRY_STATUS(bindSource(disk, data, options.edge.schema, options.adoptSource));
+    return bindRepository(disk, data, roster.checkpoints,
+                          partitionStream(roster.cluster, options.edge.partition.index));
+}
+
+Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOptions& options)
+{
+    FS_TRY(const auto checkpoints, disk.repository()->list());
+    PartitionLogOptions log;
+    log.dataDirectory = options.control.dataDirectory;
+    log.partition = options.edge.partition.index;
+    log.mustExist = !checkpoints.empty();
+    log.schema = options.edge.schema;
+    log.doors = *options.edge.doors;
+    log.retainBytes = options.edge.boxes.retainBytes;
+    log.retainAge = options.edge.boxes.retainAge;
+    log.keepCheckpoints = options.control.keepCheckpoints;
+    log.log = options.control.log;
+    return log;
+}
+
+Result<std::string> shuffleAdvice(const StreamSchema& schema, std::uint32_t partitions)
+{
+    FS_TRY(const PartitionedJob job, partitionJob(schema, partitions));
+    if (!job.shuffles) return std::string("the job runs without a shuffle");
+    return "the job shuffles rows through the broker: a source that is already partitioned by the "
+           "key needs no shuffle if it declares "
+           + std::string(isPipeline(schema) ? "the table option partitioned_by = 'COLUMN'"
+                                            : "?partitioned-by=FIELD");
+}
+
+Status checkSameJob(const EngineHostOptions& before, const EngineHostOptions& now)
+{
+    const StreamSchema& stored = before.edge.schema;
+    const auto isSame = [](const SinkUri& a, const SinkUri& b) {
+        return isSameSink(a.uri, b.uri) && a.mode == b.mode && a.output == b.output;
+    };
+    if (isSameStream(stored, now.edge.schema)
+        && shufflesRecords(stored, 2) == shufflesRecords(now.edge.schema, 2)
+        && std::ranges::equal(sinkSettingsOf(before).sinks, sinkSettingsOf(now).sinks, isSame))
+        return {};
+    return Error{Errc::kInvalid,
+                 "these settings describe a different job: the partitions' state depends on the "
+                 "sources, their partitioning, the query and the sinks: leave those unchanged, or "
+                 "create a new cluster"};
+}
+
+}  // namespace foreshard

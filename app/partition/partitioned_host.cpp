@@ -1,0 +1,219 @@
+#include "app/partition/partitioned_host.h"
+
+#include "app/host/program_paths.h"
+#include "app/machine/elastic_machine.h"
+#include "app/machine/leader_admin.h"
+#include "app/monitor/metrics_page.h"
+#include "app/partition/worker_processes.h"
+#include "engine/cluster/roster_core.h"
+#include "engine/directory/data_format.h"
+#include "engine/env/real/crash_handler.h"
+#include "engine/env/real/posix_io.h"
+#include "engine/partition/coordinator/partition_machine.h"
+
+#include <fcntl.h>
+#include <sys/wait.h>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kHostStep = 100ms;
+constexpr Nanos kSampleEvery = 1s;
+constexpr Nanos kLeadTransferMax = 2s;
+constexpr Nanos kFlushTakes = 300ms;  // of the last messages and the history
+
+class PartitionedHost {
+public:
+    explicit PartitionedHost(MachineOptions options) : options_(std::move(options)) {}
+
+    Status serve()
+    {
+        FS_TRY_STATUS(open());
+        for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
+            FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
+            if (isRemoved(options_.folder, now_)) {
+                options_.log(LogLevel::kInfo, "machine: removed from the cluster");
+                std::this_thread::sleep_for(kFlushTakes);
+                return {};
+            }
+            // Workers read the stored settings, so they restart only after follow().
+            if (settings != now_.roster.settings) {
+                settings = now_.roster.settings;
+                options_.log(LogLevel::kInfo, "machine: the settings changed: restarting workers");
+                strand_.post([this] { machine_->agent().restartWorkers(); });
+            }
+            std::this_thread::sleep_for(kHostStep);
+        }
+        stop();
+        return {};
+    }
+
+private:
+    struct History {
+        StrandThread strand{"fs-history"};
+        StrandThread readStrand{"fs-history-read"};
+        std::optional<HistoryDriver> writer;
+        std::optional<HistoryService> reader;
+    };
+
+    Status open()
+    {
+        const MachineFolder& folder = options_.folder;
+        const DataDirectory data = folder.path;
+        FS_TRY(now_, folder.read());
+        FS_TRY_STATUS(checkListen(options_, now_.self));
+        FS_TRY(const RunWords words, now_.self.is(MachineRole::kControl)
+                                         ? options_.readSettings(now_.roster.settings)
+                                         : RunWords{});
+        disk_.keepPrivate(folder.path);
+        FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
+        FS_TRY_STATUS(stampDataFormat(disk_, data));
+        LeaderAdmin::stayDownAfterDrill(folder);
+        // After a restart in place, the previous workers are exiting.
+        waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
+        CrashHandler::install({});
+        const auto refused = [this](const std::string& text) {
+            strand_.post([this, text] { machine_->refused(text); });
+        };
+        wires_.emplace(WireSecurity{folder.keys().path, false, refused});
+        env_.emplace(Env{strand_, disk_, *wires_, random_});
+        if (now_.self.is(MachineRole::kControl) && words.historyBytes > 0) {
+            if (const Status opened = openHistory(words.historyBytes); !opened.ok())
+                options_.log(LogLevel::kError, "history: off: " + opened.error().message);
+        }
+        FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
+        FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
+        options_.log(LogLevel::kInfo,
+                     "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles));
+        return {};
+    }
+
+    Status openHistory(std::uint64_t bytesMax)
+    {
+        const std::string path = DataDirectory(options_.folder.path).history();
+        // SQLite gives its files the mode of this one.
+        FS_TRY_STATUS(openPrivate(path, O_RDWR | O_CREAT, "open the history"));
+        const auto trouble = std::bind_front(options_.log, LogLevel::kWarning);
+        const auto restarted = std::bind_front(options_.log, LogLevel::kDebug);
+        history_ = std::make_unique<History>();
+        history_->writer.emplace(
+            history_->strand,
+            HistoryDriver::Options{options_.folder.path, bytesMax, trouble, restarted, true});
+        history_->strand.post([this] { history_->writer->start(); });
+        return history_->reader.emplace(*wires_, path).start(history_->readStrand);
+    }
+
+    Status startMachine(const RunWords& words)
+    {
+        PartitionMachine::Options machine{now_.self, now_.roster, programVersion(),
+                                          options_.protocol};
+        machine.balance = named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
+        machine.log = options_.log;
+        machine.onRoster = [this](const Roster& roster) { follower_.offer(roster); };
+        machine.onNoLeader = [this] {
+            options_.log(LogLevel::kWarning,
+                         "machine: no leader: workers keep running, but partitions cannot move: "
+                         "start a majority of the control machines");
+            // The machine may have been removed, and then joins again.
+            if (options_.elastic && !stopping_ && workers_.isIdle()) CrashHandler::startAnew();
+        };
+        if (options_.metrics != nullptr)
+            machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
+        if (history_)
+            machine.onHistory = std::bind_front(&HistoryDriver::record, &*history_->writer);
+        machine_.emplace(*env_, std::move(machine), workers_);
+        workers_.reportTo(machine_->agent());
+        FS_TRY_STATUS(machine_->start());
+        sample(strand_.wallNow());
+        return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
+    }
+
+    Status openMember()
+    {
+        const auto onLead = [this](bool leads) {
+            leads_ = leads;
+            machine_->lead(leads);
+        };
+        FS_TRY_STATUS(member_.open(machine_->env(), options_, now_, onLead,
+                                   [this](const Error& error) { follower_.fail(error); }));
+        keeper_ = &machine_->attach(*member_.log, member_.raft ? &member_.raft->raft() : nullptr,
+                                    [this] { member_.etcd->resign(); });
+        machine_->setAdmin(admin_.emplace(options_.folder, now_.self, *keeper_, stopping_));
+        return {};
+    }
+
+    void sample(WallMillis startedMs)
+    {
+        strand_.postAfter(kSampleEvery, [this, startedMs] { sample(startedMs); });
+        std::optional<ClusterSnapshot> snapshot = machine_->snapshot();
+        if (options_.metrics != nullptr && snapshot) {
+            const ProcessFacts process{programVersion(), snapshot->state, startedMs,
+                                       strand_.wallNow(), readProcessStats()};
+            options_.metrics->publish(metricsPage(process, *snapshot));
+        } else if (options_.metrics != nullptr) {
+            options_.metrics->publish("# The leader reports the cluster's metrics.\n");
+        }
+        if (history_ && snapshot)
+            history_->writer->sample(std::make_shared<const ClusterSnapshot>(std::move(*snapshot)));
+    }
+
+    // Starts `work` on the strand and returns what it reports; nothing after `timeout`.
+    std::optional<bool> await(Nanos timeout,
+                              const std::function<void(std::function<void(bool)>)>& work)
+    {
+        const auto outcome = std::make_shared<std::atomic<int>>(-1);
+        strand_.post([=] { work([outcome](bool value) { *outcome = value ? 1 : 0; }); });
+        if (!waitUntil(timeout, [&] { return *outcome >= 0; })) return std::nullopt;
+        return *outcome == 1;
+    }
+
+    void stop()
+    {
+        stopping_ = true;
+        Agent& agent = machine_->agent();
+        const std::optional<bool> led =
+            await(options_.drainTimeout, [&agent](const auto& done) { agent.drain(done); });
+        if (!led)
+            options_.log(LogLevel::kWarning,
+                         "machine: --drain-timeout is over: the remaining partitions fail over");
+        await(2 * Agent::kStopGrace,
+              [&agent](const auto& done) { agent.shutDown([done] { done(true); }); });
+        const std::optional<bool> handed = await(kLeadTransferMax, [this](const auto& done) {
+            const bool asked = keeper_ != nullptr && keeper_->handOver();
+            if (!asked && member_.etcd) member_.etcd->resign();
+            done(asked);
+        });
+        if (handed == true) waitUntil(kLeadTransferMax, [this] { return !leads_; });
+        std::this_thread::sleep_for(kFlushTakes);
+        if (led != false && options_.elastic) leaveElastic(options_.folder, now_, options_.log);
+    }
+
+    MachineOptions options_;
+    Membership now_;
+    std::shared_ptr<void> lock_;
+    PosixDisk disk_;
+    SystemRandom random_;
+    std::optional<ZmqNetwork> wires_;
+    RosterFollower follower_;
+    StrandThread strand_{"fs-machine"};
+    std::optional<Env> env_;
+    std::unique_ptr<History> history_;
+    WorkerProcesses workers_{options_, strand_};
+    std::optional<PartitionMachine> machine_;
+    MemberLog member_;
+    RosterKeeper* keeper_ = nullptr;
+    std::optional<LeaderAdmin> admin_;
+    std::atomic<bool> leads_{false};
+    std::atomic<bool> stopping_{false};
+};
+
+}  // namespace
+
+Status servePartitions(MachineOptions options)
+{
+    // Its threads run until the process ends.
+    return std::make_unique<PartitionedHost>(std::move(options)).release()->serve();
+}
+
+}  // namespace foreshard

@@ -1,0 +1,213 @@
+#include "app/partition/worker.h"
+
+#include "app/host/partition_hooks.h"
+#include "app/partition/partition_options.h"
+#include "app/partition/worker_channel.h"
+#include "engine/env/real/crash_handler.h"
+#include "engine/env/real/helper_thread.h"
+#include "engine/env/real/worker_pool.h"
+#include "engine/partition/coordinator/agent.h"
+#include "engine/partition/coordinator/worker_summary.h"
+#include "engine/wire/senders.h"
+
+#include <sys/socket.h>
+#include <thread>
+#include <unistd.h>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kRestoreAgain = 100ms;
+constexpr auto kStartingSummaryEvery = 100ms;
+constexpr std::size_t kParserThreadsMax = 4;
+
+// Diverts what the engine sends to its clients.
+class RelayNetwork final : public Network {
+public:
+    RelayNetwork(Network& inner, Handler toClient) : inner_(inner), toClient_(std::move(toClient))
+    {
+    }
+
+    Status open(const std::string& name, Strand& strand, Handler handler) override
+    {
+        return inner_.open(name, strand, std::move(handler));
+    }
+    void close(const std::string& name) override { inner_.close(name); }
+    void send(const std::string& from, const std::string& to, SharedBytes message) override
+    {
+        if (isOutsider(to)) return toClient_(to, std::move(message));
+        inner_.send(from, to, std::move(message));
+    }
+
+private:
+    Network& inner_;
+    Handler toClient_;
+};
+
+class PartitionWorker {
+public:
+    PartitionWorker(const MachineOptions& machine, std::uint32_t partition, Epoch epoch)
+        : machine_(machine), partition_(partition), epoch_(epoch)
+    {
+    }
+
+    [[noreturn]] void run()
+    {
+        startHelperThread("fs-channel", [this] { listen(); }).detach();
+        reporter_.post([this] { report(); });
+        if (const Status started = start(); !started.ok()) fail(started.error());
+        EngineHost& engine = *engine_;
+        while (!engine.waitUntilOver(1h)) {
+        }
+        if (const Status outcome = engine.outcome(); !outcome.ok()) fail(outcome.error());
+        // An engine that has reached the end of its input still answers.
+        stopAsked_.wait(false);
+        sendSummary(summarizeWorker(engine.snapshot()));
+        ::_exit(0);
+    }
+
+private:
+    Status start()
+    {
+        FS_TRY(const Membership here, machine_.folder.read());
+        FS_TRY(RunWords words, machine_.readSettings(here.roster.settings));
+        words.data = partitionFolder(machine_.folder.path, partition_);
+        words.security.keys = machine_.folder.keys().path;
+        FS_TRY(EngineHostOptions options, partitionOptions(words, here.roster, partition_));
+        options.control.log = machine_.log;
+        FS_TRY_STATUS(restore(options, here.roster));
+        hooks_.stream = partitionStream(here.roster.cluster, partition_);
+        hooks_.wrapNetwork = [this](Network& inner) {
+            return std::make_unique<RelayNetwork>(inner,
+                                                  std::bind_front(&PartitionWorker::answer, this));
+        };
+        hooks_.complete = std::bind_front(&PartitionWorker::complete, this);
+        options.partition = &hooks_;
+        FS_TRY(std::unique_ptr<EngineHost> engine, EngineHost::start(std::move(options)));
+        engine_ = engine.release();
+        return {};
+    }
+
+    Status restore(const EngineHostOptions& options, const Roster& roster)
+    {
+        const DataDirectory data = options.control.dataDirectory;
+        disk_.keepPrivate(machine_.folder.path);
+        FS_TRY_STATUS(disk_.createDirectories(data.path()));
+        FS_TRY(const std::shared_ptr<void> lock, disk_.lock(data.lock()));
+        FS_TRY_STATUS(bindPartition(disk_, options, roster));
+        const auto attempt = [&]() -> Status {
+            if (!log_) {
+                FS_TRY(PartitionLogOptions log, partitionLogOptions(disk_, options));
+                log.epoch = epoch_.value;
+                log_.emplace(disk_, random_, *options.edge.logs, std::move(log));
+            }
+            return log_->restore();
+        };
+        for (;; std::this_thread::sleep_for(kRestoreAgain)) {
+            Status status = attempt();
+            const bool again = !status.ok() && status.error().code == Errc::kUnavailable;
+            reporter_.post([this, problem = again ? status.error().message : ""] {
+                if (problem_.empty() && !problem.empty()) machine_.log(LogLevel::kWarning, problem);
+                problem_ = problem;
+            });
+            if (!again) return status;
+        }
+    }
+
+    Status complete(Env& control, EngineOptions& engine)
+    {
+        const auto threads = std::clamp<std::size_t>(
+            WorkerPool::defaultCount() / engine.edge.partition.count, 1, kParserThreadsMax);
+        engine.edge.makeWorkers = [threads](Env&) { return std::make_unique<WorkerPool>(threads); };
+        engine.edge.replica = log_->replica();
+        engine.control.member = &log_->member();
+        return EngineHost::runOn(control, [&] {
+            return log_->start(control, [this](const Error& error) { fail(error); });
+        });
+    }
+
+    void listen()
+    {
+        while (const std::optional<WorkerMessage> message = receiveWorkerMessage(STDIN_FILENO)) {
+            EngineHost* const engine = engine_;
+            if (message->kind == WorkerMessage::Kind::kStop) {
+                if (engine == nullptr) break;
+                CrashHandler::stopRestarting();
+                engine->stop();
+                stopAsked_ = true;
+                stopAsked_.notify_all();
+            } else if (engine != nullptr) {
+                engine->network().send(message->label, kOutsideDoor, message->body);
+            }
+        }
+        ::_exit(0);
+    }
+
+    // Waits for the control strand, so that the machine kills a worker that hangs.
+    void report()
+    {
+        EngineHost* const engine = engine_;
+        const ClusterSnapshot summary =
+            engine != nullptr ? summarizeWorker(engine->snapshot()) : startingSummary(problem_);
+        sendSummary(summary);
+        const bool starts = summary.partitions.at(0).state == PartitionState::kStarting;
+        reporter_.postAfter(starts ? kStartingSummaryEvery : Agent::kSummaryEvery,
+                            [this] { report(); });
+    }
+
+    void answer(const std::string& client, const SharedBytes& message)
+    {
+        reporter_.post([this, client, message] {
+            send({WorkerMessage::Kind::kRelayed, client, Bytes(BytesView(message))});
+        });
+    }
+
+    void sendSummary(const ClusterSnapshot& summary)
+    {
+        send({WorkerMessage::Kind::kSummary, {}, encode(summary)});
+    }
+
+    void send(const WorkerMessage& message)
+    {
+        const std::lock_guard lock(sending_);
+        sendWorkerMessage(STDIN_FILENO, message, true);
+    }
+
+    // The machine logs the reason.
+    [[noreturn]] void fail(const Error& error)
+    {
+        const bool fenced = log_ && error.code == Errc::kStale;
+        send({WorkerMessage::Kind::kFailure, std::to_string(fenced ? epoch_.value : 0),
+              error.message});
+        ::_exit(1);
+    }
+
+    const MachineOptions& machine_;
+    std::uint32_t partition_;
+    Epoch epoch_;
+    PosixDisk disk_;
+    SystemRandom random_;
+    std::optional<PartitionLog> log_;
+    PartitionHooks hooks_;
+    std::atomic<EngineHost*> engine_{nullptr};
+    std::atomic<bool> stopAsked_{false};
+    std::mutex sending_;
+    StrandThread reporter_{"fs-report"};
+    std::string problem_;  // on reporter_
+};
+
+}  // namespace
+
+Status runWorker(const MachineOptions& options, std::uint32_t partition, Epoch epoch)
+{
+    int type = 0;
+    socklen_t size = sizeof type;
+    if (::getsockopt(STDIN_FILENO, SOL_SOCKET, SO_TYPE, &type, &size) != 0
+        || type != SOCK_SEQPACKET)
+        return Error{Errc::kInvalid,
+                     "--worker: only `foreshard serve` starts workers: remove the flag"};
+    nameThisThread("foreshard-p" + std::to_string(partition));
+    PartitionWorker(options, partition, epoch).run();
+}
+
+}  // namespace foreshard

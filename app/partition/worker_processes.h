@@ -1,0 +1,41 @@
+#pragma once
+// Runs a machine's workers as child processes. A worker's standard input is its channel: the worker
+// exits when the channel closes, so it outlives neither this process nor a restart in place.
+// Lives as long as the process.
+#include "app/machine/machine_setup.h"
+#include "engine/partition/coordinator/agent.h"
+
+namespace foreshard {
+
+class WorkerProcesses final : public PartitionWorkers {
+public:
+    WorkerProcesses(const MachineOptions& options, Strand& strand)
+        : options_(options), strand_(strand)
+    {
+    }
+    // REQUIRES: called before start().
+    void reportTo(Agent& agent) { agent_ = &agent; }
+    bool isIdle() const { return children_.empty(); }
+
+    void start(std::uint32_t partition, Epoch epoch) override;
+    void stop(std::uint32_t partition) override;
+    void kill(std::uint32_t partition) override;
+    void relay(std::uint32_t partition, const std::string& client, SharedBytes command) override;
+
+private:
+    struct Child {
+        pid_t process = -1;
+        UniqueFd channel;
+    };
+
+    Result<Child> spawn(std::uint32_t partition, Epoch epoch) const;
+    // On a thread of its own, until the worker has exited.
+    void watch(std::uint32_t partition, pid_t process, int channel);
+
+    const MachineOptions& options_;
+    Strand& strand_;
+    Agent* agent_ = nullptr;
+    std::map<std::uint32_t, Child> children_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,66 @@
+#include "app/report/partition_report.h"
+
+#include "app/report/machine_report.h"
+#include "app/report/report_json.h"
+#include "app/report/text_line.h"
+#include "engine/model/plain_text.h"
+
+#include <nlohmann/json.hpp>
+
+namespace foreshard {
+
+nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot)
+{
+    auto all = nlohmann::ordered_json::array();
+    for (const PartitionSnapshot& one : snapshot.partitions) {
+        all.push_back({{"partition", one.id},
+                       {"machine", one.owner},
+                       {"moving_to", one.target},
+                       {"epoch", one.epoch.value},
+                       {"state", nameOf(one.state)},
+                       {"inputs", one.inputs},
+                       {"input_count", one.inputCount},
+                       {"records_applied", one.recordsApplied},
+                       {"records_per_second", one.recordsPerSecond},
+                       {"lag", one.lagRecords},
+                       {"lag_ms", one.lagMs},
+                       {"p99_us", one.p99Micros},
+                       {"load", static_cast<double>(one.load) / kOneNode},
+                       {"forecast", static_cast<double>(one.forecast) / kOneNode},
+                       {"shards", one.shards},
+                       {"state_bytes", one.stateBytes},
+                       {"restores", one.restores},
+                       {"restarts", one.restarts},
+                       {"uptime_seconds", one.uptimeSeconds},
+                       {"problem", one.problem}});
+    }
+    return all;
+}
+
+std::string partitionLines(const ClusterSnapshot& snapshot)
+{
+    if (snapshot.partitions.empty()) return "no partitions: see `cluster init --partitions`\n";
+    std::vector<std::vector<std::string>> rows = {{"partition", "machine", "epoch", "state",
+                                                   "applied", "records/s", "lag", "p99", "load",
+                                                   "inputs"}};
+    std::string problems;
+    for (const PartitionSnapshot& one : snapshot.partitions) {
+        rows.push_back(
+            {std::to_string(one.id), one.owner + (one.target.empty() ? "" : " -> " + one.target),
+             std::to_string(one.epoch.value), nameOf(one.state), std::to_string(one.recordsApplied),
+             line("%.0f", one.recordsPerSecond), std::to_string(one.lagRecords),
+             one.p99Micros == 0 ? "" : line("%.1f ms", static_cast<double>(one.p99Micros) / 1000),
+             line("%.1f %%", 100 * static_cast<double>(one.load) / kOneNode), one.inputs});
+        if (!one.problem.empty())
+            problems += "PROBLEM: " + partitionName(one.id) + ": " + printable(one.problem) + '\n';
+    }
+    return alignedTable(std::move(rows)) + problems;
+}
+
+std::string partitionedStatusText(const ClusterSnapshot& snapshot)
+{
+    return summaryLine(snapshot) + "\n\n" + machinesTable(snapshot) + '\n'
+           + partitionLines(snapshot);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,15 @@
+#pragma once
+// The partitions of a partitioned cluster in a status, for programs and for people.
+#include "engine/model/snapshot.h"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace foreshard {
+
+nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot);
+// A table, followed by each partition's problem; escaped.
+std::string partitionLines(const ClusterSnapshot& snapshot);
+// The summary, the machines and the partitions.
+std::string partitionedStatusText(const ClusterSnapshot& snapshot);
+
+}  // namespace foreshard
