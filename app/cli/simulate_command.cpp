@@ -109,8 +109,9 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--seed N|A..B", flags->seeds,
               "one seed, or first..last; optional only with --nodes (default: 1)");
     command->add_option("--minutes", flags->command.minutes, "virtual minutes per seed");
-    addOption(*command, "--faults all|none|raft|LIST", flags->command.faults,
-              "all, none, or a comma-separated list; raft simulates only the replicated log");
+    addOption(*command, "--faults all|none|raft|partitions|LIST", flags->command.faults,
+              "all, none, or a comma-separated list; raft simulates only the replicated log, and "
+              "partitions a partitioned cluster");
     command->add_flag("--explain", flags->command.explain,
                       "print the full trace of the single seed, or of each failing seed");
     addOption(*command, "--mutant NAME", flags->command.mutant,
@@ -134,6 +135,12 @@ void addSimulateCommand(CLI::App& app, int& exitCode)
         ->needs(nodes);
     command->add_option("--plans", scale.plans, "moves, splits and merges (default: 2000)")
         ->needs(nodes);
+    command
+        ->add_option("--partitions", scale.partitions,
+                     "divide its nodes and shards among this many reading edges")
+        ->needs(nodes)
+        ->excludes("--edges")
+        ->excludes("--racks");
     command->callback([flags, nodes, &exitCode] {
         exitCode =
             simulate(flags->seeds, flags->command, nodes->count() > 0 ? &flags->scale : nullptr);

@@ -247,7 +247,9 @@ void ControlDriver::take(const std::string& from, const std::string& to, const B
     Effects effects;
     if (const auto message = gate_->admit(now, from, to, bytes, effects)) {
         if (const auto* command = std::get_if<Command>(&*message)) {
-            history_.command(*command, env_.strand.wallNow());
+            const WallMillis wall = env_.strand.wallNow();
+            history_.command(*command, wall);
+            if (options_.onCommand) options_.onCommand(*command, wall);
             if (cluster_ && state_ == EngineState::kRunning && cluster_->take(from, *command))
                 return;
         }

@@ -22,7 +22,9 @@ CREATE TABLE a (k TEXT, g BIGINT, v BIGINT, t TIMESTAMP, WATERMARK FOR t AS t - 
     WITH (uri = 'csv:in/a');
 CREATE TABLE b (k TEXT, g BIGINT, v BIGINT, t TIMESTAMP, WATERMARK FOR t AS t - INTERVAL '9' SECOND)
     WITH (uri = 'csv:in/b');
-CREATE TABLE weights (id BIGINT, weight BIGINT) WITH (uri = 'csv:in/weights');
+)";
+constexpr const char* kSimHelpers = R"(CREATE TABLE weights (id BIGINT, weight BIGINT)
+    WITH (uri = 'csv:in/weights');
 CREATE VIEW counts AS SELECT k, count(*) AS n FROM a GROUP BY k;
 CREATE VIEW panes AS SELECT k, window_start AS began, window_end AS ended, count(*) AS n
     FROM tumble(a, t, $) GROUP BY k, window_start, window_end;
@@ -74,13 +76,6 @@ constexpr std::array kWindowQueries = {
     ("SELECT k, ended, sum(n) OVER (PARTITION BY k ORDER BY ended ROWS BETWEEN 2 PRECEDING AND "
      "CURRENT ROW) AS recent FROM panes")};
 
-struct DrawnRow {
-    std::size_t table = 0;
-    std::string k = {};  // empty: NULL
-    std::int64_t g = 0;
-    std::int64_t v = 0;
-    std::int64_t t = 0;
-};
 // By their line. Rejected lines are missing.
 using DrawnRows = std::map<Bytes, DrawnRow, std::less<>>;
 
@@ -132,14 +127,20 @@ void appendDrawn(const DrawnRow& row, const sql::Fields& fields, sql::RowBatch& 
     }
 }
 
-// Also merges the files into the stream's input.
-std::vector<sql::RowBatch> tablesOf(RandomStream& stream, const sql::Plan& plan,
-                                    const DrawnRows& rows)
+std::vector<sql::RowBatch> emptyTables(const sql::Plan& plan)
 {
     std::vector<sql::RowBatch> tables;
     tables.reserve(plan.sources.size());
     for (const sql::SourceTable& source : plan.sources)
         tables.emplace_back(source.columns);
+    return tables;
+}
+
+// Also merges the files into the stream's input.
+std::vector<sql::RowBatch> tablesOf(RandomStream& stream, const sql::Plan& plan,
+                                    const DrawnRows& rows)
+{
+    std::vector<sql::RowBatch> tables = emptyTables(plan);
     Bytes merged;
     readStream(stream, [&](const RecordView& record) {
         merged += record.raw;
@@ -229,18 +230,48 @@ void countRow(RowCounts& rows, std::span<const Cell> cells, std::int64_t change)
     if (rows[line] == 0) rows.erase(line);
 }
 
+std::string firstDifference(RowCounts got, const RowCounts& wanted)
+{
+    for (const auto& [row, count] : wanted)
+        got[row] -= count;
+    for (const auto& [row, more] : got)
+        if (more != 0)
+            return (more > 0 ? " has an extra row " : " lacks the row ") + printable(row);
+    return {};
+}
+
+std::string drawHelpers(SplitMix64& random) { return withIntervals(kSimHelpers, random); }
+
+std::string drawView(SplitMix64& random, bool windows)
+{
+    const std::string query = windows ? kWindowQueries.at(random.below(kWindowQueries.size()))
+                                      : kOnTimeQueries.at(random.below(kOnTimeQueries.size()));
+    return withIntervals("CREATE MATERIALIZED VIEW one AS " + query + ";", random);
+}
+
+RowCounts referenceOf(const sql::Plan& plan, const std::vector<DrawnRow>& rows)
+{
+    std::vector<sql::RowBatch> tables = emptyTables(plan);
+    Offset offset = 0;
+    for (const DrawnRow& row : rows) {
+        appendDrawn(row, plan.sources[row.table].columns, tables[row.table]);
+        tables[row.table].endRow(false, offset++, 0);
+    }
+    DrawnPipeline drawn;
+    addReference(drawn, plan, std::move(tables));
+    return drawn.outputs.front();
+}
+
 RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const SimulationOptions& options)
 {
     const bool windows = random.chance(450);
-    const std::string query = windows ? kWindowQueries.at(random.below(kWindowQueries.size()))
-                                      : kOnTimeQueries.at(random.below(kOnTimeQueries.size()));
-    DrawnPipeline drawn{withIntervals("CREATE MATERIALIZED VIEW one AS " + query + ";", random)};
+    DrawnPipeline drawn{drawView(random, windows)};
     drawSink(shape, options.seed);
     // A sink file takes only one output.
     if (!shape.sink && random.chance(150))
         drawn.query += std::string(" CREATE MATERIALIZED VIEW two AS SELECT max(n) FROM ")
                        + (windows ? "panes;" : "counts;");
-    sql::Plan plan = sql::compileSql(withIntervals(kSimTables, random) + drawn.query).value();
+    sql::Plan plan = sql::compileSql(kSimTables + drawHelpers(random) + drawn.query).value();
     if (shape.sink && random.chance(500)) {
         plan.outputs.front().materialized = false;
         plan.outputs.front().options = {{"uri", "csv:sink/rows"}};

@@ -13,6 +13,22 @@ namespace foreshard::sim {
 using RowCounts = std::map<std::string, std::int64_t>;
 // Removes a row whose count becomes 0.
 void countRow(RowCounts& rows, std::span<const Cell> cells, std::int64_t change = 1);
+// The end of a sentence, such as " lacks the row ..."; empty if both are equal.
+std::string firstDifference(RowCounts got, const RowCounts& wanted);
+
+struct DrawnRow {
+    std::size_t table = 0;
+    std::string k = {};  // empty: NULL
+    std::int64_t g = 0;
+    std::int64_t v = 0;
+    std::int64_t t = 0;
+};
+
+// The view `one`. It reads the tables `a` and `b` of DrawnRow, and what drawHelpers() declares.
+std::string drawView(SplitMix64& random, bool windows);
+std::string drawHelpers(SplitMix64& random);
+// The final rows of the plan's first output.
+RowCounts referenceOf(const sql::Plan& plan, const std::vector<DrawnRow>& rows);
 
 struct DrawnPipeline {
     std::string query;

@@ -2,6 +2,7 @@
 
 #include "engine/archive/results.h"
 #include "engine/operator/operator_set.h"
+#include "engine/simulation/partitions/partition_scale.h"
 #include "engine/simulation/sim_edges.h"
 #include "engine/wire/codec.h"
 
@@ -19,9 +20,8 @@ constexpr const char* kRackFails = "rack fails";
 constexpr const char* kEdgeLost = "edge lost";
 constexpr const char* kStream = "stream.csv";
 constexpr std::uint32_t kNodesMax = 256;
-constexpr std::uint32_t kEdgesMax = 9;       // as many as a real cluster may have
-constexpr std::uint32_t kRecordsANode = 25;  // a second
-constexpr std::uint32_t kKeysAShard = 4;
+constexpr std::uint32_t kScalePartitionsMax = 96;
+constexpr std::uint32_t kEdgesMax = 9;  // as many as a real cluster may have
 constexpr Nanos kStreamLasts = 600s;
 constexpr Nanos kPatience = 120s;  // for anything to get further
 constexpr Nanos kLookEvery = 100ms;
@@ -105,21 +105,14 @@ private:
         engine.schema.source = std::string("csv:") + kStream;
         engine.schema.aggregates = "count";
         engine.seed = 2 * options_.seed;  // an odd one would parse in tiny parts
-        ClusterShape& shape = engine.shape;
-        shape.nodes = options_.nodes;
-        shape.shards = options_.shards;
+        ClusterShape& shape = engine.shape = largeShape(options_.nodes, options_.shards);
         for (std::uint32_t node = 0; node < options_.nodes; ++node)
             shape.places.push_back({"machine " + std::to_string(node),
                                     "rack " + std::to_string(node % options_.racks)});
         shape.spreadAfter = kSpreadAfter;
         engine.restartMax = kSpreadAfter / 2;
         engine.isOff = [this](NodeId node) { return off_.contains(node); };
-        shape.policy.kind = PolicyKind::kPromise;
         shape.ratePerSecond = options_.nodes * kRecordsANode;
-        shape.segmentBytesMax = shape.cacheBytesMax = 64U << 20U;
-        shape.backlogBytesMax = 128U << 20U;
-        shape.batchBytes = shape.windowBytes = 1U << 20U;
-        shape.frameBytes = 64U << 10U;
         engine.onState = [this](EngineState state, const Error* error) {
             done_ = state == EngineState::kDone;
             if (error != nullptr && failure_.ok()) failure_ = *error;
@@ -395,6 +388,7 @@ Limit limitOf(const ScaleReport& report)
     for (const ScalePhase& phase : std::span(report.phases).subspan(1, report.phases.size() - 2)) {
         for (const auto& [part, share] : {std::pair{"control", phase.control},
                                           {"the edge", phase.edge},
+                                          {"the coordinator", phase.coordinator},
                                           {"a standby edge", phase.busiestStandby},
                                           {"a node", phase.busiestNode}})
             if (share > limit.share) limit = {part, phase.name, share};
@@ -407,7 +401,49 @@ double secondsOf(const ScaleReport& report, const char* phase)
     return std::ranges::find(report.phases, phase, &ScalePhase::name)->seconds;
 }
 
+std::string limitText(const ScaleReport& report)
+{
+    const Limit limit = limitOf(report);
+    if (limit.share == 0) return {};
+    char line[160];
+    std::snprintf(line, sizeof line, "saturates first: %s, with %.2f of a processor in \"%s\"\n",
+                  limit.part, limit.share, limit.phase.c_str());
+    return line;
+}
+
+std::string partitionedText(const ScaleOptions& options, const ScaleReport& report)
+{
+    std::string text = std::to_string(options.nodes) + " nodes, " + std::to_string(options.shards)
+        + " shards, " + std::to_string(options.plans) + " plans, " + std::to_string(options.partitions)
+        + " partitions with one reading edge each\n\n"
+          "                    processors:             the busiest:\n"
+          "phase       seconds all control coordinator control   edge   node\n";
+    for (const ScalePhase& one : report.phases) {
+        char line[160];
+        std::snprintf(line, sizeof line, "%-11s %7.1f %11.3f %11.3f %7.3f %6.3f %6.3f\n",
+                      one.name.c_str(), one.seconds, one.allControl, one.coordinator, one.control,
+                      one.edge, one.busiestNode);
+        text += line;
+    }
+    return text + "\nthe results of " + std::to_string(report.records)
+           + " records are exact, and the loss of the leader restored no shard\n"
+           + limitText(report);
+}
+
 }  // namespace
+
+ClusterShape largeShape(std::uint32_t nodes, std::uint32_t shards)
+{
+    ClusterShape shape;
+    shape.nodes = nodes;
+    shape.shards = shards;
+    shape.policy.kind = PolicyKind::kPromise;
+    shape.segmentBytesMax = shape.cacheBytesMax = 64U << 20U;
+    shape.backlogBytesMax = 128U << 20U;
+    shape.batchBytes = shape.windowBytes = 1U << 20U;
+    shape.frameBytes = 64U << 10U;
+    return shape;
+}
 
 Result<ScaleReport> simulateAtScale(const ScaleOptions& options)
 {
@@ -420,11 +456,20 @@ Result<ScaleReport> simulateAtScale(const ScaleOptions& options)
         return Error{Errc::kInvalid, "simulate " + std::to_string(options.edges)
                                          + " edges: each is a member of the control log: use 1 to "
                                          + std::to_string(kEdgesMax) + " --edges"};
-    return ScaleRun(options).run();
+    if (options.partitions == 0) return ScaleRun(options).run();
+    if (options.partitions < 2
+        || options.partitions > std::min({kScalePartitionsMax, options.nodes, options.shards}))
+        return Error{Errc::kInvalid,
+                     "simulate " + std::to_string(options.partitions)
+                         + " partitions: each needs its own machine, node and shard: use 2 to "
+                         + std::to_string(kScalePartitionsMax)
+                         + ", and no more than --nodes or --shards"};
+    return simulatePartitionsAtScale(options);
 }
 
 std::string scaleText(const ScaleOptions& options, const ScaleReport& report)
 {
+    if (options.partitions > 0) return partitionedText(options, report);
     char line[160];
     std::string text = std::to_string(options.nodes) + " nodes in " + std::to_string(options.racks)
                        + " racks, " + std::to_string(options.shards) + " shards, "
@@ -448,12 +493,7 @@ std::string scaleText(const ScaleOptions& options, const ScaleReport& report)
                   "recovery time, excluding CPU time: %.1f s after the rack failure, %.1f s after "
                   "the leading edge's failure\n",
                   secondsOf(report, kRackFails), secondsOf(report, kEdgeLost));
-    text += line;
-    const Limit limit = limitOf(report);
-    if (limit.share == 0) return text;
-    std::snprintf(line, sizeof line, "saturates first: %s, with %.2f of a processor in \"%s\"\n",
-                  limit.part, limit.share, limit.phase.c_str());
-    return text + line;
+    return text + line + limitText(report);
 }
 
 std::string scaleJson(const ScaleOptions& options, const ScaleReport& report)
@@ -470,18 +510,24 @@ std::string scaleJson(const ScaleOptions& options, const ScaleReport& report)
                           {"edge", one.edge},
                           {"busiest_standby_edge", one.busiestStandby},
                           {"busiest_node", one.busiestNode}});
+        if (options.partitions == 0) continue;
+        for (const char* unmeasured : {"entries_per_second", "bytes_per_node_second",
+                                       "bytes_between_edges_second", "busiest_standby_edge"})
+            phases.back().erase(unmeasured);
+        phases.back()["coordinator"] = one.coordinator;
+        phases.back()["all_control"] = one.allControl;
     }
-    const Json json = {{"seed", options.seed},
-                       {"nodes", options.nodes},
-                       {"shards", options.shards},
-                       {"edges", options.edges},
-                       {"edges_reading", 1},
-                       {"records", report.records},
-                       {"hash", std::to_string(report.traceHash)},
-                       {"phases", phases},
-                       {"rack_recovery_seconds", secondsOf(report, kRackFails)},
-                       {"edge_recovery_seconds", secondsOf(report, kEdgeLost)},
-                       {"saturates_first", limitOf(report).part}};
+    Json json = {{"seed", options.seed},
+                 {"nodes", options.nodes},
+                 {"shards", options.shards},
+                 {"edges", std::max(options.edges, options.partitions)},
+                 {"edges_reading", std::max(1U, options.partitions)},
+                 {"records", report.records},
+                 {"hash", std::to_string(report.traceHash)},
+                 {"phases", phases},
+                 {"edge_recovery_seconds", secondsOf(report, kEdgeLost)},
+                 {"saturates_first", limitOf(report).part}};
+    if (options.partitions == 0) json["rack_recovery_seconds"] = secondsOf(report, kRackFails);
     return json.dump() + '\n';
 }
 

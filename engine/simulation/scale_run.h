@@ -7,6 +7,7 @@
 // outside; any thread.
 #include "engine/base/result.h"
 #include "engine/base/time.h"
+#include "engine/simulation/cluster_shape.h"
 
 #include <cstdint>
 #include <functional>
@@ -14,6 +15,9 @@
 #include <vector>
 
 namespace foreshard::sim {
+
+inline constexpr std::uint32_t kRecordsANode = 25;  // a second
+inline constexpr std::uint32_t kKeysAShard = 4;
 
 struct ScaleOptions {
     std::uint64_t seed = 1;
@@ -23,6 +27,7 @@ struct ScaleOptions {
     std::uint32_t racks = 10;  // node i and edge i stand in rack i modulo this
     std::uint32_t plans = 2000;
     std::function<Instant()> realNow = {};  // by which processors are measured; may be empty
+    std::uint32_t partitions = 0;           // not 0: see partitions/partition_scale.h
 };
 
 struct ScalePhase {
@@ -37,6 +42,9 @@ struct ScalePhase {
     double edge = 0;
     double busiestStandby = 0;  // of the edges that do not lead
     double busiestNode = 0;
+    // Of a partitioned cluster, where `control` and `edge` are the busiest partition's.
+    double coordinator = 0;  // with its machine's transport and Raft member
+    double allControl = 0;   // those of all machines, their agents, and every partition's control
 };
 
 struct ScaleReport {
@@ -44,6 +52,9 @@ struct ScaleReport {
     std::uint64_t records = 0;
     std::uint64_t traceHash = 0;
 };
+
+// An engine with the limits of a real one.
+ClusterShape largeShape(std::uint32_t nodes, std::uint32_t shards);
 
 // kInvalid: a number is out of range. kTimeout: a phase came to no end, or the edges to no
 // agreement on the control log. kCorrupt: the results are not those of the stream. Else what has

@@ -154,7 +154,9 @@ Status SimEngine::start()
 {
     EngineSeats where = seats();
     Disk& disk = where.control.front()->disk;
-    parts_ = std::make_unique<EngineParts>(engineOptions(), std::move(where));
+    EngineOptions engine = engineOptions();
+    if (options_.adjust) options_.adjust(engine);
+    parts_ = std::make_unique<EngineParts>(std::move(engine), std::move(where));
     FS_TRY_STATUS(disk.createDirectories(options_.dataDirectory));
     FS_TRY_STATUS(breakSeal(disk, options_.dataDirectory));
     FS_TRY_STATUS(parts_->start());

@@ -53,6 +53,7 @@ public:
         std::shared_ptr<SourceDoors> replay = {};
         // Makes the predictor's model, if the shape has a predictor. Empty: a scripted one.
         std::function<std::unique_ptr<ForecastModel>()> model = {};
+        std::function<void(EngineOptions&)> adjust = {};  // has the last word; may be empty
     };
 
     SimEngine(World& world, Options options);

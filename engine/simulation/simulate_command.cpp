@@ -2,6 +2,7 @@
 
 #include "engine/base/check.h"
 #include "engine/base/mutant.h"
+#include "engine/simulation/partitions/partition_run.h"
 #include "engine/simulation/raft/raft_world.h"
 
 #include <cstdio>
@@ -14,6 +15,7 @@ namespace {
 
 constexpr int kExitSurvived = 1;
 constexpr const char* kLogAlone = "raft";
+constexpr const char* kPartitioned = "partitions";
 
 struct Totals {
     std::uint64_t seeds = 0;
@@ -22,10 +24,13 @@ struct Totals {
     double virtualSeconds = 0;
     std::uint64_t hash = 0xCBF29CE484222325ULL;
     int exitCode = 0;
+    std::map<std::string, std::uint64_t> counts;
 
     void add(const SimulationReport& report)
     {
         ++seeds;
+        for (const auto& [name, count] : report.counts)
+            counts[name] += count;
         passed += report.ok ? 1 : 0;
         events += report.events;
         virtualSeconds += report.virtualSeconds;
@@ -100,6 +105,7 @@ SimulationReport simulateLog(std::uint64_t seed)
 
 SimulationReport runWorld(const SimulateCommand& command, const SimulationOptions& options)
 {
+    if (command.faults == kPartitioned) return simulatePartitions(options);
     return command.faults == kLogAlone ? simulateLog(options.seed) : simulate(options);
 }
 
@@ -202,6 +208,8 @@ std::string summaryJson(const Totals& totals, Nanos real)
         json["virtual_per_real"] = totals.virtualSeconds / toSeconds(real);
         json["ms_per_seed"] = realMsPerSeed(totals, real);
     }
+    for (const auto& [name, count] : totals.counts)
+        json["counts"][name] = count;
     json["hash"] = hex(totals.hash);
     json["exit_code"] = totals.exitCode;
     addFirstReleaseKeys(json);
@@ -212,7 +220,8 @@ std::string summaryJson(const Totals& totals, Nanos real)
 
 Status checkSimulateCommand(const SimulateCommand& command)
 {
-    if (command.faults != kLogAlone) FS_TRY_STATUS(checkFaultSet(command.faults));
+    if (command.faults != kLogAlone && command.faults != kPartitioned)
+        FS_TRY_STATUS(checkFaultSet(command.faults));
     if (command.mutant.empty()) return {};
     if (!kMutantsBuilt)
         return Error{Errc::kInvalid, "--mutant " + command.mutant
@@ -244,6 +253,8 @@ std::string simulationJson(const SimulateCommand& command, const SimulationRepor
     json["bit_flips"] = report.bitFlips;
     json["refusals"] = report.refusals;
     json["messages_lost"] = report.messagesLost;
+    for (const auto& [name, count] : report.counts)
+        json["counts"][name] = count;
     json["shape"] = report.shape;
     if (!report.ok) {
         json["violation"] = report.violation;
@@ -278,6 +289,8 @@ int runSimulateCommand(const SimulateCommand& command, std::ostream& out)
         out << summaryJson(totals, real) << "\n";
         return totals.exitCode;
     }
+    for (const auto& [name, count] : totals.counts)
+        out << name << ": " << count << "\n";
     out << totals.seeds << " seeds, " << totals.passed << " passed, " << totals.events
         << " events, " << totals.virtualSeconds << " virtual seconds";
     if (real > Nanos{0}) {

@@ -19,7 +19,7 @@ struct SimulateCommand {
     std::uint64_t first = 1;
     std::uint64_t last = 1;      // inclusive
     std::uint32_t minutes = 0;   // virtual, per seed; 0: a few seconds, drawn
-    std::string faults = "all";  // as in SimulationOptions, or "raft": the replicated log alone
+    std::string faults = "all";  // as in SimulationOptions, or "raft" or "partitions"
     bool explain = false;        // the whole history: of the one seed, or of each that fails
     bool json = false;
     // In a build with planted bugs: the name of the one to carry, or "all": each in turn, until a

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -49,6 +50,7 @@ struct SimulationReport {
     std::vector<std::string> lastTrace;    // of the world: faults, crashes, notes
     std::string shape;
     std::string faultPlan;
+    std::map<std::string, std::uint64_t> counts = {};  // of events in a partitioned cluster
 };
 
 // kInvalid names a word of `faultSet` that is not known.

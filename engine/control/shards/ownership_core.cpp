@@ -93,6 +93,16 @@ std::vector<const ShardAssignment*> concerning(const ControlView& view, const No
     return owners;
 }
 
+std::vector<const NodeShardReport*> sortedEntries(const NodeReport& report)
+{
+    std::vector<const NodeShardReport*> has;
+    for (const NodeShardReport& shard : report.shards)
+        has.push_back(&shard);
+    if (!std::ranges::is_sorted(has, {}, &NodeShardReport::shard))
+        std::ranges::sort(has, {}, &NodeShardReport::shard);
+    return has;
+}
+
 // What a merge has ended, and what the node follows in vain.
 void revokeUnwanted(const ControlView& view, const OwnershipCore& ownership,
                     const NodeReport& report, Effects& effects)
@@ -192,11 +202,7 @@ void OwnershipCore::begin(Instant began, bool adopts)
 void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& effects)
 {
     std::vector<ShardAssignment> unowned;
-    std::vector<const NodeShardReport*> has;
-    for (const NodeShardReport& shard : report.shards)
-        has.push_back(&shard);
-    if (!std::ranges::is_sorted(has, {}, &NodeShardReport::shard))
-        std::ranges::sort(has, {}, &NodeShardReport::shard);
+    const std::vector<const NodeShardReport*> has = sortedEntries(report);
     auto next = has.begin();
     const std::vector<ShardId>& owned = owned_.by(report.node, view_.assignment);
     for (const ShardAssignment* one : concerning(view_, report, owned, moves_)) {

@@ -27,16 +27,6 @@ std::string changeText(const sql::RowBatch& rows, std::size_t row)
     return text + " from offset " + std::to_string(rows.origins[row]);
 }
 
-std::string firstDifference(RowCounts got, const RowCounts& wanted)
-{
-    for (const auto& [row, count] : wanted)
-        got[row] -= count;
-    for (const auto& [row, more] : got)
-        if (more != 0)
-            return (more > 0 ? " has an extra row " : " lacks the row ") + printable(row);
-    return {};
-}
-
 class StageReplay {
 public:
     StageReplay(const StageEvidence& run, Violations& violations)

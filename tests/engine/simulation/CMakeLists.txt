@@ -32,6 +32,7 @@ add_test(NAME simulate_refuses_more_edges_than_a_cluster_may_have
     COMMAND foreshard simulate --nodes 3 --shards 12 --edges 10)
 set_tests_properties(simulate_refuses_more_edges_than_a_cluster_may_have
     PROPERTIES PASS_REGULAR_EXPRESSION "use 1 to 9 --edges")
+fs_add_python_tests()
 
 fs_add_test(tst_simulation SOURCES tst_simulation.cpp DEPENDS fs_engine_simulation TIMEOUT 300)
 fs_add_test(tst_message_text SOURCES tst_message_text.cpp DEPENDS fs_engine_simulation)

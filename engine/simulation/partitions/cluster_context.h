@@ -1,0 +1,26 @@
+#pragma once
+// What the machines and workers of a simulated partitioned cluster share.
+#include "engine/env/sim/sim_broker.h"
+#include "engine/model/cluster.h"
+#include "engine/simulation/checkers/violations.h"
+#include "engine/simulation/partitions/shared_sink.h"
+
+namespace foreshard::sim {
+
+struct ClusterContext {
+    World& world;
+    TopicJob job;
+    std::vector<ClusterShape> shapes;                           // of each partition's engine
+    std::function<void(const std::string& line)> explain = {};  // may be empty
+
+    Roster roster = {};
+    SimBroker broker{world, ~world.seed()};
+    SharedSink sink{job.sinkRows};
+    Violations violations = {};
+    std::map<std::string, std::uint64_t> counts = {};  // of what has happened
+    std::map<std::uint32_t, Epoch> newestEpochs = {};  // with which each partition was started
+    // Of frames and outputs, by partition, whether it is an output, shard and number.
+    std::map<std::tuple<std::uint32_t, bool, ShardId, FrameNo>, std::uint64_t> digests = {};
+};
+
+}  // namespace foreshard::sim

@@ -1,0 +1,226 @@
+#include "engine/simulation/partitions/partition_run.h"
+
+#include "engine/env/sim/faults.h"
+#include "engine/simulation/partitions/sim_cluster.h"
+
+namespace foreshard::sim {
+namespace {
+
+enum class ClusterFault : std::uint8_t {
+    kKillMachine,
+    kKillLeader,
+    kKillWorker,
+    kRestartMachine,
+    kLoseDisk,
+    kFillDisk,
+    kPauseMachine,
+    kPauseWorker,
+    kIsolateMachine,
+    kCutLinks,
+    kCutBroker,
+    kStopBroker,
+    kMovePartition,
+    kReshard
+};
+constexpr std::array kClusterFaultNames = {
+    "kill-machine", "kill-leader",   "kill-worker",    "restart-machine", "lose-disk",
+    "fill-disk",    "pause-machine", "pause-worker",   "isolate-machine", "cut-links",
+    "cut-broker",   "stop-broker",   "move-partition", "reshard"};
+
+class PartitionRun {
+public:
+    explicit PartitionRun(const SimulationOptions& options)
+        : random_(options.seed ^ 0x7061727473ULL),
+          length_(options.length > 0s ? options.length : 5s),
+          changesLeader_(random_.chance(150)),
+          rates_(drawFaults(options.seed, length_)),
+          world_(options.seed, {.disk = rates_.disk, .onLine = options.onLine}),
+          partitions_(2 + below(random_.chance(300) ? 3 : 1)),
+          machines_(3 + below(2)),
+          context_{world_, drawTopicJob(random_, partitions_, length_ + (changesLeader_ ? 5s : 1s)),
+                   std::vector(partitions_, drawEngine()), options.onLine},
+          cluster_(context_, machines_, below(2))
+    {
+        const std::size_t outputBytes = 50 + below(500);
+        if (!context_.job.schema.keyField.empty() || random_.chance(800)) return;
+        for (ClusterShape& shape : context_.shapes)
+            shape.frameOutputBytes = outputBytes;
+    }
+
+    SimulationReport run()
+    {
+        if (!changesLeader_)
+            world_.runFor(1s);
+        else if (cluster_.await("progress", [this] { return cluster_.checkRunning(); }))
+            cluster_.changeLeader(random_.chance(700));
+        runFaults();
+        for (const auto& [input, messages] : context_.job.topics)
+            if (!context_.violations.any()) world_.runUntil(messages.back().at);
+        cluster_.await("progress", [this] { return cluster_.checkCaughtUp(); });
+        cluster_.await("results", [this] { return cluster_.checkResults(); });
+        // A duplicate may still be on its way.
+        if (!context_.violations.any()) world_.runFor(400ms);
+        cluster_.await("results", [this] { return cluster_.checkResults(); });
+        const BrokerCounts& broker = context_.broker.counts();
+        if (!broker.overwritten.empty())
+            context_.violations.report("repository", broker.overwritten + " was overwritten");
+        context_.counts["uncertain_appends"] = broker.failedAppends;
+        context_.counts["late_messages"] = broker.lateMessages;
+        return report();
+    }
+
+private:
+    std::uint32_t below(std::uint64_t bound)
+    {
+        return static_cast<std::uint32_t>(random_.below(bound));
+    }
+
+    ClusterShape drawEngine()
+    {
+        ClusterShape shape = drawShape(random_, length_);
+        drawSink(shape, world_.seed());
+        drawLog(shape, world_.seed());
+        shape.nodes = random_.chance(250) ? 2 : 1;
+        shape.shards = 1 + below(2);
+        shape.routing = RoutingMode::kKeyed;
+        shape.operatorSpec = {};
+        shape.ratePerSecond = 0;
+        shape.predictor = shape.watched = false;
+        shape.sink = true;
+        if (random_.chance(100)) shape.stateMemory = 1000U << below(4);
+        return shape;
+    }
+
+    // A seed has a few kinds of fault or many.
+    void runFaults()
+    {
+        const Instant end = world_.now() + length_;
+        world_.network().setFaults(rates_.network);
+        BrokerFaults broker;
+        if (random_.chance(500)) broker.delayMax = 1ms * (1 + below(30));
+        for (auto* rate : {&broker.slowPerMille, &broker.failPerMille, &broker.shortReadPerMille})
+            if (random_.chance(400)) *rate = below(random_.chance(200) ? 200 : 30);
+        context_.broker.setFaults(broker);
+        std::vector<std::uint32_t> kinds(1 + below(8));
+        for (std::uint32_t& kind : kinds)
+            kind = below(kClusterFaultNames.size());
+        if (random_.chance(400))
+            kinds.push_back(static_cast<std::uint32_t>(ClusterFault::kReshard));
+        const std::uint32_t gapMs = 500U << below(3);
+        while (!context_.violations.any()) {
+            world_.runUntil(std::min(end, world_.now() + 1ms * below(gapMs)));
+            if (world_.now() >= end) break;
+            const std::uint32_t kind = kinds[below(kinds.size())];
+            const Nanos span = std::min<Nanos>(1ms * below(4000), end - world_.now());
+            const std::uint32_t partition = below(partitions_);
+            const SimWorker* const worker = cluster_.workerOf(partition);
+            std::uint32_t machine = below(machines_);
+            if (worker != nullptr && random_.chance(600)) machine = worker->options().machine;
+            if (static_cast<ClusterFault>(kind) == ClusterFault::kKillLeader)
+                machine = cluster_.leader();
+            world_.note(std::string("fault ") + kClusterFaultNames.at(kind) + ": m"
+                        + std::to_string(machine) + ", " + partitionName(partition) + ", "
+                        + std::to_string(span / 1ms) + " ms");
+            ++context_.counts["faults"];
+            inject(static_cast<ClusterFault>(kind), machine, partition, span);
+        }
+        world_.note("the faults end");
+        world_.network().setFaults({});
+        context_.broker.setFaults({});
+    }
+
+    void inject(ClusterFault fault, std::uint32_t index, std::uint32_t partition, Nanos span)
+    {
+        SimMachine& machine = cluster_.machines()[index];
+        SimWorker* const worker = cluster_.workerOf(partition);
+        switch (fault) {
+            case ClusterFault::kLoseDisk:
+                machine.loseDisk();
+                [[fallthrough]];
+            case ClusterFault::kKillMachine:
+            case ClusterFault::kKillLeader:
+                machine.kill(random_.chance(500) ? Ending::kKilled : Ending::kPowerCut);
+                return world_.at(world_.now() + span, [&machine] { machine.start(); });
+            case ClusterFault::kKillWorker:
+                if (worker != nullptr) worker->exit("killed");
+                return;
+            case ClusterFault::kRestartMachine:
+                return machine.restartGracefully(span / 4);
+            case ClusterFault::kFillDisk:
+                return machine.fillDisks(below(4000), span);
+            case ClusterFault::kPauseMachine:
+                return machine.pause(span);
+            case ClusterFault::kPauseWorker:
+                if (worker != nullptr) world_.pause(worker->process(), span);
+                return;
+            case ClusterFault::kIsolateMachine:
+                return cutLinks(index, 1000, span);
+            case ClusterFault::kCutLinks:
+                return cutLinks(index, 500, span);
+            case ClusterFault::kCutBroker:
+                return context_.broker.cutOff(index, span);
+            case ClusterFault::kStopBroker:
+                for (std::uint32_t i = 0; i < machines_; ++i)
+                    context_.broker.cutOff(i, span / 2);
+                return;
+            case ClusterFault::kMovePartition:
+                return cluster_.send(index % SimCluster::kControlMachines,
+                                     MovePartitionCommand{partition, {}});
+            case ClusterFault::kReshard:
+                for (int i = 0; worker != nullptr && worker->shards() > 0 && i < 3; ++i)
+                    cluster_.send(
+                        index % SimCluster::kControlMachines,
+                        SimCluster::drawPlan(random_, worker->shards(), context_.shapes[0].nodes),
+                        partition);
+                return;
+        }
+    }
+
+    void cutLinks(std::uint32_t index, std::uint32_t perMille, Nanos span)
+    {
+        for (std::uint32_t other = 0; other < machines_; ++other)
+            for (const auto& [from, to] : {std::pair{index, other}, {other, index}})
+                if (random_.chance(perMille))
+                    cluster_.machines()[from].cutLinkTo(context_.roster.machines[to], span);
+    }
+
+    SimulationReport report() const
+    {
+        SimulationReport made;
+        made.seed = world_.seed();
+        made.traceHash = world_.traceHash();
+        made.events = world_.events();
+        made.virtualSeconds = toSeconds(world_.now() - World::kStart);
+        made.records = context_.job.records;
+        made.counts = context_.counts;
+        made.shape = "partitions=" + std::to_string(partitions_)
+                     + " machines=" + std::to_string(machines_) + ' '
+                     + describe(context_.shapes.front()) + ' ' + context_.job.text;
+        made.ok = !context_.violations.any();
+        if (made.ok) return made;
+        made.checker = context_.violations.first()->checker;
+        made.violation = made.checker + ": " + context_.violations.first()->text;
+        made.noProgress = made.checker == "progress";
+        made.lastTrace = world_.recent();
+        return made;
+    }
+
+    SplitMix64 random_;
+    Nanos length_;
+    bool changesLeader_;  // under load, before any other fault
+    FaultPlan rates_;     // its events are not used
+    World world_;
+    std::uint32_t partitions_;
+    std::uint32_t machines_;
+    ClusterContext context_;
+    SimCluster cluster_;
+};
+
+}  // namespace
+
+SimulationReport simulatePartitions(const SimulationOptions& options)
+{
+    return PartitionRun(options).run();
+}
+
+}  // namespace foreshard::sim

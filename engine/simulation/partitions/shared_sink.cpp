@@ -1,0 +1,77 @@
+#include "engine/simulation/partitions/shared_sink.h"
+
+#include "engine/model/plain_text.h"
+#include "engine/pipeline/table/output_rows.h"
+#include "engine/wire/output_codec.h"
+
+namespace foreshard::sim {
+
+class SharedSink::Target final : public SinkTarget {
+public:
+    Target(SharedSink& sink, Progress& progress, Strand& strand, Events events,
+           std::function<bool()> isReachable)
+        : sink_(sink),
+          progress_(progress),
+          strand_(strand),
+          events_(std::move(events)),
+          isReachable_(std::move(isReachable))
+    {
+    }
+
+    const std::string& name() const override { return name_; }
+    void describe(const StreamDescription& /*description*/) override {}
+    bool isOpen() const override { return isReachable_(); }
+    bool whole() const override { return true; }
+    SinkStatus status() const override { return {progress_.stream, 0, 0, {}}; }
+    std::string relief() const override { return {}; }
+    const std::string& columns() const override { return progress_.columns; }
+    Status bind(std::uint64_t stream, const std::string& columns) override
+    {
+        progress_ = {stream, columns, {}};
+        return {};
+    }
+    FrameNo has(ShardId shard) const override { return progress_.frames[shard]; }
+    FrameNo durable(ShardId shard) const override { return has(shard); }
+    bool admits(ShardId /*shard*/, Epoch /*epoch*/) override { return true; }
+    void append(const OutputBatch& batch) override
+    {
+        progress_.frames[batch.shard] = batch.n;
+        sink_.add(batch.packed);
+        strand_.postAfter(10ms, events_.onDurable);
+    }
+    std::uint64_t bytesUnderWay() const override { return 0; }
+    Status stillThere() override { return {}; }
+    Status tick() override { return {}; }
+
+private:
+    SharedSink& sink_;
+    Progress& progress_;
+    Strand& strand_;
+    Events events_;
+    std::function<bool()> isReachable_;
+    std::string name_ = "table";
+};
+
+std::unique_ptr<SinkTarget> SharedSink::open(std::uint32_t partition, Strand& strand,
+                                             SinkTarget::Events events,
+                                             std::function<bool()> isReachable)
+{
+    return std::make_unique<Target>(*this, progress_[partition], strand, std::move(events),
+                                    std::move(isReachable));
+}
+
+void SharedSink::add(BytesView packed)
+{
+    using enum TopicJob::SinkRows;
+    OutputUnpacker rows(packed);
+    for (OutputRow row; rows.next(row);) {
+        std::vector<Cell>& cells = row.cells;
+        const bool deletes = kind_ == kChanges && csvCell(cells.front()) == kDeleteWord;
+        if (kind_ == kChanges) cells.erase(cells.begin());
+        if (kind_ == kKeyAndCount) cells.resize(1);
+        if (kind_ >= kKeyAndCells) cells.emplace(cells.begin(), row.key);
+        countRow(rows_, cells, deletes ? -1 : 1);
+    }
+}
+
+}  // namespace foreshard::sim

@@ -1,0 +1,32 @@
+#pragma once
+// SharedSink is a table that all workers write, with the progress of each partition. It fences no
+// writer, so a zombie's outputs count like any others.
+#include "engine/simulation/partitions/topic_job.h"
+#include "engine/sink/sink_target.h"
+
+namespace foreshard::sim {
+
+class SharedSink {
+public:
+    explicit SharedSink(TopicJob::SinkRows kind) : kind_(kind) {}
+
+    std::unique_ptr<SinkTarget> open(std::uint32_t partition, Strand& strand,
+                                     SinkTarget::Events events, std::function<bool()> isReachable);
+    const RowCounts& rows() const { return rows_; }
+
+private:
+    class Target;
+    struct Progress {
+        std::uint64_t stream = 0;
+        std::string columns;
+        std::map<ShardId, FrameNo> frames;
+    };
+
+    void add(BytesView packed);
+
+    TopicJob::SinkRows kind_;
+    std::map<std::uint32_t, Progress> progress_;
+    RowCounts rows_;
+};
+
+}  // namespace foreshard::sim

@@ -1,0 +1,201 @@
+#include "engine/simulation/partitions/sim_machine.h"
+
+#include "engine/cluster/machine_door.h"
+#include "engine/control/log/control_member.h"
+#include "engine/partition/coordinator/partition_machine.h"
+#include "engine/wire/codec.h"
+
+namespace foreshard::sim {
+
+// One run of `foreshard serve`.
+class SimMachine::Process final : public Network, public PartitionWorkers {
+public:
+    explicit Process(SimMachine& host)
+        : host_(host),
+          cluster_(host.cluster_),
+          world_(cluster_.world),
+          self_(cluster_.roster.machines[host.index_]),
+          address_(dialedName(self_)),
+          id_(world_.startProcess(self_.name, {&host.logDisk_, &world_.addNetwork()})),
+          local_(world_.env(world_.strand(id_, "machine"))),
+          env_{local_.strand, local_.disk, *this, local_.random},
+          machine_(env_, options(), *this)
+    {
+        env_.strand.post([this] {
+            if (const Status status = boot(); !status.ok()) fail(status.error());
+        });
+    }
+
+    Status open(const std::string& name, Strand& strand, Handler handler) override
+    {
+        if (name != kMachinesDoor) return local_.network.open(name, strand, std::move(handler));
+        return world_.network().open(id_, address_, strand, std::move(handler));
+    }
+    void close(const std::string& name) override { local_.network.close(name); }
+    void send(const std::string& from, const std::string& to, SharedBytes message) override
+    {
+        if (from != kMachinesDoor) return local_.network.send(from, to, std::move(message));
+        if (host_.cutUntil_[to] <= world_.now())
+            world_.network().send(id_, address_, to, std::move(message));
+    }
+
+    void start(std::uint32_t partition, Epoch epoch) override
+    {
+        std::unique_ptr<SimWorker>& worker = host_.workers_[partition];
+        FS_CHECK(!worker);
+        worker = std::make_unique<SimWorker>(
+            cluster_, SimWorker::Options{partition, epoch, host_.index_, *host_.dataDisk_,
+                                         env_.strand, machine_.agent(),
+                                         [this, partition] { host_.workers_.erase(partition); }});
+    }
+    void stop(std::uint32_t partition) override { host_.workers_.at(partition)->stop(); }
+    void kill(std::uint32_t partition) override { host_.workers_.at(partition)->exit("killed"); }
+    void relay(std::uint32_t partition, const std::string& client, SharedBytes command) override
+    {
+        if (host_.workers_.contains(partition))
+            host_.workers_[partition]->relay(client, std::move(command));
+    }
+
+private:
+    friend class SimMachine;
+    static constexpr char kOperator[] = "peer:operator";
+
+    PartitionMachine::Options options()
+    {
+        PartitionMachine::Options made{self_, cluster_.roster};
+        made.log = [this](LogLevel, std::string_view text) {
+            world_.note(self_.name + ": " + std::string(text));
+        };
+        return made;
+    }
+
+    Status boot()
+    {
+        FS_TRY_STATUS(machine_.start());
+        FS_TRY_STATUS(open(kOperator, env_.strand, [this](const auto&, const SharedBytes& bytes) {
+            const Result<Message> message = decode(bytes);
+            const auto* reply = message.ok() ? std::get_if<CommandReply>(&*message) : nullptr;
+            if (reply != nullptr)
+                ++cluster_.counts[reply->ok ? "commands_accepted" : "commands_refused"];
+        }));
+        if (!self_.is(MachineRole::kControl)) return {};
+        ControlMember::Options log{self_.name, {}};
+        log.raft.core.id = self_.member;
+        log.raft.core.electionTimeout = 600ms;
+        log.raft.core.seed = env_.random.next();
+        for (const Machine& one : cluster_.roster.machines)
+            if (one.is(MachineRole::kControl)) log.raft.first.members.voters.push_back(one.member);
+        log.raft.onFailure = [this](const Error& error) { fail(error); };
+        log.onLead = [this](bool leads) {
+            leads_ = leads;
+            if (leads) ++cluster_.counts["elections"];
+            machine_.lead(leads);
+        };
+        FS_TRY(member_, ControlMember::open(machine_.env(), std::move(log)));
+        machine_.attach(*member_, &member_->raft());
+        return {};
+    }
+
+    void fail(const Error& error)
+    {
+        if (error.code != Errc::kNoSpace && error.code != Errc::kIo)
+            cluster_.violations.report("machine", self_.name + " has failed: " + error.message);
+        exit(500ms);
+    }
+
+    void exit(Nanos downFor)
+    {
+        world_.at(world_.now(), lifetime_.guard([&host = host_] { host.kill(Ending::kKilled); }));
+        world_.at(world_.now() + downFor, [&host = host_] { host.start(); });
+    }
+
+    SimMachine& host_;
+    ClusterContext& cluster_;
+    World& world_;
+    Machine self_;
+    std::string address_;
+    ProcessId id_;
+    Env local_;
+    Env env_;
+    PartitionMachine machine_;
+    std::unique_ptr<ControlMember> member_;
+    bool leads_ = false;
+    bool stopping_ = false;
+    Lifetime lifetime_;
+};
+
+SimMachine::SimMachine(ClusterContext& cluster, std::uint32_t index)
+    : cluster_(cluster),
+      index_(index),
+      logDisk_(cluster.world.addDisk()),
+      dataDisk_(&cluster.world.addDisk())
+{
+}
+
+SimMachine::~SimMachine() { kill(Ending::kKilled); }
+
+void SimMachine::start()
+{
+    if (!process_) process_ = std::make_unique<Process>(*this);
+}
+
+void SimMachine::kill(Ending ending)
+{
+    if (!process_) return;
+    cluster_.world.crash(process_->id_, ending);
+    workers_.clear();
+    dataDisk_->processGone(process_->id_, ending);
+    process_.reset();
+}
+
+void SimMachine::restartGracefully(Nanos downFor)
+{
+    if (!process_ || std::exchange(process_->stopping_, true)) return;
+    process_->env_.strand.post([this, downFor] {
+        process_->machine_.agent().drain([this, downFor](bool) {
+            process_->env_.strand.post([this, downFor] {
+                process_->machine_.agent().shutDown([this, downFor] { process_->exit(downFor); });
+            });
+        });
+    });
+}
+
+void SimMachine::pause(Nanos span)
+{
+    if (process_) cluster_.world.pause(process_->id_, span);
+    for (const auto& [partition, worker] : workers_)
+        cluster_.world.pause(worker->process(), span);
+}
+
+void SimMachine::loseDisk()
+{
+    kill(Ending::kPowerCut);
+    dataDisk_ = &cluster_.world.addDisk();
+}
+
+void SimMachine::fillDisks(std::uint64_t room, Nanos span)
+{
+    for (SimDisk* disk : {&logDisk_, dataDisk_}) {
+        disk->setCapacity(disk->usedBytes() + room);
+        cluster_.world.at(cluster_.world.now() + span, [disk] { disk->setCapacity({}); });
+    }
+}
+
+void SimMachine::cutLinkTo(const Machine& other, Nanos span)
+{
+    cutUntil_[dialedName(other)] = cluster_.world.now() + span;
+}
+
+void SimMachine::send(const Command& command)
+{
+    if (process_) process_->send(Process::kOperator, kClientsDoor, encode(command));
+}
+
+bool SimMachine::leads() const { return process_ && process_->leads_; }
+
+std::optional<ClusterSnapshot> SimMachine::snapshot()
+{
+    return process_ ? process_->machine_.snapshot() : std::nullopt;
+}
+
+}  // namespace foreshard::sim

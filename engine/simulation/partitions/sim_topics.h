@@ -1,0 +1,27 @@
+#pragma once
+// Kafka topics in virtual time. The engine's own broker source reads them, and reads them again for
+// a cut.
+#include "engine/broker/cursor_core.h"
+#include "engine/env/sim/world.h"
+#include "engine/source/source_doors.h"
+
+namespace foreshard::sim {
+
+struct TopicMessage {
+    Instant at;  // when it is produced; ascending in each input partition
+    Bytes value;
+};
+using Topics = std::map<PartitionId, std::vector<TopicMessage>>;
+
+struct TopicAccess {
+    const World& world;
+    const Topics& topics;
+    std::function<bool()> isReachable;
+    std::uint64_t& cutsRead;
+};
+
+std::shared_ptr<SourceDoors> topicDoors(const TopicAccess& access);
+// Where a producer puts the key.
+PartitionId inputOfKey(const std::string& topic, BytesView key, std::uint32_t inputs);
+
+}  // namespace foreshard::sim

@@ -1,0 +1,239 @@
+#include "engine/simulation/partitions/sim_worker.h"
+
+#include "engine/archive/results.h"
+#include "engine/control/log/assignment_core.h"
+#include "engine/env/forwarding_disk.h"
+#include "engine/partition/coordinator/agent.h"
+#include "engine/partition/coordinator/worker_summary.h"
+#include "engine/partition/log/partition_log.h"
+#include "engine/simulation/message_text.h"
+#include "engine/simulation/shard_events.h"
+#include "engine/simulation/sim_engine.h"
+#include "engine/sink/sink_driver.h"
+#include "engine/wire/codec.h"
+#include "engine/wire/column_frame.h"
+#include "engine/wire/envelope.h"
+#include "engine/wire/senders.h"
+
+namespace foreshard::sim {
+namespace {
+
+class WorkerDisk final : public ForwardingDisk {
+public:
+    WorkerDisk(Disk& disk, Repository& repository) : ForwardingDisk(disk), repository_(repository)
+    {
+    }
+    Repository* repository() override { return &repository_; }
+
+private:
+    Repository& repository_;
+};
+
+}  // namespace
+
+SimWorker::SimWorker(ClusterContext& cluster, Options options)
+    : cluster_(cluster),
+      options_(std::move(options)),
+      directory_('m' + std::to_string(options_.machine) + "/p"
+                 + std::to_string(options_.partition)),
+      network_(cluster.world.addNetwork()),
+      process_(
+          cluster.world.startProcess(directory_ + " epoch " + std::to_string(options_.epoch.value),
+                                     {&options_.disk, &network_})),
+      logs_(cluster.broker.logs(process_, options_.machine)),
+      repository_(cluster.broker.repository(options_.partition, process_, options_.machine)),
+      isReachable_([this] { return cluster_.broker.isReachable(options_.machine); }),
+      doors_(topicDoors(
+          {cluster.world, cluster.job.topics, isReachable_, cluster.counts["cuts_read_again"]})),
+      plain_(cluster.world.env(cluster.world.strand(process_, "worker"))),
+      disk_(std::make_unique<WorkerDisk>(plain_.disk, *repository_)),
+      control_{cluster.world.strand(process_, "control"), *disk_, plain_.network, plain_.random}
+{
+    ++cluster.counts["workers_started"];
+    Epoch& newest = cluster.newestEpochs[options_.partition];
+    newest = std::max(newest, options_.epoch);
+    doors_->partition = {options_.partition, cluster.roster.partitions};
+    const ClusterShape& shape = cluster.shapes[options_.partition];
+    if (shape.sink)
+        network_.setTap([this](const auto& from, const auto& to, BytesView message) {
+            observe(from, to, message);
+        });
+    PartitionLogOptions log;
+    log.dataDirectory = directory_;
+    log.partition = options_.partition;
+    log.epoch = options_.epoch.value;
+    log.schema = cluster.job.schema;
+    log.doors = *doors_;
+    log.retainBytes = shape.retainBytes;
+    log.logSnapshotBytesMin = shape.logSnapshotBytesMin;
+    log.snapshotBytes = std::min(log.snapshotBytes, shape.segmentBytesMax);
+    log.log = [this](LogLevel, std::string_view text) {
+        cluster_.world.note(directory_ + ": " + std::string(text));
+    };
+    log_ = std::make_unique<PartitionLog>(*disk_, plain_.random, *logs_, std::move(log));
+    plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { restore(); });
+    control_.strand.post([this] { report(); });
+}
+
+SimWorker::~SimWorker() { cluster_.world.crash(process_, Ending::kKilled); }
+
+void SimWorker::restore()
+{
+    Status status = disk_->createDirectories(directory_);
+    if (status.ok()) status = log_->restore();
+    if (!status.ok() && status.error().code == Errc::kUnavailable) {
+        problem_ = status.error().message;
+        return plain_.strand.postAfter(50ms, [this] { restore(); });
+    }
+    if (status.ok()) status = startEngine();
+    if (!status.ok()) fail(status.error());
+}
+
+Status SimWorker::startEngine()
+{
+    const auto failed = [this](const Error& error) { fail(error); };
+    FS_TRY_STATUS(log_->start(control_, failed));
+    SinkDriver::Options sink;
+    sink.open = [this](Env& env, SinkTarget::Events events) {
+        return cluster_.sink.open(options_.partition, env.strand, std::move(events), isReachable_);
+    };
+    sink.onFailure = failed;
+    sink_ = std::make_unique<SinkDriver>(plain_, std::move(sink));
+    FS_TRY_STATUS(sink_->start());
+    SimEngine::Options engine;
+    engine.dataDirectory = directory_;
+    engine.shape = cluster_.shapes[options_.partition];
+    engine.schema = cluster_.job.schema;
+    engine.seed = plain_.random.next();
+    engine.doors.disk = [this](Disk& disk) {
+        return std::make_unique<WorkerDisk>(disk, *repository_);
+    };
+    engine.host = {process_, &control_, &log_->member(),
+                   [](Env&, const auto& work) { return work(); }};
+    engine.replay = doors_;
+    engine.adjust = [this](EngineOptions& options) {
+        options.control.untilEnd = false;
+        options.edge.replica = log_->replica();
+        options.edge.partition = doors_->partition;
+        options.edge.logs = logs_;
+    };
+    engine.onState = [this](EngineState state, const Error* error) {
+        if (error != nullptr) fail(*error);
+        if (state == EngineState::kDone) exit("stopped");
+    };
+    engine_ = std::make_unique<SimEngine>(cluster_.world, std::move(engine));
+    return engine_->start();
+}
+
+void SimWorker::report()
+{
+    options_.parent.post([&agent = options_.agent, partition = options_.partition,
+                          summary = engine_ ? summarizeWorker(engine_->snapshot())
+                                            : startingSummary(problem_)]() mutable {
+        agent.workerReported(partition, std::move(summary));
+    });
+    control_.strand.postAfter(Agent::kSummaryEvery, [this] { report(); });
+}
+
+void SimWorker::stop()
+{
+    control_.strand.post([this] {
+        if (!engine_) return exit("stopped");
+        plain_.network.send("operator", "control", encode(Command{.body = StopCommand{}}));
+    });
+}
+
+void SimWorker::fail(const Error& error)
+{
+    if (!cluster_.world.alive(process_)) return;
+    // The late claim of an earlier worker of the same epoch also fences.
+    const bool fenced = error.code == Errc::kStale;
+    if (fenced) ++cluster_.counts["workers_fenced"];
+    if (!fenced && !isZombie() && error.code != Errc::kNoSpace && error.code != Errc::kUnavailable)
+        cluster_.violations.report("worker", directory_ + " has failed: " + error.message);
+    exit(error.message);
+}
+
+void SimWorker::exit(const std::string& reason)
+{
+    if (!cluster_.world.alive(process_)) return;
+    cluster_.world.note(directory_ + " exits: " + reason);
+    cluster_.world.crash(process_, Ending::kKilled);
+    options_.parent.post([options = options_, reason] {
+        options.destroy();
+        options.agent.workerEnded(options.partition, reason);
+    });
+}
+
+void SimWorker::relay(const std::string& client, SharedBytes command)
+{
+    // The name is already open if the client has asked before.
+    static_cast<void>(plain_.network.open(
+        client, options_.parent, [this, client](const auto&, SharedBytes answer) {
+            options_.agent.workerAnswered(options_.partition, client, std::move(answer));
+        }));
+    plain_.network.send(client, kOutsideDoor, std::move(command));
+}
+
+// Whatever any worker has delivered or emitted, every other one must reproduce.
+void SimWorker::observe(const std::string& from, const std::string& to, BytesView message)
+{
+    if (cluster_.explain)
+        cluster_.explain(stamp(cluster_.world.now()) + directory_ + ' ' + from + " -> " + to + ' '
+                         + describeSealed(message));
+    const auto compare = [this](bool output, ShardId shard, FrameNo n, std::uint64_t digest) {
+        if (cluster_.digests.try_emplace({options_.partition, output, shard, n}, digest)
+                .first->second
+            == digest)
+            return;
+        cluster_.violations.report(
+            "replay", directory_ + (output ? " has other outputs" : " has other records")
+                          + " in frame " + std::to_string(n) + " of " + nameOf(shard)
+                          + " than an earlier owner");
+    };
+    const auto type = peekEnvelope(message).value().type;
+    if (isZombie()) ++cluster_.counts["zombie_messages"];
+    if (isFrameType(type)) {
+        const FrameHeader header = decodeFrameHeader(message).value();
+        compare(false, header.shard, header.n,
+                SplitMix64(header.batch).next() ^ static_cast<std::uint64_t>(header.wallMs)
+                    ^ (header.lastOffset << 48U));
+    } else if (static_cast<WireType>(type) == WireType::kOutputBatch) {
+        const auto batch = std::get<OutputBatch>(decode(message).value());
+        compare(true, batch.shard, batch.n, hashText(batch.packed));
+    } else if (static_cast<WireType>(type) == WireType::kAssign) {
+        const Seam seam = std::get<Assign>(decode(message).value()).seam;
+        if (!seam.births.empty()) ++cluster_.counts["splits_assigned"];
+        if (seam.takesFrom != kNoShard) ++cluster_.counts["merges_assigned"];
+    }
+}
+
+std::uint32_t SimWorker::shards() const
+{
+    return isRunning() ? nextShard(log_->member().state().assignment).value : 0;
+}
+
+std::uint64_t SimWorker::restores() const
+{
+    const ClusterSnapshot status = isRunning() ? engine_->snapshot() : ClusterSnapshot{};
+    std::uint64_t count = status.recoveriesDone + status.restoresDone;
+    for (const ShardSnapshot& shard : status.shards)
+        count += shard.epoch.value;
+    return count;
+}
+
+Status SimWorker::addResults(RowCounts& rows) const
+{
+    RandomStream stream;
+    stream.schema = cluster_.job.schema;
+    const auto keyed = operatorFor(stream, cluster_.shapes[options_.partition]);
+    FS_TRY(const ResultTable table, readResults(*disk_, directory_, *keyed));
+    ResultTable::Line line;
+    for (std::size_t row = 0; row < table.size(); ++row) {
+        table.line(row, line);
+        countRow(rows, line.cells);
+    }
+    return {};
+}
+
+}  // namespace foreshard::sim

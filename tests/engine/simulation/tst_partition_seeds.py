@@ -1,0 +1,50 @@
+"""Simulated partitioned clusters stay exact, and their faults really occur."""
+import json
+import os
+import subprocess
+import unittest
+
+
+def simulate(*arguments):
+    return subprocess.run([os.environ["FORESHARD"], "simulate", "--json", *arguments],
+                          capture_output=True, text=True, timeout=500)
+
+
+def reports(*arguments):
+    run = simulate(*arguments)
+    lines = [json.loads(line) for line in run.stdout.splitlines()]
+    failures = [(line["again"], line["violation"]) for line in lines if "violation" in line]
+    assert run.returncode == 0, (failures, run.stderr)
+    return lines
+
+
+class PartitionSeeds(unittest.TestCase):
+    def test_seeds_pass_and_repeat_exactly(self):
+        *seeds, total = reports("--faults", "partitions", "--seed", "1..100")
+        again = reports("--faults", "partitions", "--seed", "91..100")
+
+        self.assertEqual(total["passed"], 100)
+        self.assertEqual(again[:-1], seeds[90:])
+        for event in ("zombie_messages", "workers_fenced", "cuts_read_again", "rows_shuffled",
+                      "late_messages", "leader_changes_checked", "splits_assigned",
+                      "merges_assigned"):
+            self.assertGreater(total["counts"][event], 0, event)
+
+    def test_a_large_cluster_reports_the_sum_of_all_control(self):
+        report, = reports("--nodes", "7", "--shards", "100", "--partitions", "3", "--plans", "20")
+
+        self.assertEqual(report["edges_reading"], 3)
+        self.assertGreater(report["records"], 2000)
+        self.assertLess(report["edge_recovery_seconds"], 5)  # virtual
+        quiet = next(phase for phase in report["phases"] if phase["name"] == "quiet")
+        self.assertGreater(quiet["all_control"], quiet["control"] + quiet["coordinator"])
+
+    def test_more_partitions_than_nodes_are_refused(self):
+        run = simulate("--nodes", "2", "--shards", "100", "--partitions", "3")
+
+        self.assertNotEqual(run.returncode, 0)
+        self.assertIn("no more than --nodes", run.stdout + run.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
