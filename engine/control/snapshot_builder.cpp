@@ -158,7 +158,7 @@ ShardSnapshot SnapshotBuilder::shard(const ShardAssignment& owner) const
     shard.hottestKey = edge.hottestKey;
     if (!edge.hottestKey.empty()) shard.hottestShare = clampPpm(edge.hottestSlotPpm);
     shard.state = ShardState::kRestoring;
-    if (const NodeShardReport* entry = view_.reported(owner.shard)) {
+    if (const NodeShardReport* entry = view_.nodes.reported(owner)) {
         shard.state = entry->state;
         shard.applied = entry->applied;
         shard.delivered = entry->outputsPending == 0 ? entry->applied : entry->outputFloor;
@@ -426,6 +426,7 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.balance = engine.balance;
     const std::map<ShardId, RecoveryForecast::Away> away = recoveries_.all(now);
     const bool promises = snapshot.policy.kind == PolicyKind::kPromise;
+    snapshot.shards.reserve(view_.assignment.shards.size());
     for (const auto& [id, owner] : view_.assignment.shards) {
         ShardSnapshot& one = snapshot.shards.emplace_back(shard(owner));
         one.recoveryEstimateMs = static_cast<std::int64_t>(toMillis(away.at(id).time) + 0.5);

@@ -18,7 +18,7 @@ void RecoveryForecast::add(const ShardAssignment& owner, Instant now, Node& node
     const std::uint64_t saved = newest == nullptr ? 0 : newest->recordsApplied;
     auto records = static_cast<double>(view_.edge.of(owner.shard).bufferedRecords);
     double seconds = 0;
-    if (const NodeShardReport* entry = view_.reported(owner.shard); entry != nullptr) {
+    if (const NodeShardReport* entry = view_.nodes.reported(owner); entry != nullptr) {
         // The node's word is newer than the edge's; what it has not applied yet is costed, and it
         // has gone on since.
         records =

@@ -3,7 +3,7 @@
 #include "engine/archive/results.h"
 #include "engine/control/log/assignment_core.h"
 #include "engine/env/forwarding_disk.h"
-#include "engine/partition/coordinator/agent.h"
+#include "engine/partition/coordinator/summary_pace.h"
 #include "engine/partition/coordinator/worker_summary.h"
 #include "engine/partition/log/partition_log.h"
 #include "engine/simulation/message_text.h"
@@ -127,12 +127,12 @@ Status SimWorker::startEngine()
 
 void SimWorker::report()
 {
-    options_.parent.post([&agent = options_.agent, partition = options_.partition,
-                          summary = engine_ ? summarizeWorker(engine_->snapshot())
-                                            : startingSummary(problem_)]() mutable {
-        agent.workerReported(partition, std::move(summary));
+    ClusterSnapshot made =
+        engine_ ? summarizeWorker(engine_->snapshot()) : startingSummary(problem_);
+    control_.strand.postAfter(nextSummaryIn(made), [this] { report(); });
+    options_.parent.post([this, summary = std::move(made)]() mutable {
+        options_.agent.workerReported(options_.partition, std::move(summary));
     });
-    control_.strand.postAfter(Agent::kSummaryEvery, [this] { report(); });
 }
 
 void SimWorker::stop()
