@@ -241,8 +241,9 @@ Status init(ClusterFlags& flags)
     if (isPipeline(engine.edge.schema))
         addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);
     if (blank.partitions != 0) {
-        FS_TRY(const std::string advice, shuffleAdvice(engine.edge.schema, blank.partitions));
-        say(advice);
+        FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
+        for (const std::string& note : notes)
+            say(note);
     }
     tryBucket(blank);
     FS_TRY_STATUS(tryEtcd(blank));

@@ -1,6 +1,7 @@
 #include "app/host/engine_host.h"
 
 #include "app/host/engine_sink_door.h"
+#include "app/host/history_file.h"
 #include "app/host/partition_hooks.h"
 #include "app/host/predictor_model.h"
 #include "app/host/state_memory.h"
@@ -11,7 +12,6 @@
 #include "engine/directory/source_guard.h"
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/lock_probe.h"
-#include "engine/env/real/posix_io.h"
 #include "engine/env/real/process_stats.h"
 #include "engine/env/real/worker_pool.h"
 #include "engine/env/repository.h"
@@ -27,7 +27,6 @@
 #include "engine/wire/senders.h"
 
 #include <algorithm>
-#include <fcntl.h>
 #include <future>
 #include <thread>
 #include <unistd.h>
@@ -452,13 +451,8 @@ Status EngineHost::startWitness()
 
 void EngineHost::prepareHistory(ControlOptions& control)
 {
-    if (options_.historyBytes == 0) return;
-    // SQLite gives its files the mode of this one.
     const std::string path = DataDirectory(control.dataDirectory).history();
-    if (const auto file = openPrivate(path, O_RDWR | O_CREAT, "open the history"); !file.ok()) {
-        if (control.log) control.log(LogLevel::kError, "history: off: " + file.error().message);
-        return;
-    }
+    if (options_.historyBytes == 0 || !createHistoryFile(path, control.log)) return;
     historyStrand_ = std::make_unique<StrandThread>("fs-history");
     HistoryDriver::Options history;
     history.dataDirectory = control.dataDirectory;

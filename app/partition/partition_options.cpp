@@ -165,14 +165,27 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
     return log;
 }
 
-Result<std::string> shuffleAdvice(const StreamSchema& schema, std::uint32_t partitions)
+Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions)
 {
+    const StreamSchema& schema = edge.schema;
+    std::vector<std::string> notes;
+    for (std::size_t i = 0; partitions > 1 && (i == 0 || i < schema.sources.size()); ++i) {
+        const std::string& uri = sourceText(schema, i);
+        const bool isNats = uri.starts_with("nats:");
+        if (isNats ? uri.find('{') != std::string::npos : isDivisible(uri, edge.doors->files.get()))
+            continue;
+        notes.push_back("only partition 0 reads " + uri + ": to divide the reading, use "
+                        + (isNats ? "a range of streams or subjects, such as orders.{0..7}"
+                                  : "a folder or pattern of csv, jsonl or lines files"));
+    }
     FS_TRY(const PartitionedJob job, partitionJob(schema, partitions));
-    if (!job.shuffles) return std::string("the job runs without a shuffle");
-    return "the job shuffles rows through the broker: a source that is already partitioned by the "
-           "key needs no shuffle if it declares "
-           + std::string(isPipeline(schema) ? "the table option partitioned_by = 'COLUMN'"
-                                            : "?partitioned-by=FIELD");
+    const std::string declaration =
+        isPipeline(schema) ? "the table option partitioned_by" : "?partitioned-by=FIELD";
+    notes.push_back(job.shuffles ? "the job shuffles rows through the broker: if a topic or stream "
+                                   "is already partitioned by the key, declare that with "
+                                       + declaration
+                                 : "the job runs without a shuffle");
+    return notes;
 }
 
 Status checkSameJob(const EngineHostOptions& before, const EngineHostOptions& now)

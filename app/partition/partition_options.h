@@ -20,8 +20,8 @@ Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Ro
 // Asks the repository whether the partition has run. REQUIRES: bindPartition().
 Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOptions& options);
 
-// A sentence on whether the job shuffles, and how to avoid that.
-Result<std::string> shuffleAdvice(const StreamSchema& schema, std::uint32_t partitions);
+// Sentences on what limits the job's scaling: sources that are not divided, and shuffles.
+Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions);
 // kInvalid: the state or the sinks of `before` do not fit `now`.
 Status checkSameJob(const EngineHostOptions& before, const EngineHostOptions& now);
 

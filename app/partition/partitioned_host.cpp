@@ -1,5 +1,6 @@
 #include "app/partition/partitioned_host.h"
 
+#include "app/host/history_file.h"
 #include "app/host/program_paths.h"
 #include "app/machine/elastic_machine.h"
 #include "app/machine/leader_admin.h"
@@ -8,10 +9,8 @@
 #include "engine/cluster/roster_core.h"
 #include "engine/directory/data_format.h"
 #include "engine/env/real/crash_handler.h"
-#include "engine/env/real/posix_io.h"
 #include "engine/partition/coordinator/partition_machine.h"
 
-#include <fcntl.h>
 #include <sys/wait.h>
 #include <thread>
 
@@ -78,10 +77,7 @@ private:
         };
         wires_.emplace(WireSecurity{folder.keys().path, false, refused});
         env_.emplace(Env{strand_, disk_, *wires_, random_});
-        if (now_.self.is(MachineRole::kControl) && words.historyBytes > 0) {
-            if (const Status opened = openHistory(words.historyBytes); !opened.ok())
-                options_.log(LogLevel::kError, "history: off: " + opened.error().message);
-        }
+        if (now_.self.is(MachineRole::kControl)) FS_TRY_STATUS(openHistory(words.historyBytes));
         FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
         options_.log(LogLevel::kInfo,
@@ -92,8 +88,7 @@ private:
     Status openHistory(std::uint64_t bytesMax)
     {
         const std::string path = DataDirectory(options_.folder.path).history();
-        // SQLite gives its files the mode of this one.
-        FS_TRY_STATUS(openPrivate(path, O_RDWR | O_CREAT, "open the history"));
+        if (bytesMax == 0 || !createHistoryFile(path, options_.log)) return {};
         const auto trouble = std::bind_front(options_.log, LogLevel::kWarning);
         const auto restarted = std::bind_front(options_.log, LogLevel::kDebug);
         history_ = std::make_unique<History>();

@@ -14,6 +14,12 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Row = std::vector<std::string>;
 
+constexpr const char* kEntryNames[] = {
+    "bootstrap", "owner", "interval",     "policy", "move started", "move finished", "slots",
+    "ended",     "plan",  "plan changed", "cordon", "standby",      "planner"};
+static_assert(std::size(kEntryNames)
+              == static_cast<std::size_t>(AssignmentEntryKind::kBalance) + 1);
+
 std::string cell(const std::string& text) { return text.empty() ? "-" : printable(text); }
 
 std::string stateOf(const MachineSnapshot& machine, double uptimeSeconds)
@@ -77,6 +83,65 @@ std::string alignedTable(std::vector<Row> rows)
         table.append(row.back()).append("\n");
     }
     return table;
+}
+
+Json raftJson(const RaftSnapshot& raft)
+{
+    Json members = Json::array();
+    for (const RaftMemberSnapshot& member : raft.members) {
+        members.push_back({{"id", member.id},
+                           {"role", nameOf(member.role)},
+                           {"match", member.match},
+                           {"last_heard_ms", member.lastHeardMs}});
+    }
+    Json recent = Json::array();
+    for (const AssignmentEntry& entry : raft.recent) {
+        Json shards = Json::array();
+        for (const ShardAssignment& shard : entry.shards) {
+            shards.push_back({{"shard", shard.shard.value},
+                              {"node", shard.node.value},
+                              {"epoch", shard.epoch.value}});
+        }
+        recent.push_back({{"index", entry.index},
+                          {"term", entry.term},
+                          {"kind", kEntryNames[static_cast<int>(entry.kind)]},
+                          {"actor", entry.actor},
+                          {"reason", entry.reason},
+                          {"wall_ms", entry.wallMs},
+                          {"shards", shards}});
+    }
+    Json terms = Json::array();
+    for (const LeaderTerm& one : raft.terms) {
+        terms.push_back({{"term", one.term},
+                         {"leader", one.leader},
+                         {"from_ms", one.fromMs},
+                         {"until_ms", one.untilMs}});
+    }
+    return {{"term", raft.term},       {"leader", raft.leader}, {"commit", raft.commit},
+            {"applied", raft.applied}, {"members", members},    {"recent", recent},
+            {"terms", terms}};
+}
+
+std::string raftLines(const ClusterSnapshot& s)
+{
+    std::string out = line("term %llu, leader %u, commit %llu, %zu member(s)\n",
+                           static_cast<unsigned long long>(s.raft.term), s.raft.leader,
+                           static_cast<unsigned long long>(s.raft.commit), s.raft.members.size());
+    for (const RaftMemberSnapshot& member : s.raft.members) {
+        const bool known = member.id == s.raft.leader || member.match > 0;
+        out += line("  member %u: %s, ", member.id, nameOf(member.role));
+        out +=
+            known ? line("at index %llu, seen %lld ms ago\n",
+                         static_cast<unsigned long long>(member.match),
+                         static_cast<long long>(member.lastHeardMs))
+                  : "no contact since member " + std::to_string(s.raft.leader) + " became leader\n";
+    }
+    for (const AssignmentEntry& entry : s.raft.recent) {
+        out += line("%6llu %-14s %-10s %s\n", static_cast<unsigned long long>(entry.index),
+                    kEntryNames[static_cast<int>(entry.kind)], entry.actor.c_str(),
+                    entry.reason.c_str());
+    }
+    return out;
 }
 
 std::string placeText(const NodeSnapshot& node)
