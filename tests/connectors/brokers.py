@@ -146,8 +146,8 @@ class NatsServer:
 class NatsClient:
     """Enough of the NATS protocol to fill and to read a stream."""
 
-    def __init__(self, port, login):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=60)
+    def __init__(self, port, login, host="127.0.0.1"):
+        self.socket = socket.create_connection((host, port), timeout=60)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input = self.socket.makefile("rb")
         self.inbox = f"_INBOX.{uuid.uuid4().hex}"

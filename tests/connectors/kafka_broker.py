@@ -20,8 +20,8 @@ class Listener(socketserver.ThreadingTCPServer):
     daemon_threads = True
     request_queue_size = 64
 
-    def __init__(self, test, broker):
-        super().__init__(("127.0.0.1", 0), Connection)
+    def __init__(self, test, broker, host):
+        super().__init__((host, 0), Connection)
         self.broker = broker
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
         test.addCleanup(self.server_close)
@@ -29,7 +29,7 @@ class Listener(socketserver.ThreadingTCPServer):
 
 
 class KafkaBroker:
-    def __init__(self, test):
+    def __init__(self, test, host="127.0.0.1"):
         self.changed = threading.Condition()  # guards the state
         self.topics, self.configs, self.group_offsets, self._producers = {}, {}, {}, {}
         self.requests = collections.Counter()  # by the name of their handler in Connection
@@ -41,7 +41,7 @@ class KafkaBroker:
         self.password, self.exact_nonce = None, True
         self.before_response = lambda request: None
 
-        self.nodes = [(node, *Listener(test, self).server_address) for node in (1, 2, 3)]
+        self.nodes = [(node, *Listener(test, self, host).server_address) for node in (1, 2, 3)]
         self.address = ",".join(f"{host}:{port}" for _, host, port in self.nodes)
 
     def create(self, topic, partitions=1, config=None):
