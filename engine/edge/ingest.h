@@ -106,7 +106,7 @@ private:
         std::uint64_t lastBatch = 0;       // the newest with a block
         std::optional<Instant> blockedAt;  // by backpressure
         Nanos blocked{0};
-        Instant activeAt;  // of the last read that found input
+        Instant activeAt;  // of the last read that found records
         QuietTimer quiet;
         OfferCounter offer;
     };
