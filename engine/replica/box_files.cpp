@@ -1,71 +1,9 @@
 #include "engine/replica/box_files.h"
 
-#include "engine/box/indexed_segment.h"
-#include "engine/wire/codec.h"
-
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 namespace foreshard::replica {
-namespace {
-
-bool isLoss(const Error& error)
-{
-    return error.code == Errc::kNotFound || error.code == Errc::kCorrupt;
-}
-
-}  // namespace
-
-Result<std::uint32_t> BoxFiles::count() const
-{
-    FS_TRY(const std::vector<std::string> names, context_.disk.list(context_.data.boxes()));
-    std::uint32_t boxes = 0;
-    for (const std::string& name : names) {
-        std::uint32_t number = kBoxesMax;
-        const char* const end = name.data() + name.size();
-        if (std::from_chars(name.data(), end, number).ptr == end && number < kBoxesMax)
-            boxes = std::max(boxes, number + 1);
-    }
-    return boxes;
-}
-
-Result<std::vector<BoxFiles::Segment>> BoxFiles::segments() const
-{
-    FS_TRY(const std::uint32_t boxes, count());
-    std::vector<Segment> all;
-    for (BoxId box; box.value < boxes; ++box.value) {
-        FS_TRY(const auto files, listSegments(context_.disk, context_.data.box(box)));
-        for (const SegmentFile& file : files)
-            all.push_back({box, file, file.number != files.back().number});
-    }
-    return all;
-}
-
-Result<BoxFiles::Listing> BoxFiles::list(const Segment& segment, bool trustIndex) const
-{
-    const IndexedSegment indexed(context_.disk, context_.data.box(segment.box), segment.box,
-                                 segment.file);
-    if (trustIndex && segment.sealed) {
-        if (const Result<SegmentIndex> index = indexed.read(); index.ok())
-            return Listing{index->frames()};
-    }
-    Listing listing;
-    const auto note = [&](JournalPosition at, BytesView envelope) {
-        const Result<FrameHeader> header = decodeFrameHeader(envelope);
-        listing.damaged = listing.damaged || !header.ok();
-        if (header.ok())
-            listing.frames.push_back(
-                entryOf(*header, {segment.box, at.segment, at.position, envelope.size()}));
-        return Status{};
-    };
-    const Result<DamageFound> found = findDamage(context_.disk, indexed.segmentFile(),
-                                                 segment.file.number, note, segment.file.proof);
-    if (!found.ok() && !isLoss(found.error())) return found.error();
-    if (!found.ok() || !found->places.empty() || (found->end.torn && segment.sealed))
-        listing.damaged = true;
-    return listing;
-}
 
 void BoxFiles::findLoaded(std::uint64_t batch, std::map<std::uint32_t, FrameEntry>& parts) const
 {
@@ -149,31 +87,7 @@ Result<BoxFiles::Survey> BoxFiles::survey(std::uint64_t wholeFrom) const
 
 Status BoxFiles::cutBehind(std::uint64_t batch)
 {
-    Disk& disk = context_.disk;
-    FS_TRY(const std::vector<Segment> all, segments());
-    std::set<BoxId> done;
-    // Newest first, and each step durable: a crash leaves boxes that are only shorter.
-    for (auto segment = all.rbegin(); segment != all.rend(); ++segment) {
-        if (done.contains(segment->box)) continue;
-        const std::string directory = context_.data.box(segment->box);
-        const std::string path = segmentPath(directory, segment->file.number);
-        FS_TRY(const Listing listing, batch == 0 ? Listing{} : list(*segment, true));
-        std::uint64_t end = 0;
-        for (const FrameEntry& frame : listing.frames)
-            if (frame.batch <= batch) end = frame.place.position + frame.place.size;
-        // The oldest file's number tells whether retention has been here.
-        const bool oldest =
-            std::next(segment) == all.rend() || std::next(segment)->box != segment->box;
-        if (end == 0 && oldest && batch > 0 && !listing.damaged) end = kSegmentHeaderBytes;
-        FS_TRY_STATUS(disk.remove(indexPath(directory, segment->file.number)));
-        if (end == 0) FS_TRY_STATUS(disk.remove(path));
-        FS_TRY_STATUS(disk.syncDirectory(directory));
-        if (end == 0) continue;
-        // The marks behind the last frame go, too: they call later batches durable.
-        FS_TRY(const std::unique_ptr<File> file, disk.open(path, OpenMode::kAppend));
-        FS_TRY_STATUS(file->truncate(end));
-        done.insert(segment->box);
-    }
+    FS_TRY_STATUS(truncateAfter(batch));
     loaded_.clear();
     lastBatchOf_.clear();
     reading_.close();

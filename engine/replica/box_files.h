@@ -2,8 +2,7 @@
 // BoxFiles looks at the buffer boxes of a data directory as files, which may be damaged, and may be
 // written to meanwhile. It remembers what it has seen: after a cut, make another. One thread at a
 // time; errors are the disk's.
-#include "engine/journal/segment_reader.h"
-#include "engine/model/frame_place.h"
+#include "engine/box/box_segments.h"
 #include "engine/replica/replica_context.h"
 
 #include <map>
@@ -13,24 +12,18 @@
 
 namespace foreshard::replica {
 
-class BoxFiles {
+class BoxFiles : public BoxSegments {
 public:
-    struct Segment {
-        BoxId box;
-        SegmentFile file;
-        bool sealed = false;
-    };
     struct Survey {
         std::uint64_t soundUpTo = 0;  // cut behind this batch, the boxes have no fault
         std::uint64_t newest = 0;     // of which anything is there
     };
 
-    explicit BoxFiles(const Context& context) : context_(context) {}
+    explicit BoxFiles(const Context& context)
+        : BoxSegments(context.disk, context.data), context_(context)
+    {
+    }
 
-    // One more than the highest number of a box.
-    Result<std::uint32_t> count() const;
-    // Box by box, oldest first.
-    Result<std::vector<Segment>> segments() const;
     // Nothing: not all of it is here.
     Result<std::optional<WholeBatch>> read(std::uint64_t batch);
     // Reads all. Batches from `wholeFrom` on must be whole.
@@ -43,13 +36,8 @@ public:
     Status beginWith(const std::vector<SealedFrame>& frames, Random& random);
 
 private:
-    struct Listing {
-        std::vector<FrameEntry> frames;  // that hold, in the file's order
-        bool damaged = false;
-    };
     using Key = std::pair<BoxId, std::uint64_t>;
 
-    Result<Listing> list(const Segment& segment, bool trustIndex) const;
     // Adds the frames of `batch` that the loaded segments have.
     void findLoaded(std::uint64_t batch, std::map<std::uint32_t, FrameEntry>& parts) const;
     Status load(std::uint64_t batch);

@@ -1,9 +1,11 @@
 #include "engine/replica/replica_format.h"
 
+#include "engine/box/box_segments.h"
 #include "engine/source/source_file.h"
 #include "engine/wire/codec.h"
 #include "engine/wire/envelope.h"
 #include "engine/wire/little_endian.h"
+#include "engine/wire/lz4_block.h"
 
 #include <algorithm>
 
@@ -13,6 +15,8 @@ namespace {
 constexpr std::uint32_t kMarkMagic = 0x4D525346;   // "FSRM"
 constexpr std::uint32_t kPieceMagic = 0x50525346;  // "FSRP"
 constexpr std::uint32_t kTermsMagic = 0x54525346;  // "FSRT"
+
+constexpr std::uint32_t kCompressedPieceMagic = 0x5A525346;  // "FSRZ"
 
 Error senseless(const std::string& what) { return {Errc::kCorrupt, what + " is invalid"}; }
 
@@ -91,6 +95,9 @@ Result<Mark> decodeMark(BytesView bytes)
 
 std::vector<Bytes> encodePieces(Piece whole, std::size_t bytesMax)
 {
+    // Column frames exist only once every machine reads format 3, which includes compressed pieces.
+    const Result<EnvelopeHead> head = peekEnvelope(whole.bytes);
+    const bool compress = head.ok() && static_cast<WireType>(head->type) == WireType::kColumnFrame;
     std::vector<Bytes> messages;
     for (std::size_t at = 0; at < whole.bytes.size(); at += bytesMax) {
         Bytes body;
@@ -99,15 +106,20 @@ std::vector<Bytes> encodePieces(Piece whole, std::size_t bytesMax)
         for (const std::size_t number : {std::size_t{whole.part}, std::size_t{whole.parts},
                                          std::size_t{whole.box.value}, at, whole.bytes.size()})
             appendNumber(body, static_cast<std::uint32_t>(number));
-        body += whole.bytes.substr(at, bytesMax);
-        messages.push_back(sealSourceFile(kPieceMagic, body));
+        const BytesView plain = whole.bytes.substr(at, bytesMax);
+        const Bytes compressed = compress ? compressLz4(plain) : Bytes{};
+        const bool smaller = compress && compressed.size() < plain.size();
+        body += smaller ? BytesView(compressed) : plain;
+        messages.push_back(sealSourceFile(smaller ? kCompressedPieceMagic : kPieceMagic, body));
     }
     return messages;
 }
 
 Result<Piece> decodePiece(BytesView bytes)
 {
-    FS_TRY(const BytesView body, openSourceFile(kPieceMagic, bytes, "a piece"));
+    const bool compressed = NumberReader(bytes).take<std::uint32_t>() == kCompressedPieceMagic;
+    FS_TRY(const BytesView body,
+           openSourceFile(compressed ? kCompressedPieceMagic : kPieceMagic, bytes, "a piece"));
     NumberReader in(body);
     Piece piece;
     piece.term = in.take<std::uint64_t>();
@@ -116,7 +128,12 @@ Result<Piece> decodePiece(BytesView bytes)
          {&piece.part, &piece.parts, &piece.box.value, &piece.offset, &piece.length})
         *number = in.take<std::uint32_t>();
     piece.bytes = in.rest();
-    if (!in.ok() || piece.bytes.empty() || piece.part >= piece.parts || piece.box.value >= kBoxesMax
+    if (compressed) {
+        piece.expanded = std::make_shared<const Bytes>(expandLz4(in.rest()).value_or(Bytes{}));
+        piece.bytes = *piece.expanded;
+    }
+    if (!in.ok() || piece.bytes.empty() || piece.part >= piece.parts
+        || piece.box.value >= BoxSegments::kBoxesMax
         || piece.offset + piece.bytes.size() > piece.length)
         return senseless("a piece");
     return piece;

@@ -17,7 +17,6 @@ inline constexpr std::size_t kStreams = 8;
 // front of a piece of batch b is of a batch below b + kRoundBatches.
 inline constexpr std::uint64_t kRoundBatches = 32;
 inline constexpr std::size_t kTermsMax = 32768;
-inline constexpr std::uint32_t kBoxesMax = 65536;
 
 // The batches from this one on, up to the next start, were cut in this term.
 struct TermStart {
@@ -61,6 +60,7 @@ struct Piece {
     std::uint32_t offset = 0;
     std::uint32_t length = 0;  // of the whole
     BytesView bytes = {};
+    std::shared_ptr<const Bytes> expanded = {};  // owns `bytes` if the message was compressed
 };
 // The messages of `whole.bytes`, each with at most `bytesMax` of them.
 std::vector<Bytes> encodePieces(Piece whole, std::size_t bytesMax);
