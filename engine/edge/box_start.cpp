@@ -33,7 +33,8 @@ Result<StartedBoxes> startBoxes(Env& env, const DataDirectory& dataDirectory,
     const ManifestCore& manifest = known.checkpoints;
     const bool deletes = options.retainBytes > 0 || options.retainAge.count() > 0;
     const auto truncated = [&](ShardId shard) {
-        if (known.assignment.ended.contains(shard)) return BoxStore::kAllFrames;
+        if (shard == kNoShard || known.assignment.ended.contains(shard))
+            return BoxStore::kAllFrames;
         FrameNo n = manifest.truncatable(shard);
         // Control may be restoring any listed checkpoint; retention must wait for its decision.
         for (const CheckpointInfo& info : manifest.of(shard))

@@ -90,6 +90,8 @@ void addPipeline(FolderTable& table)
     table["edge"].insert("edge/stages");
     table["partition/cuts"] = table["edge"];
     table["partition/cuts"].insert("edge");
+    table["partition/log"] = table["partition/cuts"];
+    table["partition/log"].insert("partition/cuts");
     add("pipeline/operators", {"operator"});
     for (const char* user : {"edge", "edge/stages"})
         table[user].insert("pipeline/operators");

@@ -252,6 +252,7 @@ Status check(const ControlState& state, const ControlChange& change)
 
 Status checkReaches(const ControlState& state, const FrameEntry& frame, const std::string& log)
 {
+    if (frame.shard == kNoShard) return {};  // a placeholder (partition/log/FORMAT.md)
     const auto reaches = [&frame](const std::map<ShardId, ShardAssignment>& shards) {
         const auto owner = shards.find(frame.shard);
         return owner != shards.end() && frame.epoch <= owner->second.epoch;

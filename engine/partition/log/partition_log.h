@@ -33,7 +33,7 @@ public:
     // strand, or after it has stopped.
     ~PartitionLog();
 
-    // Claims the log, then makes the control log, buffer boxes, source files and suspects of the
+    // Claims the log, then makes the control log, buffer boxes and source aid files of the
     // directory agree with it. Blocks; any thread. kUnavailable: call again, which resumes.
     // kStale: another worker owns the partition. REQUIRES: nothing has those files open.
     Status restore();
@@ -43,6 +43,8 @@ public:
     // For EdgeOptions::replica and ControlOptions::member. Valid from construction on.
     std::shared_ptr<BoxReplica> replica();
     ReplicatedLog& member();
+    // After kStale: the epoch of the newest claim that this worker has seen.
+    std::uint64_t fencedBy() const;
 
 private:
     struct Parts;
