@@ -108,7 +108,8 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
 {
     FS_TRY_STATUS(checkWords(words, roster));
     words.nodes = 1;
-    words.balance = "off";  // the coordinator balances
+    words.balance = "off";      // the coordinator balances
+    words.durability = "none";  // the partition log repairs the local copy
     if (words.policy == RunWords{}.policy) words.policy = kPartitionPolicy;
     // Every worker would load LibTorch.
     if (words.predictor.empty() && words.model.empty() && words.modelKeys.empty())

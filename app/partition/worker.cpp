@@ -6,7 +6,7 @@
 #include "engine/env/real/crash_handler.h"
 #include "engine/env/real/helper_thread.h"
 #include "engine/env/real/worker_pool.h"
-#include "engine/partition/coordinator/agent.h"
+#include "engine/partition/coordinator/summary_pace.h"
 #include "engine/partition/coordinator/worker_summary.h"
 #include "engine/wire/senders.h"
 
@@ -18,7 +18,6 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kRestoreAgain = 100ms;
-constexpr auto kStartingSummaryEvery = 100ms;
 constexpr std::size_t kParserThreadsMax = 4;
 
 // Diverts what the engine sends to its clients.
@@ -150,9 +149,7 @@ private:
         const ClusterSnapshot summary =
             engine != nullptr ? summarizeWorker(engine->snapshot()) : startingSummary(problem_);
         sendSummary(summary);
-        const bool starts = summary.partitions.at(0).state == PartitionState::kStarting;
-        reporter_.postAfter(starts ? kStartingSummaryEvery : Agent::kSummaryEvery,
-                            [this] { report(); });
+        reporter_.postAfter(nextSummaryIn(summary), [this] { report(); });
     }
 
     void answer(const std::string& client, const SharedBytes& message)
@@ -177,7 +174,7 @@ private:
     [[noreturn]] void fail(const Error& error)
     {
         const bool fenced = log_ && error.code == Errc::kStale;
-        send({WorkerMessage::Kind::kFailure, std::to_string(fenced ? epoch_.value : 0),
+        send({WorkerMessage::Kind::kFailure, std::to_string(fenced ? log_->fencedBy() : 0),
               error.message});
         ::_exit(1);
     }

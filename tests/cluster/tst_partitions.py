@@ -98,7 +98,8 @@ class PartitionsTest(PartitionedTest):
         key = json.loads(orders.by_input[2][0])["customer"]
         self.assertRegex(second.call("locate", "--key", key).stdout, "^partition 2: ")
         self.assertIn("no rows were rejected", second.call("rejects", "--partition", 0).stderr)
-        self.wait_for(lambda: 'foreshard_partition_up{partition="2"} 1' in get(first, "/metrics")[1])
+        self.wait_for(lambda: 'foreshard_partition_up{partition="2"} 1'
+                      in get(first, "/metrics")[1])
 
     def check_settings(self, job):
         def change(**more):
@@ -165,7 +166,7 @@ class PartitionsTest(PartitionedTest):
 
     def test_sql_on_kafka_shuffles_its_second_stage(self):
         orders = KafkaOrders(self, inputs=4)
-        self.start_cluster("--checkpoints", f"dir:{self.folder}/checkpoints", partitions=2, query=f"""
+        self.start_cluster("--checkpoints", f"dir:{self.folder}/shared", partitions=2, query=f"""
             CREATE TABLE orders (customer TEXT, shop TEXT, total BIGINT)
             WITH (connector = 'kafka', brokers = '{orders.kafka.brokers}', topic = '{orders.topic}',
                   partitioned_by = 'customer', partitioner = 'crc32');
