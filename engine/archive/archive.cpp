@@ -197,6 +197,13 @@ Status Archive::openBox(BoxId box, const std::vector<SegmentFile>& files)
 
 Status Archive::findOffsets()
 {
+    // The stream is complete only after the last placeholder (partition/log/FORMAT.md).
+    const auto hasPlaceholders = [](const CatalogSegment& segment) {
+        return std::ranges::count(segment.summary.runs, kNoShard, &FrameRun::shard) > 0;
+    };
+    FS_TRY_STATUS(catalog_.forEachFrame(hasPlaceholders, [this](const FrameEntry& frame) {
+        if (frame.shard == kNoShard) firstBatch_ = std::max(firstBatch_, frame.batch + 1);
+    }));
     begin_ = beginOffsetOf(*lastFrame_);
     for (const CatalogSegment& segment : catalog_.segments()) {
         if (segment.summary.firstBatch >= firstBatch_)

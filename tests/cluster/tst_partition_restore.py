@@ -1,0 +1,63 @@
+"""A partition's new owner, when the broker has deleted input or the partition log."""
+import json
+import shutil
+import signal
+import unittest
+
+from partitioned import NatsOrders, PartitionedTest
+
+
+class PartitionRestoreTest(PartitionedTest):
+    def feed(self, orders):
+        orders.send(300)
+        self.running(lambda status: status["records_applied"] >= len(orders.lines))
+
+    def check_deleted_input(self, orders, **job):
+        self.start_cluster(roles=("edge",), partitions=1, **job)
+        machine, = self.machines
+        self.feed(orders)
+        self.run_alone()
+        self.assertEqual(machine.end(signal.SIGTERM), 0)
+        orders.client.api("STREAM.PURGE.ORDERS")
+        shutil.rmtree(machine.data / "partitions")
+        self.assertEqual(json.loads(machine.call("verify", "--json").stdout)["records"], 0)
+
+        machine.start()
+        self.assert_as_alone()
+        self.feed(orders)
+        self.run_alone()
+        self.assert_as_alone()
+        rebuilt = machine.call("rebuild", "--partition", 0, "--from", 300).stdout
+        self.assertEqual(rebuilt.splitlines(), orders.lines[300:])
+
+    def test_checkpointed_input_may_be_deleted(self):
+        orders = NatsOrders(self, inputs=1)
+        self.check_deleted_input(orders, source=orders.uri, key="customer", value="total")
+
+    def test_checkpointed_input_of_a_sql_job_may_be_deleted(self):
+        orders = NatsOrders(self, inputs=1)
+        self.check_deleted_input(orders, query=f"""
+            CREATE TABLE orders (shop TEXT, total BIGINT)
+            WITH (connector = 'nats', url = '{orders.server.address}', stream = 'ORDERS');
+            CREATE MATERIALIZED VIEW shops AS SELECT shop, sum(total) FROM orders GROUP BY shop""")
+
+    def test_needed_input_and_the_log_may_not_be_deleted(self):
+        orders = NatsOrders(self, inputs=1)
+        self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, key="customer",
+                           policy="fixed:600000")
+        machine, = self.machines
+        errors = ""
+        for _ in range(2):  # a checkpoint may be due in one round
+            self.feed(orders)
+            orders.client.api("STREAM.PURGE.ORDERS")
+            errors += machine.call("results", check=False).stderr
+        self.assertIn("read the input of batch", errors)
+
+        log, = [name for name in orders.client.api("STREAM.NAMES")["streams"] if "p-0" in name]
+        orders.client.api(f"STREAM.DELETE.{log}")
+        orders.send(300)
+        self.until(lambda status: "the log was deleted" in json.dumps(status["partitions"]))
+
+
+if __name__ == "__main__":
+    unittest.main()
