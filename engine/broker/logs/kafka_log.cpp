@@ -219,7 +219,11 @@ private:
     {
         if (code == kNoError) return {};
         found_ = false;
-        return Error{Errc::kUnavailable, "topic " + name_ + " in " + logs_->describe() + " is unavailable: " + rd_kafka_err2str(code) + ": check the brokers, the login, and the permissions for topics that begin with foreshard-" + logs_->producer().loginAdvice()};
+        const std::string advice =
+            "check the brokers, the login, and the permissions for the prefix foreshard-";
+        return Error{Errc::kUnavailable, advice + logs_->producer().loginAdvice()}
+            .during(rd_kafka_err2str(code))
+            .during("topic " + name_ + " in " + logs_->describe() + " is unavailable");
     }
 
     Status find()
