@@ -112,8 +112,7 @@ void Coordinator::tick()
     for (const Say& event : view_.takeEvents())
         note(event);
     // A leader whose disk is full or hangs can move no partition, not even its own.
-    if (options_.member->journal().isSettled()
-        || (view_.now() - settledAt_ > kCommitWaitMax && keeper_.handOver()))
+    if (core_.isCommitted() || (view_.now() - settledAt_ > kCommitWaitMax && keeper_.handOver()))
         settledAt_ = view_.now();
     core_.decide();
     commit();

@@ -54,7 +54,7 @@ private:
     std::vector<DrillSnapshot> drills_;
     RunningTime running_;
     Instant began_;
-    Nanos settledAt_{0};  // when the log last had no proposal waiting
+    Nanos settledAt_{0};  // when no version of the table was waiting for its commit
     std::uint64_t ticks_ = 0;
     std::uint64_t snapshotSeq_;
     std::uint64_t eventSeq_;

@@ -63,8 +63,7 @@ CoordinatorCore::Fitness CoordinatorCore::fitness(const std::string& machine) co
 void CoordinatorCore::decide()
 {
     // The view describes the committed table, so the rules wait until the draft has caught up.
-    if (!view_.isComplete() || !view_.hearsQuorum() || view_.table().version != draft_.version)
-        return;
+    if (!view_.isComplete() || !view_.hearsQuorum() || !isCommitted()) return;
     forgetAbsentMachines();
     overtakeEpochs();
     for (PartitionAssignment& row : draft_.rows) {

@@ -20,6 +20,7 @@ public:
     Result<std::string> execute(const Command& command);
     // The next version of the table, if the draft has changed or there are events.
     std::optional<Change> takeChange();
+    bool isCommitted() const { return view_.table().version == draft_.version; }
     // A leaving machine owns no partition, or no other machine could take one.
     bool isDrained(const std::string& machine) const;
 

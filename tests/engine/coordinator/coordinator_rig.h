@@ -8,6 +8,8 @@
 #include "engine/partition/coordinator/worker_summary.h"
 #include "engine/wire/codec.h"
 
+#include <QByteArray>
+
 #include <set>
 
 namespace foreshard::test {
@@ -155,14 +157,14 @@ struct CoordinatorRig : WorkerScript {
     char follower() { return leader() == 'a' ? 'b' : 'a'; }
     ClusterSnapshot status() { return machines.at(leader()).machine.snapshot().value(); }
     // The number of workers on each machine after `span`, such as "2222".
-    std::string countsAfter(Nanos span)
+    QByteArray countsAfter(Nanos span)
     {
         world.runFor(span);
         std::string counts;
         for (const char name : {'a', 'b', 'c', 'd'})
             counts +=
                 std::to_string(machines.contains(name) ? machines.at(name).running.size() : 0);
-        return counts;
+        return QByteArray::fromStdString(counts);
     }
     std::ptrdiff_t count(PartitionState state)
     {
