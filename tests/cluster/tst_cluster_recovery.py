@@ -108,7 +108,8 @@ class Recovery(ClusterTest):
         shutil.rmtree(self.folder / "own")
         hosts[0].run("etcdctl", "--endpoints", url, "snapshot", "save", self.folder / "old.db")
         behind = self.leader()
-        self.until(lambda status: len(status["shards"]) > 8 or not behind.ctl("split", 0, check=False))
+        self.until(lambda status: len(status["shards"]) > 8
+                   or not behind.ctl("split", 0, check=False))
         behind.end(signal.SIGTERM)
         self.append("in.jsonl", *map(str.strip, lines[100:200]))
         shards = self.until(lambda status: status["records_applied"] == 200)["shards"]
