@@ -2,10 +2,10 @@
 
 #include "app/host/engine_host.h"
 #include "app/host/wire_keys.h"
+#include "app/machine/checkpoint_upload.h"
 #include "engine/base/hex.h"
 #include "engine/cluster/roster_core.h"
 #include "engine/control/log/single_control_log.h"
-#include "engine/directory/checkpoint_upload.h"
 #include "engine/directory/data_format.h"
 #include "engine/directory/repository_binding.h"
 #include "engine/directory/source_binding.h"
@@ -46,18 +46,16 @@ Status checkSameRun(Disk& disk, const EngineHostOptions& engine)
 // The cluster continues the first member's copy of the control log.
 Status checkFirstMember(Disk& disk, const DataDirectory& data)
 {
-    if (!pathExists(data.replication())) return {};
     FS_TRY(const ControlState first, SingleControlLog::read(disk, data));
     FS_TRY(const std::vector<std::string> others, disk.list(data.members()));
-    bool complete = isSealed(disk, data);
     for (const std::string& name : others) {
         const auto other = SingleControlLog::read(disk, data.members() + '/' + name);
-        complete = complete && (!other.ok() || other->index <= first.index);
+        if (other.ok() && other->index > first.index)
+            return Error{Errc::kInvalid,
+                         "member 0 of its control log lacks entries: the run did not stop "
+                         "cleanly: start it once more, and stop it with SIGTERM"};
     }
-    if (complete) return {};
-    return Error{Errc::kInvalid,
-                 "the members of its control log may differ: the run did not stop cleanly: start "
-                 "it once more, and stop it with SIGTERM"};
+    return {};
 }
 
 // A repeated take-over uses the same id, and so finds what it has copied.

@@ -368,7 +368,8 @@ void MachineDoor::tellTrouble(const Machine& sender, BytesView text)
     lead_->trouble(nameOf(sender.node) + " (machine " + sender.name
                    + ") can neither restore nor checkpoint: "
                    + printable(text.substr(0, kTroubleBytesMax))
-                   + ": check the repository; if only that machine stays affected, stop that machine so that its shards move to the others");
+                   + ": check the repository; if only that machine stays affected, stop it "
+                     "so that its shards move to the others");
 }
 
 bool MachineDoor::fromClient(const Machine& sender, Carried carried)

@@ -158,7 +158,8 @@ Status EtcdWorker::follow()
         return Error{fits.error().code,
                      "the control log in etcd below " + EtcdStore::prefixOf(options_.cluster)
                          + " is refused: " + fits.error().message
-                         + ": use the etcd cluster that has the log, or stop all control machines and run `foreshard cluster recover-etcd` on each"};
+                         + ": use the etcd cluster that has the log, or stop all control machines "
+                           "and run `foreshard cluster recover-etcd` on each"};
     }
     {
         const std::lock_guard lock(mutex_);

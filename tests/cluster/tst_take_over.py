@@ -85,18 +85,17 @@ class TakeOver(ClusterTest):
             value = int(value[0]) if "".join(value).isdigit() else "".join(value) or True
             job[name] = job.get(name, []) + [value] if name in ("sink", "operator") else value
         second = self.take_over_and_lose_the_first(**job)
-        self.until(lambda status: status["source"]["end"] and is_live(status))
+        lines = self.read("in.csv").count("\n")
+        self.until(lambda status: status["source"]["next_offset"] == lines)
         self.assertEqual(second.end(signal.SIGTERM), 0)
         second.call("verify")
-        return second
+        self.assertEqual(second.call("results").stdout, self.read("results.csv"))
 
     def test_a_trimmed_directory_of_format_1(self):
-        second = self.continue_released("77feb7e", "trimmed")
-        self.assertEqual(second.call("results").stdout, self.read("results.csv"))
+        self.continue_released("77feb7e", "trimmed")
 
     def test_resharded_sessions_with_three_members_of_format_2(self):
-        second = self.continue_released("accdd02", "sessions-resharded")
-        self.assertEqual(second.call("results").stdout, self.read("results.csv"))
+        self.continue_released("accdd02", "sessions-resharded")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-#include "engine/directory/checkpoint_upload.h"
+#include "app/machine/checkpoint_upload.h"
 
 #include "engine/checkpoint/checkpoint_object.h"
 #include "engine/checkpoint/checkpoint_store.h"
