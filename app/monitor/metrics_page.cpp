@@ -94,6 +94,12 @@ void addSource(Families& out, const SourceSnapshot& source)
 
 void addParts(Families& out, SourceSight sight)
 {
+    if (sight.shuffle != ShuffleSight{}) {
+        out.add("foreshard_shuffle_sent_rows", "Rows sent to the partitions' inboxes.",
+                sight.shuffle.rowsSent);
+        out.add("foreshard_shuffle_received_rows", "Rows taken from the partitions' inboxes.",
+                sight.shuffle.rowsReceived);
+    }
     if (sight.unit.empty()) return;
     out.add("foreshard_source_lag", "Input that is available but not yet read.", sight.lag,
             {{"unit", sight.unit}});

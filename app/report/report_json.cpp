@@ -60,6 +60,9 @@ bool sinkHasAll(const ClusterSnapshot& snapshot)
     if (!snapshot.stages.empty() && !snapshot.shards.empty()
         && snapshot.recordsApplied < snapshot.shards.front().recordsApplied)
         return false;  // rows are still on their way between stages
+    const ShuffleSight& shuffle = snapshot.source.sight.shuffle;
+    if (shuffle.busy || (!snapshot.partitions.empty() && shuffle.rowsSent != shuffle.rowsReceived))
+        return false;
     return snapshot.sink.pendingBytes == 0 && snapshot.sink.problem.empty()
            && std::ranges::all_of(snapshot.shards, hasReported);
 }

@@ -42,6 +42,25 @@ Json rejectsJson(const SourceSnapshot& source)
             {"samples", samples}};
 }
 
+Json shuffleJson(const ShuffleSight& shuffle)
+{
+    return {{"rows_sent", shuffle.rowsSent},
+            {"rows_received", shuffle.rowsReceived},
+            {"bytes_sent", shuffle.bytesSent},
+            {"busy", shuffle.busy},
+            {"slowest_partition", shuffle.slowest == 0 ? Json() : Json(shuffle.slowest - 1)}};
+}
+
+std::string shuffleLine(const ShuffleSight& shuffle)
+{
+    if (shuffle == ShuffleSight{}) return {};
+    std::string text = "\n  shuffle: " + std::to_string(shuffle.rowsSent) + " rows sent, "
+                       + std::to_string(shuffle.rowsReceived) + " received";
+    if (shuffle.slowest == 0) return text;
+    return text + "; partition " + std::to_string(shuffle.slowest - 1)
+           + " has the lowest watermark";
+}
+
 }  // namespace
 
 Json sourceJson(const SourceSnapshot& source)
@@ -72,6 +91,7 @@ Json sourceJson(const SourceSnapshot& source)
             {"waiting_for", source.sight.waitingFor},
             {"unit", source.sight.unit},
             {"lag", source.sight.lag},
+            {"shuffle", shuffleJson(source.sight.shuffle)},
             {"part_count", source.sight.partCount},
             {"parts", parts}};
 }
@@ -83,6 +103,7 @@ std::string sourceLines(const SourceSnapshot& source)
     std::string text = "\nsource: " + printable(source.uri);
     if (sight.partCount > 0)
         text += ", " + std::to_string(sight.lag) + ' ' + printable(sight.unit) + " of lag";
+    text += shuffleLine(sight.shuffle);
     if (!source.acknowledgement.empty()) text += "\n  " + printable(source.acknowledgement);
     if (!source.instructionSet.empty())
         text += "\n  vector scan: " + printable(source.instructionSet) + "; "

@@ -1,0 +1,74 @@
+"""Jobs with a shuffle and event time give the results of one process.
+
+FORESHARD_NEXMARK_QUERIES chooses the Nexmark queries, for example "$(echo q{0..22})".
+"""
+import json
+import os
+import unittest
+
+from brokers import NatsServer
+from partitioned import NatsOrders, PartitionedTest
+from program import ROOT
+
+QUERIES = os.environ.get("FORESHARD_NEXMARK_QUERIES", "q5").split()
+
+
+class Shuffles(PartitionedTest):
+    def test_explain_shows_the_shuffles(self):
+        source = f"nats:{self.clients.at('unused')}/S{{0..1}}"
+        flags = ("explain", "--key", "customer", "--partitions", 2, "--source")
+        self.assertIn("shuffle by customer", self.call(*flags, source).stdout)
+        self.assertNotIn("shuffle by", self.call(
+            *flags, source + "?partitioned-by=customer&partitioner=nats").stdout)
+        flags = ("explain", "--json", "--query", """
+            CREATE TABLE t (k TEXT) WITH (connector = 'file', format = 'csv', path = 't.csv');
+            SELECT k, count(*) AS n FROM t GROUP BY k""", "--partitions")
+        for partitions, shuffles in (1, [None]), (2, [["k"], None]):
+            stages = json.loads(self.call(*flags, partitions).stdout)["stages"]
+            self.assertEqual([stage.get("shuffle") for stage in stages], shuffles)
+
+    def test_windows_close_despite_an_empty_partition(self):
+        orders = NatsOrders(self, inputs=2, keyed=False)
+        large = {"customer": "big", "total": 5, "ts": 1_700_000_000, "note": "x" * 600_000}
+        orders.write(0, [json.dumps(large)])
+        orders.write(1, ["not JSON", json.dumps(large)])
+        orders.send(600)
+        self.start_cluster(roles=("edge",), source=orders.uri, key="customer", value="total",
+                           time="ts", where="total > 2",
+                           operator=["window:tumbling?size=1m&lateness=2m"])
+        self.run_alone()
+        self.assert_as_alone()
+        rejects = [self.machines[0].call("rejects", "--partition", n).stdout for n in range(3)]
+        self.assertEqual([text.count("not JSON") for text in rejects], [0, 1, 0])
+        alone = sum(json.loads(line)["total"] > 2 for line in orders.lines) + 2
+        status = self.running(lambda status: status["records_applied"] == alone
+                              and status["operators"][0]["closed"] > 0
+                              and not status["source"]["shuffle"]["busy"])
+        shuffle = status["source"]["shuffle"]
+        self.assertGreater(shuffle["rows_sent"], alone / 2)
+
+    def check_nexmark(self, name):
+        self.call("bench", "nexmark", "--generate", ".", "--events", 6000)
+        sql = "".join((ROOT / f"resources/nexmark/{part}.sql").read_text()
+                      for part in ("tables", name)).replace("path = '", f"path = '{self.folder}/")
+        for table in "person", "auction", "bid":
+            head, *rows = self.read(f"{table}.csv").splitlines()
+            # A later row closes the windows.
+            later = rows[-1].replace("-03-01 23:", "-03-02 01:")
+            for part in range(5):
+                self.append(f"{table}-{part}.csv", head, *rows[part::5], later)
+            sql = sql.replace(f"/{table}.csv", f"/{table}-*.csv")
+        self.start_cluster("--replica", f"jetstream:{NatsServer(self).address}", roles=("edge",),
+                           follow=True, query=sql)
+        self.run_alone()
+        wanted = sorted(self.call("results", "--data", "alone").stdout.splitlines())
+        self.assertGreater(len(wanted), 1)
+        self.wait_for(lambda: wanted == sorted(
+            self.machines[0].call("results", check=False).stdout.splitlines()))
+
+
+for query in QUERIES:
+    setattr(Shuffles, f"test_nexmark_{query}", lambda self, name=query: self.check_nexmark(name))
+
+if __name__ == "__main__":
+    unittest.main()
