@@ -33,7 +33,7 @@ Result<std::vector<FrameEntry>> framesToReplay(const Archive& archive, const Man
 {
     std::map<ShardId, FrameNo> saved;
     const auto floor = [&](ShardId shard) -> FrameNo {
-        if (!shards.empty() && !shards.contains(shard)) return UINT64_MAX;
+        if (shard == kNoShard || (!shards.empty() && !shards.contains(shard))) return UINT64_MAX;
         const auto [entry, isNew] = saved.try_emplace(shard);
         if (!isNew) return entry->second;
         for (const CheckpointInfo& info : manifest.of(shard))

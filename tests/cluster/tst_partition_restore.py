@@ -4,7 +4,7 @@ import shutil
 import signal
 import unittest
 
-from partitioned import NatsOrders, PartitionedTest
+from partitioned import NatsOrders, PartitionedTest, worker_pids
 
 
 class PartitionRestoreTest(PartitionedTest):
@@ -46,12 +46,17 @@ class PartitionRestoreTest(PartitionedTest):
         self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, key="customer",
                            policy="fixed:600000")
         machine, = self.machines
-        errors = ""
         for _ in range(2):  # a checkpoint may be due in one round
             self.feed(orders)
+            machine.end()
+            self.wait_for(lambda: not worker_pids(machine))
             orders.client.api("STREAM.PURGE.ORDERS")
-            errors += machine.call("results", check=False).stderr
-        self.assertIn("read the input of batch", errors)
+            error = machine.call("results", check=False).stderr
+            machine.start()
+            if error:
+                break
+        self.assertIn("read the input of batch", error)
+        self.feed(orders)  # the local buffer boxes still have that input
 
         log, = [name for name in orders.client.api("STREAM.NAMES")["streams"] if "p-0" in name]
         orders.client.api(f"STREAM.DELETE.{log}")

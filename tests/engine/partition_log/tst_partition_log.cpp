@@ -43,21 +43,6 @@ void replaceLog(LogRig& rig, const std::vector<Bytes>& messages)
 std::vector<Bytes> fixture()
 {
     QFile file(QStringLiteral(FORESHARD_SOURCE_DIR "/tests/engine/partition_log/version1.bin"));
-    if (!file.exists()) {  // TEMP
-        LogRig rig;
-        rig.options.retainBytes = 0;
-        const auto a = started(rig, 0, 1);
-        a->work(20, 1);
-        const auto b = started(rig, 1, 2);
-        b->work(5, 2);
-        a->work(1);
-        Bytes all;
-        for (const Bytes& m : messagesOf(rig))
-            partition_log::appendSized(all, m);
-        FS_CHECK(file.open(QIODevice::WriteOnly));
-        file.write(QByteArray::fromStdString(all));
-        file.close();
-    }
     FS_CHECK(file.open(QIODevice::ReadOnly));
     const Bytes bytes = file.readAll().toStdString();
     std::vector<Bytes> messages;
@@ -300,7 +285,7 @@ private Q_SLOTS:
 
     void version1_isRestored()
     {
-        LogRig rig;
+        LogRig rig(2);  // seed 1 would draw the owner ids of the fixture
         replaceLog(rig, fixture());
         const auto owner = started(rig, 0, 2);
         QCOMPARE(owner->boxes->span().last, 25U);
@@ -312,7 +297,7 @@ private Q_SLOTS:
     {
         const std::vector<Bytes> original = fixture();
         int refused = 0;
-        for (std::uint64_t seed = 0; seed < 2000; ++seed) {
+        for (std::uint64_t seed = 2; seed < 2000; ++seed) {
             LogRig rig(seed);
             std::vector<Bytes> messages = original;
             Bytes& message = messages[messages.size() - 1 - rig.dice.below(12)];
