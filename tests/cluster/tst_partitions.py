@@ -70,8 +70,8 @@ class PartitionsTest(PartitionedTest):
         self.feed(orders)
         self.run_alone()
         self.assert_as_alone()
-        self.assert_as_alone("--order-by", "sum desc", "--limit", 5)
-        self.assert_as_alone("--key", "c4", "--format", "jsonl")
+        self.assert_as_alone("--order-by", "sum desc", "--limit", 5, "--format", "jsonl")
+        self.assert_as_alone("--key", "c4")
         counts = collections.Counter(json.loads(line)["customer"] for line in orders.lines)
         with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
             self.wait_for(lambda: dict(sink.execute("SELECT key, count FROM totals")) == counts)
@@ -92,9 +92,11 @@ class PartitionsTest(PartitionedTest):
             second.ctl("--partition", 1, "shards", "--json").stdout)["shards"]))
         for machine in self.machines:
             rebuilt = machine.call("rebuild", "--partition", 1).stdout
-            self.assertEqual(rebuilt.splitlines(), orders.by_input[1])
-        self.assertEqual(json.loads(first.call("verify", "--json").stdout)["records"],
-                         len(orders.lines))
+            # Blank lines are the bookmarks of a subject filter.
+            self.assertEqual(list(filter(None, rebuilt.splitlines())), orders.by_input[1])
+        verified = json.loads(first.call("verify", "--json").stdout)
+        self.assertEqual(verified["problems"], [])
+        self.assertGreaterEqual(verified["records"], len(orders.lines))
         key = json.loads(orders.by_input[2][0])["customer"]
         self.assertRegex(second.call("locate", "--key", key).stdout, "^partition 2: ")
         self.assertIn("no rows were rejected", second.call("rejects", "--partition", 0).stderr)
