@@ -68,6 +68,11 @@ public:
 
 private:
     using Entries = std::span<const FeedChunk::Entry>;
+    struct Traits {
+        bool rowsAreJson = false;
+        bool isShare = false;
+        std::uint64_t firstOffset = 0;  // sequence numbers begin at 1
+    };
 
     bool hasEntries();
     void takeEntries(std::size_t rowsMax, ParsedBatch& out);
@@ -88,7 +93,7 @@ private:
     Instant nextRelease_;
     Offset releases_ = 0;  // bookmarks that the feed has not counted
     Bytes headerLine_;
-    bool rowsAreJson_ = false;
+    Traits traits_;
     FeedState state_;                     // with the places of what was handed to the edge
     std::vector<std::int64_t> latestMs_;  // of each partition
     FeedChunk chunk_;
@@ -96,17 +101,15 @@ private:
     BytesView rowsLeft_;   // likewise
     std::vector<RowCut> cuts_;
     Instant nextSight_;
-    std::uint64_t firstOffset_ = 0;  // sequence numbers begin at 1
-    bool isShare_ = false;
     FeedRunner feed_;
 };
 
 Status BrokerSource::start(FeedSetup setup)
 {
     headerLine_ = setup.rows.headerLine();
-    rowsAreJson_ = setup.rowsAreJson();
-    isShare_ = setup.options.share.isPartitioned();
-    firstOffset_ = setup.options.address.kind == BrokerKind::kNats ? 1 : 0;
+    traits_.rowsAreJson = setup.rowsAreJson();
+    traits_.isShare = setup.options.share.isPartitioned();
+    traits_.firstOffset = setup.options.address.kind == BrokerKind::kNats ? 1 : 0;
     if (position_.nextOffset > 0) {
         FS_TRY(state_.partitions, decodeCursor(position_.cursor));
         durable(position_);
@@ -137,7 +140,7 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     }
     if (!records.empty()) position_.cursor = encodeCursor(state_.partitions);
     batch.after = position_;
-    if (isShare_ && state_.waitingFor.empty() && !batch.end) {
+    if (traits_.isShare && state_.waitingFor.empty() && !batch.end) {
         // A partition that seems idle adopts the stream time of the others.
         batch.hasBacklog = !state_.surveyed || std::ranges::any_of(state_.partitions, hasMore);
         batch.noInput = state_.surveyed && state_.partitions.empty();
@@ -184,7 +187,8 @@ void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
     std::size_t bytes = 0;
     for (; count < entriesLeft_.size() && cuts_.size() < rowsMax; ++count) {
         const FeedChunk::Entry& entry = entriesLeft_[count];
-        if (entry.rowBytes > 0) cuts_.push_back({entry.rowBytes, entry.reason, true, rowsAreJson_});
+        if (entry.rowBytes > 0)
+            cuts_.push_back({entry.rowBytes, entry.reason, true, traits_.rowsAreJson});
         bytes += entry.rowBytes;
     }
     if (bytes > 0 && position_.nextOffset == 0 && !headerLine_.empty()) addHeader(out);
@@ -244,7 +248,7 @@ void BrokerSource::releaseTime(ParsedBatch& out)
     if (ms <= streamTimeMs_) return;
     trace(std::array{FeedChunk::Entry{{}, FeedChunk::kNoPartition, 1, RejectReason::kBlankLine}},
           out);
-    cuts_.assign(1, {1, RejectReason::kBlankLine, true, rowsAreJson_});
+    cuts_.assign(1, {1, RejectReason::kBlankLine, true, traits_.rowsAreJson});
     reader_.read(out.arena.store("\n"), cuts_, position_, out);
     out.records.streamTimes.set(out.records.size() - 1, streamTimeMs_ = ms);
     ++releases_;
@@ -266,7 +270,7 @@ void BrokerSource::follow(Entries entries, std::size_t firstRow, ParsedBatch& ou
         partition.place = entry.after;
         if (entry.rowBytes == 0) continue;
         const std::size_t row = next++;
-        if (rowsAreJson_ && isFault(records.reasons[row])) {
+        if (traits_.rowsAreJson && isFault(records.reasons[row])) {
             position_.byte -= records.raw[row].size();
             nameFaultyRow(out, row, partition.id, entry.after.next - 1);
             position_.byte += records.raw[row].size();
@@ -299,7 +303,7 @@ SourceSight BrokerSource::sight() const
     for (const LogPartition& one : state_.partitions) {
         const std::uint64_t next = one.place.next;
         const char* state = next < one.end ? "reading" : "at its end";
-        const std::uint64_t first = firstOffset_;
+        const std::uint64_t first = traits_.firstOffset;
         sight.parts.push_back({one.id.name(), std::max(next, first) - first,
                                std::max({next, one.end, first}) - first,
                                one.waits ? "waiting" : state});

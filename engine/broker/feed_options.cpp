@@ -111,8 +111,8 @@ Status takeTarget(FeedOptions& out)
     const std::string& target = out.address.target;
     if (out.address.kind == BrokerKind::kNats) {
         out.topics = {target};
-        FS_TRY(out.streams, NameRange::parse(target));
-        if (isName(out.streams.at(0), kNotInNatsNames)) return {};
+        FS_TRY(out.ranges.streams, NameRange::parse(target));
+        if (isName(out.ranges.streams.at(0), kNotInNatsNames)) return {};
         return invalid({"stream", target}, "the name of a stream, and subjects as ?subject=");
     }
     if (target.starts_with('^')) {
@@ -138,8 +138,9 @@ Result<FeedOptions> parseFeedOptions(const std::string& uri)
     for (const Option& option : out.address.options)
         FS_TRY_STATUS(takeOption(option, out));
     FS_TRY(out.partitioning, partitioningOf(uri));
-    FS_TRY(out.subjects, NameRange::parse(out.subject));
-    if (out.streams.count > 0 && out.subjects.count > 0 && out.streams.count != out.subjects.count)
+    FS_TRY(out.ranges.subjects, NameRange::parse(out.subject));
+    if (out.ranges.streams.count > 0 && out.ranges.subjects.count > 0
+        && out.ranges.streams.count != out.ranges.subjects.count)
         return invalid({"subject", out.subject}, "a range as long as that of the streams");
     if ((out.format == ValueFormat::kCsv) != out.columns.empty()) return out;
     return Error{Errc::kInvalid,

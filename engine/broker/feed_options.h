@@ -26,6 +26,11 @@ enum class OnLoss : std::uint8_t {
     kReread  // and reads a log that was replaced from its beginning
 };
 
+struct NatsRanges {
+    NameRange streams;
+    NameRange subjects;
+};
+
 struct FeedOptions {
     BrokerAddress address;
     std::vector<std::string> topics;  // sorted; of NATS, the stream
@@ -41,7 +46,7 @@ struct FeedOptions {
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
     std::string registry;  // URL; if set, messages are converted to JSON before `format` applies
-    NameRange streams, subjects;  // of NATS
+    NatsRanges ranges;
     Partitioning partitioning;
     bool replay = true;  // false: the partition log stores whole frames
 

@@ -42,6 +42,8 @@ public:
     // Asks the server. When all that it has was pulled: the sequence that it looks at next.
     // From nats-server 2.11 on, that is the one after its last delivery.
     Result<std::optional<std::uint64_t>> askIfDrained();
+    // Fails within half a second if the consumer's server neither delivers nor answers.
+    Status checkSilence();
     // Of a durable one: what was pulled in front of `sequence`, as far as whole pulls go.
     void acknowledge(std::uint64_t sequence);
 
@@ -55,7 +57,6 @@ private:
     Result<JetStreamConsumerInfo> findOrCreate() const;
     Status adopt(const jsConsumerInfo& info);
     Status request();
-    Status checkSilence();
     Status take(NatsMessage message, std::vector<NatsDelivery>& out);
     Error trouble(const std::string& why) const;
 

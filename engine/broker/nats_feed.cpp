@@ -23,7 +23,7 @@ public:
         : out_(out),
           options_(out.options()),
           id_(std::move(id)),
-          subject_(options_.subjects.at(position))
+          subject_(options_.ranges.subjects.at(position))
     {
         message_.partition = static_cast<std::int32_t>(position);
     }
@@ -147,7 +147,11 @@ Status NatsReader::work(bool room, Nanos patience)
         const bool silent = FeedClock::now() - std::max(deliveredAt_, lookedAt_) >= kFeedWait;
         if (deliveries.empty() && stopAt_ && silent) return look();
     }
-    return FeedClock::now() - lookedAt_ >= options_.refresh ? look() : Status{};
+    if (FeedClock::now() - lookedAt_ < options_.refresh) return {};
+    // look() would wait much longer for a failed server, while another one could serve the stream.
+    if (kind_.isClustered && FeedClock::now() - deliveredAt_ >= kActiveFor)
+        FS_TRY_STATUS(consumer().checkSilence());
+    return look();
 }
 
 Status NatsReader::attach()
@@ -375,10 +379,10 @@ public:
     explicit NatsFeed(FeedWriter& out) : out_(out)
     {
         const FeedOptions& options = out.options();
-        for (std::uint32_t i = 0; i < std::max({options.streams.count, options.subjects.count, 1U});
-             ++i) {
-            PartitionId id{options.streams.at(i)};
-            if (options.subjects.count > 0) id.number = static_cast<std::int32_t>(i);
+        for (std::uint32_t i = 0;
+             i < std::max({options.ranges.streams.count, options.ranges.subjects.count, 1U}); ++i) {
+            PartitionId id{options.ranges.streams.at(i)};
+            if (options.ranges.subjects.count > 0) id.number = static_cast<std::int32_t>(i);
             if (options.reads(id, i)) readers_.emplace_back(out, std::move(id), i);
         }
     }

@@ -12,7 +12,7 @@ bool BlockTimeCheck::check(ParsedBatch& parsed, CutBlock& cut, TimeCheck::Outloo
 {
     const BlockTimes& times = cut.times;
     const std::int64_t stepMs = std::max(times.stepMaxMs, times.firstMs - check_.latestMs());
-    if (!begun_ && !check_.isJump(stepMs) && parsed.repeatedTimes.empty()) {
+    if (!begun_ && !check_.isJump(stepMs) && parsed.repeated.times.empty()) {
         check_.setLatest(std::max(check_.latestMs(), times.latestMs));
         return true;
     }

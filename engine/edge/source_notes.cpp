@@ -78,7 +78,7 @@ void SourceNotes::taken(const ParsedBatch& parsed)
     records_ += parsed.records.size();
     absentField_ = parsed.absentField;
     sayAbsent();
-    if (parsed.hasRepeatedHour)
+    if (parsed.repeated.seen)
         continues(
             "some local times occur twice because daylight saving time ends: rows after a large "
             "step "

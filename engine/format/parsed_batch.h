@@ -29,6 +29,13 @@ struct SourceTiming {
     Nanos every{0};  // between two of them, about
 };
 
+// Local times that the clock shows twice.
+struct RepeatedHour {
+    // Rows and their RecordView::repeatsAfterMs, until a TimeCheck has chosen their times.
+    std::map<std::size_t, std::int32_t> times;
+    bool seen = false;
+};
+
 // Move-only; the views in `records` stay valid as long as the batch or what it was moved into.
 struct ParsedBatch {
     RecordColumns records;              // by offset; their `raw` joined is the input
@@ -50,9 +57,7 @@ struct ParsedBatch {
     // See SourceHelp::deferBytesMin. Until readFields() has run these steps, only offsets, raw
     // bytes, lines and the reasons that cutting found are there.
     std::vector<std::function<void(ParsedBatch&)>> deferred = {};
-    // Rows and their RecordView::repeatsAfterMs, until a TimeCheck has chosen their times.
-    std::map<std::size_t, std::int32_t> repeatedTimes = {};
-    bool hasRepeatedHour = false;
+    RepeatedHour repeated = {};
     // Where files are mixed: the origin of the rejected rows from each of these rows on.
     std::map<std::size_t, std::string> rejectOrigins = {};
     std::uint64_t letBytes = 0;  // that lets add to the records, if that can be much: let_budget.h

@@ -191,7 +191,7 @@ void RowReader::readSlowRow(std::size_t row, bool rowStart, ParsedBatch& out)
         countRejected(record, rowStart, out);
     }
     out.records.setParsed(row, record);
-    if (record.repeatsAfterMs != 0) out.repeatedTimes[row] = record.repeatsAfterMs;
+    if (record.repeatsAfterMs != 0) out.repeated.times[row] = record.repeatsAfterMs;
     ++out.slowRows;
 }
 

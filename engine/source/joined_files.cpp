@@ -44,8 +44,8 @@ ParsedBatch JoinedFiles::join()
         addCounts(part, out);
         out.absentField = part.absentField;
         out.rejectOrigins[picks.size()] = part.origin;
-        for (const auto& [row, ms] : part.repeatedTimes)
-            out.repeatedTimes[picks.size() + row] = ms;
+        for (const auto& [row, ms] : part.repeated.times)
+            out.repeated.times[picks.size() + row] = ms;
         const auto index = static_cast<std::uint32_t>(columns.size());
         for (std::size_t row = 0; row < part.records.size(); ++row) {
             picks.push_back({index, static_cast<std::uint32_t>(row)});

@@ -65,7 +65,7 @@ bool TimeCheck::isImplausible(std::int64_t ms, std::int64_t afterMs, WallMillis 
 std::size_t TimeCheck::check(ParsedBatch& batch, std::size_t first, std::size_t end,
                              const Outlook& outlook)
 {
-    const bool hasRepeated = placesRepeated_ && !batch.repeatedTimes.empty();
+    const bool hasRepeated = placesRepeated_ && !batch.repeated.times.empty();
     for (std::size_t row = first; row < end; ++row) {
         if (hasRepeated) placeRepeated(batch, row);
         const std::int64_t ms = batch.records.timeOf(row);
@@ -101,9 +101,9 @@ std::optional<bool> TimeCheck::isOutlier(const RecordColumns& records, std::size
 
 void TimeCheck::placeRepeated(ParsedBatch& batch, std::size_t row)
 {
-    const auto repeated = batch.repeatedTimes.extract(row);
+    const auto repeated = batch.repeated.times.extract(row);
     if (repeated.empty()) return;
-    batch.hasRepeatedHour = true;
+    batch.repeated.seen = true;
     RecordColumns& records = batch.records;
     if (latestMs_ - records.eventTimes[row] < clockStepMs_) return;
     decide(batch, row, records.eventTimes[row] + repeated.mapped());

@@ -63,7 +63,7 @@ void MergedRows::finish(ParsedBatch& out, std::int64_t heldBackAtMs, std::size_t
         out.invalidUtf8 += from.invalidUtf8;
         out.slowRows += from.slowRows;
         out.timesUnreadable += from.timesUnreadable;
-        out.hasRepeatedHour = out.hasRepeatedHour || from.hasRepeatedHour;
+        out.repeated.seen = out.repeated.seen || from.repeated.seen;
     }
     if (bytes < deferBytesMin) return gatherMerged(*this, heldBackAtMs, out.records);
     out.deferred.emplace_back([rows = std::move(*this), heldBackAtMs](ParsedBatch& batch) {

@@ -120,7 +120,9 @@ StreamSchema flagJob(const std::string& key, const std::string& operation, const
 StreamSchema sqlJob(const char* query)
 {
     const auto table = [](const std::string& name) {
-        return "CREATE TABLE " + name + " (id BIGINT, at TIMESTAMP, v DOUBLE, WATERMARK FOR at AS at - INTERVAL '5' MINUTE) WITH (connector='kafka', brokers='h', partitioned_by='id', topic='" + name + "');";
+        return "CREATE TABLE " + name + " (id BIGINT, at TIMESTAMP, v DOUBLE, "
+"WATERMARK FOR at AS at - INTERVAL '5' MINUTE) "
+"WITH (connector='kafka', brokers='h', partitioned_by='id', topic='" + name + "');";
     };
     const char* names =
         "CREATE TABLE names (id BIGINT, name TEXT) WITH (connector='sqlite', path='n.db');";
