@@ -5,6 +5,7 @@
 #include "engine/archive/replay_source.h"
 #include "engine/broker/message_rows.h"
 #include "engine/control/log/single_control_log.h"
+#include "engine/directory/data_format.h"
 #include "engine/directory/format_detection.h"
 #include "engine/directory/job_meaning.h"
 #include "engine/directory/job_switch.h"
@@ -301,6 +302,7 @@ Status applyJobChange(const RunWords& words, const EngineHostOptions& options,
     PosixDisk disk;
     const DataDirectory data = words.data;
     if (!hasEntry(data, DataDirectory::names().schema())) return {};
+    FS_TRY_STATUS(refusePartitioned(disk, data));
     disk.keepPrivate(words.data);
     FS_TRY(const auto lock, disk.lock(data.lock()).during("use data directory " + words.data));
     FS_TRY_STATUS(removeTree(buildFolderOf(data).path()));

@@ -68,6 +68,7 @@ private:
         disk_.keepPrivate(folder.path);
         FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
         FS_TRY_STATUS(stampDataFormat(disk_, data));
+        FS_TRY_STATUS(markPartitioned(disk_, data));
         LeaderAdmin::stayDownAfterDrill(folder);
         // After a restart in place, the previous workers are exiting.
         waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });

@@ -63,4 +63,21 @@ Status stampDataFormat(Disk& disk, const DataDirectory& data)
                            std::string(kStampStart) + std::to_string(kDataFormat) + '\n');
 }
 
+constexpr char kPartitionedMark[] = "stream.partitioned";
+
+Status markPartitioned(Disk& disk, const DataDirectory& data)
+{
+    const std::string path = data.at(kPartitionedMark);
+    return disk.readWhole(path).ok() ? Status{} : disk.writeWhole(path, {});
+}
+
+Status refusePartitioned(Disk& disk, const DataDirectory& data)
+{
+    if (!disk.readWhole(data.at(kPartitionedMark)).ok()) return {};
+    return Error{Errc::kReadOnly, data.path()
+                                      + " belongs to a partitioned cluster: this command would "
+                                        "damage its checkpoints and sinks: use `foreshard serve`, "
+                                        "or another --data"};
+}
+
 }  // namespace foreshard

@@ -18,4 +18,9 @@ Status prepareDataFormat(const DataDirectory& data, const LogSink& log = {});
 // To be called before the first record is written. REQUIRES: this process holds the lock.
 Status stampDataFormat(Disk& disk, const DataDirectory& data);
 
+// Marks the directory of a partition, or of its machine. Only the cluster may write there.
+Status markPartitioned(Disk& disk, const DataDirectory& data);
+// kReadOnly for a marked directory.
+Status refusePartitioned(Disk& disk, const DataDirectory& data);
+
 }  // namespace foreshard

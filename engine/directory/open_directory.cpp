@@ -99,6 +99,7 @@ Status prepareDirectory(PosixDisk& disk, Random& random, const DirectorySettings
     const std::string& data = wanted.job.dataDirectory;
     const std::string step = "use data directory " + data;
     FS_TRY_STATUS(checkFileLimit(wanted.reserveBytes).during(step));
+    if (!wanted.cluster) FS_TRY_STATUS(refusePartitioned(disk, data));
     FS_TRY_STATUS(prepareDataFormat(data, wanted.log));
     disk.keepPrivate(data);
     FS_TRY_STATUS(disk.createDirectories(data).during(step));

@@ -3,6 +3,7 @@
 #include "engine/archive/output_replay.h"
 #include "engine/archive/proof_range.h"
 #include "engine/control/log/single_control_log.h"
+#include "engine/directory/data_format.h"
 #include "engine/directory/repository_binding.h"
 #include "engine/directory/sink_binding.h"
 #include "engine/directory/sink_name.h"
@@ -296,6 +297,7 @@ Result<ResinkReport> resink(const ResinkOptions& options)
     const DataDirectory data = options.data;
     PosixDisk disk;
     disk.keepPrivate(options.data);
+    FS_TRY_STATUS(refusePartitioned(disk, data));
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const std::shared_ptr<void> lock,
            disk.lock(data.lock()).during("use data directory " + options.data));

@@ -88,6 +88,10 @@ void ReplicaLink::describe(SourceSnapshot& source) const
                        + " also has it, and it appears in no result before then. "
                  : " and in " + sight.keeper + ": it survives the loss of either. ")
         + sight.caveat;
+    if (options_.partition.isPartitioned())
+        source.acknowledgement =
+            "An acknowledged record is in " + sight.keeper
+            + ": it survives the loss of any machine, but not of the broker's data.";
     source.replicaNews = std::move(sight.news);
     if (sight.trouble.empty() || !source.problem.empty()) return;
     source.problemCode = ProblemCode::kReplicaUnavailable;

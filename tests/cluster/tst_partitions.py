@@ -79,6 +79,10 @@ class PartitionsTest(PartitionedTest):
         expected = first.call("results").stdout
         self.assertEqual(first.end(signal.SIGTERM), 0)
         self.assertEqual(second.call("results").stdout, expected)
+        for data in first.data, first.data / "partitions/0":
+            for command in ["run", "--config", "stream.toml", "--until-end"], ["resink"]:
+                self.assertIn("belongs to a partitioned cluster",
+                              self.call(*command, "--data", data, code=5).stderr)
 
     def check_commands(self, orders):
         first, second = self.machines
@@ -179,6 +183,8 @@ class PartitionsTest(PartitionedTest):
             CREATE MATERIALIZED VIEW everything AS SELECT count(*) AS n FROM orders""")
         orders.send(500)
         self.running(lambda status: status["records_applied"] > 0)
+        same = self.machines[0].call("cluster", "settings", "--config", self.folder / "stream.toml")
+        self.assertIn("already in effect", same.stderr)
         orders.send(500)
         self.machines[1].end()
         orders.send(500)
