@@ -21,7 +21,7 @@ JOB = ["--key", "key", "--agg", "count, sum(value), min(value), max(value), last
 GENERATOR = """BEGIN { srand(1); print "key,value,note"; scale = log(1e9)
     for (i = 0; i < rows; i++) printf "customer-%010d,%d,%s\\n", exp(rand() * scale), i % 997, note
 }"""
-ROWS_PER_MB_OF_LIMIT = 100_000
+ROWS_PER_MB_OF_LIMIT = 83_000
 MB = 1 << 20
 
 
@@ -82,8 +82,8 @@ def move_pauses(folder, *flags):
             time.sleep(1)
             ask(folder, f"move {shard['id']} {node}")
             status = ask(folder, "status", lambda now: now["shards"][0]["node"] == node
-                         and now["moves"][-1]["phase"] == "done")
-            pauses.append(status["moves"][-1]["pause_ms"])
+                         and now["moves_recent"][-1]["phase"] == "done")
+            pauses.append(status["moves_recent"][-1]["pause_ms"])
         return pauses
     finally:
         engine.kill()
