@@ -14,6 +14,8 @@ constexpr double kActivePressure = 0.6;
 constexpr double kUrgentPressure = 1.1;
 // With so many files waiting for the background writer, the shard's own thread writes.
 constexpr double kWriteBacklogMax = 4;
+// With skewed keys most new ones never return, so a key that did survives about this many passes.
+constexpr std::size_t kPassesOfReused = 5;
 
 // Returns the indexes in order of hash, key and index. Hashes are spread evenly, so a bucket sort
 // leaves little to compare.
@@ -148,6 +150,7 @@ void StateSpill::evict()
     // Victims wait in a ring while their places in the index are fetched.
     std::array<KeyEntry*, 16> ring{};
     std::size_t victims = 0;
+    std::size_t spared = 0;
     const std::size_t victimsMax = (table.size() + 3) / 4;
     const KeyTable::Place end = table.end();
     for (std::size_t bytes = 0; victims < victimsMax && bytes < fileBytes - fileBytes / 16;) {
@@ -155,7 +158,7 @@ void StateSpill::evict()
         if (entry == nullptr) {
             hand_ = {};
         } else if (entry->reused) {
-            entry->reused = 0;
+            if (++spared % kPassesOfReused == 0) entry->reused = 0;
         } else if (!entry->touched) {
             entry->touched = 1;
             table.fetchPlace(keyHash(entry->key()));
@@ -206,6 +209,7 @@ KeyEntry& StateSpill::install(BytesView key, std::uint64_t hash, const KeyStateV
 {
     KeyEntry& entry = state_.add(key, hash);
     entry.inPack = 1;
+    entry.reused = 1;
     KeyedState::Changes(state_).assign(entry, value, hash);
     state_.evicted_.count(state_.operator_, key, value, false);
     return entry;
@@ -229,7 +233,6 @@ void StateSpill::fetchTimers()
             const std::optional<KeyStateView> value = lookUp(key, due.second);
             if (!value || state_.operator_.wakeAt(*value) != due.first) return;
             KeyEntry& entry = install(key, due.second, *value);
-            entry.reused = 1;
             KeyedState::Changes(state_).markDirty(entry);
         }));
     }

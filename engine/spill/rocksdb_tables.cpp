@@ -3,6 +3,7 @@
 #include "engine/spill/table_format.h"
 
 #include <rocksdb/file_system.h>
+#include <rocksdb/perf_level.h>
 #include <rocksdb/sst_file_reader.h>
 #include <rocksdb/sst_file_writer.h>
 #include <rocksdb/table.h>
@@ -131,6 +132,13 @@ private:
     bool ok_;
 };
 
+// A scan asks for the key just after the last one. No key of a state file is a prefix of another.
+bool isSuccessor(BytesView key, BytesView last)
+{
+    return key.size() == last.size() && key.starts_with(last.substr(0, last.size() - 1))
+           && static_cast<std::uint8_t>(key.back()) == static_cast<std::uint8_t>(last.back()) + 1;
+}
+
 class SstTable final : public SortedTable {
 public:
     bool open(TableFormat::ReadAt read, std::uint64_t size)
@@ -141,9 +149,13 @@ public:
     }
     TableCursor cursor() override
     {
+        rocksdb::SetPerfLevel(rocksdb::kDisable);  // for this thread
         const std::shared_ptr<rocksdb::Iterator> items(reader_.NewIterator(readOptions_));
         return [items](BytesView key) -> std::optional<TableItem> {
-            items->Seek(key);
+            if (items->Valid() && isSuccessor(key, items->key().ToStringView()))
+                items->Next();
+            else
+                items->Seek(key);
             if (items->Valid())
                 return TableItem{items->key().ToStringView(), items->value().ToStringView()};
             return items->status().ok() ? std::optional(TableItem{}) : std::nullopt;

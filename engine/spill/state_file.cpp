@@ -19,7 +19,7 @@ constexpr char kTimedEntry = 2;
 // A split block Bloom filter, as in Parquet: a key sets one bit in each word of one block.
 constexpr std::size_t kFilterWords = 8;
 constexpr std::size_t kFilterBlockBytes = 4 * kFilterWords;
-constexpr std::size_t kKeysPerFilterBlock = 24;
+constexpr std::size_t kKeysPerFilterBlock = 18;
 
 std::size_t filterOffset(std::uint64_t hash, std::size_t filterBytes)
 {

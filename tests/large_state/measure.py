@@ -11,6 +11,7 @@ import pathlib
 import shutil
 import subprocess
 import tempfile
+import threading
 import time
 
 PROGRAM = os.environ.get("FORESHARD", pathlib.Path(__file__).resolve().parents[2]
@@ -21,7 +22,7 @@ JOB = ["--key", "key", "--agg", "count, sum(value), min(value), max(value), last
 GENERATOR = """BEGIN { srand(1); print "key,value,note"; scale = log(1e9)
     for (i = 0; i < rows; i++) printf "customer-%010d,%d,%s\\n", exp(rand() * scale), i % 997, note
 }"""
-ROWS_PER_MB_OF_LIMIT = 83_000
+ROWS_PER_MB_OF_LIMIT = 87_000
 MB = 1 << 20
 
 
@@ -67,16 +68,22 @@ def ask(folder, words, holds=lambda answer: True):
     raise SystemExit(f"`ctl {words}` did not succeed")
 
 
+def feed(folder, engine):
+    """Appends about 10,000 records a second, nearly half of them for spilled keys."""
+    with open(folder / "in.csv", "rb") as old, open(folder / "in.csv", "ab", 0) as source:
+        old.readline()
+        while engine.returncode is None:
+            source.write(b"".join(old.readlines(10_000)))
+            time.sleep(0.01)
+
+
 def move_pauses(folder, *flags):
-    """Merges all shards into one, and moves that three times at 50,000 records a second."""
-    engine = start(folder, "--listen", f"ipc://{folder}/engine", "--rate", 50_000, *flags)
+    """Merges all shards into one, and moves that three times while records arrive."""
+    engine = start(folder, "--listen", f"ipc://{folder}/engine", *flags)
     try:
         ask(folder, "rescale 1")
         status = ask(folder, "status", lambda now: len(now["shards"]) == 1)
-        with open(folder / "in.csv", "rb+") as source:
-            rows = source.readlines(150 * MB)[1:]
-            source.seek(0, os.SEEK_END)
-            source.writelines(rows)
+        threading.Thread(target=feed, args=(folder, engine), daemon=True).start()
         shard, pauses = status["shards"][0], []
         for node in 1 - shard["node"], shard["node"], 1 - shard["node"]:
             time.sleep(1)

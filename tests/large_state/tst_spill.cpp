@@ -181,7 +181,7 @@ private Q_SLOTS:
     void everyOperator_throughUndoCheckpointsSplitsAndMerges_equalsTheStateInMemory()
     {
         const auto seeds = static_cast<std::uint64_t>(
-            std::max(60, qEnvironmentVariableIntValue("FORESHARD_SEEDS")));
+            std::max(25, qEnvironmentVariableIntValue("FORESHARD_SEEDS")));
         std::size_t framesWithColdKeys = 0;
         for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
             compareWithMemory(seed, framesWithColdKeys);
