@@ -37,6 +37,7 @@ bool ManagedState::stalls() const
 
 bool ManagedState::maintain()
 {
+    if (context_.store.stateFiles() == nullptr) return true;  // without touching an idle state
     StateSpill* const spill = state_->spill();
     if (spill == nullptr) return true;
     if (!failed()) spill->relieve();

@@ -370,7 +370,8 @@ bool NodeDriver::tickShards(Instant now)
     // Begins with the first shard that the last tick did not get to, or had no time to save.
     const ShardId first = ticks_.next;
     bool timeLeft = true;
-    std::size_t left = std::min(shards_.size(), kTickedAtOnce);
+    const std::size_t most = std::clamp(shards_.size() / 4, kTickedAtOnce / 4, kTickedAtOnce);
+    std::size_t left = std::min(shards_.size(), most);
     for (auto it = shards_.lower_bound(first); left > 0 && !shards_.empty(); --left) {
         if (it == shards_.end()) it = shards_.begin();
         const auto shard = it++;

@@ -416,7 +416,7 @@ void ShardRunner::applyFrame(const SharedFrame& frame)
         crashPoint("frame.apply.before");
         if (seam_->passEarlier(*state_, frame.header.epoch)) core_.reshaped();
         const bool live = core_.state() == ShardState::kLive && !follows();
-        if (!applyInTurn(frame) || !state_.maintain()) return;
+        if (!applyInTurn(frame)) return;
         // With what it took to receive the frame.
         const Nanos cost = context_.clock.lap();
         busyNanos_ += cost.count();
@@ -496,6 +496,7 @@ bool ShardRunner::tryRecords(const SharedFrame& frame)
     const auto done = context_.applier.apply(frame, {*state_, guard_, outputs_});
     if (!done) return false;
     passTime(frame.header);
+    if (!state_.maintain()) return false;
     // Columnar frames show that every machine of the cluster can read row files.
     if (isColumnar(frame.records)) spillFinalRows(context_, assigned_, *state_);
     timers_.fired += done->timersFired;

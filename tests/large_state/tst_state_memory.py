@@ -127,6 +127,11 @@ class StateMemory(ProgramTest):
         self.finish(*SESSIONS)
         self.assertTrue(resumed == self.results())
 
+    def test_a_job_file_takes_a_size_with_a_unit(self):
+        self.write(5000)
+        self.append("job.toml", "[run]", 'state-memory = "1MB"')
+        self.assertGreater(self.spilled_after(*SUM, "--config", "job.toml"), 0)
+
     def test_an_unusable_size_is_refused(self):
         for size in "512", "much", "-1":
             refused = self.finish(*SUM, f"--state-memory={size}", code=2)
