@@ -281,7 +281,8 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     asked_.commands.tails().tick(now, effects);
     // What follows looks at every shard. Plans do so just once, and few are open at a time: at a
     // slow pace, a large cluster would get through fewer of them than a small one.
-    const bool due = ++ticks_.count % slowPace(view_.assignment.shards.size()) == 0;
+    const std::uint64_t pace = slowPace(view_.assignment.shards.size());
+    const bool due = ++ticks_.count % pace == 0;
     if (due) restores_.step(now, effects);
     if (due) reshards_.step(now, effects);
     const bool goesOn = !life_.stopping && ticks_.end == EndCore::Step::kGoOn;
@@ -295,7 +296,8 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
         const auto asked = plans_.balancer.step(now, plans_.core.any(), effects);
         if (asked) asked_.commands.take(now, "planner", *asked, effects);
     }
-    if (goesOn) plans_.promise.step(now, effects);
+    // The watch forecasts the recovery of every shard, only to warn.
+    if (goesOn && (pace == 1 || ticks_.count % (10 * pace) == 0)) plans_.promise.step(now, effects);
     watchSink(now, effects);
     snapshots_.stages().tick(now, effects);
     checkpoints_.tick(now, effects);

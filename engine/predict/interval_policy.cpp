@@ -148,6 +148,8 @@ void updateIntervals(const IntervalPolicySetting& policy, const std::vector<Shar
 {
     std::vector<std::pair<const ShardInterval*, Promised>> targeted;
     std::vector<IntervalCandidate> candidates;
+    targeted.reserve(shards.size());
+    candidates.reserve(shards.size());
     for (const ShardInterval& shard : shards) {
         if (policy.kind != PolicyKind::kPromise || shard.inputs.overrideMs > 0) {
             *shard.inForce = decideInterval(policy, shard.inputs);

@@ -388,6 +388,7 @@ Limit limitOf(const ScaleReport& report)
     for (const ScalePhase& phase : std::span(report.phases).subspan(1, report.phases.size() - 2)) {
         for (const auto& [part, share] : {std::pair{"control", phase.control},
                                           {"the edge", phase.edge},
+                                          {"a partition log", phase.logWriter},
                                           {"the coordinator", phase.coordinator},
                                           {"a standby edge", phase.busiestStandby},
                                           {"a node", phase.busiestNode}})
@@ -417,12 +418,12 @@ std::string partitionedText(const ScaleOptions& options, const ScaleReport& repo
         + " shards, " + std::to_string(options.plans) + " plans, " + std::to_string(options.partitions)
         + " partitions with one reading edge each\n\n"
           "                    processors:             the busiest:\n"
-          "phase       seconds all control coordinator control   edge   node\n";
+          "phase       seconds all control coordinator control   edge    log   node\n";
     for (const ScalePhase& one : report.phases) {
         char line[160];
-        std::snprintf(line, sizeof line, "%-11s %7.1f %11.3f %11.3f %7.3f %6.3f %6.3f\n",
+        std::snprintf(line, sizeof line, "%-11s %7.1f %11.3f %11.3f %7.3f %6.3f %6.3f %6.3f\n",
                       one.name.c_str(), one.seconds, one.allControl, one.coordinator, one.control,
-                      one.edge, one.busiestNode);
+                      one.edge, one.logWriter, one.busiestNode);
         text += line;
     }
     return text + "\nthe results of " + std::to_string(report.records)
@@ -515,6 +516,7 @@ std::string scaleJson(const ScaleOptions& options, const ScaleReport& report)
                                        "bytes_between_edges_second", "busiest_standby_edge"})
             phases.back().erase(unmeasured);
         phases.back()["coordinator"] = one.coordinator;
+        phases.back()["log_writer"] = one.logWriter;
         phases.back()["all_control"] = one.allControl;
     }
     Json json = {{"seed", options.seed},

@@ -45,6 +45,7 @@ struct ScalePhase {
     // Of a partitioned cluster, where `control` and `edge` are the busiest partition's.
     double coordinator = 0;  // with its machine's transport and Raft member
     double allControl = 0;   // those of all machines, their agents, and every partition's control
+    double logWriter = 0;    // the busiest thread that encodes and appends to a partition log
 };
 
 struct ScaleReport {

@@ -168,11 +168,15 @@ PredictRequest LoadTracker::onEdgeReport(const EdgeReport& report,
     closings_.onWatermarks(report.stages, now);
     if (std::exchange(newCosts_, false) && options_.measuresSpeeds) speeds_.measure(costs_);
     ticksAReport_ = slowPace(owner.size());
+    request.shards.reserve(report.shards.size());
+    auto node = owner.begin();
     for (const EdgeShardReport& entry : report.shards) {
-        const auto node = owner.find(entry.tick.shard);
+        // Both usually have the same shards, in ascending order.
+        if (node == owner.end() || node->first != entry.tick.shard)
+            node = owner.find(entry.tick.shard);
         if (node == owner.end()) continue;
         ShardTick tick = entry.tick;
-        fillIn(tick, entry, node->second);
+        fillIn(tick, entry, node++->second);
         request.shards.push_back(tick);
     }
     forecasts_.tick(now, number_, request.shards);

@@ -67,6 +67,7 @@ struct BrokerClient {
     std::shared_ptr<SimBroker::State> broker;
     ProcessId process;
     std::uint32_t machine = 0;
+    Strand* thread = nullptr;  // of its logs; null: the caller's strand
 };
 
 class SimLog final : public BrokerLog {
@@ -172,10 +173,10 @@ private:
         }
     }
 
-    // The caller's strand stands in for the handle's thread, so pauses and crashes apply.
     void scheduleWork()
     {
-        queue_.front().second->postAfter(broker_.delay(), lifetime_.guard([this] { runWork(); }));
+        Strand* const thread = client_.thread != nullptr ? client_.thread : queue_.front().second;
+        thread->postAfter(broker_.delay(), lifetime_.guard([this] { runWork(); }));
     }
 
     void runWork()
@@ -290,7 +291,9 @@ SimBroker::SimBroker(World& world, std::uint64_t seed, const BrokerFaults& fault
 
 std::shared_ptr<BrokerLogs> SimBroker::logs(ProcessId process, std::uint32_t machine)
 {
-    return std::make_shared<SimLogs>(BrokerClient{state_, process, machine});
+    BrokerClient client{state_, process, machine};
+    if (process != World::kOwnProcess) client.thread = &state_->world.strand(process, "log");
+    return std::make_shared<SimLogs>(client);
 }
 
 std::shared_ptr<Repository> SimBroker::repository(std::uint64_t stream, ProcessId process,

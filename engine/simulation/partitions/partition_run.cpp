@@ -16,6 +16,7 @@ enum class ClusterFault : std::uint8_t {
     kPauseMachine,
     kPauseWorker,
     kIsolateMachine,
+    kMakeZombie,
     kCutLinks,
     kCutBroker,
     kStopBroker,
@@ -23,9 +24,9 @@ enum class ClusterFault : std::uint8_t {
     kReshard
 };
 constexpr std::array kClusterFaultNames = {
-    "kill-machine", "kill-leader",   "kill-worker",    "restart-machine", "lose-disk",
-    "fill-disk",    "pause-machine", "pause-worker",   "isolate-machine", "cut-links",
-    "cut-broker",   "stop-broker",   "move-partition", "reshard"};
+    "kill-machine", "kill-leader",   "kill-worker",  "restart-machine", "lose-disk",
+    "fill-disk",    "pause-machine", "pause-worker", "isolate-machine", "make-zombie",
+    "cut-links",    "cut-broker",    "stop-broker",  "move-partition",  "reshard"};
 
 class PartitionRun {
 public:
@@ -155,6 +156,13 @@ private:
                 return;
             case ClusterFault::kIsolateMachine:
                 return cutLinks(index, 1000, span);
+            case ClusterFault::kMakeZombie:
+                // Its workers resume after their successors have started, and nobody tells them.
+                if (random_.chance(500))
+                    machine.pause(1s + span / 2);
+                else
+                    context_.broker.cutOff(index, 1s + span / 2);
+                return cutLinks(index, 1000, 1500ms + span / 2);
             case ClusterFault::kCutLinks:
                 return cutLinks(index, 500, span);
             case ClusterFault::kCutBroker:

@@ -134,6 +134,7 @@ private:
             if (part == "machine" || part == "control") made.allControl += share;
             if (part == "machine") note(made.coordinator);
             if (part == "control") note(made.control);
+            if (part == "log") note(made.logWriter);
             if (part == "edge") note(made.edge);
             if (part.starts_with("node/")) note(made.busiestNode);
         }

@@ -53,16 +53,27 @@ SimWorker::SimWorker(ClusterContext& cluster, Options options)
     Epoch& newest = cluster.newestEpochs[options_.partition];
     newest = std::max(newest, options_.epoch);
     doors_->partition = {options_.partition, cluster.roster.partitions};
-    const ClusterShape& shape = cluster.shapes[options_.partition];
-    if (shape.sink)
+    if (cluster.shapes[options_.partition].sink)
         network_.setTap([this](const auto& from, const auto& to, BytesView message) {
             observe(from, to, message);
         });
+    plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { restore(); });
+    control_.strand.post([this] { report(); });
+}
+
+SimWorker::~SimWorker() { cluster_.world.crash(process_, Ending::kKilled); }
+
+Status SimWorker::openLog()
+{
+    FS_TRY_STATUS(disk_->createDirectories(directory_));
+    FS_TRY(const auto checkpoints, repository_->list());
+    const ClusterShape& shape = cluster_.shapes[options_.partition];
     PartitionLogOptions log;
     log.dataDirectory = directory_;
     log.partition = options_.partition;
     log.epoch = options_.epoch.value;
-    log.schema = cluster.job.schema;
+    log.mustExist = !checkpoints.empty();
+    log.schema = cluster_.job.schema;
     log.doors = *doors_;
     log.retainBytes = shape.retainBytes;
     log.logSnapshotBytesMin = shape.logSnapshotBytesMin;
@@ -71,15 +82,12 @@ SimWorker::SimWorker(ClusterContext& cluster, Options options)
         cluster_.world.note(directory_ + ": " + std::string(text));
     };
     log_ = std::make_unique<PartitionLog>(*disk_, plain_.random, *logs_, std::move(log));
-    plain_.strand.postAfter(1ms * (plain_.random.next() % 50), [this] { restore(); });
-    control_.strand.post([this] { report(); });
+    return {};
 }
-
-SimWorker::~SimWorker() { cluster_.world.crash(process_, Ending::kKilled); }
 
 void SimWorker::restore()
 {
-    Status status = disk_->createDirectories(directory_);
+    Status status = log_ ? Status{} : openLog();
     if (status.ok()) status = log_->restore();
     if (!status.ok() && status.error().code == Errc::kUnavailable) {
         problem_ = status.error().message;
@@ -113,6 +121,7 @@ Status SimWorker::startEngine()
     engine.replay = doors_;
     engine.adjust = [this](EngineOptions& options) {
         options.control.untilEnd = false;
+        options.edge.boxes.syncEvery = Nanos::max();  // as in a real worker
         options.edge.replica = log_->replica();
         options.edge.partition = doors_->partition;
         options.edge.logs = logs_;
@@ -147,21 +156,22 @@ void SimWorker::fail(const Error& error)
 {
     if (!cluster_.world.alive(process_)) return;
     // The late claim of an earlier worker of the same epoch also fences.
-    const bool fenced = error.code == Errc::kStale;
+    const bool fenced =
+        error.code == Errc::kStale && error.message.find("has claimed") != Bytes::npos;
     if (fenced) ++cluster_.counts["workers_fenced"];
     if (!fenced && !isZombie() && error.code != Errc::kNoSpace && error.code != Errc::kUnavailable)
         cluster_.violations.report("worker", directory_ + " has failed: " + error.message);
-    exit(error.message);
+    exit(error.message, Epoch{fenced ? log_->fencedBy() : 0});
 }
 
-void SimWorker::exit(const std::string& reason)
+void SimWorker::exit(const std::string& reason, Epoch fencedBy)
 {
     if (!cluster_.world.alive(process_)) return;
     cluster_.world.note(directory_ + " exits: " + reason);
     cluster_.world.crash(process_, Ending::kKilled);
-    options_.parent.post([options = options_, reason] {
+    options_.parent.post([options = options_, reason, fencedBy] {
         options.destroy();
-        options.agent.workerEnded(options.partition, reason);
+        options.agent.workerEnded(options.partition, reason, fencedBy);
     });
 }
 

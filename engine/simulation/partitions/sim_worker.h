@@ -29,7 +29,7 @@ public:
     ~SimWorker();
 
     void stop();
-    void exit(const std::string& reason);
+    void exit(const std::string& reason, Epoch fencedBy = {});
     void relay(const std::string& client, SharedBytes command);
 
     const Options& options() const { return options_; }
@@ -42,6 +42,7 @@ public:
     Status addResults(RowCounts& rows) const;
 
 private:
+    Status openLog();
     void restore();
     Status startEngine();
     void report();

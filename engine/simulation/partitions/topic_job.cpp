@@ -154,7 +154,8 @@ TopicJob drawFlagsJob(SplitMix64& random, std::uint32_t partitions, Nanos length
         const std::string cells =
             group.second + std::to_string(totals.first) + ',' + std::to_string(totals.second) + ',';
         ++job.results[group.first + cells];
-        if (sizeMs > 0 && group.first.front() == 'k') ++job.outputs[group.first + "final," + cells];
+        if (sizeMs > 0 && group.first.front() == 'k')
+            ++job.outputs[group.first + "final," + cells + ','];
     }
     return job;
 }
