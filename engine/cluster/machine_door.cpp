@@ -17,6 +17,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kHelloEvery = 100ms;
+constexpr Nanos kPartitionedHelloEvery = 200ms;  // agents send heartbeats of their own
 constexpr Nanos kAloneFor = 15s;
 constexpr Nanos kDrainNeedsLeaderWithin = 2s;
 constexpr Nanos kCountAgain = 1s;
@@ -118,7 +119,8 @@ Status MachineDoor::start()
 void MachineDoor::tick()
 {
     if (hello_.ends && hello_.leaving) return;  // its key may be revoked at any moment
-    env_.strand.postAfter(kHelloEvery, lifetime_.guard([this] { tick(); }));
+    const Nanos period = table_.roster().partitions == 0 ? kHelloEvery : kPartitionedHelloEvery;
+    env_.strand.postAfter(period, lifetime_.guard([this] { tick(); }));
     const Instant now = env_.strand.now();
     if (lead_) lead_->seats->tick(now);
     const NodePulse pulse = heard_.pulse();

@@ -29,7 +29,7 @@ public:
         // The coordinator's events. If set, HistoryCommand is forwarded from "control" to
         // "history".
         std::function<void(HistoryEntry)> onHistory = {};
-        std::function<void()> onLeaderHeard = {};  // ten times a second
+        std::function<void()> onLeaderHeard = {};  // several times a second
     };
 
     PartitionMachine(Env& env, Options options, PartitionWorkers& workers);
