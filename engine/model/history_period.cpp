@@ -54,6 +54,8 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
         total.behind += recordsBehind(shard);
         total.awayMs = std::max(total.awayMs, shard.recoveryEstimateMs);
     }
+    for (const PartitionSnapshot& partition : snapshot.partitions)
+        total.load = clampPpm(static_cast<double>(total.load) + partition.load);
     total.checkpoints = snapshot.checkpointCount;
     total.nextOffset = snapshot.source.nextOffset;
     total.recordsFiltered = snapshot.source.recordsFiltered;
@@ -67,7 +69,8 @@ ClusterSample sampleOf(const ClusterSnapshot& snapshot)
             total.operators.push_back({one.watermarkMs, one.lagMs, one.figures});
     total.stages.assign(snapshot.stages.begin(), snapshot.stages.end());
     // The shards of a pipeline count rows.
-    if (!total.stages.empty()) total.behind = snapshot.flow.unappliedRecords;
+    if (!total.stages.empty() || !snapshot.partitions.empty())
+        total.behind = snapshot.flow.unappliedRecords;
     return total;
 }
 

@@ -21,6 +21,7 @@ PartitionBoard::PartitionBoard(const Theme& theme, QWidget* parent)
     setHorizontalScrollMode(ScrollPerPixel);
     setVerticalScrollMode(ScrollPerPixel);
     verticalHeader()->hide();
+    horizontalHeader()->setProperty("role", QStringLiteral("columns"));
     horizontalHeader()->setSectionsClickable(false);
     horizontalHeader()->setHighlightSections(false);
     horizontalHeader()->setSectionResizeMode(QHeaderView::Fixed);

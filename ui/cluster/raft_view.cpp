@@ -62,6 +62,7 @@ RaftView::RaftView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     below->addLayout(changes, 3);
     below->addWidget(buildMap(), 1);
     column->addLayout(below, 1);
+    changes->addStretch();  // fills the page while the shard panels are hidden
     pages_ = new QStackedWidget{this};
     pages_->addWidget(
         makeEmptyLabel(tr("No control log yet. The term, leader, members and ownership changes "

@@ -77,6 +77,7 @@ QTableView::item:focus { border: 1px solid @accent; padding: 0 15px 0 7px; }
 QHeaderView { background: @surface1; }
 QHeaderView::section { background: @surface1; color: @textSoft; border: 0;
     border-bottom: 1px solid @lineStrong; padding: 4px 19px 4px 11px; font-size: 9pt; }
+QHeaderView[role="columns"]::section { color: @text; padding-left: 16px; }
 QTableCornerButton::section { background: @surface1; border: 0; }
 QTabWidget::pane { border: 0; border-top: 1px solid @line; }
 QTabBar { background: transparent; }

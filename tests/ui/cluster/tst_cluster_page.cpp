@@ -335,6 +335,7 @@ private Q_SLOTS:
         window.show();
         bench.run(5);
         QCOMPARE(window.currentView(), u"partitions"_s);
+        QVERIFY(bench.bridge.history().cluster().back().load > 0);
         auto* board = window.findChild<PartitionBoard*>();
         board->setCurrentCell(0, 1);
         QTest::keyClick(board, Qt::Key_Return);
