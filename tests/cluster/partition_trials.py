@@ -64,16 +64,16 @@ def computed(query, lines, times=1):
 class Publisher(threading.Thread):
     """Sends reviews at a steady rate."""
 
-    def __init__(self, test, rate, keyed):
+    def __init__(self, test, rate, keyed, every=0.05):
         super().__init__(daemon=True)
-        self.send, self.rate, self.keyed = test.send, rate, keyed
+        self.send, self.rate, self.keyed, self.every = test.send, rate, keyed, every
         self.lines, self.stream, self.stopped = [], reviews(), threading.Event()
         test.addCleanup(self.stopped.set)
         self.start()
 
     def run(self):
         began = time.monotonic()
-        while not self.stopped.wait(0.05):
+        while not self.stopped.wait(self.every):
             due = int((time.monotonic() - began) * self.rate) - len(self.lines)
             lines = list(itertools.islice(self.stream, due))
             for place, some in by_input(lines, self.keyed):
@@ -121,6 +121,7 @@ class Trial(PartitionedTest):
         return self.wait_for(attempt, 110)[0]
 
     def send(self, place, lines):
+        self.with_nats(lambda nats: nats.api("INFO"))  # an idle connection is closed
         self.client.publish(f"in.{place}", *lines)
 
     def balanced(self, hosts):
@@ -295,7 +296,7 @@ class PartitionFaults(Trial):
                            sink=f"sqlite:{database}", query=(
                                f"{table(uri)} CREATE TABLE copies WITH (uri = '{sink}');"
                                f"INSERT INTO copies SELECT n FROM t; {TWO_STAGES}"))
-        publisher = Publisher(self, 100, keyed=False)
+        publisher = Publisher(self, 100, keyed=False, every=0.25)
         kinds = 3 * ["kill_host", "kill_workers", "cut", "cut_from_leader", "pause", "fill"]
         for number in range(asked("FAULTS", 100)):
             kind = self.chance.choice(kinds + ["kill_broker"] * bool(self.brokers))
@@ -323,14 +324,12 @@ class PartitionFaults(Trial):
                             computed("SELECT n FROM t", lines))
 
     def send(self, place, lines):
+        if self.brokers:
+            return self.with_nats(lambda nats: nats.publish_once(
+                f"in.{place}", {json.loads(line)["n"]: line for line in lines}))
         for line in lines:
-            if self.brokers:
-                once = {"Nats-Msg-Id": json.loads(line)["n"]}
-                self.with_nats(lambda nats: nats.publish(f"in.{place}", line, headers=once))
-            else:
-                self.kafka.send("in", line, place)
-        if not self.brokers:
-            self.kafka.flush()
+            self.kafka.send("in", line, place)
+        self.kafka.flush()
 
     def test_jetstream(self):
         lines = self.survive(self.start_nats(replicas=3), f"jsonl:{self.folder}/copies.jsonl")

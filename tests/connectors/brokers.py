@@ -8,6 +8,7 @@ import shutil
 import socket
 import subprocess
 import tempfile
+import time
 import uuid
 
 from kafka_broker import KafkaBroker
@@ -167,11 +168,14 @@ class NatsClient:
             for value in map(as_bytes, values)))
 
     def _receive(self):
+        began = time.monotonic()
         while True:
             verb, *words = self.input.readline().decode().split() or ["-ERR", "closed"]
             if verb == "-ERR":
                 raise ConnectionError(" ".join(words))
             if verb == "PING":
+                if time.monotonic() - began > self.socket.gettimeout():
+                    raise TimeoutError("the server only pings")
                 self.socket.sendall(b"PONG\r\n")
             if verb in ("MSG", "HMSG"):
                 body = self.input.read(int(words.pop()) + 2)[:-2]
@@ -192,6 +196,13 @@ class NatsClient:
 
     def stream(self, name, *subjects, **config):
         self.api(f"STREAM.CREATE.{name}", name=name, subjects=subjects, **config)
+
+    def publish_once(self, subject, values_by_id):
+        """May be repeated within the stream's duplicate window."""
+        for identity, value in values_by_id.items():
+            self._send(subject, [value], {"Nats-Msg-Id": identity})
+        for _ in values_by_id:
+            self._answer()
 
     def publish(self, subject, *values, headers=None):
         """Returns when a stream has acknowledged them all."""
