@@ -116,7 +116,7 @@ class PartitionedTest(ClusterTest):
         to = next(one for one in self.machines
                   if one.runs() and one is not before and one.roles != "control")
         epoch = self.running()["partitions"][partition]["epoch"]
-        to.ctl("move-partition", partition, to.name)
+        self.leader().ctl("move-partition", partition, to.name)
         return self.running(lambda status: status["partitions"][partition]["epoch"] > epoch)
 
     def assert_results(self, expected, *flags):
