@@ -77,12 +77,14 @@ Cursor takeCursor(NumberReader& in)
 
 Error invalid(const std::string& what)
 {
-    return {Errc::kCorrupt, what + " is invalid: the log is damaged, or another program wrote to it: restore the broker's data, or create a new cluster"};
+    return {Errc::kCorrupt, what + " is invalid: the log is damaged, or another program wrote to it: "
+"restore the broker's data, or create a new cluster"};
 }
 
 Error lostMessages(const std::string& evidence)
 {
-    return {Errc::kCorrupt, evidence + ": the log was deleted or has lost acknowledged messages: restore the broker's data, or create a new cluster"};
+    return {Errc::kCorrupt, evidence + ": the log was deleted or has lost acknowledged messages: "
+"restore the broker's data, or create a new cluster"};
 }
 
 Error fenced(std::uint64_t epoch)
