@@ -58,6 +58,18 @@ Nanos pollPause(Nanos usual, Nanos quiet, const EdgeOptions& options)
     return std::clamp(quiet / 8, std::max(usual, kIdle), kIdleInPartitionMax);
 }
 
+// While a partition catches up with its broker, latency matters less than the cost of each batch.
+// Returns the time in which the feed collects a full batch, given the `bytes` of the last `span`.
+Nanos catchUpPause(const SourceSight& sight, std::uint64_t bytes, Nanos span)
+{
+    constexpr std::uint64_t kLagMin = 50'000;
+    constexpr Nanos kPauseMax = 200ms;
+    if (sight.lag < kLagMin || sight.unit != "messages") return Nanos{0};
+    if (bytes == 0) return kTimeEvery;
+    const auto batches = static_cast<std::int64_t>(2 * kFullBytes / bytes);
+    return std::min(kPauseMax, std::min(span, kPauseMax) * batches);
+}
+
 void acknowledge(BlockPipeline& pipeline, const SourcePosition& after)
 {
     pipeline.betweenReads([&pipeline, after] { pipeline.reader().durable(after); });
@@ -215,6 +227,9 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     if (reading_.holds) notes_.problem(ProblemCode::kDiskFull, news.heldFor);
     // A batch that is full is followed by the next at once, however long its records are.
     if (news.records > 0) reading_.keepsUp = !full;
+    const Nanos span = env_.strand.now() - reading_.activeAt;
+    const bool gathers = options_.partition.isPartitioned() && !reading_.shuffled;
+    const Nanos least = gathers ? catchUpPause(notes_.report().sight, news.bytes, span) : Nanos{0};
     if (news.records > 0) reading_.activeAt = env_.strand.now();
     const Nanos quiet = env_.strand.now() - reading_.activeAt;
     const Nanos poll = pollPause(news.hasBacklog ? kBacklogAgain : kIdle, quiet, options_);
@@ -224,7 +239,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
                         : news.records == 0 ? idle
                         : !full && few      ? reading_.gather
                                             : Nanos{0};
-    if (!readScheduled_ && !news.last) readSoon(pause);
+    if (!readScheduled_ && !news.last) readSoon(std::max(pause, least));
     appendBlocks();
 }
 
