@@ -1,6 +1,6 @@
 """Jobs with a shuffle and event time give the results of one process.
 
-FORESHARD_NEXMARK_QUERIES chooses the Nexmark queries, for example "$(echo q{0..22})".
+FORESHARD_NEXMARK_QUERIES chooses the Nexmark queries; the windows of q12 depend on the clock.
 """
 import json
 import os
@@ -51,6 +51,8 @@ class Shuffles(PartitionedTest):
         self.call("bench", "nexmark", "--generate", ".", "--events", 6000)
         sql = "".join((ROOT / f"resources/nexmark/{part}.sql").read_text()
                       for part in ("tables", name)).replace("path = '", f"path = '{self.folder}/")
+        if name in ("q18", "q19"):  # Their ties depend on the order of arrival.
+            sql = sql.replace("DESC) AS place", "DESC, extra, date_time) AS place")
         for table in "person", "auction", "bid":
             head, *rows = self.read(f"{table}.csv").splitlines()
             # A later row closes the windows.
