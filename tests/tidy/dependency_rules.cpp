@@ -96,7 +96,7 @@ void addPipeline(FolderTable& table)
     for (const char* user : {"edge", "edge/stages"})
         table[user].insert("pipeline/operators");
     table["partition/shuffle"] = layers;
-    table["partition/shuffle"].insert({"env", "source/shares"});
+    table["partition/shuffle"].insert({"env", "source", "source/shares"});
     for (const char* user : {"edge", "edge/stages"})
         table[user].insert({"edge/shuffle", "partition/shuffle"});
     table["edge/shuffle"] = table["edge"];
