@@ -12,6 +12,7 @@ constexpr std::uint32_t kMessageMagic = 0x4C505346;  // "FSPL"
 constexpr std::size_t kPieceBytes = BrokerLog::kMessageBytesMax - 256;
 constexpr std::size_t kPiecesPerCall = 16;
 constexpr Nanos kReadWait = 1s;
+constexpr const char* kNextStep = ": restore the broker's data, or create a new cluster";
 
 struct Piece {
     Cursor writer;  // what the writer had read; for a claim, with the claimant's epoch
@@ -77,14 +78,13 @@ Cursor takeCursor(NumberReader& in)
 
 Error invalid(const std::string& what)
 {
-    return {Errc::kCorrupt, what + " is invalid: the log is damaged, or another program wrote to it: "
-"restore the broker's data, or create a new cluster"};
+    return {Errc::kCorrupt, what + " is invalid: the log is damaged" + kNextStep};
 }
 
 Error lostMessages(const std::string& evidence)
 {
-    return {Errc::kCorrupt, evidence + ": the log was deleted or has lost acknowledged messages: "
-"restore the broker's data, or create a new cluster"};
+    return {Errc::kCorrupt,
+            evidence + ": the log was deleted or has lost acknowledged messages" + kNextStep};
 }
 
 Error fenced(std::uint64_t epoch)

@@ -132,9 +132,10 @@ Status PartitionRestore::prepareBoxes()
     FS_TRY(const bool reused, boxes->reuse(known == summary_.owners.end() ? 0 : known->lastBatch));
     if (!reused) {
         if (summary_.startFor(Floors(state).required) == nullptr) {
-            return Error{Errc::kCorrupt, "recovery needs records from before batch " + std::to_string(summary_.marks.front().batch + 1) + ", where the log begins: checkpoints are damaged, "
-"or another program trimmed the log: "
-"restore the broker's data, or create a new cluster"};
+            return Error{Errc::kCorrupt,
+                         "recovery needs records that were trimmed: checkpoints are damaged, or "
+                         "another program trimmed the log: restore the broker's data, or create a "
+                         "new cluster"};
         }
         if (std::exchange(local.owner, 0) != 0) FS_TRY_STATUS(writeLocalClaim(local));
         FS_TRY(const std::uint32_t count, BoxSegments(disk, data).count());
