@@ -57,7 +57,7 @@ class KafkaOrders(Orders):
 
 
 class FileOrders(Orders):
-    def __init__(self, test, inputs=6):
+    def __init__(self, test, inputs=13):
         super().__init__(inputs, keyed=False)
         self.test, self.uri = test, f"jsonl:{test.folder}/orders-*.jsonl"
 

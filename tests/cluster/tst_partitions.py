@@ -163,6 +163,7 @@ class PartitionsTest(PartitionedTest):
                            follow=True, key="customer", agg="count, sum(total)",
                            operator=["topk?k=7&by=count"])
         self.assertIn("shuffles", self.init.stderr)
+        self.running(lambda status: all(one["input_count"] for one in status["partitions"]))
         self.feed(orders)
         self.assertEqual(self.machines[1].end(signal.SIGTERM), 0)
         self.feed(orders)
