@@ -9,6 +9,8 @@
 #include "engine/wire/envelope.h"
 #include "engine/wire/stage_mark.h"
 
+#include <set>
+
 namespace foreshard {
 namespace {
 
@@ -28,6 +30,39 @@ Result<FrameStamp> stampOf(const SealedFrame& frame)
     if (stamp.header.records == 0) stamp.watermarkMs = watermarkMs;
     stamp.floorMs = reader.take<std::int64_t>();
     return stamp;
+}
+
+// Leaves out the shards without a frame if they are many. A shard with one slot may share it.
+void dropUnusedSlots(CutContent& cut)
+{
+    std::set<ShardId> used;
+    for (const FrameStamp& frame : cut.frames)
+        used.insert(frame.header.shard);
+    if (2 * used.size() > cut.recipe.slots->size()) return;
+    const auto kept = std::make_shared<ShardSlots>();
+    for (const auto& shard : *cut.recipe.slots)
+        if (used.contains(shard.first) || countOf(shard.second) == 1) kept->push_back(shard);
+    cut.recipe.slots = kept;
+}
+
+// One more shard gets the slots that the cut has left out.
+std::vector<ShardAssignment> completeTable(const ShardSlots& slots)
+{
+    std::vector<ShardAssignment> shards(slots.size() + 1);
+    ShardAssignment& rest = shards.back();
+    std::vector<SlotRange> taken{{kSlotCount, kSlotCount}};
+    for (std::size_t i = 0; i < slots.size(); ++i) {
+        std::tie(shards[i].shard, shards[i].slots) = slots[i];
+        rest.shard.value = std::max(rest.shard.value, shards[i].shard.value + 1);
+        taken.insert(taken.end(), shards[i].slots.begin(), shards[i].slots.end());
+    }
+    std::ranges::sort(taken, {}, &SlotRange::first);
+    std::uint32_t next = 0;
+    for (const SlotRange range : taken) {
+        if (range.first > next) rest.slots.push_back({next, range.first});
+        next = std::max(next, range.last);
+    }
+    return shards;
 }
 
 SealedFrame sealAgain(UnsealedFrame& frame, const FrameStamp& stamp)
@@ -61,6 +96,7 @@ BatchCut makeCut(const ReplicaBatch& batch)
         content.frames.push_back(std::move(*stamp));
         wholeBytes += batch.frames[i].bytes.size();
     }
+    dropUnusedSlots(content);
     Bytes bytes = encodeCut(std::move(content));
     if (bytes.size() >= wholeBytes) return {};
     return {std::move(bytes), count};
@@ -91,10 +127,7 @@ Status CutReader::State::route(const BlockRecipe& recipe)
     routing.timed = recipe.timed;
     routing.arrivalMs = recipe.arrivalMs;
     if (routing.slots && *routing.slots == *recipe.slots) return {};
-    std::vector<ShardAssignment> shards(recipe.slots->size());
-    for (std::size_t i = 0; i < shards.size(); ++i)
-        std::tie(shards[i].shard, shards[i].slots) = (*recipe.slots)[i];
-    FS_TRY_STATUS(routing.sharder->assign(shards, RoutingMode::kKeyed));
+    FS_TRY_STATUS(routing.sharder->assign(completeTable(*recipe.slots), RoutingMode::kKeyed));
     routing.slots = recipe.slots;
     return {};
 }
