@@ -47,8 +47,8 @@ Status SinkDriver::checkNotAhead(ShardId shard) const
     if (has <= end) return {};
     return Error{Errc::kGap,
                  "sink " + target_->name() + " has the outputs of " + nameOf(shard)
-                     + " up to frame " + std::to_string(has) + ", but the buffer boxes end at frame "
-                     + std::to_string(end)
+                     + " up to frame " + std::to_string(has)
+                     + ", but the buffer boxes end at frame " + std::to_string(end)
                      + ": the data directory is an older copy or has lost its newest records, so "
                        "the sink would miss outputs: " + kResinkAdvice};
 }
