@@ -73,10 +73,11 @@ class PartitionedInput(PartitionedTest):
             kafka.flush()
             self.wait_for_all()
 
-        broker.create("in-a", 1)
+        broker.create("in-a", 2)
         self.start_counting(f"kafka:{broker.address}/^in-?refresh=100&partitioner=crc32&")
+        broker.topics["in-a"].append(Partition())
         self.until(lambda status: "needs a multiple of 2" in json.dumps(status))
-        broker.topics["in-a"] += [Partition() for _ in range(3)]
+        broker.topics["in-a"].append(Partition())
         send("in-a")
         broker.write("in-a", ['{"id": "aborted"}'], transaction="t")
         broker.end("t", committed=False)
