@@ -1756,6 +1756,7 @@
     <message><source>← All partitions</source><translation>← Alle Partitionen</translation></message>
     <message><source>All pages, figures and commands apply to partition %1.</source><translation>Alle Seiten, Zahlen und Befehle gelten für Partition %1.</translation></message>
     <message><source>This view shows one partition at a time. Each partition has its own shards, checkpoints and forecasts.</source><translation>Diese Ansicht zeigt jeweils eine Partition. Jede Partition hat eigene Shards, Checkpoints und Prognosen.</translation></message>
+    <message><source>The console does not show the results of a partitioned cluster. Read them from the sink, or run “foreshard results” on one of its machines.</source><translation>Die Konsole zeigt die Ergebnisse eines partitionierten Clusters nicht. Sie stehen in der Senke; auf einer seiner Maschinen gibt „foreshard results“ sie aus.</translation></message>
 </context>
 <context>
     <name>engine</name>

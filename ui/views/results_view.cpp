@@ -23,6 +23,25 @@
 #include <cmath>
 
 namespace foreshard::ui {
+namespace {
+
+QLabel* makeNoDirectoryLabel(const EngineBridge& bridge, QWidget* parent)
+{
+    const QString remote = QObject::tr(
+        "Results are read from the data directory, which is not on this machine. "
+        "Open the console on the engine's machine to see them.");
+    const QString partitioned = QObject::tr(
+        "The console does not show the results of a partitioned cluster. Read them from the sink, "
+        "or run \u201Cforeshard results\u201D on one of its machines.");
+    QLabel* label = makeEmptyLabel(remote, parent);
+    QObject::connect(&bridge, &EngineBridge::snapshotChanged, label, [=](const SnapshotPtr& now) {
+        label->setText(now->partitions.empty() && now->partition == kNoPartition ? remote
+                                                                                 : partitioned);
+    });
+    return label;
+}
+
+}  // namespace
 
 ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QWidget(parent), bridge_(bridge), rows_(new TextRowsModel({tr("Key")}, this))
@@ -47,10 +66,7 @@ ResultsView::ResultsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     });
     shares_ = new ShareDelegate(theme, this);
     pages_ = new QStackedWidget(this);
-    pages_->addWidget(
-        makeEmptyLabel(tr("Results are read from the data directory, which is not on this machine. "
-                          "Open the console on the engine's machine to see them."),
-                       pages_));
+    pages_->addWidget(makeNoDirectoryLabel(bridge_, pages_));
     auto* both = new QWidget(pages_);
     chart_ = new ResultChartPanel(theme, both);
     chart_->hide();
