@@ -415,7 +415,8 @@ std::string limitText(const ScaleReport& report)
 std::string partitionedText(const ScaleOptions& options, const ScaleReport& report)
 {
     std::string text = std::to_string(options.nodes) + " nodes, " + std::to_string(options.shards)
-        + " shards, " + std::to_string(options.plans) + " plans, " + std::to_string(options.partitions)
+        + " shards, " + std::to_string(options.plans) + " plans, "
+        + std::to_string(options.partitions)
         + " partitions with one reading edge each\n\n"
           "                    processors:             the busiest:\n"
           "phase       seconds all control coordinator control   edge    log   node\n";

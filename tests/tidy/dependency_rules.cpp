@@ -106,10 +106,10 @@ void addPipeline(FolderTable& table)
     for (const char* user :
          {"node", "archive", "assembly", "directory", "simulation", "simulation/checkers"})
         table[user].insert(layers.begin(), layers.end());
-    table["simulation"].insert("simulation/partitions");
-    table["simulation/partitions"] = table["simulation/checkers"];
-    table["simulation/partitions"].insert(
-        {"broker", "cluster", "partition/coordinator", "partition/log", "partition/shuffle"});
+    table["simulation"].insert(
+        {"simulation/partitions", "broker", "partition/coordinator", "partition/log"});
+    table["simulation/partitions"] = table["simulation"];
+    table["simulation/partitions"].insert({"simulation", "cluster", "partition/shuffle"});
 }
 
 // folder -> what it may see beside itself. See docs/internals/modules.md.
