@@ -242,7 +242,8 @@ Result<std::shared_ptr<void>> SimDisk::lock(const std::string& path, ProcessId p
 {
     Lock& lock = locks_[path];
     if (!lock.held.expired() && world_.alive(lock.process)) {
-        return Error{Errc::kBusy, "lock " + path + ": process " + world_.processName(lock.process)
+        return Error{Errc::kBusy, "lock " + path + ": process "
+                                      + world_.processLabel(lock.process).name
                                       + " holds it: stop that process first"};
     }
     const std::string holder = std::to_string(process.value) + "\n";

@@ -69,7 +69,7 @@ Status SimNetwork::open(ProcessId process, const std::string& name, Strand& stra
     Place& place = places_[idOf(name)];
     if (place.endpoint) {
         return Error{Errc::kBusy, "open " + name + ": process "
-                                      + world_.processName(place.endpoint->process)
+                                      + world_.processLabel(place.endpoint->process).name
                                       + " holds the name: close it there first"};
     }
     place.endpoint = std::make_shared<Endpoint>(

@@ -44,6 +44,11 @@ std::string stamp(Instant instant)
 
 }  // namespace
 
+SimDisk& SitePool::addDisk()
+{
+    return disks.emplace_back(world, seeds.next(), world.disk().faults());
+}
+
 World::Process::Process(World& world, ProcessId id, std::string name, std::uint64_t seed, Site at)
     : label(std::move(name)),
       site(at),
@@ -73,12 +78,12 @@ World::~World()
     for (Process& process : processes_)
         process.alive = false;
     network_.closeAll();
-    for (SimNetwork& network : networks_)
+    for (SimNetwork& network : sites_.networks)
         network.closeAll();
     const auto dropped = queue_.dropIf([](const Event&) { return true; });
     // A callback may own the very file that holds it.
     const auto appends = disk_.dropAppends(std::nullopt);
-    for (SimDisk& disk : disks_)
+    for (SimDisk& disk : sites_.disks)
         disk.dropAppends(std::nullopt);
     for (const auto& strand : strands_)
         std::exchange(strand->waiting_, {}).clear();

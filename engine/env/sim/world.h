@@ -47,6 +47,17 @@ struct Site {
     SimNetwork* network = nullptr;
 };
 
+// Further disks and networks, for several machines. They live as long as the world.
+struct SitePool {
+    SimDisk& addDisk();
+    SimNetwork& addNetwork() { return networks.emplace_back(world, seeds.next(), NetworkFaults{}); }
+
+    World& world;
+    SplitMix64& seeds;
+    std::deque<SimDisk> disks = {};
+    std::deque<SimNetwork> networks = {};
+};
+
 class World {
 public:
     // Not 0, which engine code may take for "never".
@@ -70,18 +81,11 @@ public:
 
     SimDisk& disk() { return disk_; }
     SimNetwork& network() { return network_; }
-
-    // Separate ones, for several machines. They live as long as the world.
-    SimDisk& addDisk() { return disks_.emplace_back(*this, seeds_.next(), disk_.faults()); }
-    SimNetwork& addNetwork()
-    {
-        return networks_.emplace_back(*this, seeds_.next(), NetworkFaults{});
-    }
+    SitePool& sites() { return sites_; }
 
     ProcessId startProcess(std::string name, Site site = {});
     bool alive(ProcessId process) const;
     const Label& processLabel(ProcessId process) const;
-    const std::string& processName(ProcessId process) const { return processLabel(process).name; }
     // Ends a process: its strands stop, its queued tasks, timers and appends are dropped, its names
     // close, its locks are free; a power cut also loses or tears what is not durable. A task of the
     // process that is running comes to its end without effect. A second crash does nothing.
@@ -161,8 +165,7 @@ private:
     SimStrand* running_ = nullptr;
     SimDisk disk_;
     SimNetwork network_;
-    std::deque<SimDisk> disks_;
-    std::deque<SimNetwork> networks_;
+    SitePool sites_{*this, seeds_};
     EventQueue queue_;
     std::deque<Process> processes_;
     std::vector<std::unique_ptr<SimStrand>> strands_;

@@ -16,7 +16,7 @@ public:
           world_(cluster_.world),
           self_(cluster_.roster.machines[host.index_]),
           address_(dialedName(self_)),
-          id_(world_.startProcess(self_.name, {&host.logDisk_, &world_.addNetwork()})),
+          id_(world_.startProcess(self_.name, {&host.logDisk_, &world_.sites().addNetwork()})),
           local_(world_.env(world_.strand(id_, "machine"))),
           env_{local_.strand, local_.disk, *this, local_.random},
           machine_(env_, options(), *this)
@@ -127,8 +127,8 @@ private:
 SimMachine::SimMachine(ClusterContext& cluster, std::uint32_t index)
     : cluster_(cluster),
       index_(index),
-      logDisk_(cluster.world.addDisk()),
-      dataDisk_(&cluster.world.addDisk())
+      logDisk_(cluster.world.sites().addDisk()),
+      dataDisk_(&cluster.world.sites().addDisk())
 {
 }
 
@@ -170,7 +170,7 @@ void SimMachine::pause(Nanos span)
 void SimMachine::loseDisk()
 {
     kill(Ending::kPowerCut);
-    dataDisk_ = &cluster_.world.addDisk();
+    dataDisk_ = &cluster_.world.sites().addDisk();
 }
 
 void SimMachine::fillDisks(std::uint64_t room, Nanos span)

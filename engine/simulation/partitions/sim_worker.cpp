@@ -36,7 +36,7 @@ SimWorker::SimWorker(ClusterContext& cluster, Options options)
       options_(std::move(options)),
       directory_('m' + std::to_string(options_.machine) + "/p"
                  + std::to_string(options_.partition)),
-      network_(cluster.world.addNetwork()),
+      network_(cluster.world.sites().addNetwork()),
       process_(
           cluster.world.startProcess(directory_ + " epoch " + std::to_string(options_.epoch.value),
                                      {&options_.disk, &network_})),

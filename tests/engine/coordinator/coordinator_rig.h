@@ -136,7 +136,7 @@ struct CoordinatorRig : WorkerScript {
                                        *parseRoles(i < 3 ? "edge,node" : "node"),
                                        MemberId{i},
                                        NodeId{i}});
-            disks[name] = &world.addDisk();
+            disks[name] = &world.sites().addDisk();
         }
         for (const char name : started)
             boot(name);

@@ -34,7 +34,8 @@ struct LogRig {
     sim::World world;
     sim::SimBroker broker;
     SplitMix64 dice;
-    std::array<sim::SimDisk*, 3> disks{&world.addDisk(), &world.addDisk(), &world.addDisk()};
+    std::array<sim::SimDisk*, 3> disks{&world.sites().addDisk(), &world.sites().addDisk(),
+                                       &world.sites().addDisk()};
     std::unique_ptr<BrokerLog> log = broker.logs(sim::World::kOwnProcess, 9)->open("p-0");
     PartitionLogOptions options;
     std::map<std::string, std::uint32_t> facts;
