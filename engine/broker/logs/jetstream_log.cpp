@@ -143,7 +143,7 @@ public:
         if (missing ? existed_ : info->State.LastSeq < end_) {
             if (!doubtedSince_) doubtedSince_ = askedAt_;
             if (askedAt_ - *doubtedSince_ < kMissingPatience)
-                return failed("the server has not caught up");
+                return failed("it or its newest messages are missing");
         }
         if (missing) return Error{Errc::kNotFound, "stream " + stream_ + " does not exist"};
         doubtedSince_.reset();

@@ -323,7 +323,7 @@ private Q_SLOTS:
             QVERIFY(!chapter.title.isEmpty() && text->toPlainText().startsWith(chapter.title));
             ++pages;
         }
-        QCOMPARE(pages, 34);
+        QCOMPARE(pages, 35);
     }
 
     void guardedCluster_sendsAChange_onlyAfterConfirmation()
