@@ -147,11 +147,12 @@ class PartitionScaling(Trial):
                     sum(cpu_seconds(one.process.pid) for one in self.brokers))
         time.sleep(1)
         first = last = sample()
-        while last[0] < 0.75 * self.records and last[1] < first[1] + 12:
-            time.sleep(1)
+        while last[0] < 0.6 * self.records and last[1] < first[1] + 12:
+            time.sleep(3)
             last = sample()
         records, seconds = last[0] - first[0], last[1] - first[1]
-        self.assertGreater(seconds, 3, "raise FORESHARD_RECORDS")
+        self.assertTrue(seconds >= 3 and last[0] < 0.9 * self.records,
+                        "raise FORESHARD_RECORDS")
         costs = [(after - before) * 1e6 / records for before, after in zip(first[2], last[2])]
         tell(f"  {records / seconds:,.0f} records/s over {seconds:.0f} s; CPU us/record: "
              f"{sum(costs):.2f}, busiest process {max(costs):.2f}, "
@@ -193,13 +194,23 @@ class PartitionScaling(Trial):
         engine.end()
         return figures
 
+    def fill(self, place, lines, times):
+        """Waits only for every 2000th acknowledgement."""
+        chunks = [(lines[first], "".join(f"PUB in.{place} {len(line)}\r\n{line}\r\n"
+                                         for line in lines[first + 1:first + 2000]).encode())
+                  for first in range(0, len(lines), 2000)]
+        self.send(place, [])
+        for line, commands in chunks * times:
+            self.client.socket.sendall(commands)
+            self.client.publish(f"in.{place}", line)
+
     def compare(self, keyed):
         uri = self.start_nats(replicas=1)
         lines = list(itertools.islice(reviews(), 200_000))
         times = asked("RECORDS", 4_000_000) // len(lines)
         self.records, self.expected = times * len(lines), computed(TOTALS, lines, times)
         for place, some in by_input(lines, keyed):
-            self.send(place, some * times)
+            self.fill(place, some, times)
         self.query = table(uri + DECLARED * keyed) + TOTALS
         cap = asked("CAP", 0.15)
         one = max(self.cluster(1, cap, partitions)[0] for partitions in (1, INPUTS))
