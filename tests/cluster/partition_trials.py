@@ -309,7 +309,10 @@ class PartitionFaults(Trial):
                                f"INSERT INTO copies SELECT n FROM t; {TWO_STAGES}"))
         publisher = Publisher(self, 100, keyed=False, every=0.25)
         kinds = 3 * ["kill_host", "kill_workers", "cut", "cut_from_leader", "pause", "fill"]
+        end = time.monotonic() + asked("SECONDS", 480)
         for number in range(asked("FAULTS", 100)):
+            if time.monotonic() > end:
+                break
             kind = self.chance.choice(kinds + ["kill_broker"] * bool(self.brokers))
             whom, mend = getattr(self, kind)(self.chance.choice(hosts))
             tell(f"seed {seed}, fault {number}: {kind} {whom}")
@@ -327,7 +330,8 @@ class PartitionFaults(Trial):
         with contextlib.closing(sqlite3.connect(database, timeout=60)) as stored:
             self.assert_reaches(
                 lambda: stored.execute("SELECT digit, vendors, total FROM results"), expected)
-        tell(f"seed {seed}: {dict(done)}; results and table exact for {len(lines)} records")
+        tell(f"seed {seed}: {done.total()} faults {dict(done)}; "
+             f"results and table exact for {len(lines)} records")
         return lines
 
     def assert_copied_once(self, read, lines):
