@@ -37,7 +37,7 @@ Status copyObjects(Repository& from, const PutObject& put)
     for (const std::string& name : names) {
         Result<Bytes> content = from.get(name);
         if (!content.ok() && content.error().code == Errc::kNotFound) continue;  // half written
-        FS_TRY_STATUS(content);
+        if (!content.ok()) return content.error();
         FS_TRY_STATUS(put(name, std::move(*content)));
     }
     return {};

@@ -34,7 +34,7 @@ Result<bool> seedEtcd(Env& env, const DataDirectory& data, const std::string& ad
         if (looked.ok() ? !store.leader() : looked.error().code != Errc::kUnavailable) break;
         std::this_thread::sleep_for(200ms);
     }
-    FS_TRY_STATUS(looked);
+    if (!looked.ok()) return looked.error();
     const EtcdHead& head = store.head();
     if (mark.term == 0 || head.index >= index || spanOf(store.spans(), head.index).term > mark.term)
         return Error{Errc::kGap,

@@ -43,7 +43,7 @@ inline constexpr std::size_t kMembers =
 template <>
 inline constexpr std::size_t kMembers<ShardTick> = 11;
 template <>
-inline constexpr std::size_t kMembers<Command> = 6;
+inline constexpr std::size_t kMembers<Command> = 7;
 // The two members of `backfill` are described one by one.
 template <>
 inline constexpr std::size_t kMembers<SourceOffer> = countMembers<SourceOffer>() + 1;
