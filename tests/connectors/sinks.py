@@ -2,6 +2,7 @@
 import collections
 import os
 import random
+import signal
 import subprocess
 import sys
 import time
@@ -231,9 +232,12 @@ class OfEveryStore(OfEverySink):
                              "--sink", immediate(self.sink), code=code)
         self.feed(300)
         self.complete()
-        subprocess.run(["cp", "-a", "data", "copy"], cwd=self.folder, check=True)
         zombie = self.engine()
         self.delivered()
+        zombie.send_signal(signal.SIGSTOP)  # an older copy would be refused
+        os.waitpid(zombie.pid, os.WUNTRACED)
+        subprocess.run(["cp", "-a", "data", "copy"], cwd=self.folder, check=True)
+        zombie.send_signal(signal.SIGCONT)
         self.assertRegex(run("other", 2).stderr, "another data directory.*resink")
         self.assertIsNone(zombie.poll())
         run("copy", 0)
