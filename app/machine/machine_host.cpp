@@ -227,7 +227,7 @@ Status MachineHost::openMember()
             [this](const Error& error) { follower_.fail(error); }));
         RosterKeeper::Options keeper{now_.self, now_.roster};
         keeper.raft = member_->raft ? &member_->raft->raft() : nullptr;
-        keeper.resign = [this] { member_->etcd->resign(); };
+        keeper.resign = [this] { stopping_ ? member_->etcd->resign() : member_->etcd->giveWay(); };
         keeper.committed = [this](const Roster& roster) {
             if (edge_ && roster.dataFormat >= kColumnFormat) edge_->writesColumns = true;
             doorStrand_.post([this, roster] { door_->adopt(roster); });

@@ -134,7 +134,7 @@ private:
         FS_TRY_STATUS(member_.open(machine_->env(), options_, now_, onLead,
                                    [this](const Error& error) { follower_.fail(error); }));
         keeper_ = &machine_->attach(*member_.log, member_.raft ? &member_.raft->raft() : nullptr,
-                                    [this] { member_.etcd->resign(); });
+                                    [this] { member_.etcd->giveWay(); });
         machine_->setAdmin(admin_.emplace(options_.folder, now_.self, *keeper_, stopping_));
         return {};
     }
@@ -177,7 +177,7 @@ private:
               [&agent](const auto& done) { agent.shutDown([done] { done(true); }); });
         const std::optional<bool> handed = await(kLeadTransferMax, [this](const auto& done) {
             const bool asked = keeper_ != nullptr && keeper_->handOver();
-            if (!asked && member_.etcd) member_.etcd->resign();
+            if (member_.etcd) member_.etcd->resign();
             done(asked);
         });
         if (handed == true) waitUntil(kLeadTransferMax, [this] { return !leads_; });

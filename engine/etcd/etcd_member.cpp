@@ -69,6 +69,12 @@ void EtcdMember::resign()
     worker_->retire(kResignPatience);
 }
 
+void EtcdMember::giveWay()
+{
+    worker_->deferElection();
+    stepDown();
+}
+
 std::uint64_t EtcdMember::term() const { return lease_ != 0 ? term_ : worker_->news().term; }
 
 Status EtcdMember::replicate(const SharedBytes& entries)

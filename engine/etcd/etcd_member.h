@@ -57,6 +57,8 @@ public:
     // Gives the lead up at once (onLead is told) and revokes its lease, so that another member need
     // not wait for its end; returns within a second. It follows from then on and never leads again.
     void resign();
+    // Gives the leadership up, but stays a candidate for later elections.
+    void giveWay();
 
     void propose(ControlChange change, LogIndex expectVersion, Done done) override
     {

@@ -70,6 +70,12 @@ void EtcdWorker::retire(Nanos patience)
     lease_.close(patience);
 }
 
+void EtcdWorker::deferElection()
+{
+    const std::lock_guard lock(mutex_);
+    shared_.defersElection = true;
+}
+
 EtcdNews EtcdWorker::news() const
 {
     const std::lock_guard lock(mutex_);
@@ -204,6 +210,12 @@ Status EtcdWorker::stand()
 {
     std::unique_lock lock(mutex_);
     if (!shared_.self.stands) return {};
+    if (std::exchange(shared_.defersElection, false)) {
+        lock.unlock();
+        pause(1s);
+        lookDue_ = true;
+        return {};
+    }
     const std::uint64_t term = std::max(shared_.news.term, options_.mark.term) + 1;
     lock.unlock();
     const EtcdLeaseId lease = random_.next() >> 1U | 1U;
@@ -288,7 +300,7 @@ void EtcdWorker::stepDown(const std::string& why)
     shared_.uploadsOf = 0;
     shared_.append.reset();
     shared_.snapshot.reset();
-    const bool retired = !shared_.self.stands;
+    const bool retired = !shared_.self.stands || shared_.defersElection;
     lock.unlock();
     if (!retired) say(LogLevel::kWarning, "steps down as leader: " + why);
     strand_.post([deposed = options_.calls.deposed, lease] { deposed(lease); });

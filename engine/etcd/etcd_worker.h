@@ -71,6 +71,8 @@ public:
     void upload(EtcdLeaseId lease, EtcdUpload upload);
     // It stands no more; see EtcdLease::close().
     void retire(Nanos patience);
+    // Leaves the next election to the others for a second.
+    void deferElection();
     EtcdLease& lease() { return lease_; }
     EtcdNews news() const;
 
@@ -85,6 +87,7 @@ private:
     struct Shared {  // with the strand and the watch
         EtcdReport self;
         EtcdLeaseId uploadsOf = 0;
+        bool defersElection = false;
         std::optional<EtcdUpload> append = {};
         std::optional<EtcdUpload> snapshot = {};
         EtcdRevision changed = 0;  // as the watch has said last

@@ -126,8 +126,9 @@ class Recovery(ClusterTest):
         self.assertIn("copied", ahead.call("cluster", "recover-etcd").stderr)
         self.assertIn("already has", behind.call("cluster", "recover-etcd").stderr)
         self.append("in.jsonl", *map(str.strip, lines[200:]))
-        for machine in self.machines:
-            machine.start()
+        behind.start()  # gives way to the last leader, and must remain a candidate
+        self.wait_for(lambda: "waiting up to 30 s" in behind.said())
+        ahead.start()
         self.assertEqual(len(self.whole()["shards"]), len(shards))
         self.until(lambda status: status["records_applied"] == 300)
         self.assert_holds(self.leader(), lines)
