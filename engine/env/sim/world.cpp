@@ -222,12 +222,6 @@ World::Process& World::process(ProcessId id)
     return processes_[id.value];
 }
 
-const World::Process& World::process(ProcessId id) const
-{
-    FS_CHECK(id.value < processes_.size());
-    return processes_[id.value];
-}
-
 void World::post(SimStrand& strand, Instant when, Strand::Task task)
 {
     if (!alive(strand.process_)) return;

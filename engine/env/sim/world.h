@@ -139,7 +139,7 @@ private:
     };
 
     Process& process(ProcessId id);
-    const Process& process(ProcessId id) const;
+    const Process& process(ProcessId id) const { return processes_.at(id.value); }
     void post(SimStrand& strand, Instant when, Strand::Task task);
     void wake(SimStrand& strand);
     void execute(Event event);
