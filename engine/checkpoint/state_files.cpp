@@ -55,7 +55,7 @@ Status expandManifest(Disk& disk, const DataDirectory& data, BytesView manifest,
         Bytes pack;
         while (const StoredEntry* const entry = scan.next())
             pack += entry->packed;
-        FS_TRY_STATUS(scan.status());
+        if (!scan.status().ok()) return scan.status().error();
         FS_TRY_STATUS(take(std::move(pack)));
     }
     return {};

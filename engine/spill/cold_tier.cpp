@@ -30,7 +30,7 @@ Status Compaction::step()
     if (next_ == nullptr) next_ = scan_.next();
     for (; next_ != nullptr && !writer_.endsFileBefore(*next_); next_ = scan_.next())
         if (!next_->deleted || first_ > 0) FS_TRY_STATUS(writer_.add(*next_));
-    FS_TRY_STATUS(scan_.status());
+    if (!scan_.status().ok()) return scan_.status().error();
     FS_TRY_STATUS(writer_.endFile());
     done_ = next_ == nullptr;
     return {};
