@@ -143,9 +143,12 @@ void EdgeDriver::sayDrained()
 
 void EdgeDriver::onRoutes(const RouteTable& routes)
 {
+    const LogIndex adopted = routes_.version;
     if (!applyRoutes(routes, routes_)) return;
-    if (const Status status = ingest_->assign(routes_); !status.ok())
+    if (const Status status = ingest_->assign(routes_); !status.ok()) {
+        routes_.version = adopted;
         return fail(status.error().during("take over shard map " + std::to_string(routes.version)));
+    }
     pace_ = slowPace(routes_.shards.size());
     delivery_->assign(routes_);
 }

@@ -99,7 +99,7 @@ std::vector<const NodeShardReport*> sortedEntries(const NodeReport& report)
     for (const NodeShardReport& shard : report.shards)
         has.push_back(&shard);
     if (!std::ranges::is_sorted(has, {}, &NodeShardReport::shard))
-        std::ranges::sort(has, {}, &NodeShardReport::shard);
+        std::ranges::stable_sort(has, {}, &NodeShardReport::shard);
     return has;
 }
 
@@ -208,8 +208,8 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
     for (const ShardAssignment* one : concerning(view_, report, owned, moves_)) {
         const ShardAssignment& owner = *one;
         const ShardId id = owner.shard;
-        next = std::find_if(next, has.end(), [id](const auto* its) { return its->shard >= id; });
-        const NodeShardReport* entry = next != has.end() && (*next)->shard == id ? *next : nullptr;
+        next = std::find_if(next, has.end(), [id](const auto* its) { return its->shard > id; });
+        const auto* entry = next != has.begin() && next[-1]->shard == id ? next[-1] : nullptr;
         MoveCore* move = moveOf(moves_, id);
         if (owner.node != report.node) {
             if (entry != nullptr) effects.send(nodeAddress(report.node), Revoke{id, entry->epoch});
