@@ -33,6 +33,7 @@ constexpr Tested kTested[] = {
     {"Board", kTabsTest},
     {"Timeline", kTabsTest},
     {"Heatmap", kTabsTest},
+    {"Partitions", kTabsTest},
     {"Charts", kTabsTest},
     {"Forecast", kPagesTest},
     {"Raft", kTabsTest},
