@@ -254,12 +254,13 @@ class PartitionFailover(Trial):
 
     def test_edges_and_the_leader_are_killed(self):
         uri = self.start_nats(replicas=3)
-        self.start_cluster(roles=["control"] * 3 + ["node"] * 4, partitions=INPUTS,
+        self.start_cluster(roles=["edge"] * 3 + ["node"], partitions=INPUTS,
                            query=table(uri + DECLARED) + TOTALS)
         publisher, runs = Publisher(self, 5000, keyed=True), []
         for run in range(asked("RUNS", 5)):
             time.sleep(11)  # the p99 covers 10 s
-            runs.append(self.lose(self.machines[3 + run % 4], publisher))
+            followers = [one for one in self.machines if one is not self.leader()]
+            runs.append(self.lose(followers[run % 3], publisher))
             self.balanced(4)
         time.sleep(11)
         self.lose(self.leader(), publisher)
