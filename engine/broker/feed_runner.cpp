@@ -43,7 +43,7 @@ Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& req
                                 const FeedMaker& simulated)
 {
     FS_TRY(FeedOptions options, parseFeedOptions(uri));
-    // In front of the settings file, which other programs may share.
+    // Before the settings file is read, because other programs may share that file.
     if (options.address.kind == BrokerKind::kKafka)
         options.address.settings.emplace("isolation.level", "read_committed");
     FS_TRY(options.address, withSettingsFile(options.address));
