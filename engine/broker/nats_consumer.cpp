@@ -151,6 +151,7 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
         return out;
     }
     answerDue_ = now + kRequestLife + kSilenceMax;
+    inbox_.gather(batch_ == kBatchMessages && out.back().pending > kBatchMessages);
     requestOver_ = sentDue_ = now + kRequestLife + kNatsPatience;
     if (!wanted_.durable.empty())
         receipts_.push_back({out.back().sequence, natsMsg_GetReply(out.back().message.get())});

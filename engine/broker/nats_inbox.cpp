@@ -1,7 +1,9 @@
 #include "engine/broker/nats_inbox.h"
 
+#include <atomic>
 #include <condition_variable>
 #include <mutex>
+#include <thread>
 #include <utility>
 
 namespace foreshard {
@@ -11,6 +13,21 @@ struct NatsInbox::Arrivals {
     std::condition_variable changed;
     std::vector<NatsMessage> messages;
     Share ofLibrary;  // itself, for as long as the library may call
+    std::atomic<bool> gathers{false};
+
+    void add(natsSubscription* from, natsMsg* message)
+    {
+        {
+            const std::lock_guard lock(mutex);
+            messages.emplace_back(message);
+        }
+        int queued = 0;
+        const bool pauses =
+            gathers && natsSubscription_GetPending(from, &queued, nullptr) == NATS_OK;
+        if (queued > 0) return;
+        changed.notify_one();
+        if (pauses) std::this_thread::sleep_for(2ms);
+    }
 };
 
 NatsInbox::NatsInbox(natsConnection* connection)
@@ -30,11 +47,8 @@ NatsInbox::~NatsInbox()
 
 natsStatus NatsInbox::subscribe()
 {
-    const auto onMessage = [](natsConnection*, natsSubscription*, natsMsg* message, void* closure) {
-        auto& arrivals = *static_cast<Arrivals*>(closure);
-        const std::lock_guard lock(arrivals.mutex);
-        arrivals.messages.emplace_back(message);
-        arrivals.changed.notify_one();
+    const auto onMessage = [](natsConnection*, natsSubscription* from, natsMsg* message, void* to) {
+        static_cast<Arrivals*>(to)->add(from, message);
     };
     const auto onComplete = [](void* closure) {
         const Share last = std::move(static_cast<Arrivals*>(closure)->ofLibrary);
@@ -53,6 +67,8 @@ natsStatus NatsInbox::subscribe()
         arrivals_->ofLibrary.reset();  // it is closed, and nobody knew the subject
     return status;
 }
+
+void NatsInbox::gather(bool on) { arrivals_->gathers = on; }
 
 bool NatsInbox::isEmpty() const
 {

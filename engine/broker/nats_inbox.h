@@ -21,6 +21,9 @@ public:
     natsStatus subscribe();
     // Empty until it has subscribed.
     const std::string& subject() const { return subject_; }
+    // While on, messages are delivered in batches, up to 2 ms late. That saves a thread switch for
+    // every few messages.
+    void gather(bool on);
     bool isEmpty() const;
     // All that is there; waits for the first.
     std::vector<NatsMessage> take(Nanos patience);
