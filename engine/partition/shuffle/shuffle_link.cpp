@@ -15,7 +15,7 @@ void InboxCall::start(std::function<Status(BrokerLog&)> work)
     log_->workLater(
         [this, work = std::move(work)](BrokerLog& log) -> Disk::Then {
             constexpr Nanos kRetryAfter = 100ms;
-            failedBefore_ = !std::exchange(status_, work(log)).ok();
+            status_ = work(log);
             auto finish = [running = running_, wake = link_.wake] {
                 *running = false;
                 wake();
@@ -30,8 +30,12 @@ void InboxCall::start(std::function<Status(BrokerLog&)> work)
 
 Result<bool> InboxCall::outcome()
 {
+    constexpr Nanos kReportAfter = 2s;
     problem_.clear();
-    if (status_.ok()) return true;
+    if (status_.ok()) {
+        failingSince_.reset();
+        return true;
+    }
     const Error error = status_.error().during(task_);
     if (error.code == Errc::kCorrupt || error.code == Errc::kUnsupported) return error;
     if (error.code == Errc::kNotFound || error.code == Errc::kGap)
@@ -40,7 +44,9 @@ Result<bool> InboxCall::outcome()
                          + ": rows are missing: the stream was deleted, purged or shortened by a "
                            "retention limit: restore the stream, or create a new cluster that "
                            "reads the source again"};
-    if (failedBefore_) problem_ = error.message;
+    const Instant now = link_.strand.now();
+    if (!failingSince_) failingSince_ = now;
+    if (now - *failingSince_ >= kReportAfter) problem_ = error.message;
     return false;
 }
 

@@ -5,6 +5,7 @@
 #include "engine/env/broker_log.h"
 
 #include <atomic>
+#include <optional>
 
 namespace foreshard {
 
@@ -33,7 +34,7 @@ public:
     // Whether the last call has succeeded; a failure that a retry cannot cure is an error.
     // REQUIRES: !isRunning().
     Result<bool> outcome();
-    // Empty unless calls keep failing.
+    // Empty unless calls fail for longer than a new stream takes to elect its leader.
     const std::string& problem() const { return problem_; }
 
 private:
@@ -41,7 +42,7 @@ private:
     std::string task_;
     std::shared_ptr<std::atomic<bool>> running_ = std::make_shared<std::atomic<bool>>(false);
     Status status_;
-    bool failedBefore_ = false;
+    std::optional<Instant> failingSince_;
     std::string problem_;
     std::unique_ptr<BrokerLog> log_;  // last: it waits for the running call
 };

@@ -33,7 +33,7 @@ Bytes storedMessage()
 }
 
 // The first column of table p decides the partition.
-QString shufflesOf(const std::string& query)
+sql::Plan partitionedPlan(const std::string& query)
 {
     const sql::Plan plan =
         sql::compileSql("CREATE TABLE p (k BIGINT, v BIGINT); CREATE TABLE u (k BIGINT, v BIGINT);"
@@ -41,7 +41,12 @@ QString shufflesOf(const std::string& query)
             .value();
     std::vector<sql::TablePartitioning> tables;
     if (plan.sources[0].name == "p") tables.push_back({{0}, "murmur2"});
-    const sql::Plan partitioned = sql::partitionPlan(plan, tables).value();
+    return sql::partitionPlan(plan, tables).value();
+}
+
+QString shufflesOf(const std::string& query)
+{
+    const sql::Plan partitioned = partitionedPlan(query);
     QStringList all;
     for (const sql::Stage& stage : partitioned.stages)
         if (stage.shuffle) all << QString::fromStdString(stage.summary);
@@ -102,6 +107,30 @@ private Q_SLOTS:
              "aggregate by k, then shuffle by n"}};
         for (const auto& [query, shuffles] : cases)
             QCOMPARE(shufflesOf(query), QString::fromLatin1(shuffles));
+    }
+
+    // Partitions store this hash, and stop if their job compiles to another plan after an upgrade.
+    void plan_keepsItsStoredHash()
+    {
+        QStringList hashes;
+        for (const char* query :
+             {"SELECT v, avg(k) FROM p WHERE k > 0 GROUP BY v",
+              "SELECT p.k, count(DISTINCT u.v) FROM p JOIN u USING (k) GROUP BY p.k",
+              "SELECT n, max(k) FROM (SELECT k, count(*) AS n FROM u GROUP BY k) x GROUP BY n"})
+            hashes << QString::number(sql::hashOfPlan(partitionedPlan(query), 4), 16);
+        QCOMPARE(hashes.join(u' '), QStringLiteral("HASHES"));
+    }
+
+    void brokerOutage_isReportedUnlessBrief()
+    {
+        Loopback loop({.failPerMille = 1000});
+        QVERIFY(loop.run(1s).ok());
+        QVERIFY(loop.inbox->problem().empty());
+        QVERIFY(loop.run(10s).ok());
+        QVERIFY(loop.inbox->problem().starts_with("shuffle through s-1-0"));
+        loop.broker.setFaults({});
+        QVERIFY(loop.run(10s).ok());
+        QVERIFY(loop.inbox->problem().empty());
     }
 
     void storedMessage_isReadOnce()
