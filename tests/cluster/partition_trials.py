@@ -182,11 +182,11 @@ class PartitionScaling(Trial):
             machine.end()
         return figures
 
-    def alone(self):
+    def alone(self, run):
         tell("one process")
         engine = Service(self.clients, "alone", [
             PROGRAM, "run", "--config", self.folder / "stream.toml", "--data",
-            self.folder / "alone", "--listen", self.endpoint]).start()
+            self.folder / f"alone{run}", "--listen", self.endpoint]).start()
         self.wait_for(lambda: self.ctl("status").returncode == 0)
         figures = self.window(
             lambda: json.loads(self.ctl("status", "--json").stdout)["records_applied"],
@@ -207,15 +207,19 @@ class PartitionScaling(Trial):
     def compare(self, keyed):
         uri = self.start_nats(replicas=1)
         lines = list(itertools.islice(reviews(), 200_000))
-        times = asked("RECORDS", 4_000_000) // len(lines)
+        times = asked("RECORDS", 5_000_000) // len(lines)
         self.records, self.expected = times * len(lines), computed(TOTALS, lines, times)
         for place, some in by_input(lines, keyed):
             self.fill(place, some, times)
         self.query = table(uri + DECLARED * keyed) + TOTALS
-        cap = asked("CAP", 0.15)
-        one = max(self.cluster(1, cap, partitions)[0] for partitions in (1, INPUTS))
-        tell(f"four hosts: {self.cluster(4, cap)[0] / one:.2f} times the best of one host")
-        tell(f"CPU per record: {self.cluster(4, None)[1] / self.alone()[1]:.2f} times one process")
+        cap, gains, costs = asked("CAP", 0.15), [], []
+        divided = self.cluster(1, cap)[0]
+        for run in range(asked("RUNS", 3)):
+            one = max(divided, self.cluster(1, cap, partitions=1)[0])
+            gains.append(round(self.cluster(4, cap)[0] / one, 2))
+            costs.append(round(self.cluster(4, None)[1] / self.alone(run)[1], 2))
+        tell(f"four hosts: {sorted(gains)} times the best of one host")
+        tell(f"CPU per record: {sorted(costs)} times one process")
 
     def test_partitioned_input(self):
         self.compare(keyed=True)
