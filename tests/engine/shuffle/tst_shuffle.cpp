@@ -118,7 +118,8 @@ private Q_SLOTS:
               "SELECT p.k, count(DISTINCT u.v) FROM p JOIN u USING (k) GROUP BY p.k",
               "SELECT n, max(k) FROM (SELECT k, count(*) AS n FROM u GROUP BY k) x GROUP BY n"})
             hashes << QString::number(sql::hashOfPlan(partitionedPlan(query), 4), 16);
-        QCOMPARE(hashes.join(u' '), QStringLiteral("HASHES"));
+        QCOMPARE(hashes.join(u' '),
+                 QStringLiteral("a6f5490646af43b7 e0900bac03bb5db9 6abab243711c3b77"));
     }
 
     void brokerOutage_isReportedUnlessBrief()
