@@ -32,7 +32,7 @@ bool ManagedState::stalls() const
     StateSpill* const spill = state_->spill();
     if (spill == nullptr || !spill->isActive()) return false;
     return failed() || spill->store()->writeBacklog() > kStallingBacklog
-           || (working_ && spill->cold().runs().size() > kStallingRuns);
+           || spill->cold().compactionBacklog() > kStallingRuns;
 }
 
 bool ManagedState::maintain()

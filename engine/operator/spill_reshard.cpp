@@ -69,10 +69,7 @@ std::vector<SlotRanges> SpillReshard::freeAndUsedSlots(const KeyedState& state)
 void SpillReshard::adoptSlots(KeyedState& into, const KeyedState& other, const SlotRanges& slots)
 {
     StateSpill& spill = *into.spill_;
-    SortedRuns runs = spill.cold_.runs();
-    for (SortedRun& run : restrictRuns(other.spill_->cold_.runs(), slots))
-        runs.push_back(std::move(run));
-    spill.cold_.replace(std::move(runs));
+    SortedRuns adopted = restrictRuns(other.spill_->cold_.runs(), slots);
     Bytes dirty;
     const auto isAdopted = [&](const KeyEntry& entry) {
         return hasSlot(slots, slotOfHash(keyHash(entry.key())));
@@ -81,7 +78,7 @@ void SpillReshard::adoptSlots(KeyedState& into, const KeyedState& other, const S
         if (!isAdopted(entry)) return;
         appendPackedKey(dirty, entry.key(), {entry.fixed(), into.fixedBytes_}, entry.state().rest);
         if (dirty.size() >= spill.store_->options().fileBytes)
-            spill.cold_.append(spill.writeRun(std::exchange(dirty, {})));
+            adopted.push_back(spill.writeRun(std::exchange(dirty, {})));
     };
     if (other.spill_->flushing_) other.spill_->flushing_->forEach(write);
     other.spill_->deleted_->forEach(write);
@@ -91,7 +88,8 @@ void SpillReshard::adoptSlots(KeyedState& into, const KeyedState& other, const S
         if (isAdopted(entry) && !into.operator_.isSpent(entry.state()))
             into.evicted_.count(into.operator_, entry.key(), entry.state(), true);
     });
-    spill.cold_.append(spill.writeRun(dirty));
+    adopted.push_back(spill.writeRun(dirty));
+    spill.cold_.replace(joinRuns(spill.cold_.runs(), adopted));
 }
 
 void SpillReshard::unite(KeyedState& into, const KeyedState& other, const KeyFilter& merged)

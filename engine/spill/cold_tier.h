@@ -48,6 +48,12 @@ public:
     // number of live keys. REQUIRES: no step is running.
     std::shared_ptr<Compaction> nextCompaction(const std::shared_ptr<SpillStore>& store,
                                                std::uint64_t keys);
+    // The runs that were added since the oldest unfinished compaction began. Runs inherited from a
+    // checkpoint or a merge do not count: their compaction may rewrite the whole state.
+    std::size_t compactionBacklog() const
+    {
+        return compactions_.empty() ? 0 : runs_.size() - compactions_.front()->end_;
+    }
 
 private:
     using Readers = std::map<const StateFile*, PageReader>;

@@ -1,8 +1,10 @@
 #include "engine/spill/state_manifest.h"
 
 #include "engine/base/hex.h"
+#include "engine/model/key_hash.h"
 
 #include <algorithm>
+#include <iterator>
 
 namespace foreshard {
 namespace {
@@ -89,6 +91,25 @@ SortedRuns restrictRuns(const SortedRuns& runs, const SlotRanges& slots)
         if (!run.empty()) kept.push_back(std::move(run));
     }
     return kept;
+}
+
+SortedRuns joinRuns(const SortedRuns& ours, const SortedRuns& theirs)
+{
+    const auto overlap = [](const StateFileRef& before, const StateFileRef& after) {
+        return slotOfHash(before.file->summary().lastHash) >= after.slots.front().first;
+    };
+    SortedRuns joined;
+    for (std::size_t i = 0; i < std::max(ours.size(), theirs.size()); ++i) {
+        SortedRun low = i < ours.size() ? ours[i] : SortedRun{};
+        SortedRun high = i < theirs.size() ? theirs[i] : SortedRun{};
+        if (!low.empty() && !high.empty()) {
+            if (overlap(low.back(), high.front())) low.swap(high);
+            if (overlap(low.back(), high.front())) joined.push_back(std::exchange(low, {}));
+        }
+        std::ranges::move(high, std::back_inserter(low));
+        joined.push_back(std::move(low));
+    }
+    return joined;
 }
 
 bool StateManifest::isOne(BytesView part)

@@ -26,6 +26,9 @@ using SortedRuns = std::vector<SortedRun>;    // a later run overrides an earlie
 std::uint64_t fileBytesOf(const SortedRun& run);
 std::uint64_t fileBytesOf(const SortedRuns& runs);
 SortedRuns restrictRuns(const SortedRuns& runs, const SlotRanges& slots);
+// Joins the runs of two shards pairwise where their hashes do not overlap, so that a lookup probes
+// no more files than before. REQUIRES: the files are open, and no slot counts in both.
+SortedRuns joinRuns(const SortedRuns& ours, const SortedRuns& theirs);
 
 struct StateManifest {
     std::vector<std::uint64_t> totals;  // of the keys in the files; see FORMAT.md

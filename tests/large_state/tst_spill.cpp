@@ -209,6 +209,48 @@ private Q_SLOTS:
         QVERIFY(keysOf(*rig.inMemory(finishPack(*first))) == keysOf(plain));
     }
 
+    void neighbouringShards_merged_haveNoMoreRunsThanOneOfThem()
+    {
+        Rig rig(sumSchema(), TableKind::kSimulated, 20'000);
+        const State low = rig.spilling();
+        KeyedState plain(*rig.keyed);
+        for (KeyedState* state : {low.get(), &plain})
+            countKeys(*state, 2000);
+        const SlotFilter upperHalf = inSlots({{kSlotCount / 2, kSlotCount}});
+        const State high = rig.spilling(cutOut(*low, upperHalf));
+        for (KeyedState* state : {low.get(), high.get()}) {
+            static_cast<void>(state->packFull());
+            state->spill()->relieveAndCompact();
+            QCOMPARE(state->spill()->cold().runs().size(), std::size_t{1});
+        }
+
+        high->unite(*low);
+
+        QCOMPARE(high->spill()->cold().runs().size(), std::size_t{1});
+        for (KeyedState* state : {high.get(), &plain})
+            countKeys(*state, 2000);
+        high->beginPack(KeyedState::Pack::kFull);
+        QVERIFY(keysOf(*rig.inMemory(finishPack(*high))) == keysOf(plain));
+    }
+
+    void runsOfACheckpoint_unlikeNewOnes_areNoCompactionBacklog()
+    {
+        Rig rig(sumSchema(), TableKind::kSimulated, 20'000);
+        State state = rig.spilling();
+        countKeys(*state, 2000);
+        state->beginPack(KeyedState::Pack::kFull);
+        state = rig.spilling(finishPack(*state));
+        ColdTier& cold = state->spill()->cold();
+        const std::size_t inherited = cold.runs().size();
+
+        QVERIFY(cold.nextCompaction(rig.store, state->keys()) != nullptr);
+        QCOMPARE(cold.compactionBacklog(), std::size_t{0});
+        countKeys(*state, 500);
+
+        QVERIFY(cold.runs().size() > inherited);
+        QCOMPARE(cold.compactionBacklog(), cold.runs().size() - inherited);
+    }
+
     void damagedPage_whenRead_failsTheStateAndNamesTheFile()
     {
         Rig rig(sumSchema(), TableKind::kRocksDb, 20'000);
