@@ -1,6 +1,7 @@
 #include "app/host/state_memory.h"
 
 #include "engine/assembly/engine_parts.h"
+#include "engine/env/real/helper_thread.h"
 #include "engine/env/real/process_stats.h"
 #include "engine/env/real/system_random.h"
 #include "engine/spill/spill_store.h"
@@ -47,6 +48,23 @@ private:
     std::chrono::steady_clock::time_point next_;
 };
 
+// Writing a state file is mostly waiting for two syncs, and concurrent syncs share a commit of the
+// file system's journal. Starting a thread takes far less time than one of them.
+void runConcurrently(const SpillStore::Tasks& tasks)
+{
+    constexpr std::size_t kThreadsMax = 8;
+    const auto runFrom = [&tasks](std::size_t first) {
+        for (std::size_t i = first; i < tasks.size(); i += kThreadsMax)
+            tasks[i]();
+    };
+    std::vector<std::thread> helpers;
+    for (std::size_t i = 1; i < std::min(tasks.size(), kThreadsMax); ++i)
+        helpers.push_back(startHelperThread("fs-spill", std::bind_front(runFrom, i)));
+    runFrom(0);
+    for (std::thread& helper : helpers)
+        helper.join();
+}
+
 // Every state file is kept open.
 void raiseOpenFileLimit()
 {
@@ -72,6 +90,7 @@ std::shared_ptr<SpillStore> makeSpillStore(std::uint64_t limit, const std::strin
         work();
     };
     options.watchMemory = [trimmer = std::make_shared<MemoryTrimmer>(limit)] { trimmer->watch(); };
+    options.concurrently = runConcurrently;
     return std::make_shared<SpillStore>(std::move(options));
 }
 

@@ -7,9 +7,18 @@
 namespace foreshard {
 namespace {
 
-constexpr double kStallingBacklog = 2.5;  // see SpillStore::writeBacklog()
+// Reached when writes fail. A stalled shard resumes only with the next frame or tick.
+constexpr double kStallingBacklog = SpillStore::kWriteBacklogMax + 3;
 constexpr std::size_t kStallingRuns = 128;
 constexpr Nanos kFullDiskRetry = 200ms;
+
+// Builds the compaction's next file while the previous files are written.
+Status writeAndCompact(SpillStore& store, Disk& disk, Compaction* compaction)
+{
+    if (compaction == nullptr) return store.persist(disk);
+    if (store.writeBacklog() > SpillStore::kWriteBacklogMax) FS_TRY_STATUS(store.persist(disk));
+    return store.persist(disk, [compaction] { return compaction->step(); });
+}
 
 }  // namespace
 
@@ -67,9 +76,7 @@ void ManagedState::workInBackground()
         });
     env.disk.workLater(
         [store, compaction, &disk = env.disk, back]() -> Disk::Then {
-            Status status = store->persist(disk);
-            if (status.ok() && compaction) status = compaction->step();
-            if (status.ok() && compaction) status = store->persist(disk);
+            const Status status = writeAndCompact(*store, disk, compaction.get());
             return [back, status] { back(status); };
         },
         env.strand);

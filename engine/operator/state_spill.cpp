@@ -12,8 +12,6 @@ namespace {
 constexpr double kActivePressure = 0.6;
 // Up to this pressure, one step of eviction between two frames is enough.
 constexpr double kUrgentPressure = 1.1;
-// With so many files waiting for the background writer, the shard's own thread writes.
-constexpr double kWriteBacklogMax = 4;
 // With skewed keys most new ones never return, so a key that did survives about this many passes.
 constexpr std::size_t kPassesOfReused = 5;
 
@@ -284,7 +282,7 @@ SortedRun StateSpill::writeRun(BytesView packed)
             note(writer.add(entry));
     }
     if (status_.ok()) note(writer.endFile());
-    if (store_->writeBacklog() > kWriteBacklogMax) {
+    if (store_->writeBacklog() > SpillStore::kWriteBacklogMax) {
         const Status written = store_->persist(disk_);
         if (!isTransientWriteError(written)) note(written);
     }

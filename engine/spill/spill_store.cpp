@@ -144,7 +144,7 @@ Status SpillStore::open(Disk& disk, StateManifest& manifest)
     return {};
 }
 
-Status SpillStore::persist(Disk& disk)
+Status SpillStore::persist(Disk& disk, const std::function<Status()>& meanwhile)
 {
     std::vector<std::shared_ptr<StateFile>> unwritten;
     std::vector<std::string> unused;
@@ -156,13 +156,20 @@ Status SpillStore::persist(Disk& disk)
             return !file;
         });
     });
-    // The collector retries and reports a removal that fails.
-    for (const std::string& name : unused)
-        static_cast<void>(disk.remove(stateFilePath(options_.dataDirectory, name)));
-    for (const std::shared_ptr<StateFile>& file : unwritten) {
-        Status status = file->persist(disk);
+    Tasks tasks;
+    std::vector<Status> outcomes(1 + unwritten.size());
+    if (meanwhile) tasks.emplace_back([&] { outcomes.front() = meanwhile(); });
+    for (std::size_t i = 0; i < unwritten.size(); ++i)
+        tasks.emplace_back([&, i] { outcomes[i + 1] = unwritten[i]->persist(disk); });
+    const auto removeUnused = [&] {
+        // The collector retries and reports a removal that fails.
+        for (const std::string& name : unused)
+            static_cast<void>(disk.remove(stateFilePath(options_.dataDirectory, name)));
+    };
+    if (!unused.empty()) tasks.emplace_back(removeUnused);
+    options_.concurrently(tasks);
+    for (const Status& status : outcomes)
         if (!status.ok() && status.error().code != Errc::kBusy) return status;
-    }
     return {};
 }
 

@@ -22,6 +22,10 @@ bool isTransientWriteError(const Status& status);
 
 class SpillStore {
 public:
+    using Tasks = std::vector<std::function<void()>>;
+    // Above this writeBacklog(), a thread that builds files writes them before it builds more.
+    static constexpr double kWriteBacklogMax = 4;
+
     struct Options {
         std::string dataDirectory;
         std::uint64_t budgetBytes = 0;  // for resident keys, and the indexes of the files
@@ -34,6 +38,11 @@ public:
         };
         // Called often while state changes, so that the process can release unused memory.
         std::function<void()> watchMemory = [] {};
+        // Returns when all tasks are done. The first one runs on the calling thread.
+        std::function<void(const Tasks&)> concurrently = [](const Tasks& tasks) {
+            for (const auto& task : tasks)
+                task();
+        };
     };
 
     explicit SpillStore(Options options)
@@ -59,7 +68,8 @@ public:
     // on only a StateFileCollector deletes them.
     Status open(Disk& disk, StateManifest& manifest);
     // Writes new files, and deletes unused ones that no checkpoint has ever referred to.
-    Status persist(Disk& disk);
+    // `meanwhile` runs while the writes wait for the disk, and its error takes precedence.
+    Status persist(Disk& disk, const std::function<Status()>& meanwhile = {});
     bool isInUse(const std::string& name) const;
 
 private:

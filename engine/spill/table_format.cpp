@@ -98,7 +98,7 @@ Result<const TableFormat*> loadRocksDb()
         reasons.append(reasons.empty() ? "" : "; ").append(dlerror());
     }
     return Error{Errc::kInvalid, "RocksDB, which stores spilled state, cannot be loaded: " + reasons
-                                     + ": reinstall Foreshard and librocksdb"};
+                                     + ": install the foreshard package and librocksdb"};
 }
 
 }  // namespace
