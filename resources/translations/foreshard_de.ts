@@ -1722,7 +1722,28 @@
     <message><source>The machine keeps its partitions and gets no new ones.</source><translation>Die Maschine behält ihre Partitionen und erhält keine neuen.</translation></message>
     <message><source>All partitions keep running.</source><translation>Alle Partitionen laufen weiter.</translation></message>
     <message><source>That machine's partitions fail over; the others keep running.</source><translation>Die Partitionen dieser Maschine ziehen um; die anderen laufen weiter.</translation></message>
-    <message><source>These nodes are the threads of this partition's worker.</source><translation>Diese Knoten sind die Threads des Workers dieser Partition.</translation></message>
+    <message><source>A partition has one operator thread, so a burst will delay its records. Open the partition and look for a hot key.</source><translation>Eine Partition hat einen Operator-Thread; eine Lastspitze verzögert daher ihre Records. Die Partition öffnen und nach einem heißen Schlüssel suchen.</translation></message>
+    <message><source>%1, %2 finished</source><translation>%1, %2 fertig</translation></message>
+    <message><source>Not measured</source><translation>Nicht gemessen</translation></message>
+    <message><source>A partitioned cluster has no autoscaling.</source><translation>Ein partitionierter Cluster skaliert nicht automatisch.</translation></message>
+    <message><source>Partition %1 has the highest load forecast: %2.</source><translation>Partition %1 hat die höchste Lastprognose: %2.</translation></message>
+    <message><source>This job has no sink. Read its results with “foreshard results”.</source><translation>Dieser Job hat keine Senke. „foreshard results“ gibt seine Ergebnisse aus.</translation></message>
+    <message><source>In the partitions' state</source><translation>Im Zustand der Partitionen</translation></message>
+    <message><source>Rows read</source><translation>Gelesen</translation></message>
+    <message><source>%1 rows sent, %2 received</source><translation>%1 Zeilen gesendet, %2 empfangen</translation></message>
+    <message><source>Shuffle</source><translation>Shuffle</translation></message>
+    <message><source>%1 in memory, %2 spilled to disk</source><translation>%1 im Speicher, %2 ausgelagert</translation></message>
+    <message><source>Total state</source><translation>Gesamter Zustand</translation></message>
+    <message><source>To check a partition's data, run “foreshard verify”.</source><translation>„foreshard verify“ prüft die Daten einer Partition.</translation></message>
+    <message><source>Failovers of partitions are listed under All events. Open a partition to see the recoveries of its shards.</source><translation>Failover von Partitionen stehen unter „Alle Ereignisse“. Eine geöffnete Partition zeigt die Wiederherstellungen ihrer Shards.</translation></message>
+    <message><source>1 event</source><translation>1 Ereignis</translation></message>
+    <message><source>D: draft   S: split   J: merge   I: interval   C: checkpoint   T: table</source><translation>D: Entwurf   S: teilen   J: zusammenlegen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
+    <message><source>In memory</source><translation>Im Speicher</translation></message>
+    <message><source>Spilled</source><translation>Ausgelagert</translation></message>
+    <message><source>This node is the partition's operator thread. Choose All partitions to manage the machines.</source><translation>Dieser Knoten ist der Operator-Thread der Partition. Die Maschinen lassen sich unter „Alle Partitionen“ verwalten.</translation></message>
+    <message><source>Latency and lag are those of the slowest partition</source><translation>Latenz und Rückstand gelten für die langsamste Partition</translation></message>
+    <message><source>Showing partition %1</source><translation>Ansicht: Partition %1</translation></message>
+    <message><source>%1 partitions on %2 machines; %3</source><translation>%1 Partitionen auf %2 Maschinen; %3</translation></message>
     <message><source>Partitions by machine</source><translation>Partitionen nach Maschine</translation></message>
     <message><source>load %1, forecast %2</source><translation>Last %1, Prognose %2</translation></message>
     <message><source>No machine</source><translation>Keine Maschine</translation></message>
@@ -1751,7 +1772,6 @@
     <message><source>Turn auto-balance off</source><translation>Automatik ausschalten</translation></message>
     <message><source>Drag a card or press M to move a partition. Double-click or press Enter to open it. A load of 100 % is one processor.</source><translation>Ziehen oder M verschiebt eine Partition, Doppelklick oder Enter öffnet sie. 100 % Last entsprechen einem Prozessor.</translation></message>
     <message><source>This is the partition's own control log, which the broker replicates.</source><translation>Dies ist das eigene Control-Log der Partition; der Broker repliziert es.</translation></message>
-    <message><source>Each partition has its own forecast.</source><translation>Jede Partition hat ihre eigene Prognose.</translation></message>
     <message><source>Open a partition on the Shards page to see its records.</source><translation>Auf der Seite „Shards“ eine Partition öffnen, um ihre Records zu sehen.</translation></message>
     <message><source>← All partitions</source><translation>← Alle Partitionen</translation></message>
     <message><source>All pages, figures and commands apply to partition %1.</source><translation>Alle Seiten, Zahlen und Befehle gelten für Partition %1.</translation></message>

@@ -2,6 +2,7 @@
 
 #include "ui/board/board_menus.h"
 #include "ui/board/move_plan.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
@@ -153,11 +154,12 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     connect(&bridge_, &EngineBridge::selectionChanged, this, &BoardView::selectRowOfSelection);
     const auto allow = [this] {
         for (QAction* action : shardActions_)
-            action->setEnabled(bridge_.takesCommands());
+            action->setEnabled(bridge_.takesCommands() && !isWholeCluster(bridge_.newest().get()));
         if (!board_->gestureUnderWay()) showPreview({}, true);
     };
     connect(&bridge_, &EngineBridge::selectionChanged, this, allow);
     connect(&bridge_, &EngineBridge::linkChanged, this, allow);
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, allow);
     connect(&bridge_, &EngineBridge::pausedChanged, this, allow);
     connect(&bridge_, &EngineBridge::snapshotChanged, this,
             [allow, shown = EngineState{}](const SnapshotPtr& snapshot) mutable {
@@ -452,6 +454,8 @@ void BoardView::showPreview(const QString& text, bool possible)
     } else if (!bridge_.takesCommands()) {
         line = bridge_.rewound() ? tr("Showing the past: changes are disabled.   Arrows: select")
                                  : tr("Changes are disabled: no running engine is connected.");
+    } else if (isOnePartition(bridge_.newest().get())) {
+        line = tr("D: draft   S: split   J: merge   I: interval   C: checkpoint   T: table");
     } else if (bridge_.showsFuture()) {
         line = tr("Drag a card to stage a move; nothing changes until you apply it.");
     } else {

@@ -2,6 +2,7 @@
 
 #include "ui/bridge/capacity_time.h"
 #include "ui/bridge/future_picture.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -139,6 +140,13 @@ QString plannedText(const PlannedAction& action)
 
 QString nextExpectedText(const ClusterSnapshot& now)
 {
+    if (isWholeCluster(&now)) {
+        const auto busiest =
+            std::ranges::max_element(now.partitions, {}, &PartitionSnapshot::forecast);
+        return QObject::tr("Partition %1 has the highest load forecast: %2.")
+            .arg(busiest->id)
+            .arg(formatPercent(busiest->forecast));
+    }
     if (forecastEnd(now) == now.wallMs)
         return QObject::tr("There is no forecast while the job is not running.");
     if (!hasLongForecast(now)) return nextSecondsText(now);
@@ -187,6 +195,9 @@ QString nextActionText(const ClusterSnapshot& now)
 
 PredictionSavings savingsOf(const ClusterSnapshot& now)
 {
+    if (isPartitioned(&now))
+        return {QObject::tr("Not measured"),
+                QObject::tr("A partitioned cluster has no autoscaling.")};
     const double late = now.capacity.totals.lateRecordsSaved;
     const double hours = now.capacity.totals.nodeHoursSaved;
     const bool lateDiffers = std::abs(late) >= 1;

@@ -111,12 +111,27 @@ void addNodes(const ClusterSnapshot& snapshot, const HealthLimits& limits,
          {.page = boardPage()}});
 }
 
-void addPartitions(const std::vector<PartitionSnapshot>& all, std::vector<HealthPart>& parts)
+void addPartitions(const ClusterSnapshot& snapshot, const HealthLimits& limits,
+                   std::vector<HealthPart>& parts)
 {
+    // A past moment has no machines, and the history does not record the partitions' states.
+    if (snapshot.machines.empty()) return;
+    const std::vector<PartitionSnapshot>& all = snapshot.partitions;
     const Target target{.page = QStringLiteral("partitions")};
-    const auto running =
-        std::ranges::count(all, PartitionState::kRunning, &PartitionSnapshot::state);
-    const QString text = tr("%1 of %2 partitions running").arg(running).arg(all.size());
+    const PartitionSnapshot& busiest = *std::ranges::max_element(all, {}, &PartitionSnapshot::load);
+    if (busiest.load >= limits.nodeLoad)
+        parts.push_back(
+            {tr("%1 is at %2 load").arg(partitionTitle(busiest.id), formatPercent(busiest.load)),
+             HealthTone::kHigh, true, target, QStringLiteral("full"),
+             tr("A partition has one operator thread, so a burst will delay its records. Open the "
+                "partition and look for a hot key.")});
+    const auto count = [&all](PartitionState state) {
+        return std::ranges::count(all, state, &PartitionSnapshot::state);
+    };
+    QString text =
+        tr("%1 of %2 partitions running").arg(count(PartitionState::kRunning)).arg(all.size());
+    if (const auto done = count(PartitionState::kDone); done > 0)
+        text = tr("%1, %2 finished").arg(text).arg(done);
     const auto failing = std::ranges::find_if(all, needsAction);
     if (failing == all.end()) return parts.push_back({text, HealthTone::kPlain, false, target});
     const QString why = tr("%1: %2").arg(partitionTitle(failing->id), engineText(failing->problem));
@@ -246,7 +261,7 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     if (snapshot.partitions.empty())
         addNodes(snapshot, limits, parts);
     else
-        addPartitions(snapshot.partitions, parts);
+        addPartitions(snapshot, limits, parts);
     addShards(snapshot, parts);
     addLate(snapshot, parts);
     addRejected(snapshot.source, parts);

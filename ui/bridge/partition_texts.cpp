@@ -92,6 +92,11 @@ std::optional<Change> partitionedChange(const CommandBody& body, const ClusterSn
                           ? QObject::tr("The machine receives partitions again.")
                           : QObject::tr("The machine keeps its partitions and gets no new ones.")};
     }
+    if (const auto* remove = std::get_if<RemoveMachineCommand>(&body)) {
+        Change removal = changeFor(*remove, snapshot);
+        removal.warning.clear();  // that warning assumes one processor per machine
+        return removal;
+    }
     std::optional<Change> election;
     if (const auto* transfer = std::get_if<TransferLeaderCommand>(&body)) {
         election = changeFor(*transfer, snapshot);

@@ -8,6 +8,20 @@
 
 namespace foreshard::ui {
 
+// The coordinator's summary of all partitions, which lists no shards.
+inline bool isWholeCluster(const ClusterSnapshot* snapshot)
+{
+    return snapshot != nullptr && !snapshot->partitions.empty();
+}
+inline bool isOnePartition(const ClusterSnapshot* snapshot)
+{
+    return snapshot != nullptr && snapshot->partition != kNoPartition;
+}
+inline bool isPartitioned(const ClusterSnapshot* snapshot)
+{
+    return isWholeCluster(snapshot) || isOnePartition(snapshot);
+}
+
 QString partitionTitle(std::uint32_t partition);
 // A glyph and a word.
 QString partitionStateText(const PartitionSnapshot& partition);

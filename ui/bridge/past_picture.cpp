@@ -133,6 +133,7 @@ void addNodes(const SnapshotHistory& history, WallMillis sampledMs, ClusterSnaps
         node.load = sample->load;
         node.predicted = sample->predicted;
         node.cpu = sample->cpu;
+        node.residentBytes = node.spilledBytes = 0;  // not recorded
         node.shards = static_cast<std::uint32_t>(
             std::count_if(then.shards.begin(), then.shards.end(),
                           [&](const ShardSnapshot& shard) { return shard.node == node.id; }));

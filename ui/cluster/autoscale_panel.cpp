@@ -1,5 +1,6 @@
 #include "ui/cluster/autoscale_panel.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QComboBox>
@@ -198,7 +199,7 @@ void AutoscalePanel::refresh()
     const SnapshotPtr& snapshot = bridge_.newest();
     // Neither a data directory nor the history has these figures.
     const bool known = snapshot && bridge_.live() && !bridge_.rewound() && !bridge_.showsFuture()
-                       && snapshot->partitions.empty() && snapshot->partition == kNoPartition;
+                       && !isPartitioned(snapshot.get());
     setVisible(known);
     if (!known) return;
     if (const AutoscaleSettings now = settingsOf(*snapshot); now != engine_) {

@@ -75,6 +75,7 @@ LeaderTimeline leaderTimeline(const ClusterSnapshot& newest, const SnapshotHisto
         if (entry.wallMs >= range.fromMs && entry.wallMs <= range.toMs)
             timeline.commits.push_back(entry.wallMs);
     }
+    timeline.hasShardMap = newest.partitions.empty();
     timeline.commitsComplete =
         entries.empty() || entries.front().index <= 1 || entries.front().wallMs < range.fromMs;
     return timeline;
@@ -95,6 +96,7 @@ QString termSummary(const TermSpan& term, WallMillis nowMs)
 QString timelineSummary(const LeaderTimeline& timeline)
 {
     if (timeline.terms.empty()) return QObject::tr("No leader is recorded in this time range.");
+    if (!timeline.hasShardMap) return termSummary(timeline.terms.back(), timeline.range.toMs);
     const QString count = formatCount(timeline.commits.size());
     return termSummary(timeline.terms.back(), timeline.range.toMs) + u' '
            + QObject::tr("Shard map commits in this range: %1.")

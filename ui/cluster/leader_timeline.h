@@ -21,6 +21,7 @@ struct LeaderTimeline {
     WallRange range;
     std::vector<TermSpan> terms;
     std::vector<WallMillis> commits;  // of the shard map
+    bool hasShardMap = true;          // false: the coordinator of a partitioned cluster
     bool commitsComplete = true;      // false: the log's retained entries start within the range
     std::vector<Outage> outages;
 };

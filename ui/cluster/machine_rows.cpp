@@ -47,12 +47,21 @@ void fillCells(MachineRow& row, const ClusterSnapshot& snapshot, bool live)
     if (live) cells[MachineRow::kState] = machineState(row, snapshot, silent);
     if (row.node) {
         cells[MachineRow::kName] = nodeName(row.node->id);
-        cells[MachineRow::kShards] = formatCount(row.node->shards);
+        if (snapshot.partitions.empty()) cells[MachineRow::kShards] = formatCount(row.node->shards);
+        if (!row.needsAction && std::ranges::any_of(snapshot.nodes, [](const NodeSnapshot& node) {
+                return node.spilledBytes > 0;
+            })) {
+            cells[MachineRow::kResident] = formatBytes(row.node->residentBytes);
+            cells[MachineRow::kSpilled] = formatBytes(row.node->spilledBytes);
+        }
         if (live && !row.needsAction) cells[MachineRow::kLoad] = formatPercent(row.node->load);
     }
     if (!row.machine) return;
     const MachineSnapshot& machine = *row.machine;
     cells[MachineRow::kName] = plainText(machine.name);
+    if (row.node && !snapshot.partitions.empty())
+        cells[MachineRow::kPartitions] = QString::number(
+            std::ranges::count(snapshot.partitions, machine.name, &PartitionSnapshot::owner));
     cells[MachineRow::kRoles] = plainText(machine.roles).replace(u',', QStringLiteral(", "));
     cells[MachineRow::kAddress] = plainText(machine.address);
     if (machine.place.host != machine.name)
@@ -67,9 +76,10 @@ void fillCells(MachineRow& row, const ClusterSnapshot& snapshot, bool live)
 
 QStringList machineHeaders()
 {
-    return {QObject::tr("Name"),   QObject::tr("State"), QObject::tr("Roles"),
-            QObject::tr("Shards"), QObject::tr("Load"),  QObject::tr("Address"),
-            QObject::tr("Host"),   QObject::tr("Zone"),  QObject::tr("Version")};
+    return {QObject::tr("Name"),       QObject::tr("State"),   QObject::tr("Roles"),
+            QObject::tr("Partitions"), QObject::tr("Shards"),  QObject::tr("Load"),
+            QObject::tr("In memory"),  QObject::tr("Spilled"), QObject::tr("Address"),
+            QObject::tr("Host"),       QObject::tr("Zone"),    QObject::tr("Version")};
 }
 
 std::vector<MachineRow> machineRows(const ClusterSnapshot& snapshot, bool live)

@@ -1,5 +1,6 @@
 #include "ui/cluster/machines_view.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/cluster/autoscale_panel.h"
 #include "ui/cluster/join_dialog.h"
 #include "ui/models/text_rows_model.h"
@@ -19,7 +20,8 @@ MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       table_(makePlainTable(model_, tr("Machines of the cluster"), panel_)),
       autoscale_(new AutoscalePanel(bridge, theme, this))
 {
-    model_->setNumberColumns({MachineRow::kShards, MachineRow::kLoad});
+    model_->setNumberColumns({MachineRow::kPartitions, MachineRow::kShards, MachineRow::kLoad,
+                              MachineRow::kResident, MachineRow::kSpilled});
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     panel_->addTable(table_);
     note_ = panel_->addNote();
@@ -83,11 +85,14 @@ void MachinesView::updateButtons()
     enableUnless(*cordon_, {locked, noNode});
     enableUnless(*remove_, {locked, stays});
     cordon_->setText(row.node && row.node->cordoned ? tr("Uncordon") : tr("Cordon"));
-    const bool partition = bridge_.newest() && bridge_.newest()->partition != kNoPartition;
+    const bool partition = isOnePartition(bridge_.newest().get());
+    drain_->setHidden(partition);
+    cordon_->setHidden(partition);
     const QString single =
-        (partition ? tr("These nodes are the threads of this partition's worker.")
-                   : tr("This job runs in one process, and its nodes are threads."))
-        + u' ' + noNode;
+        partition ? tr(
+            "This node is the partition's operator thread. Choose All partitions to manage the "
+            "machines.")
+                  : tr("This job runs in one process, and its nodes are threads.") + u' ' + noNode;
     note_->setText(!locked.isEmpty() ? locked : cluster ? stays : single);
 }
 
@@ -113,9 +118,9 @@ void MachinesView::showRows(std::vector<MachineRow> rows)
                                     return row.cells[column].isEmpty();
                                 }));
     }
-    fitColumns(*table_);
     table_->horizontalHeader()->setStretchLastSection(
         !table_->isColumnHidden(MachineRow::kVersion));
+    fitColumns(*table_);
     // A fixed width keeps the columns still while the load changes.
     table_->setColumnWidth(
         MachineRow::kLoad,

@@ -1,5 +1,6 @@
 #include "ui/cluster/member_panel.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/cluster/leader_rules.h"
 #include "ui/models/raft_member_model.h"
 #include "ui/widgets/plain_table.h"
@@ -61,7 +62,7 @@ void MemberPanel::updateButtons()
     enableUnless(*membership_, {locked});
     // In a cluster, the members follow from the machines.
     const bool replicated = snapshot.raft.members.size() > 1 || !snapshot.raft.terms.empty();
-    membership_->setVisible(snapshot.machines.empty() && replicated);
+    membership_->setVisible(snapshot.machines.empty() && replicated && !isOnePartition(&snapshot));
     hint_->setText(transfer_->toolTip());
 }
 

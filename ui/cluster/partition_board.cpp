@@ -141,7 +141,7 @@ QString PartitionBoard::moveHint() const
                              ? tr("Release to move; Esc cancels.")
                              : tr("Left and Right choose a machine, Enter moves, Esc cancels.");
     const Column* const to = target();
-    if (to == nullptr) return tr("Choose another reachable machine.") + u' ' + keys;
+    if (to == nullptr) return aim_->pointer ? tr("Choose another reachable machine.") : keys;
     return tr("With partition %1, the forecast load of %2 would be %3.")
                .arg(QString::number(moved->id), plainText(to->machine),
                     formatPercent(clampPpm(static_cast<double>(to->forecast) + moved->forecast)))

@@ -25,7 +25,7 @@ std::array<QString, 6> cardFigures(const PartitionSnapshot& one)
         return one.uptimeSeconds > 0 ? text : unknownText();
     };
     return {
-        formatRate(one.recordsPerSecond),
+        measured(formatRate(one.recordsPerSecond)),
         QObject::tr("lag %1").arg(measured(formatAge(one.lagMs))),
         QObject::tr("load %1").arg(measured(formatPercent(one.load))),
         QObject::tr("forecast %1").arg(measured(formatPercent(one.forecast))),
@@ -103,13 +103,15 @@ QString partitionDetails(const PartitionSnapshot& partition)
         for (const QString& figure : cardFigures(partition))
             parts << figure;
     }
-    parts << QObject::tr("%1 records applied, %2 waiting")
-                 .arg(formatCount(partition.recordsApplied), formatCount(partition.lagRecords))
-          << QObject::tr("shards: %1, epoch: %2, worker restarts: %3")
-                 .arg(partition.shards)
-                 .arg(partition.epoch.value)
-                 .arg(partition.restarts);
-    return parts.join(QStringLiteral(" \u00B7 "));
+    QStringList counters;
+    counters << QObject::tr("%1 records applied, %2 waiting")
+                    .arg(formatCount(partition.recordsApplied), formatCount(partition.lagRecords))
+             << QObject::tr("shards: %1, epoch: %2, worker restarts: %3")
+                    .arg(partition.shards)
+                    .arg(partition.epoch.value)
+                    .arg(partition.restarts);
+    const QString dot = QStringLiteral(" \u00B7 ");
+    return parts.join(dot) + u'\n' + counters.join(dot);
 }
 
 }  // namespace foreshard::ui

@@ -37,7 +37,7 @@ void TermStrip::setTimeline(LeaderTimeline timeline, const ClusterSnapshot& show
     for (const auto& [member, name] : lanes_)
         widest = std::max(widest, metrics.horizontalAdvance(name));
     labelWidth_ = std::min(widest, kLaneLabelMax) + space::kBetweenCards;
-    setFixedHeight(kLaneHeight * static_cast<int>(lanes_.size() + 2));
+    setFixedHeight(kLaneHeight * static_cast<int>(lanes_.size() + (timeline_.hasShardMap ? 2 : 1)));
     setAccessibleDescription(timelineSummary(timeline_));
     update();
 }
@@ -76,7 +76,7 @@ void TermStrip::paintFrame(QPainter& painter) const
     };
     for (const auto& [member, name] : lanes_)
         paintLane(name);
-    paintLane(tr("commits"));
+    if (timeline_.hasShardMap) paintLane(tr("commits"));
     const QRectF axis = laneRect(lane);
     for (const TimeTick& tick : timeTicks(timeline_.range, axis.width())) {
         const double x = xOf(tick.atMs);
@@ -104,7 +104,8 @@ void TermStrip::paintEvent(QPaintEvent* /*event*/)
             painter.drawText(room, Qt::AlignVCenter, name);
     }
     const QRectF commits = laneRect(std::ssize(lanes_));
-    const QRectF plot = laneRect(0).united(commits);
+    const QRectF plot =
+        laneRect(0).united(timeline_.hasShardMap ? commits : laneRect(std::ssize(lanes_) - 1));
     paintOutages(painter, theme_, plot, timeline_.range, timeline_.outages);
     for (const WallMillis commit : timeline_.commits)
         painter.fillRect(QRectF(xOf(commit) - 1, commits.top(), 2, commits.height()),

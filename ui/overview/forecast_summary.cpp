@@ -37,11 +37,6 @@ QLabel* ForecastSummary::addLine(const Theme& theme, const QString& name)
 void ForecastSummary::refresh(const EngineBridge& bridge)
 {
     const ClusterSnapshot& now = bridge.showsFuture() ? *bridge.newest() : *bridge.snapshot();
-    if (!now.partitions.empty()) {
-        next_->setText(tr("Each partition has its own forecast."));
-        saved_->setText(unknownText());
-        return;
-    }
     const bool present = bridge.live() && !bridge.rewound();
     const bool running =
         present && now.state != EngineState::kDone && now.state != EngineState::kFailed;

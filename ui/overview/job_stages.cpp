@@ -1,5 +1,6 @@
 #include "ui/overview/job_stages.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 
@@ -52,7 +53,8 @@ JobStage sourceStage(const ClusterSnapshot& snapshot, StageMoment moment)
             QObject::tr("%1 records unread").arg(formatCount(snapshot.flow.unreadRecords));
     const bool now = moment == StageMoment::kNow;
     stage.figures = {
-        {QObject::tr("Read offset"), formatCount(source.nextOffset)},
+        {isWholeCluster(&snapshot) ? QObject::tr("Rows read") : QObject::tr("Read offset"),
+         formatCount(source.nextOffset)},
         {QObject::tr("Rejected"), now ? formatCount(source.recordsRejected) : unknownText(),
          now && isMany(source.recordsRejected, source.recordsIn)},
         backpressureFigure(measuresFlow(snapshot, moment), snapshot.flow.sourceBlocked)};
@@ -228,6 +230,8 @@ JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment)
                      operatorStages(snapshot, moment),
                      {},
                      sinkStage(snapshot.sink, moment)};
+    if (isPartitioned(&snapshot) && snapshot.sink.uri.empty())
+        stages.sink.details = QStringList{QObject::tr("In the partitions' state")};
     if (moment == StageMoment::kStored) return stages;
     stages.input.rate = formatRate(snapshot.recordsPerSecond);
     stages.input.flowing = snapshot.recordsPerSecond > 0;

@@ -1,5 +1,6 @@
 #include "ui/overview/live_tail.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <cstdlib>
@@ -93,7 +94,9 @@ void LiveTail::refresh()
             tr("Output is shown while connected to a running job. All results are on the Results "
                "page.");
     else if (bridge_.newest()->sink.uri.empty())
-        why = tr("This job has no sink. Its results are on the Results page.");
+        why = isPartitioned(bridge_.newest().get())
+                  ? tr("This job has no sink. Read its results with \u201Cforeshard results\u201D.")
+                  : tr("This job has no sink. Its results are on the Results page.");
     else
         why = tr("No rows have been sent to the sink since the job started.");
     output_->showRows(outputTable(tail_.output), why);

@@ -1,6 +1,7 @@
 #include "ui/start/job_actions.h"
 
 #include "ui/bridge/engine_bridge.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/start/job_dialog.h"
 #include "ui/start/job_texts.h"
@@ -65,7 +66,9 @@ void JobActions::setTarget(const JobStatus& target)
         ->setIconText(target.state == JobState::kNew ? tr("Start") : tr("Resume"));
     action(JobAct::kStart)->setEnabled(known && !target.active() && !planning_);
     action(JobAct::kStop)
-        ->setEnabled(engine_ != nullptr ? engine_->takesCommands() : job && target.active());
+        ->setEnabled(engine_ != nullptr
+                         ? engine_->takesCommands() && !isPartitioned(engine_->newest().get())
+                         : job && target.active());
     action(JobAct::kEdit)->setEnabled(job || (known && !target.active()));
     action(JobAct::kDuplicate)->setEnabled(known);
     action(JobAct::kCopy)->setEnabled(job || directory);

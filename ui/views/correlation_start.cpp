@@ -1,5 +1,6 @@
 #include "ui/views/correlation_start.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -172,7 +173,11 @@ void CorrelationStart::refresh()
     if (can != check_->isVisibleTo(this)) {
         check_->setVisible(can);
         rebuild_->setVisible(can);
-        checked_->setText(can ? QString() : tr("The data directory is not on this machine."));
+        const QString why =
+            isPartitioned(snapshot.get())
+                ? tr("To check a partition's data, run \u201Cforeshard verify\u201D.")
+                : tr("The data directory is not on this machine.");
+        checked_->setText(can ? QString() : why);
     }
     std::vector<QStringList> rows;
     busy_ = recent_;

@@ -1,6 +1,7 @@
 #include "ui/views/operators_view.h"
 
 #include "engine/model/job.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -101,6 +102,7 @@ QString whatIsOpen(const OperatorSnapshot& one)
 
 QString closingOf(const ClusterSnapshot& snapshot)
 {
+    if (isWholeCluster(&snapshot)) return {};
     double all = 0;
     const ShardSnapshot* most = nullptr;
     for (const ShardSnapshot& shard : snapshot.shards) {
@@ -110,6 +112,20 @@ QString closingOf(const ClusterSnapshot& snapshot)
     if (most == nullptr) return QObject::tr("no work forecast");
     return QObject::tr("%1 of a node, highest in %2")
         .arg(formatPercent(clampPpm(all)), shardName(most->id));
+}
+
+// Of all operators together. Empty unless state is spilled.
+QString spillOf(const ClusterSnapshot& snapshot)
+{
+    std::uint64_t resident = 0;
+    std::uint64_t spilled = 0;
+    for (const NodeSnapshot& node : snapshot.nodes) {
+        resident += node.residentBytes;
+        spilled += node.spilledBytes;
+    }
+    if (spilled == 0) return {};
+    return QObject::tr("%1 in memory, %2 spilled to disk")
+        .arg(formatBytes(resident), formatBytes(spilled));
 }
 
 }  // namespace
@@ -150,6 +166,8 @@ QWidget* OperatorsView::buildPage(const Theme& theme)
     connect(results, &QPushButton::clicked, this, [this] {
         if (!operators_.empty()) Q_EMIT resultsWanted(operators_[chosen_].name);
     });
+    connect(&bridge_, &EngineBridge::figuresChanged, results,
+            [this, results] { results->setHidden(isPartitioned(bridge_.newest().get())); });
     late_ = new QLabel(page);
     late_->setTextFormat(Qt::PlainText);
     late_->setWordWrap(true);
@@ -158,9 +176,10 @@ QWidget* OperatorsView::buildPage(const Theme& theme)
     verdict->addWidget(results);
     operator_ = new FigureList(theme, tr("Operator"),
                                {tr("Definition"), tr("Allowed lateness"), tr("Open state")}, page);
-    stream_ =
-        new FigureList(theme, tr("Stream"),
-                       {tr("Event time (UTC)"), tr("Filtered out"), tr("Closing windows")}, page);
+    stream_ = new FigureList(
+        theme, tr("Stream"),
+        {tr("Event time (UTC)"), tr("Filtered out"), tr("Closing windows"), tr("Total state")},
+        page);
     auto* lists = new QHBoxLayout;
     for (FigureList* list : {operator_, stream_}) {
         list->setMinimumWidth(space::kCardWidth);  // however long a word in it is
@@ -326,7 +345,7 @@ void OperatorsView::showChosen(const ClusterSnapshot& snapshot)
     stream_->setVisible(!fromFiles());
     stream_->setFigures({formatEventTime(snapshot.source.streamTimeMs),
                          tr("%1 since start-up").arg(formatCount(snapshot.source.recordsFiltered)),
-                         bridge_.live() ? closingOf(snapshot) : unknownText()});
+                         bridge_.live() ? closingOf(snapshot) : unknownText(), spillOf(snapshot)});
 }
 
 void OperatorsView::drawCharts()

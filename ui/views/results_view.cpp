@@ -1,5 +1,6 @@
 #include "ui/views/results_view.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -35,8 +36,7 @@ QLabel* makeNoDirectoryLabel(const EngineBridge& bridge, QWidget* parent)
         "or run \u201Cforeshard results\u201D on one of its machines.");
     QLabel* label = makeEmptyLabel(remote, parent);
     QObject::connect(&bridge, &EngineBridge::snapshotChanged, label, [=](const SnapshotPtr& now) {
-        label->setText(now->partitions.empty() && now->partition == kNoPartition ? remote
-                                                                                 : partitioned);
+        label->setText(isPartitioned(now.get()) ? partitioned : remote);
     });
     return label;
 }

@@ -1,5 +1,6 @@
 #include "ui/views/stages_panel.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/models/shard_metric.h"
 #include "ui/models/text_rows_model.h"
@@ -142,6 +143,7 @@ void StagesPanel::showChosen()
     details_->setText(stageDetails(stage));
     view_ = stage.output;
     results_->setEnabled(stage.materialized);
+    results_->setHidden(isPartitioned(bridge_.newest().get()));
     drawCharts(row);
 }
 

@@ -1,5 +1,6 @@
 #include "ui/views/streams_view.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_panel.h"
@@ -43,6 +44,24 @@ QString lagOf(const SourceSight& sight)
         .arg(lag, formatCount(sight.parts.size()), formatCount(sight.partCount));
 }
 
+// Empty if the job does not shuffle.
+QString shuffleOf(const ShuffleSight& shuffle)
+{
+    if (shuffle == ShuffleSight{}) return {};
+    return QObject::tr("%1 rows sent, %2 received")
+        .arg(formatCount(shuffle.rowsSent), formatCount(shuffle.rowsReceived));
+}
+
+// Empty for a whole cluster, because each partition has its own offsets.
+QString offsetsOf(const ClusterSnapshot& snapshot)
+{
+    if (isWholeCluster(&snapshot)) return {};
+    const SourceSnapshot& source = snapshot.source;
+    return QObject::tr("started at %1, next %2")
+        .arg(formatOffset(source.startOffset),
+             formatOffset(std::max(source.nextOffset, source.startOffset + source.recordsIn)));
+}
+
 QString placeOf(const RejectSample& sample)
 {
     const QString line = formatCount(sample.line);
@@ -71,10 +90,11 @@ StreamsView::StreamsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
     : QWidget(parent), bridge_(bridge)
 {
     auto* page = new QWidget(this);
-    source_ = new FigureList(theme, tr("Source"),
-                             {tr("Input"), tr("State"), tr("Unread"), tr("Rate"), tr("Bytes read"),
-                              tr("Records"), tr("Offsets"), tr("Note"), tr("Dead letters")},
-                             page);
+    source_ = new FigureList(
+        theme, tr("Source"),
+        {tr("Input"), tr("State"), tr("Unread"), tr("Rate"), tr("Bytes read"), tr("Records"),
+         tr("Offsets"), tr("Shuffle"), tr("Note"), tr("Dead letters")},
+        page);
     sink_ = new FigureList(theme, tr("Sink"),
                            {tr("Destination"), tr("State"), tr("Rows written"), tr("Bytes written"),
                             tr("Pending"), tr("Delivery"), tr("Delivery latency")},
@@ -164,11 +184,8 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
     source_->setFigures(
         {plainText(source.uri), stateOf(snapshot, live), lagOf(source.sight),
          live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
-         tr("%1 since start-up").arg(formatCount(source.recordsIn)),
-         tr("started at %1, next %2")
-             .arg(formatOffset(source.startOffset),
-                  formatOffset(std::max(source.nextOffset, source.startOffset + source.recordsIn))),
-         source.note.empty() ? unknownText() : engineText(source.note),
+         tr("%1 since start-up").arg(formatCount(source.recordsIn)), offsetsOf(snapshot),
+         bridge_.rewound() ? QString() : shuffleOf(source.sight.shuffle), engineText(source.note),
          formatCount(snapshot.deadLetters)});
     constexpr int kSentenceMax = 800;
     acknowledgement_->setText(

@@ -31,6 +31,7 @@ FigureList::FigureList(const Theme& theme, const QString& title, const QStringLi
         QLabel* value = makeFigureLabel(name, this);
         grid->addWidget(key, row, 0, Qt::AlignTop);
         grid->addWidget(value, row, 1);
+        captions_.append(key);
         values_.append(value);
     }
     column->addLayout(grid);
@@ -39,8 +40,11 @@ FigureList::FigureList(const Theme& theme, const QString& title, const QStringLi
 
 void FigureList::setFigures(const QStringList& figures)
 {
-    for (qsizetype i = 0; i < std::min(figures.size(), values_.size()); ++i)
+    for (qsizetype i = 0; i < std::min(figures.size(), values_.size()); ++i) {
         if (values_[i]->text() != figures[i]) values_[i]->setText(figures[i]);
+        for (QLabel* label : {captions_[i], values_[i]})
+            label->setHidden(figures[i].isEmpty());
+    }
 }
 
 QString FigureList::figure(const QString& name) const

@@ -14,12 +14,13 @@ class FigureList final : public QFrame {
 public:
     FigureList(const Theme& theme, const QString& title, const QStringList& names, QWidget* parent);
 
-    // As many as there are names.
+    // As many as there are names. An empty figure hides its row.
     void setFigures(const QStringList& figures);
     QString figure(const QString& name) const;
 
 private:
     QStringList names_;
+    QList<QLabel*> captions_;
     QList<QLabel*> values_;
 };
 

@@ -112,9 +112,11 @@ void MainWindow::buildCentre()
     auto* column = new QVBoxLayout;
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);
-    column->addWidget(makePartitionBar(bridge_, centre));
+    auto* bars = new QHBoxLayout;
+    column->addLayout(bars);
+    bars->addWidget(makePartitionBar(bridge_, centre));
     parts_.messages = new StatusMessageBar(theme_, centre);
-    column->addWidget(parts_.messages);
+    bars->addWidget(parts_.messages, 1);
     parts_.tour = new Tour(bridge_, theme_, centre);
     connect(parts_.tour, &Tour::pageWanted, this, &MainWindow::showView);
     column->addWidget(parts_.tour);

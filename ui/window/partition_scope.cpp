@@ -19,7 +19,7 @@ QWidget* makePartitionBar(EngineBridge& bridge, QWidget* parent)
     back->setToolTip(back->shortcut().toString(QKeySequence::NativeText));
     auto* label = new QLabel(bar);
     auto* row = new QHBoxLayout(bar);
-    row->setContentsMargins(space::kInCard, space::kUnit, space::kInCard, space::kUnit);
+    row->setContentsMargins(space::kInCard, 0, space::kBetweenCards, 0);
     row->setSpacing(space::kBetweenCards);
     row->addWidget(back);
     row->addWidget(label, 1);
@@ -30,7 +30,8 @@ QWidget* makePartitionBar(EngineBridge& bridge, QWidget* parent)
         bar->setVisible(open != kNoPartition);
         if (open == kNoPartition) return;
         back->setEnabled(bridge.newestSight() == EngineSight::kLive);
-        label->setText(
+        label->setText(QObject::tr("Showing partition %1").arg(open));
+        label->setToolTip(
             QObject::tr("All pages, figures and commands apply to partition %1.").arg(open));
     };
     QObject::connect(&bridge, &EngineBridge::snapshotChanged, bar, refresh);

@@ -1,5 +1,6 @@
 #include "ui/window/status_panels.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/icons.h"
@@ -136,9 +137,13 @@ void StatusStrip::refresh()
     }
     setRole(link_, lost ? QStringLiteral("failed") : QString());
     if (const auto snapshot = bridge_.snapshot()) {
-        raft_->setText(raftText(bridge_, snapshot->raft));
-        setElided(gate_, gateText(bridge_, snapshot->predictor));
-        if (bridge_.live())
+        // Only the cluster has a leader, and only a partition has a predictor.
+        raft_->setText(isOnePartition(snapshot.get()) ? partitionTitle(snapshot->partition)
+                                                      : raftText(bridge_, snapshot->raft));
+        const bool summary = bridge_.live() && isWholeCluster(snapshot.get());
+        setElided(gate_, summary ? tr("Latency and lag are those of the slowest partition")
+                                 : gateText(bridge_, snapshot->predictor));
+        if (bridge_.live() && !summary)
             gate_->setToolTip(
                 tipCell(tr("predictor: %1").arg(engineText(snapshot->predictor.gate))));
     }

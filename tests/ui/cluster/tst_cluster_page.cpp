@@ -2,6 +2,9 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/machines.h"
 #include "tests/support/shown_words.h"
+#include "ui/board/board_view.h"
+#include "ui/bridge/health.h"
+#include "ui/bridge/past_picture.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/cluster/drills_view.h"
 #include "ui/cluster/join_dialog.h"
@@ -11,6 +14,8 @@
 #include "ui/cluster/raft_view.h"
 #include "ui/cluster/term_strip.h"
 #include "ui/models/raft_log_model.h"
+#include "ui/views/operators_view.h"
+#include "ui/views/streams_view.h"
 #include "ui/window/main_window.h"
 
 #include <QClipboard>
@@ -323,6 +328,47 @@ private Q_SLOTS:
         QVERIFY(move.partition == 5 && move.machine == "m2");
     }
 
+    void partitionHealth_reportsOverloadAndFailure_butNotForThePast()
+    {
+        const PageBench<MachinesView> page([](ClusterSnapshot& snapshot) {
+            spreadOverPartitions(snapshot);
+            snapshot.partitions[1].state = PartitionState::kDone;
+            snapshot.partitions[2].load = kOneNode;
+        });
+        const auto reports = [](const ClusterSnapshot& snapshot, const QString& text) {
+            return std::ranges::any_of(healthOf(snapshot), [&text](const HealthPart& part) {
+                return part.wrong && part.text.contains(text);
+            });
+        };
+        const ClusterSnapshot& now = *page.bridge.newest();
+        QVERIFY(reports(now, u"Partition 2 is at 100"_s));
+        QVERIFY(reports(now, u"6 of 8 partitions running, 1 finished"_s));
+        QVERIFY(!reports(*pictureAt(page.bridge.history(), now, now.wallMs - 1), u"partitions"_s));
+    }
+
+    void spilledStateAndShuffle_appearOnlyWhenTheJobHasThem()
+    {
+        const auto large = [](ClusterSnapshot& snapshot) {
+            spreadOverPartitions(snapshot);
+            snapshot.operators.resize(1);
+            snapshot.nodes[0].spilledBytes = snapshot.nodes[1].spilledBytes = 2'100'000;
+            snapshot.source.sight.shuffle = {.rowsSent = 9, .rowsReceived = 7};
+        };
+        PageBench<MachinesView> machines(spreadOverMachines);
+        auto& table = machines.child<QTableView>(u"Machines of the cluster"_s);
+        QVERIFY(table.isColumnHidden(MachineRow::kSpilled));
+        machines.change(large);
+        QCOMPARE(table.model()->index(0, MachineRow::kSpilled).data(), u"2.1 MB"_s);
+        QCOMPARE(table.model()->index(0, MachineRow::kPartitions).data(), u"3"_s);
+        PageBench<OperatorsView> operators(large);
+        QVERIFY(showsText(operators.view, u"4.2 MB spilled"_s));
+        QVERIFY(operators.button(u"Show results"_s).isHidden());
+        PageBench<StreamsView> streams;
+        QVERIFY(!showsText(streams.view, u"Shuffle"_s));
+        streams.change(large);
+        QVERIFY(showsText(streams.view, u"9 rows sent, 7 received"_s));
+    }
+
     void openedPartition_getsAllPagesAndCommands_untilTheUserGoesBack()
     {
         ConsoleBench bench;
@@ -336,11 +382,14 @@ private Q_SLOTS:
         bench.run(5);
         QCOMPARE(window.currentView(), u"partitions"_s);
         QVERIFY(bench.bridge.history().cluster().back().load > 0);
+        const QAction* const shardAction = window.findChild<BoardView*>()->shardActions().at(0);
+        QVERIFY(!shardAction->isEnabled() && !showsText(window, u"Forecast error"_s));
         auto* board = window.findChild<PartitionBoard*>();
         board->setCurrentCell(0, 1);
         QTest::keyClick(board, Qt::Key_Return);
         bench.run(5);
         QCOMPARE(window.currentView(), u"board"_s);
+        QVERIFY(shardAction->isEnabled() && !showsText(window, u"Raft leader"_s));
         bench.bridge.send(CheckpointCommand{}, {});
         QCOMPARE(bench.link.sent().back().partition, 1U);
         window.showView(u"drills"_s);
