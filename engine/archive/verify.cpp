@@ -340,8 +340,7 @@ private:
         const auto count = [this, &next](const RecordView& record) {
             next = record.offset + 1;
             ++report_.records;
-            if (record.kind == RecordKind::kRejected && record.reason != RejectReason::kFiltered)
-                ++report_.rejected;
+            if (isFault(record.reason)) ++report_.rejected;
             return Status{};
         };
         Status status = archive.rebuild(next, kEnd, count, &work_);

@@ -118,6 +118,8 @@ class KafkaSource(BrokerSourceTest):
         self.send([None, "no\njson", '{"key":"a"}', '{"key":"' + "x" * 5000, *rows(9)])
         report = json.loads(self.take(self.source, "--value", "n", "--record-max", 1024).stdout)
         self.assertEqual((report["source"]["blank"], report["source"]["records_rejected"]), (1, 3))
+        verified = json.loads(self.call("verify", "--data", "data", "--json").stdout)
+        self.assertEqual(verified["rejected"], 3)
         lines = self.rebuilt()
         self.assertEqual([json.loads(line) for line in lines[:3]], [
             {"_value": None}, {"_at": f"{self.topic}/0@1", "_value": "no\njson"},
