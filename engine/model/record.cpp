@@ -48,8 +48,8 @@ constexpr auto kRejectWords = std::to_array<RejectWords>({
     {"invalid-change", "change event cannot be applied"},
     {"undecodable", "message cannot be decoded with its schema"},
     {"wrong-partition",
-     "partitioned-by value belongs to another partition: correct the producer or partitioner=, or "
-     "remove partitioned-by"},
+     "partitioned-by value belongs to another partition: correct the producer, or create a new "
+     "cluster with another partitioner or without partitioned-by"},
 });
 static_assert(kRejectWords.size() == kRejectReasonCount);
 

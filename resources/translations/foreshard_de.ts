@@ -1983,7 +1983,7 @@
     <message><source>a NOT NULL column has no value</source><translation>eine NOT-NULL-Spalte hat keinen Wert</translation></message>
     <message><source>change event cannot be applied</source><translation>Änderungsereignis lässt sich nicht anwenden</translation></message>
     <message><source>message cannot be decoded with its schema</source><translation>Nachricht lässt sich mit ihrem Schema nicht dekodieren</translation></message>
-    <message><source>partitioned-by value belongs to another partition: correct the producer or partitioner=, or remove partitioned-by</source><translation>Wert von partitioned-by gehört zu einer anderen Partition: Producer oder partitioner= korrigieren oder partitioned-by entfernen</translation></message>
+    <message><source>partitioned-by value belongs to another partition: correct the producer, or create a new cluster with another partitioner or without partitioned-by</source><translation>Der Wert von partitioned-by gehört zu einer anderen Partition: Korrigieren Sie den Producer, oder erstellen Sie einen neuen Cluster mit einem anderen Partitioner oder ohne partitioned-by</translation></message>
     <message><source>integer above 2^53 cannot be represented exactly</source><translation>ganze Zahl über 2^53 lässt sich nicht genau halten</translation></message>
     <message><source>interval policy %1</source><translation>Intervallstrategie %1</translation></message>
     <message><source>interval policy classes</source><translation>Intervallstrategie nach Klasse</translation></message>
