@@ -10,6 +10,7 @@
 #include <mutex>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <system_error>
 
 // Of jemalloc, which not every program is linked with.
 extern "C" __attribute__((weak)) int mallctl(const char* name, void* old, std::size_t* oldLength,
@@ -58,8 +59,13 @@ void runConcurrently(const SpillStore::Tasks& tasks)
             tasks[i]();
     };
     std::vector<std::thread> helpers;
-    for (std::size_t i = 1; i < std::min(tasks.size(), kThreadsMax); ++i)
-        helpers.push_back(startHelperThread("fs-spill", std::bind_front(runFrom, i)));
+    for (std::size_t i = 1; i < std::min(tasks.size(), kThreadsMax); ++i) {
+        try {
+            helpers.push_back(startHelperThread("fs-spill", std::bind_front(runFrom, i)));
+        } catch (const std::system_error&) {
+            runFrom(i);  // the process is at its thread limit
+        }
+    }
     runFrom(0);
     for (std::thread& helper : helpers)
         helper.join();
