@@ -6,6 +6,7 @@ the whole state moves under load. The default size needs about 6 GB of disk and 
 import argparse
 import hashlib
 import json
+import math
 import os
 import pathlib
 import shutil
@@ -19,11 +20,21 @@ PROGRAM = os.environ.get("FORESHARD", pathlib.Path(__file__).resolve().parents[2
 JOB = ["--key", "key", "--agg", "count, sum(value), min(value), max(value), last(note)",
        "--predictor", "off", "--nodes", "2"]
 # Rows of 100 bytes. A log-uniform rank follows Zipf's law with exponent 1.
-GENERATOR = """BEGIN { srand(1); print "key,value,note"; scale = log(1e9)
+GENERATOR = """BEGIN { srand(1); print "key,value,note"; scale = log(ranks)
     for (i = 0; i < rows; i++) printf "customer-%010d,%d,%s\\n", exp(rand() * scale), i % 997, note
 }"""
-ROWS_PER_MB_OF_LIMIT = 87_000
+RANKS = 10**9
+BYTES_PER_KEY = 166
+STATE_PER_LIMIT = 5.15  # just over 1 GB at the default limit
 MB = 1 << 20
+
+
+def rows_for(keys):
+    """Inverts the expected number of distinct keys by fixed-point iteration."""
+    euler_gamma, per_log = 0.5772, keys
+    for _ in range(10):
+        per_log = keys / (math.log(RANKS / per_log) + 1 - euler_gamma)
+    return round(per_log * math.log(RANKS))
 
 
 def start(folder, *flags):
@@ -33,6 +44,7 @@ def start(folder, *flags):
 
 def measure(folder, name, *flags):
     shutil.rmtree(folder / "data", ignore_errors=True)
+    os.sync()  # so that this run does not pay for the deletion
     began = time.monotonic()
     engine = start(folder, "--until-end", "--report", folder / "report.json", *flags)
     _, status, usage = os.wait4(engine.pid, 0)
@@ -104,10 +116,11 @@ def main():
     options = parser.parse_args()
     shards = ("--shards", options.shards)
     limited = (*shards, "--state-memory", f"{options.limit}MB")
+    rows = rows_for(STATE_PER_LIMIT * options.limit * MB / BYTES_PER_KEY)
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         with open(folder / "in.csv", "wb") as source:
-            subprocess.run(["awk", "-v", f"rows={options.limit * ROWS_PER_MB_OF_LIMIT}", "-v",
+            subprocess.run(["awk", "-v", f"rows={rows}", "-v", f"ranks={RANKS}", "-v",
                             "note=" + "n" * 75, GENERATOR], stdout=source, check=True)
             os.fsync(source)
         plain = measure(folder, "without a limit", *shards)
