@@ -14,6 +14,12 @@ JOB = ("--source", "csv:in.csv", "--key", "k", *SHAPE)
 SUM = (*JOB, "--agg", "sum(v)")
 SESSIONS = (*SUM, "--time", "at", "--time-format", "s", "--operator", "window:session?gap=2h")
 LIMIT = ("--state-memory", "1MB")
+LUA = """columns = { {total = 0}, {seen = ""} }
+numbers = { "v" }
+function apply(state, record)
+    state.total = state.total + record.v
+    state.seen = state.seen .. " " .. record.v
+end"""
 SQL = """CREATE TABLE t (at TIMESTAMP, k TEXT, v BIGINT, WATERMARK FOR at AS at)
     WITH (uri = 'csv:in.csv');
 CREATE VIEW hours AS SELECT k, window_end, sum(v) AS v FROM tumble(t, at, INTERVAL '2' HOUR)
@@ -56,9 +62,10 @@ class StateMemory(ProgramTest):
             self.assert_exact()
         self.call("verify", "--data", "data")
 
-    def test_sessions_and_sql_equal_the_run_in_memory(self):
+    def test_sessions_lua_and_sql_equal_the_run_in_memory(self):
         self.write(25_000)
-        for job in SESSIONS, ("--query", SQL, *SHAPE):
+        self.append("job.lua", LUA)
+        for job in SESSIONS, (*JOB, "--operator", "lua:job.lua"), ("--query", SQL, *SHAPE):
             results = []
             for limit in (), LIMIT:
                 self.finish(*job, *limit)
