@@ -106,6 +106,9 @@ void limitStateMemory(EngineOptions& engine, std::uint64_t limit)
     engine.node.spill = engine.control.spill = makeSpillStore(limit, engine.control.dataDirectory);
     const std::uint64_t share = std::max(limit, kProcessLimitMin) / 16;
     engine.edge.boxes.cacheBytesMax = std::min(engine.edge.boxes.cacheBytesMax, share);
+    // The index of an open segment is in memory, and with short records as large as the segment.
+    const std::uint64_t ofBox = std::max(share / std::max(1U, engine.edge.boxes.boxes), kMebibyte);
+    engine.edge.boxes.segmentBytesMax = std::min(engine.edge.boxes.segmentBytesMax, ofBox);
     engine.edge.batchBytes = std::min(engine.edge.batchBytes, share / 16);
     const std::uint64_t ofShard =
         std::max(share / std::max(1U, engine.control.shards), kMebibyte / 4);

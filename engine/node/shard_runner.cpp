@@ -53,6 +53,12 @@ std::int64_t nextTimerMs(KeyedState& state)
     return next == nullptr ? kNeverMs : next->ms;
 }
 
+std::size_t packStepOf(KeyedState& state, const NodeContext& context)
+{
+    const StateSpill* const spill = state.spill();
+    return spill != nullptr && spill->isActive() ? spill->packStepBytes() : context.piecesOfBytes;
+}
+
 void spillFinalRows(NodeContext& context, const Assign& assign, KeyedState& state)
 {
     constexpr std::size_t kPiecesPerFile = 4;
@@ -186,7 +192,7 @@ void ShardRunner::packSome()
     // The shard came to a seam, where all of it had to be packed.
     if (!packed_ || gone()) return;
     const Instant began = context_.env.strand.now();
-    bool all = state_->packMore(context_.piecesOfBytes);
+    bool all = state_->packMore(packStepOf(*state_, context_));
     if (const Nanos piece = std::min(packed_->toSpend, kPiece); piece.count() > 0) {
         context_.env.strand.spend(piece, context_.operatorSpec.workBusy);
         packed_->toSpend -= piece;

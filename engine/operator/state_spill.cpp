@@ -109,7 +109,7 @@ void StateSpill::relieve()
            && state_.table_.size() + deleted_->size() > 1) {
         limit = kUrgentPressure;
         if (packs()) {
-            state_.packMore(fileBytes / 2);
+            state_.packMore(packStepBytes());
             continue;
         }
         activate();
@@ -327,7 +327,7 @@ void StateSpill::beginPack()
 void StateSpill::drainPack(bool complete)
 {
     KeyedState::Packing& packing = *state_.packing_;
-    if (!complete && packing.out.size() < store_->options().fileBytes / 4 * 3) return;
+    if (!complete && packing.out.size() < packStepBytes()) return;
     cold_.append(packRuns_.emplace_back(writeRun(std::exchange(packing.out, {}))));
     if (complete) packing.out = pinManifest(packTotals_, std::exchange(packRuns_, {}));
 }

@@ -33,6 +33,9 @@ public:
     void relieve();
     // The same for bulk loads, which nothing compacts in the background.
     void relieveAndCompact();
+    // A step of a pack that is written at once. With smaller steps, every shard that takes a
+    // checkpoint would hold a partly filled buffer.
+    std::size_t packStepBytes() const { return store_->options().fileBytes / 4 * 3; }
 
     // The rest is for KeyedState.
     // Loads a key that is not resident. Null: it does not exist.
