@@ -241,6 +241,8 @@ private:
             if (status.error().code == Errc::kUnavailable) return status.error();
             problem(data_.at(info.file), info.position, status.error().message);
         }
+        report_.files += stateFiles.filesRead();
+        report_.bytes += stateFiles.bytesRead();
         return checkRowFiles(*known);
     }
 

@@ -91,6 +91,7 @@ Status StateFileChecker::check(Disk& disk, const DataDirectory& data, const Chec
         if (verifiedAt(ref) != 0) continue;
         FS_TRY_STATUS(readKeptStateFile(disk, data, ref));
         verifiedAt(ref) = ++reads_;
+        bytesRead_ += ref.bytes;
     }
     return {};
 }

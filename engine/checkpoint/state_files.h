@@ -28,10 +28,13 @@ public:
     // `again`: also rereads the file that was verified longest ago.
     Status check(Disk& disk, const DataDirectory& data, const CheckpointInfo& info,
                  bool again = false);
+    std::uint64_t filesRead() const { return reads_; }
+    std::uint64_t bytesRead() const { return bytesRead_; }
 
 private:
     std::map<std::string, std::uint64_t> verifiedAt_;
     std::uint64_t reads_ = 0;
+    std::uint64_t bytesRead_ = 0;
 };
 
 // Writes and uploads the files of one node's checkpoints, one file at a time, and retries while

@@ -111,7 +111,9 @@ class StateMemory(ProgramTest):
 
     def test_damaged_files_are_reported_and_the_input_is_replayed(self):
         self.write(20_000)
-        self.finish(*SUM, *LIMIT)
+        spilled = self.spilled_after(*SUM, *LIMIT)
+        intact = json.loads(self.call("verify", "--data", "data", "--json").stdout)
+        self.assertGreater(intact["bytes"], spilled)
         for path in self.state_files():
             path.write_bytes(path.read_bytes()[:-1])
         verified = self.call("verify", "--data", "data", code=4)
@@ -133,6 +135,12 @@ class StateMemory(ProgramTest):
         shutil.rmtree(self.folder / "data")
         self.finish(*SESSIONS)
         self.assertTrue(resumed == self.results())
+
+    def test_the_limit_bounds_the_segments_whose_indexes_are_in_memory(self):
+        self.append("in.csv", *(f"1,k,{self.random.randbytes(500).hex()}" for _ in range(24_000)))
+        self.finish(*JOB, *LIMIT)
+        sizes = [path.stat().st_size for path in self.folder.glob("data/box/*/*.seg")]
+        self.assertLess(max(sizes), 6 << 20)
 
     def test_a_job_file_takes_a_size_with_a_unit(self):
         self.write(5000)
