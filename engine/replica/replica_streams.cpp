@@ -1,14 +1,20 @@
 #include "engine/replica/replica_streams.h"
 
+#include "engine/broker/jetstream_api.h"
 #include "engine/format/readable.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <utility>
 
 namespace foreshard::replica {
 namespace {
+
+using jetstream::acknowledgedSequence;
+using jetstream::leadingNumber;
+using jetstream::memberOf;
+using jetstream::payloadOf;
+using jetstream::refusalOf;
 
 constexpr std::size_t kPieceBytesMax = 256U << 10U;
 constexpr std::size_t kPieceHeadRoom = 256;
@@ -17,56 +23,18 @@ constexpr std::size_t kSliceMessages = 1024;
 constexpr std::size_t kSliceBytes = 4U << 20U;
 constexpr std::int64_t kMessagesKept = 1024;  // of marks, and of bundles
 constexpr std::uint64_t kMarksLookedAt = 16;
-constexpr std::int64_t kReplicas = 3;
 constexpr std::int64_t kProbePatienceMs = 500;
 constexpr std::chrono::milliseconds kAskAgainMin = 10ms;
 constexpr std::chrono::milliseconds kAskAgainMax = 500ms;
 
-BytesView dataOf(natsMsg* message)
-{
-    const int length = natsMsg_GetDataLength(message);
-    return length > 0 ? BytesView(natsMsg_GetData(message), static_cast<std::size_t>(length))
-                      : BytesView();
-}
-
-std::uint64_t numberAt(std::string_view text)
-{
-    std::uint64_t number = 0;
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    return number;
-}
-
-// What stands behind the first `"name":` in one of the server's answers; empty: it is not there.
-std::string_view behind(std::string_view json, const std::string& name)
-{
-    const std::size_t at = json.find('"' + name + "\":");
-    if (at == std::string_view::npos) return {};
-    json.remove_prefix(at + name.size() + 3);
-    return json.substr(std::min(json.size(), json.find_first_not_of(" \"")));
-}
-
-// The sequence that an acknowledgement names; 0: it is none.
-std::uint64_t acknowledged(natsMsg* answer)
-{
-    if (answer == nullptr || !behind(dataOf(answer), "error").empty()) return 0;
-    return numberAt(behind(dataOf(answer), "seq"));
-}
-
-std::string refusalOf(natsMsg* answer)
-{
-    if (answer == nullptr) return "no reply";
-    const std::string_view text = behind(dataOf(answer), "description");
-    return text.empty() ? "the stream is missing or has no leader"
-                        : readable(text.substr(0, text.find('"')), 200);
-}
-
-std::optional<Stored> storedIn(natsMsg* answer)
+std::optional<Stored> storedIn(const NatsMessage& answer)
 {
     const char* sequence = nullptr;
-    if (answer == nullptr || natsMsgHeader_Get(answer, "Nats-Sequence", &sequence) != NATS_OK) {
+    if (answer == nullptr
+        || natsMsgHeader_Get(answer.get(), "Nats-Sequence", &sequence) != NATS_OK) {
         return std::nullopt;
     }
-    return Stored{numberAt(sequence), Bytes(dataOf(answer))};
+    return Stored{leadingNumber(sequence), Bytes(payloadOf(answer))};
 }
 
 bool isAbsent(jsErrCode code) { return code == JSStreamNotFoundErr || code == JSNoMessageFoundErr; }
@@ -138,31 +106,13 @@ Error Streams::failed(const std::string& task, const std::string& reason)
 
 Result<std::int64_t> Streams::createOne(std::size_t stream)
 {
-    const std::string name = nameOf(stream);
+    jetstream::StreamSpec spec{
+        .name = nameOf(stream), .subjects = subjectOf(stream, "*"), .allowDirect = true};
+    if (stream == kAidStream || stream == kMarkStream) spec.keepNewest = kMessagesKept;
     JetStreamInfo info;
-    jsErrCode code{};
-    natsStatus status =
-        leaderStreamInfo(info, client_.jetStream.get(), name, elections_.options(), &code);
-    if (status != NATS_OK && code == JSStreamNotFoundErr) {
-        const std::string subjects = subjectOf(stream, "*");
-        const char* subject = subjects.c_str();
-        jsStreamConfig config;
-        jsStreamConfig_Init(&config);
-        config.Name = name.c_str();
-        config.Subjects = &subject;
-        config.SubjectsLen = 1;
-        config.Storage = js_FileStorage;
-        config.AllowDirect = true;
-        const bool newestOnly = stream == kAidStream || stream == kMarkStream;
-        config.Discard = newestOnly ? js_DiscardOld : js_DiscardNew;
-        if (newestOnly) config.MaxMsgs = kMessagesKept;
-        for (const std::int64_t replicas : {kReplicas, std::int64_t{1}}) {
-            config.Replicas = replicas;
-            status = js_AddStream(Into(info), client_.jetStream.get(), &config, nullptr, &code);
-            if (status == NATS_OK || code != JSStreamReplicasNotSupportedErr) break;
-        }
-    }
-    if (status != NATS_OK) return failed("provide the stream " + name, natsReason(status));
+    const natsStatus status =
+        jetstream::ensureStream(info, client_.jetStream.get(), spec, elections_);
+    if (status != NATS_OK) return failed("provide the stream " + spec.name, natsReason(status));
     return std::max<std::int64_t>(1, info->Config->Replicas);
 }
 
@@ -174,8 +124,7 @@ std::string Streams::askVersion()
                                                            "$SYS.REQ.ACCOUNT.PING.CONNZ",
                                                            "{\"limit\":1}", kProbePatienceMs);
     if (status != NATS_OK) return {};
-    const std::string_view text = behind(dataOf(answer.get()), "ver");
-    return readable(text.substr(0, text.find('"')), 32);
+    return readable(memberOf(answer, "ver"), 32);
 }
 
 Result<Streams::Servers> Streams::create(std::size_t first)
@@ -248,7 +197,7 @@ Result<std::vector<NatsMessage>> Streams::exchange(const std::vector<Request>& r
         }
         if (status != NATS_OK) return failed("answer", natsReason(status));
         const std::string_view subject = natsMsg_GetSubject(answer.get());
-        const std::uint64_t i = numberAt(subject.substr(subject.rfind('.') + 1)) - first;
+        const std::uint64_t i = leadingNumber(subject.substr(subject.rfind('.') + 1)) - first;
         if (i >= answers.size() || answers[i]) {  // it was only late
             askAgainAfter_ = std::min(kAskAgainMax, askAgainAfter_ * 2);
             continue;
@@ -280,10 +229,9 @@ Status Streams::publish(std::vector<Outgoing>& messages, std::span<std::uint64_t
         if (!answers.ok()) status = answers.error();
         for (std::size_t i = 0; answers.ok() && i < slice.size(); ++i) {
             Outgoing& message = messages[first + i];
-            const std::uint64_t sequence = acknowledged((*answers)[i].get());
+            const std::uint64_t sequence = acknowledgedSequence((*answers)[i]);
             if (sequence == 0 && status.ok())
-                status =
-                    failed("store in " + nameOf(message.stream), refusalOf((*answers)[i].get()));
+                status = failed("store in " + nameOf(message.stream), refusalOf((*answers)[i]));
             if (sequence == 0) continue;
             message.bytes = Bytes();
             if (message.stream < ends.size())
@@ -312,7 +260,7 @@ Result<StoredMark> Streams::lastMark()
     if (status != NATS_OK && isAbsent(code)) return StoredMark{};
     if (status != NATS_OK) return failed("provide the commit mark", natsReason(status));
     const std::uint64_t last = natsMsg_GetSequence(message.get());
-    Result<Mark> mark = decodeMark(dataOf(message.get()));
+    Result<Mark> mark = decodeMark(payloadOf(message));
     // What is no mark hides none.
     for (std::uint64_t back = 1; !mark.ok() && mark.error().code == Errc::kCorrupt; ++back) {
         if (back >= std::min(last, kMarksLookedAt)) return StoredMark{last, {}};
@@ -327,11 +275,9 @@ Result<bool> Streams::swapMark(std::uint64_t sequence, const Mark& mark)
 {
     const Bytes bytes = encodeMark(mark);
     FS_TRY(const auto answers, exchange({{subjectOf(kMarkStream, "0"), bytes, sequence}}));
-    natsMsg* const answer = answers.front().get();
-    if (acknowledged(answer) != 0) return true;
-    if (answer != nullptr
-        && numberAt(behind(dataOf(answer), "err_code")) == JSStreamWrongLastSequenceErr)
-        return false;
+    const NatsMessage& answer = answers.front();
+    if (acknowledgedSequence(answer) != 0) return true;
+    if (leadingNumber(memberOf(answer, "err_code")) == JSStreamWrongLastSequenceErr) return false;
     return failed("store the commit mark", refusalOf(answer));
 }
 
@@ -348,7 +294,7 @@ Result<std::vector<Stored>> Streams::readAny(std::size_t stream, std::uint64_t f
     FS_TRY(const std::vector<NatsMessage> answers, exchange(requests, Ask::kUntilAnswered));
     std::vector<Stored> found;
     for (const NatsMessage& answer : answers) {
-        std::optional<Stored> stored = storedIn(answer.get());
+        std::optional<Stored> stored = storedIn(answer);
         if (!stored || stored->sequence != from + found.size()) break;
         found.push_back(std::move(*stored));
     }
@@ -362,7 +308,7 @@ Result<std::optional<Stored>> Streams::nextOf(std::size_t stream, std::uint64_t 
                                  + subjectOf(stream, std::to_string(topic)) + "\"}";
     FS_TRY(const auto answers,
            exchange({{"$JS.API.DIRECT.GET." + nameOf(stream), question}}, Ask::kUntilAnswered));
-    std::optional<Stored> stored = storedIn(answers.front().get());
+    std::optional<Stored> stored = storedIn(answers.front());
     if (stored && stored->sequence < from) stored.reset();
     return stored;
 }
@@ -376,7 +322,7 @@ Result<std::optional<Stored>> Streams::read(std::size_t stream, std::uint64_t se
                                         nameOf(stream).c_str(), sequence, nullptr, &code);
     if (status != NATS_OK && isAbsent(code)) return std::optional<Stored>();
     if (status != NATS_OK) return failed("read " + nameOf(stream), natsReason(status));
-    return std::optional<Stored>({sequence, Bytes(dataOf(message.get()))});
+    return std::optional<Stored>({sequence, Bytes(payloadOf(message))});
 }
 
 Result<Streams::Bounds> Streams::bounds(std::size_t stream)
@@ -427,7 +373,7 @@ Result<std::uint64_t> Streams::nextWanted(std::chrono::milliseconds wait)
         status = natsSubscription_NextMsg(Into(message), wants_.get(), wait.count());
     if (status == NATS_TIMEOUT) return std::uint64_t{0};
     if (status != NATS_OK) return failed("listen", natsReason(status));
-    return numberAt(dataOf(message.get()));
+    return leadingNumber(payloadOf(message));
 }
 
 }  // namespace foreshard::replica

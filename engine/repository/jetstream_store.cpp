@@ -1,7 +1,7 @@
 #include "engine/repository/jetstream_store.h"
 
 #include "engine/base/sha256.h"
-#include "engine/broker/nats_client.h"
+#include "engine/broker/jetstream_api.h"
 #include "engine/repository/piece_reader.h"
 #include "engine/wire/little_endian.h"
 
@@ -16,13 +16,8 @@ constexpr std::uint64_t kChunkBytesMax = 512U << 10U;
 // For the head of a manifest and its message headers.
 constexpr std::uint64_t kChunkHeadroom = 256;
 constexpr std::size_t kManifestHeadBytes = 8 + kSha256Bytes;
-constexpr int kReplicas = 3;
 
-BytesView payloadOf(const NatsMessage& message)
-{
-    return {natsMsg_GetData(message.get()),
-            static_cast<std::size_t>(natsMsg_GetDataLength(message.get()))};
-}
+using jetstream::payloadOf;
 
 Error damaged(const std::string& name)
 {
@@ -160,9 +155,9 @@ private:
         }
         if (streamKnown_) return {};
         JetStreamInfo info;
-        natsStatus status = leaderStreamInfo(info, js(), stream_, elections_.options(), &code_);
-        if (code_ == JSStreamNotFoundErr) status = create(kReplicas);
-        if (code_ == JSStreamReplicasNotSupportedErr) status = create(1);
+        const natsStatus status = jetstream::ensureStream(
+            info, js(), {.name = stream_, .subjects = prefix_ + ">", .keepPerSubject = 1},
+            elections_);
         if (status != NATS_OK) return failed("open", status);
         streamKnown_ = true;
         return {};
@@ -174,23 +169,6 @@ private:
         const auto payloadMax =
             static_cast<std::uint64_t>(natsConnection_GetMaxPayload(client_->connection.get()));
         return std::min(kChunkBytesMax, std::max(payloadMax, 2 * kChunkHeadroom) - kChunkHeadroom);
-    }
-
-    natsStatus create(int replicas)
-    {
-        const std::string all = prefix_ + ">";
-        const char* subjects = all.c_str();
-        jsStreamConfig config;
-        jsStreamConfig_Init(&config);
-        config.Name = stream_.c_str();
-        config.Subjects = &subjects;
-        config.SubjectsLen = 1;
-        config.Storage = js_FileStorage;
-        config.Replicas = replicas;
-        config.Discard = js_DiscardNew;
-        config.MaxMsgsPerSubject = 1;
-        code_ = {};
-        return js_AddStream(nullptr, js(), &config, nullptr, &code_);
     }
 
     // False: it was to be the first of its subject, and is not.

@@ -1,45 +1,23 @@
 #include "engine/broker/logs/jetstream_log.h"
 
+#include "engine/broker/jetstream_api.h"
 #include "engine/broker/logs/log_thread.h"
-#include "engine/broker/nats_client.h"
-#include "engine/format/readable.h"
 
 #include <algorithm>
-#include <charconv>
 #include <openssl/evp.h>
 
 namespace foreshard {
 namespace {
 
+using jetstream::leadingNumber;
+using jetstream::memberOf;
+using jetstream::payloadOf;
 using LogClock = std::chrono::steady_clock;
 constexpr std::size_t kRequestsMax = 128;  // without a reply
 constexpr std::size_t kRequestBytesMax = 4U << 20U;
 constexpr Nanos kAskStateEvery = 1s;
 // A starting server denies streams that it has not loaded yet.
 constexpr Nanos kMissingPatience = 10s;
-
-BytesView payloadOf(const NatsMessage& message)
-{
-    return {natsMsg_GetData(message.get()),
-            static_cast<std::size_t>(natsMsg_GetDataLength(message.get()))};
-}
-
-std::uint64_t leadingNumber(std::string_view text)
-{
-    std::uint64_t number = 0;
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    return number;
-}
-
-// The value of a JSON member, up to the next quote. Empty if the reply has no such member.
-std::string_view memberOf(const NatsMessage& reply, const std::string& name)
-{
-    std::string_view json = payloadOf(reply);
-    const std::size_t at = json.find('"' + name + "\":");
-    if (at == std::string_view::npos) return {};
-    json.remove_prefix(std::min(json.size(), json.find_first_not_of(" \"", at + name.size() + 3)));
-    return json.substr(0, json.find('"'));
-}
 
 // Empty if `text` is invalid.
 Bytes decodeBase64(std::string_view text)
@@ -68,21 +46,9 @@ public:
         const Result<LogExtent> found = extent();
         if (found.ok()) return {};
         if (found.error().code != Errc::kNotFound) return found.error();
-        const char* subject = subject_.c_str();
-        jsStreamConfig config;
-        jsStreamConfig_Init(&config);
-        config.Name = stream_.c_str();
-        config.Subjects = &subject;
-        config.SubjectsLen = 1;
-        config.Discard = js_DiscardNew;
-        config.Replicas = 3;
-        jsErrCode code{};
-        const auto add = [&] {
-            return js_AddStream(nullptr, jetStream(), &config, nullptr, &code);
-        };
-        natsStatus status = add();
-        config.Replicas = 1;
-        if (code == JSStreamReplicasNotSupportedErr) status = add();
+        JetStreamInfo info;
+        const natsStatus status =
+            jetstream::ensureStream(info, jetStream(), {stream_, subject_}, elections_);
         return check(status);
     }
 
@@ -94,9 +60,8 @@ public:
         std::vector<std::uint64_t> positions;
         std::uint64_t last = 0;
         for (const NatsMessage& reply : replies) {
-            const std::uint64_t sequence = leadingNumber(memberOf(reply, "seq"));
-            if (sequence <= std::exchange(last, sequence) || !memberOf(reply, "error").empty())
-                return refused(reply);
+            const std::uint64_t sequence = jetstream::acknowledgedSequence(reply);
+            if (sequence <= std::exchange(last, sequence)) return refused(reply);
             positions.push_back(sequence - 1);
         }
         end_ = std::max(end_, last);
@@ -143,7 +108,7 @@ public:
         if (missing ? existed_ : info->State.LastSeq < end_) {
             if (!doubtedSince_) doubtedSince_ = askedAt_;
             if (askedAt_ - *doubtedSince_ < kMissingPatience)
-                return failed("it or its newest messages are missing");
+                return failed("the stream or its newest messages are missing");
         }
         if (missing) return Error{Errc::kNotFound, "stream " + stream_ + " does not exist"};
         doubtedSince_.reset();
@@ -210,10 +175,7 @@ private:
                 "stream " + stream_ + " at " + serverList(address_) + " is unavailable: " + reason
                     + ": check that most NATS servers are running and have free space"};
     }
-    Error refused(const NatsMessage& reply)
-    {
-        return failed(readable(memberOf(reply, "description"), 200));
-    }
+    Error refused(const NatsMessage& reply) { return failed(jetstream::refusalOf(reply)); }
     Status check(natsStatus status)
     {
         if (status == NATS_MAX_PAYLOAD)
@@ -227,11 +189,13 @@ private:
     Result<std::vector<NatsMessage>> exchange(const std::string& subject,
                                               const std::vector<Bytes>& requests)
     {
+        // Late replies to a failed exchange must not match the next one.
+        const std::uint64_t first = std::exchange(requests_, requests_ + requests.size());
         std::vector<NatsMessage> replies(requests.size());
         for (std::size_t sent = 0, answered = 0; sent < requests.size();) {
             for (std::size_t bytes = 0; sent < requests.size() && bytes < kRequestBytesMax;
                  ++sent) {
-                const std::string to = session_->inbox + std::to_string(requests_ + sent);
+                const std::string to = session_->inbox + std::to_string(first + sent);
                 FS_TRY_STATUS(check(natsConnection_PublishRequest(
                     connection(), subject.c_str(), to.c_str(), requests[sent].data(),
                     static_cast<int>(requests[sent].size()))));
@@ -242,14 +206,12 @@ private:
                 FS_TRY_STATUS(check(natsSubscription_NextMsg(Into(reply), session_->replies.get(),
                                                              kNatsPatience.count())));
                 const std::uint64_t i =
-                    leadingNumber(natsMsg_GetSubject(reply.get()) + session_->inbox.size())
-                    - requests_;
+                    leadingNumber(natsMsg_GetSubject(reply.get()) + session_->inbox.size()) - first;
                 if (i >= sent || replies[i]) continue;
                 replies[i] = std::move(reply);
                 ++answered;
             }
         }
-        requests_ += requests.size();
         return replies;
     }
 

@@ -1,0 +1,72 @@
+#include "engine/broker/jetstream_api.h"
+
+#include "engine/format/readable.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace foreshard::jetstream {
+
+natsStatus ensureStream(JetStreamInfo& info, jsCtx* context, const StreamSpec& spec,
+                        ElectionWatch& elections)
+{
+    jsErrCode code{};
+    natsStatus status = leaderStreamInfo(info, context, spec.name, elections.options(), &code);
+    if (code != JSStreamNotFoundErr) return status;
+    const char* subjects = spec.subjects.c_str();
+    jsStreamConfig config;
+    jsStreamConfig_Init(&config);
+    config.Name = spec.name.c_str();
+    config.Subjects = &subjects;
+    config.SubjectsLen = 1;
+    config.Storage = js_FileStorage;
+    config.Discard = spec.keepNewest > 0 ? js_DiscardOld : js_DiscardNew;
+    config.MaxMsgs = spec.keepNewest;
+    config.MaxMsgsPerSubject = spec.keepPerSubject;
+    config.AllowDirect = spec.allowDirect;
+    for (const std::int64_t replicas : {3, 1}) {
+        config.Replicas = replicas;
+        status = js_AddStream(Into(info), context, &config, nullptr, &code);
+        if (code != JSStreamReplicasNotSupportedErr) break;
+    }
+    return status;
+}
+
+BytesView payloadOf(const NatsMessage& message)
+{
+    if (!message) return {};
+    return {natsMsg_GetData(message.get()),
+            static_cast<std::size_t>(natsMsg_GetDataLength(message.get()))};
+}
+
+std::string_view memberOf(const NatsMessage& reply, const std::string& name)
+{
+    std::string_view json = payloadOf(reply);
+    const std::string label = '"' + name + "\":";
+    const std::size_t at = json.find(label);
+    if (at == std::string_view::npos) return {};
+    json.remove_prefix(std::min(json.size(), json.find_first_not_of(' ', at + label.size())));
+    if (json.starts_with('"')) json.remove_prefix(1);
+    return json.substr(0, json.find('"'));
+}
+
+std::uint64_t acknowledgedSequence(const NatsMessage& reply)
+{
+    return memberOf(reply, "error").empty() ? leadingNumber(memberOf(reply, "seq")) : 0;
+}
+
+std::string refusalOf(const NatsMessage& reply)
+{
+    if (!reply) return "no reply";
+    const std::string_view text = memberOf(reply, "description");
+    return text.empty() ? "the stream is missing or has no leader" : readable(text, 200);
+}
+
+std::uint64_t leadingNumber(std::string_view text)
+{
+    std::uint64_t number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    return number;
+}
+
+}  // namespace foreshard::jetstream
