@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kChunkBytes = 32U << 20U;
 constexpr std::size_t kSegmentBytes = 64U << 20U;
-// A new owner rebuilds so many of the newest records even if checkpoints cover them.
+// A new owner rebuilds this many of the newest records even if checkpoints cover them.
 constexpr Offset kGaplessRecords = 250'000;
 
 // Lets BoxStore open and read boxes, which posts and sends nothing.

@@ -201,10 +201,13 @@ void PartitionWriter::trim()
     const std::uint64_t before = summary_.marks.front().cursor.position;
     if (before <= trimmed_) return;
     auto back = lifetime_.guard([this, before](const Status& status) {
-        if (status.ok())
-            trimmed_ = before;
-        else if (options_.log && status.error().code != Errc::kUnavailable)
-            options_.log(LogLevel::kWarning, "trim the partition log: " + status.error().message);
+        trimFailures_ = status.ok() ? 0 : trimFailures_ + 1;
+        if (status.ok()) trimmed_ = before;
+        // A missing permission looks like an outage, except that it lasts while appends succeed.
+        if (trimFailures_ == kQuietFailures && options_.log)
+            options_.log(LogLevel::kWarning,
+                         "the partition log keeps growing because trimming fails: "
+                             + status.error().message);
     });
     log_.workLater(
         [before, back](BrokerLog& log) mutable -> Disk::Then {

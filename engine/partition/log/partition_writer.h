@@ -59,7 +59,8 @@ private:
     Instant nextGroup_;
     std::size_t snapshotBytes_ = 0;  // of the last snapshot
     std::uint64_t trimmed_ = 0;
-    std::uint32_t holds_ = 0;  // uncommitted proposals that need old frames
+    std::uint64_t trimFailures_ = 0;  // in a row
+    std::uint32_t holds_ = 0;         // uncommitted proposals that need old frames
     bool sending_ = false;
     bool timerSet_ = false;
     bool failed_ = false;

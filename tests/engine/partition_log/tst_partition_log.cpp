@@ -117,6 +117,34 @@ void runFaults(LogRig& rig)
     rig.expect(rig.batch > before, "no progress: " + textOf(status).toStdString());
 }
 
+// A broker account that may do everything except trim.
+struct UntrimmableLog final : BrokerLog, BrokerLogs {
+    explicit UntrimmableLog(BrokerLog& real) : log(real) {}
+
+    std::unique_ptr<BrokerLog> open(const std::string& /*name*/) override
+    {
+        return std::make_unique<UntrimmableLog>(log);
+    }
+    std::string describe() const override { return "the test broker"; }
+    Status create() override { return log.create(); }
+    Result<std::vector<std::uint64_t>> append(const std::vector<Bytes>& messages) override
+    {
+        return log.append(messages);
+    }
+    Result<std::vector<LogMessage>> read(std::uint64_t from, std::size_t bytes, Nanos wait) override
+    {
+        return log.read(from, bytes, wait);
+    }
+    Result<LogExtent> extent() override { return log.extent(); }
+    Status trim(std::uint64_t /*before*/) override { return Error{Errc::kUnavailable, "denied"}; }
+    void workLater(std::function<Disk::Then(BrokerLog&)> work, Strand& strand) override
+    {
+        strand.post(work(*this));
+    }
+
+    BrokerLog& log;
+};
+
 }  // namespace
 
 class PartitionLogTest : public QObject {
@@ -242,6 +270,26 @@ private Q_SLOTS:
         rig.world.runFor(20s);
         QCOMPARE(rig.batch, 10U);
         QVERIFY(owner->log->replica()->sight().trouble.empty());
+    }
+
+    void trimming_thatKeepsFailing_isReportedOnce()
+    {
+        LogRig rig;
+        std::vector<std::string> warnings;
+        rig.options.log = [&warnings](LogLevel level, std::string_view text) {
+            if (level == LogLevel::kWarning) warnings.emplace_back(text);
+        };
+        UntrimmableLog broker(*rig.log);
+        LogOwner owner(rig, 0, 1);
+        owner.log =
+            std::make_unique<PartitionLog>(owner.env.disk, owner.env.random, broker, rig.options);
+        QVERIFY(owner.start().ok());
+
+        owner.work(200);
+
+        QCOMPARE(rig.batch, 200U);
+        QCOMPARE(warnings.size(), 1U);
+        QVERIFY(warnings[0].ends_with("trimming fails: denied"));
     }
 
     void lostMessages_areAnError()
