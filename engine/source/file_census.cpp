@@ -18,6 +18,7 @@ Result<FileCensus::Outcome> FileCensus::take(const Rules& rules, FileTree& tree,
     if (!census.isAsKnown()) FS_TRY_STATUS(census.list(tree));
     census.outcome_.listed = census.listed_.size() + ledger.marks().size();
     census.findFamilies();
+    census.followDeviceChanges();
     census.followMarks();
     census.placeOthers();
     return std::move(census.outcome_);
@@ -83,6 +84,35 @@ void FileCensus::findFamilies()
         const std::string plain = uncompressedPath(one.file.path);
         if (rules_.follow && one.family == plain) one.family = unnumberedPath(plain);
         if (!paths_.contains(one.family) && !known.contains(one.family)) one.family = plain;
+    }
+}
+
+void FileCensus::followDeviceChanges()
+{
+    std::map<std::uint64_t, Number> unlisted;  // the newest mark of each inode
+    for (const auto& [number, mark] : ledger_.marks()) {
+        if (!mark.gone && !mark.superseded && mark.head.hasRow() && !listed_.contains(mark.file.id)
+            && shelf_.find(number) == nullptr)
+            unlisted[mark.file.id.inode] = number;
+    }
+    if (unlisted.empty()) return;
+    for (const auto& [number, mark] : ledger_.marks())
+        if (!mark.missing && listed_.contains(mark.file.id)) unlisted.erase(mark.file.id.inode);
+    for (const auto& [id, one] : listed_) {
+        const auto found = unlisted.find(id.inode);
+        if (found == unlisted.end()) continue;
+        const FileMark& mark = ledger_.at(found->second);
+        const FileId known = mark.file.id;
+        // Not every mount reports creation times.
+        const bool recreated = known.bornNs != 0 && id.bornNs != 0 && known.bornNs != id.bornNs;
+        if (recreated) continue;
+        const Result<Bytes> text = shelf_.peek(one.file);
+        if (!text.ok() || !mark.head.all.begins(*text)) continue;
+        // followMarks() verifies the rest if the file was modified.
+        FileMark& moved = ledger_.change(found->second);
+        moved.file.id = id;
+        moved.missing = moved.cut = false;
+        unlisted.erase(found);
     }
 }
 

@@ -70,6 +70,8 @@ private:
     Status list(FileTree& tree);
     bool isAsKnown() const;
     void findFamilies();
+    // Each machine, and each mount, may give a shared file system another device number.
+    void followDeviceChanges();
     void followMarks();
     // Whether the mark's content is still in `file`; else the mark is missing from now on.
     Result<bool> verify(Number number, const FileFacts& file);
