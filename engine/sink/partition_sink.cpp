@@ -27,9 +27,9 @@ public:
         FS_TRY(const std::string text, first_->read());
         if (const auto progress = parseProgress(text);
             !progress.ok() || progress->stream != firstStream_)
-            return Error{Errc::kUnavailable,
-                         "partition 0 has not prepared the sink yet: if this persists, see its "
-                         "problem in `foreshard cluster status`"};
+            return Error{Errc::kBusy,
+                         "partition 0 has not prepared the sink: that partition has not started or "
+                         "has failed: see `foreshard cluster status`"};
         first_.reset();
         return own_->join();
     }
@@ -69,8 +69,8 @@ SinkUri sinkOfPartition(SinkUri uri, std::uint64_t cluster, std::uint32_t partit
         uri.uri += '.' + std::to_string(partition);
     } else {
         uri.partition = partition;
-        uri.firstStream = partitionStream(cluster, 0);
     }
+    uri.firstStream = partitionStream(cluster, 0);
     return uri;
 }
 

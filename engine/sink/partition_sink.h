@@ -14,8 +14,8 @@ inline constexpr std::uint32_t kShardsPerPartition = 1'000'000;
 // REQUIRES: `uri` is resolved, and the partition's stream is partitionStream().
 SinkUri sinkOfPartition(SinkUri uri, std::uint64_t cluster, std::uint32_t partition);
 
-// The store of a partition other than 0. It begins once `first`, the store of partition 0, shows
-// that this cluster has prepared the table or topic.
+// The store of a partition other than 0. Its begin() fails with kBusy until `first`, the store of
+// partition 0, shows that this cluster has prepared the table or topic.
 std::unique_ptr<Store> sharedStore(const SinkUri& uri, std::unique_ptr<Store> own,
                                    std::unique_ptr<Store> first);
 

@@ -16,6 +16,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr Nanos kSlow = 2s;  // for one attempt; beyond that it is a problem
+// Partitions start at different moments, so a shorter wait for another one is normal.
+constexpr Nanos kQuietWait = 10s;
 constexpr Nanos kLookEvery = 1s;
 constexpr Nanos kAgainMin = 20ms;
 constexpr Nanos kAgainMax = 1s;
@@ -33,6 +35,7 @@ struct Shared {
     SinkStatus status;
     std::optional<Clock::time_point> busySince;
     std::optional<Error> failure;
+    bool attempted = false;
     bool open = false;
     bool ended = false;  // the thread
 };
@@ -56,6 +59,7 @@ void serve(Shared& shared, StoreSession& session)
 {
     std::unique_lock lock(shared.mutex);
     Work work;
+    const Clock::time_point started = Clock::now();
     for (Nanos pause = kAgainMin; shared.tell;) {
         takeWork(shared, work);
         shared.busySince = Clock::now();
@@ -63,9 +67,12 @@ void serve(Shared& shared, StoreSession& session)
         const Status status = session.write(work.batches);
         lock.lock();
         shared.busySince.reset();
-        shared.status.problem = status.ok() ? "" : status.error().message;
+        shared.attempted = true;
+        const bool waits = !status.ok() && status.error().code == Errc::kBusy;
+        const bool quiet = status.ok() || (waits && Clock::now() - started < kQuietWait);
+        shared.status.problem = quiet ? "" : status.error().message;
         shared.changed.notify_all();
-        if (!status.ok() && status.error().code == Errc::kUnavailable) {
+        if (waits || (!status.ok() && status.error().code == Errc::kUnavailable)) {
             shared.changed.wait_for(lock, pause, [&] { return !shared.tell; });
             pause = std::min(2 * pause, kAgainMax);
             continue;
@@ -145,8 +152,7 @@ public:
     void awaitFirstAttempt()
     {
         std::unique_lock lock(shared_->mutex);
-        shared_->changed.wait_for(
-            lock, kSlow, [this] { return shared_->open || !shared_->status.problem.empty(); });
+        shared_->changed.wait_for(lock, kSlow, [this] { return shared_->attempted; });
     }
 
     const std::string& name() const override { return name_; }

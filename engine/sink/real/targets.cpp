@@ -1,5 +1,6 @@
 #include "engine/sink/real/targets.h"
 
+#include "engine/env/real/lock_probe.h"
 #include "engine/model/byte_size.h"
 #include "engine/model/event_time.h"
 #include "engine/sink/fan_out_target.h"
@@ -125,6 +126,13 @@ Result<std::unique_ptr<SqlConnection>> connectionOf(const SinkUri& uri)
     return postgresConnection(std::move(settings));
 }
 
+Error lockedByPredecessor(const std::string& path)
+{
+    const auto holder = lockHolder(path + ".lock");
+    return {Errc::kBusy, "sink " + path + " is locked by " + (holder.ok() && *holder ? **holder : "another process")
+        + ": the partition's previous worker is probably frozen or isolated: end that process with `kill -9` on its machine, or shut the machine down, and do not delete the lock file; the partition then resumes without loss"};
+}
+
 Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions& options,
                                                    SinkTarget::Events events)
 {
@@ -135,9 +143,12 @@ Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions
     const auto publisher = std::make_shared<FilePublisher>(uri.target, std::move(suffix),
                                                            options.log, options.endPatience);
     rotation.publish = [publisher](std::uint64_t number) { publisher->publish(number); };
-    FS_TRY(std::unique_ptr<SinkTarget> target,
-           FileTarget::open(env, {uri.target, uri.format}, std::move(rotation), std::move(events),
-                            {escape, options.log}));
+    auto opened = FileTarget::open(env, {uri.target, uri.format}, std::move(rotation),
+                                   std::move(events), {escape, options.log});
+    const bool partitioned = uri.firstStream != 0;
+    if (partitioned && !opened.ok() && opened.error().code == Errc::kBusy)
+        return lockedByPredecessor(uri.target);
+    FS_TRY(std::unique_ptr<SinkTarget> target, std::move(opened));
     if (!options.description) return target;
     for (const auto& [shard, n] : options.description->confirmed)
         FS_TRY_STATUS(checkHolds(shard, target->has(shard), n).during("sink " + uri.target));
