@@ -135,6 +135,24 @@ const char* const kWindowQuery =
     "SELECT id, window_start, sum(v) FROM TUMBLE(a, at, INTERVAL '10' MINUTE) GROUP BY id, "
     "window_start, window_end";
 
+// Only the first job reads CSV. Each has a line in version_1.hex, so add new ones at the end.
+std::vector<StreamSchema> sampleJobs()
+{
+    StreamSchema filtered = flagJob("v,id", "window:tumbling?size=10m", "&keep=_offset");
+    filtered.where = "id % 5 > 0";
+    return {flagJob("id", "window:tumbling?size=10m", "&format=csv&columns=id,at,v"),
+            flagJob("id", "aggregate"),
+            filtered,
+            sqlJob(kWindowQuery),
+            sqlJob("SELECT id, v * 2 AS twice, proctime() AS seen FROM a WHERE v > 1"),
+            sqlJob("SELECT a.id, b.v FROM a JOIN b ON a.id = b.id AND b.at BETWEEN a.at AND a.at + "
+                   "INTERVAL '1' MINUTE"),
+            sqlJob("SELECT a.v, n.name FROM a LEFT JOIN names n ON n.id = a.id"),
+            flagJob("id", "window:tumbling?size=10m"),
+            sqlJob("SELECT id, max(CAST(at AS TEXT)), min(CAST(at AS DATE)), count(v > 1), "
+                   "sum(CAST(id AS DECIMAL(12, 2))), avg(nullif(v, 7)) FROM a GROUP BY id")};
+}
+
 // One of two partitions, which reads its share to the end while its slots change their shards.
 struct PartitionRig {
     PartitionRig(const StreamSchema& schema, Topic input, std::uint64_t seed)
@@ -155,7 +173,7 @@ struct PartitionRig {
         options.doors = std::make_shared<SourceDoors>(doors);
         options.replica = replica;
         options.frameBytes = 512;
-        options.compressFromBatches = seed % 3;
+        options.compressFromBatches = seed / 4 % 3;
         options.ratePerSecond = seed % 5 == 4 ? 2000 : 0;
         options.openLookup = [](const sql::LookupStep& step) -> std::shared_ptr<sql::LookupTable> {
             auto table = std::make_shared<EmptyLookup>();
@@ -231,16 +249,54 @@ void checkRoundTrip(const PartitionRig& rig, bool skips)
     QVERIFY(cutBytes < frameBytes / 2);
 }
 
+// A shared file system as one machine sees it: with its own device number, and on even machines
+// without creation times.
+class MountedTree final : public FileTree {
+public:
+    explicit MountedTree(std::uint64_t machine) : machine_(machine) {}
+
+    Kind kindOf(const std::string& path) override { return real_->kindOf(path); }
+    Result<Listing> list(const std::string& folders) override
+    {
+        FS_TRY(Listing listing, real_->list(folders));
+        for (FileFacts& file : listing.files) {
+            const FileId real = file.id;
+            file.id = {machine_, real.inode, machine_ % 2 == 0 ? 0 : real.bornNs};
+            realIds_[file.id] = real;
+        }
+        return listing;
+    }
+    Result<std::unique_ptr<Input>> open(const FileFacts& file) override
+    {
+        return real_->open({file.path, realIds_[file.id], file.size, file.modifiedNs});
+    }
+    bool changed() override { return real_->changed(); }
+
+private:
+    std::uint64_t machine_;
+    std::shared_ptr<FileTree> real_ = makePosixFileTree();
+    std::map<FileId, FileId> realIds_;
+};
+
 // Three partitions that follow the same files.
 struct FileRig {
+    // Resumes on the next machine.
     void open(const char* name)
     {
+        sources.clear();
+        ++machine;
         schema.source = "csv:" + at + name;
         for (std::uint32_t i = 0; i < doors.size(); ++i) {
-            doors[i] = {{},    {},    makePosixFileTree(), "data" + std::to_string(i), {}, true,
-                        false, {i, 3}};
+            doors[i] = {{},
+                        {},
+                        std::make_shared<MountedTree>(machine),
+                        "data" + std::to_string(i),
+                        {},
+                        true,
+                        false,
+                        {i, 3}};
             FS_CHECK(sim.disk().createDirectories(doors[i].dataDirectory).ok());
-            sources.push_back(openSource(schema, sim.disk(), {}, 0, nullptr, false,
+            sources.push_back(openSource(schema, sim.disk(), stored[i], 0, nullptr, false,
                                          {nullptr, SIZE_MAX, {}, &doors[i]})
                                   .value());
         }
@@ -253,11 +309,12 @@ struct FileRig {
     int read()
     {
         int withInput = 0;
-        for (const auto& source : sources) {
+        for (std::size_t i = 0; i < sources.size(); ++i) {
             for (int left = 20; left >= 0; --left) {
-                const Source::Batch batch = source->read(1U << 20U, now = now + 300ms).value();
+                const Source::Batch batch = sources[i]->read(1U << 20U, now = now + 300ms).value();
                 for (const RecordView record : batch.parsed.records)
                     if (record.kind == RecordKind::kData) ++counts[Bytes(record.key)];
+                if (!batch.parsed.records.empty()) stored[i] = batch.after;
                 if (left == 0 && !batch.noInput) ++withInput;
             }
         }
@@ -270,6 +327,8 @@ struct FileRig {
     StreamSchema schema{"", "", "key", "", "", "v"};
     std::array<SourceDoors, 3> doors;
     std::vector<std::unique_ptr<Source>> sources;
+    std::array<SourcePosition, 3> stored;
+    std::uint64_t machine = 0;
     std::map<Bytes, int> counts;
     Instant now;
 };
@@ -282,17 +341,7 @@ class CutsTest : public QObject {
 private Q_SLOTS:
     void cuts_ofSeededBatches_giveTheSameFrames()
     {
-        StreamSchema filtered = flagJob("v,id", "window:tumbling?size=10m", "&keep=_offset");
-        filtered.where = "id % 5 > 0";
-        const std::vector<StreamSchema> jobs = {
-            flagJob("id", "window:tumbling?size=10m", "&format=csv&columns=id,at,v"),
-            flagJob("id", "aggregate"),
-            filtered,
-            sqlJob(kWindowQuery),
-            sqlJob("SELECT id, v * 2 AS twice, proctime() AS seen FROM a WHERE v > 1"),
-            sqlJob("SELECT a.id, b.v FROM a JOIN b ON a.id = b.id AND b.at BETWEEN a.at AND a.at + "
-                   "INTERVAL '1' MINUTE"),
-            sqlJob("SELECT a.v, n.name FROM a LEFT JOIN names n ON n.id = a.id")};
+        const std::vector<StreamSchema> jobs = sampleJobs();
         const int seeds = std::max(42, qEnvironmentVariableIntValue("FORESHARD_SEEDS"));
         for (std::uint64_t seed = 0; std::cmp_less(seed, seeds); ++seed) {
             const std::size_t job = seed % jobs.size();
@@ -301,16 +350,27 @@ private Q_SLOTS:
         }
     }
 
-    // A successor of a later version must build the frames that these cuts describe.
+    // Partition logs hold such cuts, with the checksums of their frames. Never regenerate a line.
     void cuts_ofVersion1_stayReadable()
     {
         std::ifstream file(FORESHARD_SOURCE_DIR "/tests/engine/cuts/version_1.hex");
-        for (const auto& job : {flagJob("id", "window:tumbling?size=10m"), sqlJob(kWindowQuery)}) {
-            const PartitionRig rig(job, drawTopic(1, false), 1);
-            std::string hex;
-            if (!(file >> hex)) qFatal("the fixture lacks the cut %s", toHex(rig.cut(0)).c_str());
-            QCOMPARE(headersOfCut(fromHex(hex)).value().front().batch, 1U);
-            QVERIFY(nextFrames(*rig.reader({fromHex(hex)})).ok());
+        const std::vector<StreamSchema> jobs = sampleJobs();
+        for (std::size_t job = 0; job < jobs.size(); ++job) {
+            const PartitionRig rig(jobs[job], drawTopic(1, job == 0), 1);
+            std::vector<Bytes> cuts(3);
+            for (std::size_t i = 0; i < cuts.size(); ++i) {
+                std::string hex;
+                if (!(file >> hex))
+                    qWarning("the fixture lacks the cut %s", toHex(rig.cut(i)).c_str());
+                cuts[i] = fromHex(hex);
+            }
+            QVERIFY(file);
+            QCOMPARE(headersOfCut(cuts[0]).value().front().batch, 1U);
+            const auto reader = rig.reader(cuts);
+            const std::string advice = "the frame bytes of job " + std::to_string(job)
+                + " have changed, so existing partitions would not start: see Compatibility in engine/partition/cuts/FORMAT.md";
+            for (std::size_t i = 0; i < cuts.size(); ++i)
+                QVERIFY2(nextFrames(*reader).ok(), advice.c_str());
         }
     }
 
@@ -401,6 +461,49 @@ private Q_SLOTS:
         });
         QCOMPARE(rig.counts.size(), 60U);
         QVERIFY(std::ranges::all_of(rig.counts, [](auto& one) { return one.second == 1; }));
+    }
+
+    void files_thatAreRenamedDuringAMove_areReadOnce()
+    {
+        FileRig rig;
+        const auto rename = [&rig](const char* from, const char* to) {
+            std::filesystem::rename(rig.at + from, rig.at + to);
+        };
+        for (const Bytes name : {"a", "b", "c", "d", "e"})
+            rig.append(name + ".csv", "key,v\n" + name + ",1\n");
+        rig.open("*.csv");
+        rig.read();
+
+        rename("a.csv", "unchanged.csv");
+        rename("b.csv", "a.csv");
+        rig.append("a.csv", "grown,1\n");
+        rename("c.csv", "c.done");
+        rig.append("c.done", "unmatched,1\n");
+        rename("d.csv", "reused.csv");
+        std::ofstream(rig.at + "reused.csv") << "key,v\nD,1\n";
+        std::filesystem::copy(rig.at + "e.csv", rig.at + "copy.csv");
+        const std::map<Bytes, int> expected{{"a", 1}, {"b", 1}, {"c", 1},     {"d", 1},
+                                            {"D", 1}, {"e", 2}, {"grown", 1}, {"unmatched", 1}};
+
+        for (int move = 0; move < 2; ++move) {
+            rig.open("*.csv");
+            rig.read();
+            QCOMPARE(rig.counts, expected);
+        }
+    }
+
+    // With another hash, an upgraded cluster would read its files again.
+    void files_keepTheirPartitionsInLaterVersions()
+    {
+        const std::string owners = "022122121011";
+        char key = 'a';
+        for (const char owner : owners) {
+            FileRig rig;
+            rig.append("a", Bytes("key,v\n") + key++ + ",1\n");
+            rig.open("*");
+            QCOMPARE(rig.read(), 1);
+            QVERIFY(rig.stored.at(static_cast<std::size_t>(owner - '0')).nextOffset > 0);
+        }
     }
 
     void singleFile_belongsToOnePartition()
