@@ -148,8 +148,8 @@ set(CPACK_DEBIAN_CONSOLE_PACKAGE_NAME foreshard-console)
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_SECTION net)
 # Loaded at run time, so no tool can find it: the plug-in that draws SVG icons.
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_DEPENDS "libqt6svg6")
-set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard-predictor, fonts-dejavu-core")
-set(CPACK_DEBIAN_CONSOLE_PACKAGE_SUGGESTS foreshard)
+# The engine's package contains the RocksDB module, which the console needs for spilled state.
+set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard, foreshard-predictor, fonts-dejavu-core")
 set(CPACK_DEBIAN_CONSOLE_DESCRIPTION "desktop console for Foreshard stream processing
 The console is a live view of a Foreshard engine's shards, nodes, predicted and
 actual load, checkpoint timelines and control log. Shards can be moved between
