@@ -53,6 +53,8 @@ spec:
             # The options of `foreshard cluster init`:
             - --config=/job/job.toml
             - --partitions=12
+          envFrom:
+            - secretRef: {name: foreshard-env, optional: true}
           env:
             - name: POD
               valueFrom:
@@ -76,6 +78,8 @@ spec:
             - --listen=tcp://0.0.0.0:7401
             - --metrics=0.0.0.0:9464
             - --drain-timeout=120
+          envFrom:
+            - secretRef: {name: foreshard-env, optional: true}
           ports:
             - {name: machines, containerPort: 7400}
             - {name: clients, containerPort: 7401}

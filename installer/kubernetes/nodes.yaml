@@ -1,5 +1,6 @@
-# Node pods for `provisioner = "kubernetes:foreshard-node"`. See docs/kubernetes.md.
-# The machines with the edge role use this service account.
+# Machines without volumes. See docs/kubernetes.md.
+# The edge pods use this service account. Only `provisioner = "kubernetes:foreshard-node"` needs
+# its role.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -73,6 +74,8 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             timeoutSeconds: 5
+          envFrom:
+            - secretRef: {name: foreshard-env, optional: true}
           env:
             - name: HOST
               valueFrom:
