@@ -1737,7 +1737,7 @@
     <message><source>To check a partition's data, run “foreshard verify”.</source><translation>„foreshard verify“ prüft die Daten einer Partition.</translation></message>
     <message><source>Failovers of partitions are listed under All events. Open a partition to see the recoveries of its shards.</source><translation>Failover von Partitionen stehen unter „Alle Ereignisse“. Eine geöffnete Partition zeigt die Wiederherstellungen ihrer Shards.</translation></message>
     <message><source>1 event</source><translation>1 Ereignis</translation></message>
-    <message><source>D: draft   S: split   J: merge   I: interval   C: checkpoint   T: table</source><translation>D: Entwurf   S: teilen   J: zusammenlegen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
+    <message><source>S: split   J: merge   I: interval   C: checkpoint   T: table</source><translation>S: teilen   J: zusammenlegen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
     <message><source>In memory</source><translation>Im Speicher</translation></message>
     <message><source>Spilled</source><translation>Ausgelagert</translation></message>
     <message><source>This node is the partition's operator thread. Choose All partitions to manage the machines.</source><translation>Dieser Knoten ist der Operator-Thread der Partition. Die Maschinen lassen sich unter „Alle Partitionen“ verwalten.</translation></message>

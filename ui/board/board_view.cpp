@@ -455,7 +455,7 @@ void BoardView::showPreview(const QString& text, bool possible)
         line = bridge_.rewound() ? tr("Showing the past: changes are disabled.   Arrows: select")
                                  : tr("Changes are disabled: no running engine is connected.");
     } else if (isOnePartition(bridge_.newest().get())) {
-        line = tr("D: draft   S: split   J: merge   I: interval   C: checkpoint   T: table");
+        line = tr("S: split   J: merge   I: interval   C: checkpoint   T: table");
     } else if (bridge_.showsFuture()) {
         line = tr("Drag a card to stage a move; nothing changes until you apply it.");
     } else {

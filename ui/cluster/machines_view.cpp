@@ -113,13 +113,14 @@ void MachinesView::showRows(std::vector<MachineRow> rows)
     // The selection follows the machine, not the row number.
     table_->selectionModel()->select(model_->index(reselect, 0), QItemSelectionModel::ClearAndSelect
                                                                      | QItemSelectionModel::Rows);
-    for (int column = MachineRow::kState; column < MachineRow::kColumns; ++column) {
-        table_->setColumnHidden(column, std::ranges::all_of(rows_, [column](const MachineRow& row) {
-                                    return row.cells[column].isEmpty();
-                                }));
-    }
-    table_->horizontalHeader()->setStretchLastSection(
-        !table_->isColumnHidden(MachineRow::kVersion));
+    const auto unused = [this](int column) {
+        return std::ranges::all_of(
+            rows_, [column](const MachineRow& row) { return row.cells[column].isEmpty(); });
+    };
+    // A column leaves a gap if it is hidden just before stretching is turned off.
+    table_->horizontalHeader()->setStretchLastSection(!unused(MachineRow::kVersion));
+    for (int column = MachineRow::kState; column < MachineRow::kColumns; ++column)
+        table_->setColumnHidden(column, unused(column));
     fitColumns(*table_);
     // A fixed width keeps the columns still while the load changes.
     table_->setColumnWidth(

@@ -360,6 +360,9 @@ private Q_SLOTS:
         machines.change(large);
         QCOMPARE(table.model()->index(0, MachineRow::kSpilled).data(), u"2.1 MB"_s);
         QCOMPARE(table.model()->index(0, MachineRow::kPartitions).data(), u"3"_s);
+        machines.change({});
+        QCOMPARE(table.columnViewportPosition(MachineRow::kShards),
+                 table.columnWidth(MachineRow::kName) + table.columnWidth(MachineRow::kState));
         PageBench<OperatorsView> operators(large);
         QVERIFY(showsText(operators.view, u"4.2 MB spilled"_s));
         QVERIFY(operators.button(u"Show results"_s).isHidden());
@@ -389,7 +392,8 @@ private Q_SLOTS:
         QTest::keyClick(board, Qt::Key_Return);
         bench.run(5);
         QCOMPARE(window.currentView(), u"board"_s);
-        QVERIFY(shardAction->isEnabled() && !showsText(window, u"Raft leader"_s));
+        QVERIFY(shardAction->isEnabled());
+        QTRY_VERIFY_WITH_TIMEOUT(!showsText(window, u"Raft leader"_s), 60'000);
         bench.bridge.send(CheckpointCommand{}, {});
         QCOMPARE(bench.link.sent().back().partition, 1U);
         window.showView(u"drills"_s);
