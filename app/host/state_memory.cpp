@@ -105,11 +105,12 @@ void limitStateMemory(EngineOptions& engine, std::uint64_t limit)
     if (limit == 0) return;
     engine.node.spill = engine.control.spill = makeSpillStore(limit, engine.control.dataDirectory);
     const std::uint64_t share = std::max(limit, kProcessLimitMin) / 16;
-    engine.edge.boxes.cacheBytesMax = std::min(engine.edge.boxes.cacheBytesMax, share);
+    engine.edge.boxes.cacheBytesMax = std::min(engine.edge.boxes.cacheBytesMax, share / 2);
     // The index of an open segment is in memory, and with short records as large as the segment.
-    const std::uint64_t ofBox = std::max(share / std::max(1U, engine.edge.boxes.boxes), kMebibyte);
+    const std::uint32_t boxes = std::max({2U, engine.edge.boxes.boxes, engine.control.nodes});
+    const std::uint64_t ofBox = std::max(share / 2 / boxes, kMebibyte);
     engine.edge.boxes.segmentBytesMax = std::min(engine.edge.boxes.segmentBytesMax, ofBox);
-    engine.edge.batchBytes = std::min(engine.edge.batchBytes, share / 16);
+    engine.edge.batchBytes = std::min(engine.edge.batchBytes, share / 32);
     const std::uint64_t ofShard =
         std::max(share / std::max(1U, engine.control.shards), kMebibyte / 4);
     engine.node.windowBytes = std::min(engine.node.windowBytes, ofShard);

@@ -45,9 +45,9 @@ std::vector<std::uint32_t> orderOfEntries(const std::vector<StoredEntry>& entrie
 
 std::uint64_t residentBytesOf(const KeyedState& state)
 {
-    // Variable parts have spare capacity, and the list of changed keys grows to hold them all.
+    // Variable parts have spare capacity, and during a pack there are two lists of changed keys.
     return state.keyBytes_ + state.keyBytes_ / 4 + state.table_.overheadBytes()
-           + state.table_.size() * sizeof(void*) + state.timers_.memoryBytes();
+           + state.table_.size() * 2 * sizeof(void*) + state.timers_.memoryBytes();
 }
 
 void StateSpill::attach(KeyedState& state, const std::shared_ptr<SpillStore>& store, Disk& disk)
