@@ -357,18 +357,22 @@ private Q_SLOTS:
         const std::vector<StreamSchema> jobs = sampleJobs();
         for (std::size_t job = 0; job < jobs.size(); ++job) {
             const PartitionRig rig(jobs[job], drawTopic(1, job == 0), 1);
-            std::vector<Bytes> cuts(3);
-            for (std::size_t i = 0; i < cuts.size(); ++i) {
-                std::string hex;
-                if (!(file >> hex))
-                    qWarning("the fixture lacks the cut %s", toHex(rig.cut(i)).c_str());
-                cuts[i] = fromHex(hex);
+            std::string line;
+            if (!std::getline(file, line)) {
+                for (std::size_t batch = 0; batch < 4; ++batch)
+                    qWarning("the fixture lacks the cut %s", toHex(rig.cut(batch)).c_str());
             }
-            QVERIFY(file);
-            QCOMPARE(headersOfCut(cuts[0]).value().front().batch, 1U);
+            std::vector<Bytes> cuts;
+            for (std::istringstream words(line); words >> line;)
+                cuts.push_back(fromHex(line));
+            QVERIFY(cuts.size() >= 2);
+            // The first CSV batch has no cut.
+            QCOMPARE(headersOfCut(cuts[0]).value().front().batch, job == 0 ? 2U : 1U);
             const auto reader = rig.reader(cuts);
-            const std::string advice = "the frame bytes of job " + std::to_string(job)
-                + " have changed, so existing partitions would not start: see Compatibility in engine/partition/cuts/FORMAT.md";
+            const std::string advice =
+                "the frame bytes of job " + std::to_string(job)
+                + " have changed, so existing partitions would not start: "
+                  "see Compatibility in engine/partition/cuts/FORMAT.md";
             for (std::size_t i = 0; i < cuts.size(); ++i)
                 QVERIFY2(nextFrames(*reader).ok(), advice.c_str());
         }
