@@ -18,6 +18,11 @@ constexpr std::size_t kRequestBytesMax = 4U << 20U;
 constexpr Nanos kAskStateEvery = 1s;
 // A starting server denies streams that it has not loaded yet.
 constexpr Nanos kMissingPatience = 10s;
+constexpr const char* kOutageAdvice =
+    "check that most NATS servers are running and have free space";
+constexpr const char* kMissingAdvice =
+    "wait if a NATS server is starting; otherwise restore the broker's data, or create a new "
+    "cluster";
 
 // Empty if `text` is invalid.
 Bytes decodeBase64(std::string_view text)
@@ -108,7 +113,7 @@ public:
         if (missing ? existed_ : info->State.LastSeq < end_) {
             if (!doubtedSince_) doubtedSince_ = askedAt_;
             if (askedAt_ - *doubtedSince_ < kMissingPatience)
-                return failed("the stream or its newest messages are missing");
+                return failed("the stream or its newest messages are missing", kMissingAdvice);
         }
         if (missing) return Error{Errc::kNotFound, "stream " + stream_ + " does not exist"};
         doubtedSince_.reset();
@@ -167,13 +172,12 @@ private:
         return check(status);
     }
 
-    Error failed(const std::string& reason)
+    Error failed(const std::string& reason, const char* advice = kOutageAdvice)
     {
         session_.reset();
         elections_.failed();
-        return {Errc::kUnavailable,
-                "stream " + stream_ + " at " + serverList(address_) + " is unavailable: " + reason
-                    + ": check that most NATS servers are running and have free space"};
+        return {Errc::kUnavailable, "stream " + stream_ + " at " + serverList(address_)
+                                        + " is unavailable: " + reason + ": " + advice};
     }
     Error refused(const NatsMessage& reply) { return failed(jetstream::refusalOf(reply)); }
     Status check(natsStatus status)

@@ -129,8 +129,12 @@ Result<std::unique_ptr<SqlConnection>> connectionOf(const SinkUri& uri)
 Error lockedByPredecessor(const std::string& path)
 {
     const auto holder = lockHolder(path + ".lock");
-    return {Errc::kBusy, "sink " + path + " is locked by " + (holder.ok() && *holder ? **holder : "another process")
-        + ": the partition's previous worker is probably frozen or isolated: end that process with `kill -9` on its machine, or shut the machine down, and do not delete the lock file; the partition then resumes without loss"};
+    const std::string process = holder.ok() && *holder ? **holder : "another process";
+    const char* advice =
+        ": the partition's previous worker is probably frozen or isolated: end that process with "
+        "`kill -9` on its machine, or shut the machine down, and do not delete the lock file; the "
+        "partition then resumes without loss";
+    return {Errc::kBusy, "sink " + path + " is locked by " + process + advice};
 }
 
 Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions& options,
