@@ -1,5 +1,6 @@
 #include "engine/control/log/assignment_core.h"
 
+#include "engine/control/log/slot_ranges.h"
 #include "engine/model/slot_cover.h"
 #include "engine/model/stage_slots.h"
 
@@ -42,6 +43,21 @@ Status checkBegins(const AssignmentState& state, const ShardAssignment& begins)
                                       + std::to_string(state.nodes - 1)};
 }
 
+// The entry's shards only exchange slots, none of which is shared, so no other shard is affected.
+bool exchangesSlots(const AssignmentState& state, const AssignmentEntry& entry)
+{
+    std::vector<SlotRange> before;
+    std::vector<SlotRange> after;
+    for (const ShardAssignment& change : entry.shards) {
+        after.insert(after.end(), change.slots.begin(), change.slots.end());
+        const auto known = state.shards.find(change.shard);
+        if (known == state.shards.end()) continue;
+        if (countOf(known->second.slots) == 1) return false;
+        before = slotUnion(before, known->second.slots);
+    }
+    return countOf(after) == countOf(before) && slotUnion(after) == before;
+}
+
 // Every slot must have an owner behind the entry, and may have several that have nothing else.
 Status checkSlots(const AssignmentState& state, const AssignmentEntry& entry)
 {
@@ -55,6 +71,7 @@ Status checkSlots(const AssignmentState& state, const AssignmentEntry& entry)
                 return Error{Errc::kInvalid,
                              nameOf(change.shard) + " would have more slots than exist"};
     }
+    if (exchangesSlots(state, entry)) return {};
     for (const auto& [id, shard] : state.shards)
         if (!changed.contains(id)) shards.push_back(&shard);
     const std::optional<SlotFault> fault = slotFault(shards);

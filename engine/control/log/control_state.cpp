@@ -188,6 +188,7 @@ bool isBorn(const ControlState& state, const ShardAssignment& shard)
 
 bool hasLostState(const ControlState& state, const ShardAssignment& shard)
 {
+    if (!shard.parent.there() && shard.slotsSince == Epoch{}) return false;
     const CheckpointInfo* newest = state.checkpoints.newest(shard.shard);
     if (newest == nullptr && shard.parent.there()) return isBorn(state, shard);
     const Epoch since = newest == nullptr ? Epoch{} : newest->slotsSince;

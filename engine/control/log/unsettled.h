@@ -8,5 +8,7 @@ namespace foreshard {
 
 // Those of which isSettled() is false, by one look at all.
 std::set<ShardId> unsettledShards(const ControlState& state);
+// Cheaper for a large map, but may omit the shards of plans that the log has forgotten.
+std::set<ShardId> unsettledByRecentPlans(const ControlState& state);
 
 }  // namespace foreshard

@@ -37,7 +37,8 @@ void PlanCore::step(Instant now, Nanos latency, Effects& effects)
                         : std::string("plans are no longer throttled"));
     }
     slow_ = slow;
-    const std::set<ShardId> unsettled = unsettledShards(view_.state);
+    // Only to limit the steps in progress; each step checks its own shards.
+    const std::set<ShardId> unsettled = unsettledByRecentPlans(view_.state);
     for (const auto& [number, plan] : view_.assignment.open) {
         const LogIndex index = number;
         const bool underWay =

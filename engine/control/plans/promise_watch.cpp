@@ -42,11 +42,10 @@ void PromiseWatch::step(Instant now, Effects& effects)
     told_ = true;
     said_ = now;
     if (restoresAreSlow)
-        return effects.say(
-            EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
-            "recent restores took " + seconds(loads_.restoreTime())
-                + " before any replay; the target is " + seconds(promised)
-                + ": check the checkpoint storage, add standbys, or raise the target");
+        return effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
+                           "recent restores took " + seconds(loads_.restoreTime())
+                               + " before any replay; the target is " + seconds(promised)
+                               + ": check the checkpoint storage, or raise the target");
     const ShardId shard = longest->first;
     effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
                 nameOf(shard) + " would take " + seconds(longest->second.time) + " to recover if "

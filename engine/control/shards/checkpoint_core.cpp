@@ -295,7 +295,9 @@ void CheckpointCore::tick(Instant now, Effects& effects)
 
 void CheckpointCore::askForFull(Instant now, Effects& effects)
 {
-    if (now - lastAskedFull_ < kFullAgain) return;
+    // Without known damage, the search rarely finds anything.
+    const std::uint32_t pace = unsound_.empty() ? slowPace(view_.assignment.shards.size()) : 1;
+    if (now - lastAskedFull_ < kFullAgain * pace) return;
     lastAskedFull_ = now;
     for (const auto& [id, owner] : view_.assignment.shards) {
         if (hasLostState(view_.state, owner) && !view_.pending.any(id)) {

@@ -18,8 +18,10 @@ bool followPlans(const AssignmentState& assignment, LogIndex known,
         if (!isNew(plan)) continue;
         for (const ShardAssignment& was : plan.before)
             std::erase(byNode[was.node], was.shard);
-        for (const ShardAssignment& is : plan.after)
-            byNode[is.node].push_back(is.shard);
+        for (const ShardAssignment& is : plan.after) {
+            std::vector<ShardId>& shards = byNode[is.node];
+            shards.insert(std::ranges::lower_bound(shards, is.shard), is.shard);
+        }
     }
     return true;
 }

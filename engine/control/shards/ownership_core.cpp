@@ -79,14 +79,15 @@ std::vector<const ShardAssignment*> concerning(const ControlView& view, const No
                                                std::vector<ShardId> shards,
                                                const std::vector<MoveCore>& moves)
 {
-    if (!std::ranges::equal(shards, report.shards, {}, {}, &NodeShardReport::shard)) {
-        for (const NodeShardReport& entry : report.shards)
-            shards.push_back(entry.shard);
-    }
+    const auto add = [&shards](ShardId id) {
+        const auto place = std::ranges::lower_bound(shards, id);
+        return place != shards.end() && *place == id ? place : shards.insert(place, id);
+    };
+    auto next = shards.begin();
+    for (const NodeShardReport& entry : report.shards)
+        next = (next != shards.end() && *next == entry.shard ? next : add(entry.shard)) + 1;
     for (const MoveCore& move : moves)
-        if (move.to() == report.node) shards.push_back(move.shard());
-    std::sort(shards.begin(), shards.end());
-    shards.erase(std::unique(shards.begin(), shards.end()), shards.end());
+        if (move.to() == report.node) add(move.shard());
     std::vector<const ShardAssignment*> owners;
     for (const ShardId id : shards)
         if (const ShardAssignment* owner = view.owner(id)) owners.push_back(owner);
@@ -105,10 +106,12 @@ std::vector<const NodeShardReport*> sortedEntries(const NodeReport& report)
 
 // What a merge has ended, and what the node follows in vain.
 void revokeUnwanted(const ControlView& view, const OwnershipCore& ownership,
-                    const NodeReport& report, Effects& effects)
+                    const std::vector<ShardId>& owned, const NodeReport& report, Effects& effects)
 {
+    auto next = owned.begin();
     for (const NodeShardReport& entry : report.shards) {
-        if (view.owner(entry.shard) == nullptr)
+        next = std::find_if(next, owned.end(), [&entry](ShardId id) { return id >= entry.shard; });
+        if ((next == owned.end() || *next != entry.shard) && view.owner(entry.shard) == nullptr)
             effects.send(nodeAddress(report.node), Revoke{entry.shard, entry.epoch});
     }
     for (const NodeShardReport& entry : report.followers) {
@@ -234,7 +237,7 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
     }
     takeOver(std::move(unowned), RestoreCause::kStart,
              "control resumed, and " + nameOf(report.node) + " did not have these shards", effects);
-    revokeUnwanted(view_, *this, report, effects);
+    revokeUnwanted(view_, *this, owned, report, effects);
     standbys_.reconcile(
         now, report, [this](ShardId shard) { return activeMove(shard) != nullptr; }, effects);
     noteLive(now, report, effects);

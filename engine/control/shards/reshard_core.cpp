@@ -1,8 +1,8 @@
 #include "engine/control/shards/reshard_core.h"
 
 #include "engine/control/log/assignment_core.h"
+#include "engine/control/log/slot_ranges.h"
 #include "engine/model/addresses.h"
-#include "engine/model/slot_cover.h"
 
 #include <algorithm>
 #include <optional>
@@ -43,27 +43,14 @@ std::vector<SlotRange> takeHalf(std::vector<SlotRange>& slots, std::uint32_t mid
 std::optional<std::vector<SlotRange>> without(const std::vector<SlotRange>& slots,
                                               const std::vector<SlotRange>& taken)
 {
-    std::vector<bool> owned(kSlotCount);
-    const auto set = [&owned](const std::vector<SlotRange>& ranges, bool value) {
-        for (const SlotRange& range : ranges) {
-            if (range.first >= range.last || range.last > kSlotCount) return false;
-            for (std::uint32_t slot = range.first; slot < range.last; ++slot) {
-                if (owned[slot] == value) return false;
-                owned[slot] = value;
-            }
-        }
-        return true;
-    };
-    if (!set(slots, true) || !set(taken, false)) return std::nullopt;
-    return rangesOf(owned);
-}
-
-std::vector<bool> bitsOf(const std::vector<SlotRange>& slots)
-{
-    std::vector<bool> bits(kSlotCount);
-    for (const SlotRange& range : slots)
-        std::fill(bits.begin() + range.first, bits.begin() + range.last, true);
-    return bits;
+    std::uint64_t count = 0;
+    for (const SlotRange& range : taken) {
+        if (range.first >= range.last) return std::nullopt;
+        count += range.last - range.first;
+    }
+    std::vector<SlotRange> left = slotDifference(slots, taken);
+    if (countOf(left) + count != countOf(slots)) return std::nullopt;
+    return left;
 }
 
 void beginEpoch(ShardAssignment& shard)
@@ -172,16 +159,9 @@ Result<AssignmentEntry> ReshardCore::merge(const MergeCommand& merge) const
     FS_TRY_STATUS(mayChange(merge.ends));
     ShardAssignment stays = *view_.owner(merge.shard);
     ShardAssignment ends = *view_.owner(merge.ends);
-    std::vector<bool> both = bitsOf(stays.slots);
-    std::vector<bool> all = bitsOf(ends.slots);
-    for (std::size_t slot = 0; slot < all.size(); ++slot) {
-        const bool own = both[slot];
-        both[slot] = own && all[slot];
-        all[slot] = own || all[slot];
-    }
-    stays.slots = rangesOf(all);
     beginEpoch(stays);
-    stays.shared = rangesOf(both);
+    stays.shared = slotDifference(stays.slots, slotDifference(stays.slots, ends.slots));
+    stays.slots = slotUnion(stays.slots, ends.slots);
     ends.into = {merge.shard, stays.epoch};
     beginEpoch(ends);
     ends.shared = std::exchange(ends.slots, {});

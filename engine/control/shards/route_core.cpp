@@ -1,5 +1,8 @@
 #include "engine/control/shards/route_core.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace foreshard {
 
 void RouteCore::send(Instant now, Effects& effects)
@@ -32,8 +35,30 @@ void RouteCore::send(Instant now, Effects& effects)
 
 void RouteCore::findChanges()
 {
-    if (version_ == 0) base_ = view_.assignment.version;
-    version_ = view_.assignment.version;
+    const LogIndex known = std::exchange(version_, view_.assignment.version);
+    if (known == 0) base_ = version_;
+    const auto update = [this](auto old, const ShardAssignment& shard) {
+        const bool added = old == sent_.end() || old->shard != shard.shard;
+        if (added) old = sent_.emplace(old);
+        if (added || *old != shard) {
+            *old = shard;
+            changedAt_[shard.shard] = version_;
+        }
+        return old;
+    };
+    // If every new entry is part of a plan, the plans name the changed shards.
+    const std::vector<PlanRecord>& plans = view_.assignment.plans;
+    auto plan = std::ranges::upper_bound(plans, known, {}, &PlanRecord::index);
+    if (known != 0 && known + static_cast<LogIndex>(plans.end() - plan) == version_) {
+        for (; plan != plans.end(); ++plan) {
+            for (const ShardAssignment& changed : plan->after)
+                if (const ShardAssignment* shard = view_.owner(changed.shard))
+                    update(
+                        std::ranges::lower_bound(sent_, shard->shard, {}, &ShardAssignment::shard),
+                        *shard);
+        }
+        return;
+    }
     auto old = sent_.begin();
     const auto removeBefore = [&](ShardId id) {
         for (; old != sent_.end() && old->shard < id; old = sent_.erase(old))
@@ -41,13 +66,7 @@ void RouteCore::findChanges()
     };
     for (const auto& [id, shard] : view_.assignment.shards) {
         removeBefore(id);
-        const bool added = old == sent_.end() || old->shard != id;
-        if (added) old = sent_.emplace(old);
-        if (added || *old != shard) {
-            *old = shard;
-            changedAt_[id] = version_;
-        }
-        ++old;
+        old = update(old, shard) + 1;
     }
     removeBefore(kNoShard);
 }

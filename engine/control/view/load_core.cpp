@@ -1,5 +1,6 @@
 #include "engine/control/view/load_core.h"
 
+#include "engine/base/slow_pace.h"
 #include "engine/model/addresses.h"
 
 #include <utility>
@@ -14,9 +15,15 @@ constexpr Nanos kPriceEvery = 1s;
 void LoadCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects)
 {
     if (std::exchange(ownersVersion_, view_.assignment.version) != view_.assignment.version) {
-        owners_.clear();
-        for (const auto& [id, shard] : view_.assignment.shards)
-            owners_.emplace_hint(owners_.end(), id, shard.node);
+        auto next = owners_.begin();
+        for (const auto& [id, shard] : view_.assignment.shards) {
+            while (next != owners_.end() && next->first < id)
+                next = owners_.erase(next);
+            if (next == owners_.end() || next->first != id)
+                next = owners_.emplace_hint(next, id, shard.node);
+            next++->second = shard.node;
+        }
+        owners_.erase(next, owners_.end());
     }
     effects.send(predictor_, tracker_.onEdgeReport(report, owners_, now));
     // Said again and again: an edge that began anew knows no costs.
@@ -24,6 +31,8 @@ void LoadCore::edgeHeard(Instant now, const EdgeReport& report, Effects& effects
         pricedAt_ = now;
         if (RecordCosts prices{tracker_.costs()}; !prices.costs.empty())
             effects.send("edge", std::move(prices));
+    } else if (slowPace(owners_.size()) > 1) {
+        return;  // the intervals of thousands of shards are decided once a second
     }
     tracker_.decide(view_.assignment, now);
     effects.add(NoteLoads{});

@@ -1,5 +1,6 @@
 #include "engine/base/result.h"
 #include "engine/control/log/assignment_core.h"
+#include "engine/control/log/slot_ranges.h"
 
 #include <QtTest>
 
@@ -40,6 +41,25 @@ class AssignmentCoreTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void slotRanges_behaveLikeSetsOfSlots()
+    {
+        const auto slotsOf = [](std::uint32_t bits) {
+            std::vector<SlotRange> ranges;
+            for (std::uint32_t slot = 0; slot < 6; ++slot) {
+                if ((bits >> slot & 1U) == 0) continue;
+                if (ranges.empty() || ranges.back().last != slot) ranges.push_back({slot, slot});
+                ++ranges.back().last;
+            }
+            return ranges;
+        };
+        for (std::uint32_t a = 0; a < 64; ++a) {
+            for (std::uint32_t b = 0; b < 64; ++b) {
+                QVERIFY(slotUnion(slotsOf(a), slotsOf(b)) == slotsOf(a | b));
+                QVERIFY(slotDifference(slotsOf(a), slotsOf(b)) == slotsOf(a & ~b));
+            }
+        }
+    }
+
     void bootstrap_coversEverySlotOnce_andSpreadsTheShards()
     {
         const AssignmentState state = started();
