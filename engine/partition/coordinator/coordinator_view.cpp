@@ -13,6 +13,12 @@ constexpr Nanos kProbationAfterLoss = 10s;
 constexpr Nanos kProbationAfterFailure = 5s;
 constexpr double kForecastSmoothing = 0.1;  // per summary: about five seconds
 
+void markReplaced(CoordinatorView::Partition& partition)
+{
+    markStopped(partition.summary);
+    partition.replaced = true;
+}
+
 }  // namespace
 
 CoordinatorView::CoordinatorView(Term term, PartitionTable table)
@@ -79,7 +85,7 @@ bool CoordinatorView::heard(const std::string& machine, AgentReport report)
         suspect(machine, kProbationAfterLoss);
     if (report.process != one.report.process) {
         for (const PartitionAssignment& row : table_.rows)
-            if (row.owner == machine) markStopped(partitions_[row.partition].summary);
+            if (row.owner == machine) markReplaced(partitions_[row.partition]);
     }
     for (WorkerReport& worker : report.workers)
         takeWorker(machine, worker);
@@ -103,8 +109,8 @@ void CoordinatorView::takeWorker(const std::string& machine, WorkerReport& repor
     if (!report.problem.empty() && report.problem != partition.worker.problem)
         events_.push_back({EventSeverity::kWarning, EventCode::kWorkerFailed,
                            partitionName(id) + " failed on " + machine + ": " + report.problem});
-    if (!report.alive || report.restarts != partition.worker.restarts)
-        markStopped(partition.summary);
+    if (!report.alive || report.restarts != partition.worker.restarts) markReplaced(partition);
+    if (partition.worker.alive && report.failures > partition.worker.failures) ++workerFailures_;
     partition.worker = report;
     if (!summary.empty() && summary.front().partitions.size() == 1)
         takeSummary(id, std::move(summary.front()));
@@ -117,12 +123,15 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
     PartitionSnapshot& row = summary.partitions.front();
     if (summary.state == EngineState::kStarting) {
         // The previous worker's counters stay until this one has its own.
-        markStopped(partition.summary);
+        markReplaced(partition);
         before.state = row.state;
         before.problem = row.problem;
         return;
     }
-    if (before.uptimeSeconds == 0) partition.lastEvent = 0;
+    if (std::exchange(partition.replaced, false)) {
+        addCounters(retired_, partition.summary);
+        partition.lastEvent = 0;
+    }
     for (const EventSnapshot& event : std::exchange(summary.events, {})) {
         if (event.seq <= partition.lastEvent) continue;
         partition.lastEvent = event.seq;
@@ -147,7 +156,7 @@ void CoordinatorView::commit(PartitionTable table)
     for (const PartitionAssignment& row : table.rows) {
         if (row.epoch == table_.rows[row.partition].epoch) continue;
         Partition& partition = partitions_[row.partition];
-        markStopped(partition.summary);
+        markReplaced(partition);
         partition.worker = {};
         partition.failingSince.reset();
         partition.assignedAt = now_;
@@ -231,6 +240,9 @@ ClusterSnapshot CoordinatorView::snapshot() const
     for (const Partition& partition : partitions_)
         summaries.push_back(&partition.summary);
     ClusterSnapshot all = mergeSummaries(summaries);
+    addCounters(all, retired_);
+    // A worker cannot tell a move from a failure.
+    all.recoveriesDone = table_.failovers + workerFailures_;
     all.balance = table_.balance;
     all.movesDone += table_.moves;
     for (const PartitionAssignment& row : table_.rows)

@@ -32,6 +32,7 @@ public:
         std::optional<Nanos> failingSince;
         std::optional<Nanos> assignedAt;  // until the new worker runs
         std::uint64_t lastEvent = 0;
+        bool replaced = false;  // `summary` is that of a previous worker
     };
 
     CoordinatorView(Term term, PartitionTable table);
@@ -72,6 +73,8 @@ private:
     bool hearsQuorum_ = false;
     std::map<std::string, Host> hosts_;
     std::vector<Partition> partitions_;
+    ClusterSnapshot retired_;  // the counters of replaced workers
+    std::uint64_t workerFailures_ = 0;
     std::vector<Say> events_;
 };
 

@@ -1,6 +1,7 @@
 #include "engine/partition/coordinator/worker_summary.h"
 
 #include <algorithm>
+#include <map>
 
 namespace foreshard {
 namespace {
@@ -80,12 +81,35 @@ void keepEarlier(std::int64_t& total, std::int64_t one)
     if (one != kNoTime && (total == kNoTime || one < total)) total = one;
 }
 
+void keepMostLagging(std::vector<SourcePart>& parts, std::size_t count)
+{
+    std::ranges::stable_sort(parts, std::greater<>(),
+                             [](const SourcePart& part) { return part.end - part.position; });
+    parts.resize(std::min(parts.size(), count));
+    // Shorter names first, so that 10 follows 9.
+    std::ranges::stable_sort(parts, {}, [](const SourcePart& part) {
+        return std::pair(part.name.size(), std::string_view(part.name));
+    });
+}
+
+// The partition that most workers wait for; see ShuffleSight::slowest.
+std::uint32_t mostAwaited(const std::vector<const ClusterSnapshot*>& summaries)
+{
+    std::map<std::uint32_t, std::size_t> votes;
+    std::uint32_t most = 0;
+    for (const ClusterSnapshot* one : summaries) {
+        const std::uint32_t slowest = one->source.sight.shuffle.slowest;
+        if (slowest == 0) continue;
+        const std::size_t count = ++votes[slowest];
+        if (count > votes[most]) most = slowest;
+    }
+    return most;
+}
+
 void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
 {
     using S = SourceSnapshot;
-    addMembers(total, one, &S::bytesIn, &S::recordsIn, &S::recordsRejected, &S::bytesInvalidUtf8,
-               &S::nextOffset, &S::startOffset, &S::rejectedLines, &S::blankLines,
-               &S::timesUnreadable, &S::recordsFiltered, &S::slowRows);
+    addMembers(total, one, &S::nextOffset, &S::startOffset);
     maxMembers(total, one, &S::blockedNanos);
     total.end = total.end && one.end;
     keepEarlier(total.streamTimeMs, one.streamTimeMs);
@@ -98,19 +122,14 @@ void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
         total.problem = one.problem;
         total.problemCode = one.problemCode;
     }
-    std::vector<std::uint64_t>& rejects = total.rejectsByReason;
-    rejects.resize(std::max(rejects.size(), one.rejectsByReason.size()));
-    for (std::size_t i = 0; i < one.rejectsByReason.size(); ++i)
-        rejects[i] += one.rejectsByReason[i];
     SourceSight& sight = total.sight;
     addMembers(sight, one.sight, &SourceSight::partCount, &SourceSight::lag);
     if (sight.unit.empty()) sight.unit = one.sight.unit;
     if (sight.waitingFor.empty()) sight.waitingFor = one.sight.waitingFor;
-    for (const SourcePart& part : one.sight.parts)
-        if (sight.parts.size() < SourceSight::kPartsMax) sight.parts.push_back(part);
+    sight.parts.insert(sight.parts.end(), one.sight.parts.begin(), one.sight.parts.end());
     using H = ShuffleSight;
-    addMembers(sight.shuffle, one.sight.shuffle, &H::rowsSent, &H::rowsReceived, &H::bytesSent);
-    maxMembers(sight.shuffle, one.sight.shuffle, &H::busy, &H::slowest);
+    addMembers(sight.shuffle, one.sight.shuffle, &H::rowsSent, &H::rowsReceived);
+    maxMembers(sight.shuffle, one.sight.shuffle, &H::busy);
 }
 
 void mergeJob(ClusterSnapshot& total, const ClusterSnapshot& one)
@@ -136,9 +155,8 @@ void mergeInto(ClusterSnapshot& total, const ClusterSnapshot& one)
 {
     using C = ClusterSnapshot;
     addMembers(total, one, &C::recordsApplied, &C::recordsPerSecond, &C::bytesPerSecond,
-               &C::recordsPerSecondOfRun, &C::checkpointCount, &C::checkpointBytes,
-               &C::recoveriesDone, &C::restoresDone, &C::movesDone, &C::boxBytes, &C::deadLetters,
-               &C::refusedMessages);
+               &C::recordsPerSecondOfRun, &C::boxBytes, &C::deadLetters);
+    addCounters(total, one);
     maxMembers(total, one, &C::checkpointOverhead);
     if (one.diskFreeBytes != 0
         && (total.diskFreeBytes == 0 || one.diskFreeBytes < total.diskFreeBytes))
@@ -150,8 +168,7 @@ void mergeInto(ClusterSnapshot& total, const ClusterSnapshot& one)
     addMembers(total.flow, one.flow, &F::readPerSecond, &F::writtenPerSecond, &F::unreadRecords,
                &F::unappliedRecords, &F::shardsBlocked);
     maxMembers(total.flow, one.flow, &F::measured, &F::lagMs, &F::sourceBlocked);
-    using K = SinkSnapshot;
-    addMembers(total.sink, one.sink, &K::rows, &K::bytes, &K::pendingBytes);
+    total.sink.pendingBytes += one.sink.pendingBytes;
     if (total.sink.problem.empty()) {
         total.sink.problem = one.sink.problem;
         total.sink.problemCode = one.sink.problemCode;
@@ -178,8 +195,7 @@ ClusterSnapshot summarizeWorker(ClusterSnapshot engine)
     });
     if (engine.events.size() > kEventsKept)
         engine.events.erase(engine.events.begin(), engine.events.end() - kEventsKept);
-    std::vector<SourcePart>& parts = engine.source.sight.parts;
-    parts.resize(std::min(parts.size(), kPartsKept));
+    keepMostLagging(engine.source.sight.parts, kPartsKept);
     const auto drop = [](auto&... lists) { ((lists = std::decay_t<decltype(lists)>()), ...); };
     drop(engine.shards, engine.raft, engine.checkpoints, engine.recoveries, engine.moves,
          engine.plans, engine.proposals, engine.drills, engine.capacity, engine.savepoints,
@@ -204,6 +220,7 @@ void markStopped(ClusterSnapshot& summary)
     summary.source.problem.clear();
     summary.source.problemCode = ProblemCode::kUnknown;
     summary.source.sight.waitingFor.clear();
+    summary.source.sight.shuffle.slowest = 0;
     summary.sink.problem.clear();
     summary.nodes.clear();
     for (StageSnapshot& stage : summary.stages)
@@ -216,6 +233,23 @@ void markStopped(ClusterSnapshot& summary)
     }
 }
 
+void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one)
+{
+    using C = ClusterSnapshot;
+    addMembers(total, one, &C::checkpointCount, &C::checkpointBytes, &C::restoresDone,
+               &C::movesDone, &C::refusedMessages);
+    addMembers(total.sink, one.sink, &SinkSnapshot::rows, &SinkSnapshot::bytes);
+    using S = SourceSnapshot;
+    addMembers(total.source, one.source, &S::bytesIn, &S::recordsIn, &S::recordsRejected,
+               &S::bytesInvalidUtf8, &S::rejectedLines, &S::blankLines, &S::timesUnreadable,
+               &S::recordsFiltered, &S::slowRows);
+    total.source.sight.shuffle.bytesSent += one.source.sight.shuffle.bytesSent;
+    std::vector<std::uint64_t>& rejects = total.source.rejectsByReason;
+    rejects.resize(std::max(rejects.size(), one.source.rejectsByReason.size()));
+    for (std::size_t i = 0; i < one.source.rejectsByReason.size(); ++i)
+        rejects[i] += one.source.rejectsByReason[i];
+}
+
 ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summaries)
 {
     // Only an engine that has started describes the job.
@@ -225,6 +259,8 @@ ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summar
     ClusterSnapshot total = **first;
     for (const ClusterSnapshot* one : summaries)
         if (one != *first) mergeInto(total, *one);
+    keepMostLagging(total.source.sight.parts, SourceSight::kPartsMax);
+    total.source.sight.shuffle.slowest = mostAwaited(summaries);
     total.state = EngineState::kRunning;
     total.failure.clear();
     total.partitions.clear();

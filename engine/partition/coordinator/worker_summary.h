@@ -13,6 +13,8 @@ ClusterSnapshot startingSummary(const std::string& problem = {});
 
 // Keeps the counters of a worker that has stopped, and clears its rates and problems.
 void markStopped(ClusterSnapshot& summary);
+// Adds the counters that restart with each worker.
+void addCounters(ClusterSnapshot& total, const ClusterSnapshot& one);
 // Counters and rates are sums. Latencies, lag in time and watermarks are the worst partition's.
 ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summaries);
 

@@ -89,6 +89,8 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         made.state = EngineState::kRunning;
         made.uptimeSeconds = 1;
         made.recordsApplied = 100;
+        made.source.recordsIn = 10;
+        made.recoveriesDone = 1;
         made.latency.p99 = partition;
         made.shards.emplace_back().state = ShardState::kLive;
         made.shards.back().predicted = script.loads[partition];

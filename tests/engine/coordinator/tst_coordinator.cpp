@@ -1,5 +1,7 @@
 // Which machine runs which partition, through failures, maintenance and commands.
 #include "engine/cluster/audit_log.h"
+#include "engine/wire/envelope.h"
+#include "engine/wire/partition_codec.h"
 #include "tests/engine/coordinator/coordinator_rig.h"
 
 #include <QTest>
@@ -20,6 +22,55 @@ private Q_SLOTS:
         QCOMPARE(all.latency.p99, 7);
         QCOMPARE(all.nodes.at(3).shards, 2U);
         QCOMPARE(rig.count(PartitionState::kRunning), 8);
+    }
+
+    void table_ofDataFormat3_isRead_andAnotherTypeIsRefused()
+    {
+        const QByteArray hex =
+            "4653563191000000000100005d061319000000001f00000000000000040004000900000000000000"
+            "0200000000000000060000000000000007000000000000000d000000570000004100000016000000"
+            "4d0000000e000000510000000e000000080000000300020000000000000000000300000000000000"
+            "04000000000000001900000012000000000000000000000001000000000000000500000000000000"
+            "08000000000000000900000012000000090000001200000061000000000000006200000000000000"
+            "63000000000000000500000012000000050000001200000062000000000000006400000000000000"
+            "0100000012000000620000000000000001000000120000006100000000000000";
+        const Bytes stored = QByteArray::fromHex(hex).toStdString();
+        const std::vector<PartitionAssignment> rows = {{0, "a", "", {3}, 4}, {1, "b", "c", {5}, 8}};
+        const PartitionTable table{9, rows, {"b", "d"}, {"b"}, {"a"}, BalanceMode::kAuto, 6, 7};
+        QVERIFY(decodePartitionTable(stored).value() == table);
+        QVERIFY(decodePartitionTable(encodePartitionTable(table)).value() == table);
+        QVERIFY(!decodePartitionTable(seal(999, openEnvelope(stored).value().payload)).ok());
+    }
+
+    void counters_includeReplacedWorkers_andOnlyFailuresAreRecoveries()
+    {
+        CoordinatorRig rig;
+        QVERIFY(rig.ask({.body = MovePartitionCommand{0, "b"}}).ok);
+        rig.world.runFor(2s);
+        QCOMPARE(rig.status().source.recordsIn, 90U);
+        QCOMPARE(rig.status().recoveriesDone, 0U);
+        rig.machines.at('d').end(3, "killed");
+        rig.world.runFor(2s);
+        rig.crash('d');
+        rig.world.runFor(3s);
+        QCOMPARE(rig.status().source.recordsIn, 120U);
+        QCOMPARE(rig.status().recoveriesDone, 3U);
+    }
+
+    void status_showsTheMostLaggingInputs_andTheMostAwaitedPartition()
+    {
+        ClusterSnapshot one;
+        one.state = EngineState::kRunning;
+        ClusterSnapshot other = one;
+        for (std::uint64_t i = 0; i < 20; ++i)
+            one.source.sight.parts.push_back({std::to_string(i), 0, i});
+        one.source.sight.shuffle.slowest = 3;
+        other.source.sight.shuffle.slowest = 1;
+        one = summarizeWorker(one);
+        const SourceSight all = mergeSummaries({&one, &other, &other}).source.sight;
+        QCOMPARE(all.parts.front().name, "4");
+        QCOMPARE(all.parts.back().name, "19");
+        QCOMPARE(all.shuffle.slowest, 1U);
     }
 
     void lateMachine_getsItsShare_withTheFewestMoves()
