@@ -134,8 +134,10 @@ Status MachineHost::open()
     LeaderAdmin::stayDownAfterDrill(folder);
     disk_->startThreads();
     CrashHandler::install({});
-    wires_ = std::make_shared<ZmqNetwork>(WireSecurity{
-        folder.keys().path, false, [this](const std::string& text) { refusedKey(text); }});
+    const auto refusedKey = [this](const std::string& text) {
+        follower_.reportRefusal(doorStrand_, text, std::bind_front(&MachineHost::refused, this));
+    };
+    wires_ = std::make_shared<ZmqNetwork>(WireSecurity{folder.keys().path, false, refusedKey});
     if (self.is(MachineRole::kControl))
         FS_TRY_STATUS(bindClusterRepository(*disk_, folder, now_.roster));
     if (self.is(MachineRole::kNode)) {
@@ -158,10 +160,7 @@ Status MachineHost::open()
 Status MachineHost::openDoor()
 {
     MachineDoor::Heard heard;
-    heard.roster = [this](const Roster& roster) {
-        memberKeys_ = keysOf(roster);
-        follower_.offer(roster);
-    };
+    heard.roster = [this](const Roster& roster) { follower_.offer(roster); };
     heard.beginNode = [this](NodeLife life, const NodeJob& job) {
         node_->begin(*door_, life, job);
     };
@@ -476,19 +475,6 @@ void MachineHost::tellAudit()
 void MachineHost::awaitAudit() const
 {
     if (edge_) std::this_thread::sleep_until(edge_->auditWritten.load());
-}
-
-// A machine that has just joined may connect before its key is in the allow-list.
-void MachineHost::refusedKey(const std::string& text)
-{
-    constexpr Nanos kRosterArrives = 2s;
-    if (!text.ends_with("`foreshard keys allow`")) return refused(text);
-    doorStrand_.postAfter(kRosterArrives, [this, text] {
-        const auto isNamed = [&](const PeerKey& peer) {
-            return text.starts_with(keyTitle(peer.key));
-        };
-        if (std::ranges::none_of(memberKeys_, isNamed)) refused(text);
-    });
 }
 
 void MachineHost::refused(const std::string& text)

@@ -96,7 +96,6 @@ private:
     void audit(const std::string& text);
     void tellAudit();
     void awaitAudit() const;
-    void refusedKey(const std::string& text);
     void refused(const std::string& text);
 
     MachineOptions options_;
@@ -108,7 +107,6 @@ private:
     RosterFollower follower_;
     StrandThread doorStrand_{"fs-door"};
     std::optional<Env> doorEnv_;
-    std::vector<PeerKey> memberKeys_;  // of the door's strand; the allow-list follows later
     std::unique_ptr<MachineDoor> door_;
     std::unique_ptr<Member> member_;
     std::unique_ptr<Edge> edge_;

@@ -126,6 +126,25 @@ void RosterFollower::fail(const Error& error)
     if (!failure_) failure_ = error;
 }
 
+void RosterFollower::reportRefusal(Strand& strand, const std::string& text,
+                                   const std::function<void(const std::string&)>& report)
+{
+    constexpr Nanos kRosterArrives = 2s;
+    if (!text.ends_with("`foreshard keys allow`"))
+        return strand.post(std::bind_front(report, text));
+    strand.postAfter(kRosterArrives, [this, text, report] {
+        if (!namesMember(text)) report(text);
+    });
+}
+
+bool RosterFollower::namesMember(const std::string& text)
+{
+    const std::lock_guard lock(mutex_);
+    return offered_ && std::ranges::any_of(keysOf(*offered_), [&text](const PeerKey& peer) {
+               return text.starts_with(keyTitle(peer.key));
+           });
+}
+
 Status RosterFollower::follow(const MachineFolder& folder, ZmqNetwork& wires, Membership& now)
 {
     std::optional<Roster> newer;

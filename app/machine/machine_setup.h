@@ -53,8 +53,14 @@ public:
     // Stores the newest list, updates `now` and dials new control machines. Returns the first
     // failure.
     Status follow(const MachineFolder& folder, ZmqNetwork& wires, Membership& now);
+    // Passes a refusal by the network to `report` on `strand`, unless the key belongs to a machine
+    // that has just joined and connected before its key was in the allow-list. Any thread.
+    void reportRefusal(Strand& strand, const std::string& text,
+                       const std::function<void(const std::string&)>& report);
 
 private:
+    bool namesMember(const std::string& text);
+
     std::set<std::string> dialed_;
     std::uint64_t dialedVersion_ = 0;
     std::mutex mutex_;  // guards the rest

@@ -5,6 +5,7 @@
 #include "app/machine/elastic_machine.h"
 #include "app/machine/leader_admin.h"
 #include "app/monitor/metrics_page.h"
+#include "app/partition/folder_cleaner.h"
 #include "app/partition/worker_processes.h"
 #include "engine/cluster/roster_core.h"
 #include "engine/directory/data_format.h"
@@ -74,13 +75,15 @@ private:
         waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
         CrashHandler::install({});
         const auto refused = [this](const std::string& text) {
-            strand_.post([this, text] { machine_->refused(text); });
+            follower_.reportRefusal(strand_, text,
+                                    [this](const std::string& said) { machine_->refused(said); });
         };
         wires_.emplace(WireSecurity{folder.keys().path, false, refused});
         env_.emplace(Env{strand_, disk_, *wires_, random_});
         if (now_.self.is(MachineRole::kControl)) FS_TRY_STATUS(openHistory(words.historyBytes));
         FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
+        if (now_.self.is(MachineRole::kNode)) cleaner_.emplace(options_, now_, *env_, workers_);
         options_.log(LogLevel::kInfo,
                      "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles));
         return {};
@@ -197,6 +200,7 @@ private:
     std::unique_ptr<History> history_;
     WorkerProcesses workers_{options_, strand_};
     std::optional<PartitionMachine> machine_;
+    std::optional<FolderCleaner> cleaner_;
     MemberLog member_;
     RosterKeeper* keeper_ = nullptr;
     std::optional<LeaderAdmin> admin_;

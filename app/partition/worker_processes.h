@@ -16,6 +16,7 @@ public:
     // REQUIRES: called before start().
     void reportTo(Agent& agent) { agent_ = &agent; }
     bool isIdle() const { return children_.empty(); }
+    bool runs(std::uint32_t partition) const { return children_.contains(partition); }
 
     void start(std::uint32_t partition, Epoch epoch) override;
     void stop(std::uint32_t partition) override;

@@ -156,7 +156,10 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
     const Result<Roster> next =
         changed(withoutPredecessor(asked.wish), key, asked.wish, strand_.wallNow());
     if (!next.ok()) {
-        if (next.error().code == Errc::kReadOnly)
+        // A machine's request to leave may arrive again after its removal.
+        const auto* left = std::get_if<LeaveAsked>(&asked.wish);
+        const bool repeated = left != nullptr && machineNamed(*logged_, left->name) == nullptr;
+        if (next.error().code == Errc::kReadOnly && !repeated)
             options_.refused(who + " may not change the cluster: " + next.error().message);
         return answer(from, {asked.id, next.error(), {}});
     }
