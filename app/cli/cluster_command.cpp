@@ -110,7 +110,9 @@ Result<EngineHostOptions> checkSettings(const ClusterFlags& flags, const Roster&
                                           ? partitionedJobOptions(words, roster)
                                           : clusterEngineOptions(words, roster, flags.folder.path));
     if (!roster.replica.empty() && std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
-        say("the sink is a file: failover works only to an edge that can reach the same file",
+        say(roster.partitions != 0
+                ? "the sink is a file: every machine must reach it at the same path"
+                : "the sink is a file: failover works only to an edge that can reach the same file",
             Tone::kWarning);
     return options;
 }
@@ -188,7 +190,7 @@ Result<Roster> createFirstMachine(const ClusterFlags& flags, const EngineHostOpt
     const auto log = [](LogLevel, std::string_view text) { say(text); };
     if (holdsRun(flags.folder))
         return takeOverRun(flags.folder, engine, flags.roster, first, log)
-            .during("take over the data directory");
+            .during("cannot take over the data directory");
     FS_TRY(first.key, flags.folder.prepare());
     FS_TRY(Roster roster, founded(flags.roster, first));
     FS_TRY_STATUS(flags.folder.keep(roster));
@@ -446,7 +448,7 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "replicate the buffer boxes so that another edge can take over: "
               "jetstream:nats://a:4222,nats://b:4222,nats://c:4222; with --partitions, the broker "
-              "for the partition logs (that of the source)");
+              "for the partition logs (default: that of the source)");
     addOption(
         command, "--ack replicated|local", flags.ack,
         "acknowledge a record once it is in both copies (replicated) or on the edge's disk (local)")

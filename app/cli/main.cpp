@@ -101,8 +101,8 @@ Status checkDataFolder(const std::string& data)
     PosixDisk disk;
     if (!tookNoStream(disk, data)) return {};
     if (std::filesystem::is_directory(data + "/partitions", error))
-        return Error{Errc::kNotFound, data + " contains no stream of its own: it belongs to a "
-"partitioned cluster: the directories of its workers are in " + data + "/partitions"};
+        return Error{Errc::kNotFound,
+                     data + " belongs to a partitioned cluster: its streams are in partitions/"};
     return Error{Errc::kNotFound,
                  data + " contains no stream: no record has been ingested yet" + kNextStep};
 }

@@ -486,13 +486,20 @@ void addDoorOptions(CLI::App& command, RunFlags& flags)
     addListenOptions(command, flags.words.security);
 }
 
-Result<StreamSchema> schemaToExplain(RunWords words)
+// A partitioned cluster's directory sets `partitions`, unless the user has.
+Result<StreamSchema> schemaToExplain(RunWords words, std::uint32_t& partitions)
 {
     takeFirstSource(words);
     FS_TRY_STATUS(useScenario(words));
     if (words.hasSql() || !words.source.empty()) return streamSchema(words);
     if (words.data.empty())
         return Error{Errc::kInvalid, "there is no job to explain: use --sql, --source or --data"};
+    if (const auto here = MachineFolder{words.data}.read();
+        here.ok() && here->roster.partitions != 0) {
+        if (partitions == 0) partitions = here->roster.partitions;
+        FS_TRY(const RunWords stored, runWordsOf(here->roster.settings));
+        return streamSchema(stored);
+    }
     FS_TRY_STATUS(checkDataFolder(words.data));
     PosixDisk disk;
     return schemaOf(disk, words.data);
@@ -536,7 +543,7 @@ void addExplainCommand(CLI::App& app, int& exitCode)
               "show the shuffles that a cluster with this many partitions adds")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     command->callback([words, json, partitions, &exitCode] {
-        const Result<StreamSchema> schema = schemaToExplain(*words);
+        const Result<StreamSchema> schema = schemaToExplain(*words, *partitions);
         const auto text =
             schema.ok() ? explainJob(*schema, json->as<bool>(), *partitions) : schema.error();
         exitCode = text.ok() ? printOut(*text) : reportError(text.error());

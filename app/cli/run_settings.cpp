@@ -104,9 +104,9 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& data, Partit
     PosixDisk disk;
     std::erase_if(copies, [&disk](const auto& copy) { return tookNoStream(disk, copy.path); });
     if (!copies.empty()) return copies;
-    return Error{Errc::kNotFound, (partition ? partitionName(*partition) : "the cluster")
- + " contains no stream: no record has been ingested yet: "
-"see `foreshard cluster status`"};
+    const std::string name = partition ? partitionName(*partition) : "the cluster";
+    return Error{Errc::kNotFound,
+                 name + " has not ingested a record yet: see `foreshard cluster status`"};
 }
 
 void addPartitionOption(CLI::App& command, PartitionChoice& partition)

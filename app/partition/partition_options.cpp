@@ -13,6 +13,7 @@
 #include "engine/model/job.h"
 #include "engine/partition/shuffle/partitioned_job.h"
 #include "engine/sink/partition_sink.h"
+#include "engine/source/shares/partitioning.h"
 #include "engine/source/shares/share.h"
 #include "engine/source/source_doors.h"
 
@@ -73,6 +74,33 @@ std::string withoutTarget(const std::string& uri)
     return replica;
 }
 
+// Empty if every partition may get input.
+std::string readingNote(const std::string& uri, const Partitioning& declared, FileTree* files,
+                        std::uint32_t partitions)
+{
+    const bool isNats = uri.starts_with("nats:");
+    if (isNats ? uri.find('{') == std::string::npos : !isDivisible(uri, files))
+        return "only partition 0 reads " + uri + ": to divide the reading, use "
+               + (isNats ? "a range of streams or subjects, such as orders.{0..7}"
+                         : "a folder or pattern of csv, jsonl or lines files");
+    if (declared.inputs == 0 || declared.inputs >= partitions) return {};
+    return "only " + std::to_string(declared.inputs) + " of " + std::to_string(partitions)
+           + " partitions read " + uri + ": use fewer partitions or more input partitions";
+}
+
+// How a source of a job that shuffles could avoid that; may be empty.
+std::string shuffleAdvice(const StreamSchema& schema, const std::string& uri,
+                          const Partitioning& declared)
+{
+    if (!isBrokerUri(uri)) return {};
+    if (declared.field.empty())
+        return "if " + uri + " is already partitioned by the key, declare that with "
+               + (isPipeline(schema) ? "the table option partitioned_by" : "?partitioned-by=FIELD");
+    if (isPipeline(schema)) return {};
+    return "partitioned-by=" + declared.field
+           + " has no effect: it must name a field of the key, and all sources must be partitioned alike";
+}
+
 }  // namespace
 
 std::string partitionFolder(const std::string& machineData, std::uint32_t partition)
@@ -99,9 +127,10 @@ Result<std::string> replicaOfSource(const RunWords& words)
                          "settings: pass --replica with ?settings=/FILE"};
         return withoutTarget(uri);
     }
-    return Error{Errc::kInvalid,
-                 "--partitions needs a broker for its logs: the job reads none: add --replica "
-                 "jetstream:HOST:PORT or --replica kafka:HOST:PORT"};
+    return Error{
+        Errc::kInvalid,
+        "--partitions needs a broker for its logs: the source is not a broker: add --replica "
+        "jetstream:HOST:PORT or --replica kafka:HOST:PORT"};
 }
 
 Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& roster)
@@ -170,23 +199,18 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
 Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions)
 {
     const StreamSchema& schema = edge.schema;
-    std::vector<std::string> notes;
+    FS_TRY(const PartitionedJob job, partitionJob(schema, partitions));
+    std::vector<std::string> notes = {job.shuffles
+                                          ? "the job shuffles rows through the broker: `foreshard "
+                                            "explain --data DIR` shows by which keys"
+                                          : "the job runs without a shuffle"};
     for (std::size_t i = 0; partitions > 1 && (i == 0 || i < schema.sources.size()); ++i) {
         const std::string& uri = sourceText(schema, i);
-        const bool isNats = uri.starts_with("nats:");
-        if (isNats ? uri.find('{') != std::string::npos : isDivisible(uri, edge.doors->files.get()))
-            continue;
-        notes.push_back("only partition 0 reads " + uri + ": to divide the reading, use "
-                        + (isNats ? "a range of streams or subjects, such as orders.{0..7}"
-                                  : "a folder or pattern of csv, jsonl or lines files"));
+        FS_TRY(const Partitioning declared, partitioningOf(uri));
+        notes.push_back(readingNote(uri, declared, edge.doors->files.get(), partitions));
+        if (job.shuffles) notes.push_back(shuffleAdvice(schema, uri, declared));
     }
-    FS_TRY(const PartitionedJob job, partitionJob(schema, partitions));
-    const std::string declaration =
-        isPipeline(schema) ? "the table option partitioned_by" : "?partitioned-by=FIELD";
-    notes.push_back(job.shuffles ? "the job shuffles rows through the broker: if a topic or stream "
-                                   "is already partitioned by the key, declare that with "
-                                       + declaration
-                                 : "the job runs without a shuffle");
+    std::erase(notes, "");
     return notes;
 }
 

@@ -48,6 +48,15 @@ class PartitionsTest(PartitionedTest):
                 self.assertIn(reason, done.stderr)
                 self.assertFalse((self.folder / "m").exists())
 
+    def test_init_names_what_limits_the_scaling(self):
+        broker = self.clients.at("unused")
+        job = self.write_job(**KEYED, source=f"nats:{broker}/S{{0..2}}?partitioned-by=typo")
+        said = self.call("cluster", "init", "--data", "m", "--partitions", 8, "--address", broker,
+                         "--config", job).stderr
+        self.assertIn("only 3 of 8 partitions read", said)
+        self.assertIn("partitioned-by=typo has no effect", said)
+        self.assertIn("shuffle by customer", self.call("explain", "--data", "m").stdout)
+
     def test_declared_input_and_its_sink_survive_kills_and_moves(self):
         orders = NatsOrders(self)
         job = {"source": orders.uri + orders.declared, **KEYED,
@@ -59,9 +68,14 @@ class PartitionsTest(PartitionedTest):
         os.kill(worker_pids(self.owner(0))[0], signal.SIGKILL)
         self.feed(orders)
         orders.send(300)
+        left = self.owner(1).data / "partitions/1"
         self.move(1)
         self.feed(orders)
+        self.assertTrue(left.exists())
+        for path in left.rglob("*"):
+            os.utime(path, (0, 0))
         self.check_commands(orders)
+        self.wait_for(lambda: not left.exists() and not left.with_name("removed").exists())
         self.check_settings(job)
 
         orders.send(300)
@@ -87,6 +101,9 @@ class PartitionsTest(PartitionedTest):
     def check_commands(self, orders):
         first, second = self.machines
         self.assertRegex(second.ctl("partitions").stdout, r"\n2 +m\d +\d+ +running")
+        for machine in self.machines:
+            # Older programs refuse this envelope type, and so never see the partition table.
+            self.assertEqual((machine.data / "roster").read_bytes()[4:6], bytes([142, 0]))
         self.assertIn("--partition N", first.ctl("shards", check=False).stderr)
         self.assertIn("0 to 2", first.call("rebuild", check=False).stderr)
         self.assertNotEqual(first.ctl("--partition", 3, "status", check=False).returncode, 0)
@@ -138,6 +155,7 @@ class PartitionsTest(PartitionedTest):
                            for status in (before, after)])
         self.wait_for(lambda: get(edge, "/readyz")[0] == 200)
 
+        self.assertNotIn("keys allow", "".join(one.said() for one in self.machines))
         controls[1].end()
         orders.send(300)
         self.run_alone()
@@ -163,6 +181,7 @@ class PartitionsTest(PartitionedTest):
                            follow=True, key="customer", agg="count, sum(total)",
                            operator=["topk?k=7&by=count"])
         self.assertIn("shuffles", self.init.stderr)
+        self.assertNotIn("partitioned-by", self.init.stderr)
         self.running(lambda status: all(one["input_count"] for one in status["partitions"]))
         self.feed(orders)
         self.assertEqual(self.machines[1].end(signal.SIGTERM), 0)
@@ -186,6 +205,7 @@ class PartitionsTest(PartitionedTest):
         self.running(lambda status: status["records_applied"] > 0)
         same = self.machines[0].call("cluster", "settings", "--config", self.folder / "stream.toml")
         self.assertIn("already in effect", same.stderr)
+        self.assertIn("shuffle", self.machines[1].call("explain").stdout)
         orders.send(500)
         self.machines[1].end()
         orders.send(500)
