@@ -18,16 +18,21 @@ class PartitionSpillTest(PartitionedTest):
     def test_a_failover_fetches_the_state_files(self):
         orders = NatsOrders(self, inputs=2)
         self.start_cluster(partitions=2, source=orders.uri, key="customer", value="total",
-                           state_memory="1MB")
+                           state_memory="1MB", policy="fixed:500")
         first, second = self.machines
+        self.feed(orders)
+        self.feed(orders)
         lost = 0 if self.owner(0) is second else 1
-        self.feed(orders)
-        self.feed(orders)
-        self.run_alone()
-        self.assert_as_alone()  # `results` reads checkpoints
+
+        def has_spilled_checkpoint():
+            done = first.ctl("--partition", lost, "shards", "--json", check=False)
+            return done.returncode == 0 and any(
+                (shard["last_checkpoint"] or {}).get("spilled_bytes")
+                for shard in json.loads(done.stdout)["shards"])
 
         def state_files(machine):
             return {path.name for path in machine.data.glob(f"partitions/{lost}/**/state/*")}
+        self.wait_for(has_spilled_checkpoint)
         second.end()
         self.wait_for(lambda: state_files(first) & state_files(second))
         self.feed(orders)
