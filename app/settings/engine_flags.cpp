@@ -151,13 +151,25 @@ void addAutoscaleOptions(CLI::App& command, AutoscaleWords& words)
     addWaitTargetOptions(command, words);
 }
 
+std::string bytesOfSize(const std::string& size)
+{
+    std::string bytes = size;
+    try {
+        const CLI::AsSizeValue convert(false);
+        convert(bytes);
+    } catch (const CLI::ValidationError&) {
+        throw CLI::ValidationError("'" + size + "' is not a whole size such as 1536MB or 2GB");
+    }
+    return bytes;
+}
+
 // What lies on the disk, and for how long.
 void addStorageOptions(CLI::App& command, RunWords& words)
 {
     addOption(command, "--state-memory SIZE", words.stateMemory,
               "memory for the process, such as 2GB; state that does not fit spills to disk "
               "(default: 0, no limit)")
-        ->transform(CLI::AsSizeValue(false).description(""));
+        ->transform(bytesOfSize);
     addOption(command, "--disk-reserve BYTES", words.diskReserve,
               "pause reading when free disk space falls below this many bytes (64 MiB); 0: never");
     addOption(command, "--retain-bytes BYTES", words.retain,

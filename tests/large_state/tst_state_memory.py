@@ -151,6 +151,7 @@ class StateMemory(ProgramTest):
         for size in "512", "much", "-1":
             refused = self.finish(*SUM, f"--state-memory={size}", code=2)
             self.assertIn("--state-memory", refused.stderr)
+        self.assertIn("1536MB", self.finish(*SUM, "--state-memory=1.5GB", code=2).stderr)
 
 
 if __name__ == "__main__":
