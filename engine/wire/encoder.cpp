@@ -38,11 +38,23 @@ Bytes encodeAs(const T& value, std::size_t wordsExpected = kUsualWords)
     return sealInPlace(typeNumber(WireOf<T>::kType), std::move(envelope));
 }
 
+// A large report is read faster from one segment, because a pointer to another needs a lookup.
+std::size_t expectedWords(const Message& message)
+{
+    constexpr std::size_t kManyShards = 64;
+    constexpr std::size_t kWordsPerShard = 40;
+    std::size_t shards = 0;
+    if (const auto* node = std::get_if<NodeReport>(&message)) shards = node->shards.size();
+    if (const auto* edge = std::get_if<EdgeReport>(&message)) shards = edge->shards.size();
+    return kUsualWords + (shards > kManyShards ? shards * kWordsPerShard : 0);
+}
+
 }  // namespace
 
 Bytes encode(const Message& message)
 {
-    return std::visit([](const auto& value) { return encodeAs(value); }, message);
+    const std::size_t words = expectedWords(message);
+    return std::visit([words](const auto& value) { return encodeAs(value, words); }, message);
 }
 
 // As encodeAs(), but built where it stays: most of all bytes are frames.

@@ -45,6 +45,8 @@ void addEarlierBirths(const ControlView& view, const ShardAssignment& owner, Sea
 {
     const CheckpointInfo* newest = view.checkpoints.newest(owner.shard);
     const Epoch restored = newest == nullptr ? Epoch{} : newest->slotsSince;
+    // No epoch lies in between; a split raises the epoch, so none has epoch 1.
+    if (seam.since.value <= std::max(restored, Epoch{1}).value + 1) return;
     forEachEver(view.assignment, [&](const ShardAssignment& other) {
         const Kin& parent = other.parent;
         if (parent.shard != owner.shard || parent.since <= restored || parent.since >= seam.since)

@@ -1,5 +1,6 @@
 #include "engine/control/shards/standby_core.h"
 
+#include "engine/base/slow_pace.h"
 #include "engine/control/log/unsettled.h"
 #include "engine/control/shards/assign_message.h"
 #include "engine/model/addresses.h"
@@ -67,7 +68,8 @@ std::map<NodeId, StandbyCore::Burden> StandbyCore::open() const
 
 void StandbyCore::choose(Instant now)
 {
-    if (now - lastChoice_ < kChooseEvery) return;
+    const std::uint32_t pace = standbys_.empty() ? slowPace(view_.assignment.shards.size()) : 1;
+    if (now - lastChoice_ < kChooseEvery * pace) return;
     lastChoice_ = now;
     std::erase_if(standbys_, [this](const auto& one) {
         const ShardAssignment* owner = view_.owner(one.first);
