@@ -32,7 +32,6 @@
 #include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
 namespace foreshard {
 namespace {
@@ -87,16 +86,7 @@ Result<Bytes> readSettings(const ClusterFlags& flags)
         return Error{Errc::kInvalid,
                      "no job is configured: pass --config FILE, with the flags of `foreshard run` "
                      "in its [run] section, or --sql FILE"};
-    FS_TRY(const Bytes whole, PosixDisk().readWhole(path));
-    std::istringstream lines(whole);
-    Bytes settings;
-    bool inRun = false;
-    for (std::string line; std::getline(lines, line);) {
-        std::string bare = line;
-        std::erase_if(bare, [](char c) { return c == ' ' || c == '\t'; });
-        if (bare.starts_with('[')) inRun = bare.starts_with("[run]");
-        settings += (inRun ? line : "") + '\n';
-    }
+    FS_TRY(const Bytes settings, readRunSection(path));
     return withSqlText(settings + sql);
 }
 

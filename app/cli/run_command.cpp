@@ -487,11 +487,17 @@ void addDoorOptions(CLI::App& command, RunFlags& flags)
 }
 
 // A partitioned cluster's directory sets `partitions`, unless the user has.
-Result<StreamSchema> schemaToExplain(RunWords words, std::uint32_t& partitions)
+Result<StreamSchema> schemaToExplain(RunWords words, const std::string& config,
+                                     std::uint32_t& partitions)
 {
     takeFirstSource(words);
     FS_TRY_STATUS(useScenario(words));
     if (words.hasSql() || !words.source.empty()) return streamSchema(words);
+    if (words.data.empty() && !config.empty()) {
+        FS_TRY(const Bytes settings, readRunSection(config));
+        FS_TRY(const RunWords configured, runWordsOf(settings).during(config));
+        return streamSchema(configured);
+    }
     if (words.data.empty())
         return Error{Errc::kInvalid, "there is no job to explain: use --sql, --source or --data"};
     if (const auto here = MachineFolder{words.data}.read();
@@ -542,8 +548,9 @@ void addExplainCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--partitions N", *partitions,
               "show the shuffles that a cluster with this many partitions adds")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
-    command->callback([words, json, partitions, &exitCode] {
-        const Result<StreamSchema> schema = schemaToExplain(*words, *partitions);
+    command->callback([words, json, partitions, &app, &exitCode] {
+        const auto config = app.get_config_ptr()->as<std::string>();
+        const Result<StreamSchema> schema = schemaToExplain(*words, config, *partitions);
         const auto text =
             schema.ok() ? explainJob(*schema, json->as<bool>(), *partitions) : schema.error();
         exitCode = text.ok() ? printOut(*text) : reportError(text.error());

@@ -78,6 +78,21 @@ Result<Bytes> withSqlText(const Bytes& settings)
     return result;
 }
 
+Result<Bytes> readRunSection(const std::string& path)
+{
+    FS_TRY(const Bytes whole, PosixDisk().readWhole(path));
+    std::istringstream lines(whole);
+    Bytes settings;
+    bool inRun = false;
+    for (std::string line; std::getline(lines, line);) {
+        std::string bare = line;
+        std::erase_if(bare, [](char c) { return c == ' ' || c == '\t'; });
+        if (bare.starts_with('[')) inRun = bare.starts_with("[run]");
+        settings += (inRun ? line : "") + '\n';
+    }
+    return settings;
+}
+
 Result<std::vector<PartitionCopy>> foldersToRead(const std::string& data, PartitionChoice partition,
                                                  Reading reading, bool takesAll)
 {

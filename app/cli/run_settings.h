@@ -22,6 +22,9 @@ void addStoredPlan(Bytes& settings, const std::string& plan);
 // `unused` gets the keys that mean nothing in a cluster; may be null. kInvalid names line and key.
 Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unused = nullptr);
 
+// The [run] section of a --config file.
+Result<Bytes> readRunSection(const std::string& path);
+
 // The directories that a reading command uses: `data` itself, or on a machine of a partitioned
 // cluster the chosen partition. Without a choice: all that have records if `takesAll`, else
 // kInvalid. Never empty.

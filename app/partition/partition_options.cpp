@@ -98,7 +98,8 @@ std::string shuffleAdvice(const StreamSchema& schema, const std::string& uri,
                + (isPipeline(schema) ? "the table option partitioned_by" : "?partitioned-by=FIELD");
     if (isPipeline(schema)) return {};
     return "partitioned-by=" + declared.field
-           + " has no effect: it must name a field of the key, and all sources must be partitioned alike";
+           + " has no effect: it must name a field of the key, and all sources must be "
+"partitioned alike";
 }
 
 }  // namespace

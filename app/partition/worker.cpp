@@ -20,6 +20,19 @@ namespace {
 constexpr Nanos kRestoreAgain = 100ms;
 constexpr std::size_t kParserThreadsMax = 4;
 
+// The engine's own advice is written for a single process.
+std::string withPartitionAdvice(std::string text)
+{
+    if (text.find("foreshard resink") != std::string::npos)
+        text +=
+            "; a partitioned cluster cannot run resink: restore the sink, or create a new "
+            "cluster with an empty sink";
+    if (text.find("was deleted ") != std::string::npos
+        && text.find("/partitions/") != std::string::npos)
+        text += "; no backup is needed here: the worker restores its directory from the broker";
+    return text;
+}
+
 // Diverts what the engine sends to its clients.
 class RelayNetwork final : public Network {
 public:
@@ -175,7 +188,7 @@ private:
     {
         const bool fenced = log_ && error.code == Errc::kStale;
         send({WorkerMessage::Kind::kFailure, std::to_string(fenced ? log_->fencedBy() : 0),
-              error.message});
+              withPartitionAdvice(error.message)});
         ::_exit(1);
     }
 

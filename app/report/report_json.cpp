@@ -526,10 +526,15 @@ std::string summaryLine(const ClusterSnapshot& s)
     const std::string p99 = latency.max == 0
                                 ? "not measured"
                                 : line("%.1f ms", static_cast<double>(latency.p99) / 1000.0);
+    std::string state = nameOf(s.state);
+    const auto down = std::ranges::count_if(s.partitions, [](const PartitionSnapshot& one) {
+        return one.state == PartitionState::kFailing || one.state == PartitionState::kUnassigned;
+    });
+    if (down > 0) state = line("%td of %zu partitions are down", down, s.partitions.size());
     return line(
         "%s: %llu records applied, %.0f records/s%s, p99 %s%s, %llu rejected%s, "
         "%llu checkpoints, %llu moves, %llu recoveries%s",
-        nameOf(s.state), static_cast<unsigned long long>(s.recordsApplied),
+        state.c_str(), static_cast<unsigned long long>(s.recordsApplied),
         over ? s.recordsPerSecondOfRun : s.recordsPerSecond, over ? " over the run" : "",
         p99.c_str(),
         latency.max == 0 ? ""

@@ -55,7 +55,8 @@ class PartitionsTest(PartitionedTest):
                          "--config", job).stderr
         self.assertIn("only 3 of 8 partitions read", said)
         self.assertIn("partitioned-by=typo has no effect", said)
-        self.assertIn("shuffle by customer", self.call("explain", "--data", "m").stdout)
+        for flags in ["--data", "m"], ["--config", job, "--partitions", 8]:
+            self.assertIn("shuffle by customer", self.call("explain", *flags).stdout)
 
     def test_declared_input_and_its_sink_survive_kills_and_moves(self):
         orders = NatsOrders(self)
@@ -173,6 +174,13 @@ class PartitionsTest(PartitionedTest):
         self.feed(orders)
         self.running(lambda status: status["dead_letters"] == 1)
         self.assertIn("key poison", self.machines[0].call("deadletter", "--partition", 0).stdout)
+
+    def test_status_begins_with_the_partitions_that_are_down(self):
+        orders = NatsOrders(self, inputs=1)
+        self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, **KEYED)
+        orders.server.kill()
+        self.wait_for(lambda: self.machines[0].ctl("status", check=False).stdout.startswith(
+            "1 of 1 partitions are down"))
 
     def test_files_are_shuffled_and_top_lists_merged(self):
         orders = FileOrders(self)
