@@ -1,7 +1,9 @@
 // `foreshard sink`: the end of `run --sink zmq:ENDPOINT`, in a process of its own.
 // `foreshard resink`: a sink written anew.
 #include "app/cli/commands.h"
+#include "app/cli/run_settings.h"
 #include "app/host/engine_sink_door.h"
+#include "app/partition/partition_resink.h"
 #include "app/settings/add_option.h"
 #include "engine/directory/resink.h"
 #include "engine/env/real/posix_disk.h"
@@ -15,6 +17,7 @@
 #include "engine/sink/sink_verify.h"
 
 #include <cstdio>
+#include <filesystem>
 #include <future>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -132,8 +135,23 @@ int serveSink(const SinkFlags& flags)
     return status.ok() ? 0 : reportError(status.error());
 }
 
-int runResink(ResinkOptions options)
+Result<ResinkReport> resinkDirectoryOrCluster(const PartitionResink& request)
 {
+    std::error_code unknown;
+    const MachineFolder folder{
+        std::filesystem::absolute(request.options.data, unknown).lexically_normal()};
+    if (const Result<Membership> here = folder.read(); here.ok() && here->roster.partitions > 0) {
+        FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
+        return resinkPartitions(folder, *here, words, request);
+    }
+    if (!request.only && !request.startEmpty) return resink(request.options);
+    return Error{Errc::kInvalid,
+                 "--partition and --start-empty need a partitioned cluster: remove the flag"};
+}
+
+int runResink(PartitionResink request)
+{
+    ResinkOptions& options = request.options;
     if (const Status format = prepareDataFormatAloud(options.data); !format.ok())
         return reportError(format.error());
     ProgressLine progress("resink", "bytes", errorScreen());
@@ -141,7 +159,7 @@ int runResink(ResinkOptions options)
     options.log = [&progress](LogLevel level, std::string_view text) {
         progress.aside([&] { say(text, toneOf(level)); });
     };
-    const Result<ResinkReport> report = resink(options);
+    const Result<ResinkReport> report = resinkDirectoryOrCluster(request);
     progress.clear();
     if (!report.ok()) return reportError(report.error());
     return printOut(std::to_string(report->rows) + " outputs written to " + shown(report->sink)
@@ -183,7 +201,8 @@ void addSinkCommand(CLI::App& app, int& exitCode)
 
 void addResinkCommand(CLI::App& app, int& exitCode)
 {
-    const auto options = std::make_shared<ResinkOptions>();
+    const auto request = std::make_shared<PartitionResink>();
+    ResinkOptions* const options = &request->options;
     CLI::App* command = app.add_subcommand("resink", "rewrite a sink from its data directory");
     addOption(*command, "--data DIR", options->data,
               "data directory; no engine may be running on it")
@@ -197,7 +216,13 @@ void addResinkCommand(CLI::App& app, int& exitCode)
                       "also overwrite files or tables that may belong to another data directory");
     command->add_flag("--from-checkpoints", options->fromCheckpoints,
                       "fill tables from the latest checkpoints, without replaying records");
-    command->callback([options, &exitCode] { exitCode = runResink(*options); });
+    addOption(*command, "--partition N", request->only,
+              "in a partitioned cluster, rewrite only this partition's file or subject");
+    command
+        ->add_flag("--start-empty", request->startEmpty,
+                   "in a partitioned cluster, empty the sink and give up the earlier outputs")
+        ->excludes("--from-checkpoints");
+    command->callback([request, &exitCode] { exitCode = runResink(*request); });
 }
 
 }  // namespace foreshard

@@ -24,9 +24,7 @@ constexpr std::size_t kParserThreadsMax = 4;
 std::string withPartitionAdvice(std::string text)
 {
     if (text.find("foreshard resink") != std::string::npos)
-        text +=
-            "; a partitioned cluster cannot run resink: restore the sink, or create a new "
-            "cluster with an empty sink";
+        text += "; stop all machines first, and pass the --data of any of them";
     if (text.find("was deleted ") != std::string::npos
         && text.find("/partitions/") != std::string::npos)
         text += "; no backup is needed here: the worker restores its directory from the broker";

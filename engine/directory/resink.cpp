@@ -273,7 +273,9 @@ Result<std::uint64_t> fillSink(Disk& disk, const ResinkOptions& options, const S
         FS_TRY_STATUS(archive ? archive->rebuild(0, archive->end(), discard)
                               : replay.results(disk, data, layout, discard));
     }
+    if (filling.lastStep == SinkFilling::Step::kCheck) return std::uint64_t{0};
     FS_TRY(Write write, openAnew(disk, uri, {filling.stream, layout, {}}, options, filling));
+    if (filling.lastStep == SinkFilling::Step::kClear) return std::uint64_t{0};
     if (filling.inUse) FS_TRY_STATUS(disk.writeWhole(data.at(kResinkMarker), {}));
     if (filling.content == SinkFilling::Content::kNothing) {
         FS_TRY_STATUS(skipToCheckpoints(disk, uri, known, std::move(write)));

@@ -38,12 +38,18 @@ struct SinkFilling {
         kResults,  // of the newest checkpoints
         kNothing   // the sink starts at the newest checkpoints
     };
+    enum class Step : std::uint8_t {
+        kCheck,  // that the content is available
+        kClear,
+        kFill
+    };
 
     std::uint64_t stream = 0;
     std::uint64_t owner = 0;  // the stream whose rows may be replaced
     Content content = Content::kOutputs;
     bool inUse = false;    // the next engine would write to the sink, whether this ends or not
     bool resumes = false;  // a broker keeps what it has of the stream
+    Step lastStep = Step::kFill;
 };
 
 // The part of resink() that writes; returns the number of rows. REQUIRES: the directory is locked.

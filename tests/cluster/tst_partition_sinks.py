@@ -1,4 +1,4 @@
-"""What a partition reports while another worker keeps it from its sink."""
+"""Partitions whose sink is locked, not prepared or lost."""
 import contextlib
 import json
 import os
@@ -55,6 +55,51 @@ class PartitionSinksTest(PartitionedTest):
             self.running(lambda status: "has not prepared" not in json.dumps(status["partitions"]))
             self.wait_for(
                 lambda: sink.execute("SELECT sum(count) FROM totals").fetchone() == (100,))
+
+    def test_resink_rebuilds_lost_sinks_or_accepts_the_loss(self):
+        files, table = f"jsonl:{self.folder}/out.jsonl", f"sqlite:{self.folder}/out.db"
+        self.start_cluster(roles=("edge",), sink=[files, table], **self.job)  # partition 2 is idle
+        machine, = self.machines
+
+        def resink(*flags, code=0):
+            return self.call("resink", "--data", machine.data, *flags, code=code).stderr
+
+        def offsets(partition):
+            lines = (self.folder / f"out.p{partition}.jsonl").read_text().split("\n")[:-1]
+            return sorted(json.loads(line)["offset"] for line in lines)
+
+        def counted():
+            with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
+                return sink.execute("SELECT sum(count) FROM results").fetchone()[0]
+
+        def feed_and_stop(lost=0):
+            self.orders.send(300)
+            total = len(self.orders.lines)
+            self.running()
+            self.wait_for(lambda: len(offsets(0) + offsets(1)) == total - lost)
+            self.wait_for(lambda: counted() == total)
+            self.assertIn("on all machines", resink("--sink", table, code=5))
+            self.assertEqual(machine.end(signal.SIGTERM), 0)
+
+        feed_and_stop()
+        before = offsets(1)
+        for path in [*self.folder.glob("out.p1.*"), *self.folder.glob("out.db*")]:
+            path.unlink()
+        self.assertIn(files, resink(code=2))
+        self.assertIn("omit --partition", resink("--sink", table, "--partition", 1, code=2))
+        resink("--sink", files, "--partition", 1)
+        resink("--sink", table)
+        self.assertEqual((offsets(1), counted()), (before, 300))
+
+        self.orders.client.api("STREAM.PURGE.ORDERS")
+        self.assertIn("--start-empty", resink("--sink", table, code=3))
+        self.assertEqual(counted(), 300)
+        resink("--sink", table, "--from-checkpoints")
+        self.assertEqual(counted(), 300)
+        lost = len(offsets(0))
+        resink("--sink", files, "--partition", 0, "--start-empty")
+        machine.start()
+        feed_and_stop(lost)
 
 
 if __name__ == "__main__":

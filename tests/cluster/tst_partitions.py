@@ -94,10 +94,10 @@ class PartitionsTest(PartitionedTest):
         expected = first.call("results").stdout
         self.assertEqual(first.end(signal.SIGTERM), 0)
         self.assertEqual(second.call("results").stdout, expected)
-        for data in first.data, first.data / "partitions/0":
-            for command in ["run", "--config", "stream.toml", "--until-end"], ["resink"]:
-                self.assertIn("belongs to a partitioned cluster",
-                              self.call(*command, "--data", data, code=5).stderr)
+        run, worker = ["run", "--config", "stream.toml", "--until-end"], first.data / "partitions/0"
+        for command, data in (run, first.data), (run, worker), (["resink"], worker):
+            self.assertIn("belongs to a partitioned cluster",
+                          self.call(*command, "--data", data, code=5).stderr)
 
     def check_commands(self, orders):
         first, second = self.machines
