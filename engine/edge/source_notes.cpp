@@ -3,6 +3,7 @@
 #include "engine/format/readable.h"
 #include "engine/format/row_scan.h"
 #include "engine/model/more_values.h"
+#include "engine/source/shares/share.h"
 
 #include <algorithm>
 #include <utility>
@@ -142,6 +143,12 @@ void SourceNotes::lowSpace(const std::string& directory, std::uint64_t freeBytes
 void SourceNotes::openRow(std::uint64_t line, Instant now)
 {
     if (report_.problem.empty()) problem(ProblemCode::kSourceWaiting, report_.sight.waitingFor);
+    for (const SourcePart& part : report_.sight.parts) {
+        if (!report_.problem.empty() || part.state != std::string_view(kEndsInsideRow)) continue;
+        problem(ProblemCode::kRowUnterminated,
+                "the last row of " + readable(part.name, 256)
+                    + " is not read: the file ends without a line break: append one");
+    }
     if (line != openRowLine_) {
         openRowLine_ = line;
         openRowSince_ = now;

@@ -252,10 +252,11 @@ Result<bool> FileCensus::examine(Listed& one)
         !rules_.finishAtEnd && (unassigned || (!one.head.hasRow() && one.rotated()));
     if (text.empty() || copy || unknown) {
         const bool duplicate = copy && !text.empty();
-        outcome_.leftOut.push_back({one.file,
-                                    duplicate ? "skipped: a copy of another file in the folder"
-                                              : "its last row is incomplete",
-                                    duplicate});
+        const bool headerOnly = unassigned && (text.empty() || text.ends_with('\n'));
+        const char* why = duplicate    ? "skipped: a copy of another file in the folder"
+                          : headerOnly ? "at its end"
+                                       : kIncompleteRow;
+        outcome_.leftOut.push_back({one.file, why, duplicate});
         return false;
     }
     const std::vector<Number> relatives = relativesOf(one);

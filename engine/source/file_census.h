@@ -17,6 +17,7 @@ namespace foreshard {
 class FileCensus {
 public:
     static constexpr std::size_t kFilesMax = 100'000;
+    static constexpr const char* kIncompleteRow = "its last row is incomplete";
 
     struct Rules {
         FilePattern pattern;

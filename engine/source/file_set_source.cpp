@@ -25,6 +25,7 @@ constexpr Nanos kLookPerFile = 100us;
 constexpr Nanos kSightEvery = 100ms;
 constexpr Nanos kMayComeBack = 1s;
 constexpr Nanos kWriterHasLeft = 5s;  // a file that was rotated or removed, and has not grown
+constexpr Nanos kRowAbandoned = 10s;
 constexpr Nanos kTryAgain = 30s;
 constexpr std::size_t kTurnsPerBatch = 2048;
 constexpr std::size_t kSmallFileShare = 16;  // of a batch; a larger file starts its own
@@ -85,6 +86,7 @@ private:
                                  Instant now);
     ParsedBatch giveUp(Number number);
     SourceSight sight(Instant now);
+    void markAbandonedRows(SourceSight& sight, Instant now);
 
     std::string uri_;
     const SourceDoors& doors_;
@@ -103,6 +105,7 @@ private:
     bool mustLook_ = false;  // before a missing file is given up
     Instant editedAt_;
     Instant nextSight_;
+    std::map<std::pair<std::string, std::uint64_t>, Instant> incompleteSince_;  // by path and size
 };
 
 Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
@@ -354,7 +357,7 @@ SourceSight FileSetSource::sight(Instant now)
             part.end, reader != nullptr ? reader->source().input().placeOf(mark.byte) : mark.byte);
         part.state = watch.failure       ? "cannot be read"
                      : mark.mustRewind() ? "queued"
-                     : watch.caughtUp    ? "its last row is incomplete"
+                     : watch.caughtUp    ? FileCensus::kIncompleteRow
                      : reader != nullptr ? "reading"
                                          : "queued";
         if (watch.failure) sight.waitingFor = watch.failure->message;
@@ -368,7 +371,19 @@ SourceSight FileSetSource::sight(Instant now)
         sight.parts.push_back({file.path, file.size, file.size, why, duplicate});
     if (findsNothing())
         sight.waitingFor = "no file matches " + uri_ + " yet: reading begins when one does";
+    if (doors_.partition.isPartitioned()) markAbandonedRows(sight, now);
     return sight;
+}
+
+void FileSetSource::markAbandonedRows(SourceSight& sight, Instant now)
+{
+    auto before = std::exchange(incompleteSince_, {});
+    for (SourcePart& part : sight.parts) {
+        if (part.state != FileCensus::kIncompleteRow) continue;
+        const auto known = before.try_emplace({part.name, part.end}, now).first;
+        if (now - known->second >= kRowAbandoned) part.state = kEndsInsideRow;
+        incompleteSince_.insert(*known);
+    }
 }
 
 }  // namespace

@@ -4,6 +4,10 @@
 
 namespace foreshard {
 
+// The SourcePart::state of a partition's file that has stopped growing inside a row. It is not a
+// SourceSight::waitingFor, which would hold back the watermark of a shuffle.
+inline constexpr const char* kEndsInsideRow = "ends without a line break";
+
 // kUnsupported, kInvalid: a partitioned cluster cannot read these sources. Opens nothing.
 Status checkDivisible(const StreamSchema& schema);
 

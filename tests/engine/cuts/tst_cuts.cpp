@@ -9,6 +9,7 @@
 #include "engine/model/stage_slots.h"
 #include "engine/partition/cuts/batch_cut.h"
 #include "engine/pipeline/steps/step_chain.h"
+#include "engine/source/shares/share.h"
 #include "tests/engine/edge/edge_rig.h"
 
 #include <QTemporaryDir>
@@ -315,6 +316,8 @@ struct FileRig {
                 for (const RecordView record : batch.parsed.records)
                     if (record.kind == RecordKind::kData) ++counts[Bytes(record.key)];
                 if (!batch.parsed.records.empty()) stored[i] = batch.after;
+                for (const SourcePart& part : batch.sight.value_or(SourceSight{}).parts)
+                    if (part.state == kEndsInsideRow) abandoned.insert(part.name.substr(at.size()));
                 if (left == 0 && !batch.noInput) ++withInput;
             }
         }
@@ -330,6 +333,7 @@ struct FileRig {
     std::array<SourcePosition, 3> stored;
     std::uint64_t machine = 0;
     std::map<Bytes, int> counts;
+    std::set<std::string> abandoned;
     Instant now;
 };
 
@@ -508,6 +512,20 @@ private Q_SLOTS:
             QCOMPARE(rig.read(), 1);
             QVERIFY(rig.stored.at(static_cast<std::size_t>(owner - '0')).nextOffset > 0);
         }
+    }
+
+    void files_withoutAFinalLineBreak_areNamedAfterAWhile()
+    {
+        FileRig rig;
+        rig.append("first", "key,v\na,1");
+        rig.append("second", "key,v\nb,1\nc,1");
+        rig.append("complete", "key,v\nd,1\n");
+        rig.append("header", "key,v\n");
+        rig.open("*");
+        rig.read();
+        QVERIFY(rig.abandoned.empty());
+        rig.read();
+        QCOMPARE(rig.abandoned, (std::set<std::string>{"first", "second"}));
     }
 
     void singleFile_belongsToOnePartition()
