@@ -37,8 +37,8 @@ class PartitionSpillTest(PartitionedTest):
         self.wait_for(lambda: state_files(first) & state_files(second))
         self.feed(orders)
 
-        self.run_alone()
-        self.assert_as_alone()
+        rows = sorted(f"customer-{n},3,{3 * n + 18_000},{n},{n + 12_000}\n" for n in range(6000))
+        self.assert_results("key,count,sum,min,max\n" + "".join(rows))
         self.assertEqual(json.loads(first.call("verify", "--json").stdout)["problems"], [])
 
 
