@@ -1,7 +1,5 @@
 #include "engine/control/plans/planner.h"
 
-#include "engine/base/slow_pace.h"
-
 #include <algorithm>
 #include <cmath>
 #include <set>
@@ -92,25 +90,6 @@ std::vector<bool> nodesTouched(const ControlView& view, const std::vector<PlanSt
             if (const ShardAssignment* owner = view.owner(id)) touch(owner->node);
     }
     return touched;
-}
-
-// For a large map, the nodes' last reports replace the scan. They may lack the newest moves.
-template <class Visit>
-void forShardsOn(const ControlView& view, const std::vector<bool>& nodes, Visit visit)
-{
-    const auto isWanted = [&nodes](NodeId id) {
-        return id.value < nodes.size() && nodes[id.value];
-    };
-    if (slowPace(view.assignment.shards.size()) == 1) {
-        for (const auto& [id, shard] : view.assignment.shards)
-            if (isWanted(shard.node)) visit(shard.node, id);
-        return;
-    }
-    for (const auto& [id, node] : view.nodes.all()) {
-        if (!isWanted(id)) continue;
-        for (const NodeShardReport& entry : node.report.shards)
-            visit(id, entry.shard);
-    }
 }
 
 }  // namespace
@@ -345,7 +324,9 @@ PlanForecast Planner::forecast(const std::vector<PlanStep>& steps, const StepFig
     const std::vector<bool> touched = nodesTouched(view_, steps);
     for (NodeId node{0}; node.value < touched.size(); ++node.value)
         if (touched[node.value]) before[node];
-    forShardsOn(view_, touched, [&](NodeId node, ShardId id) { before[node].add(loadOf(id), 1); });
+    for (const auto& [id, shard] : view_.assignment.shards)
+        if (shard.node.value < touched.size() && touched[shard.node.value])
+            before[shard.node].add(loadOf(id), 1);
     for (const auto& [id, shard] : view_.followed())
         if (before.contains(id)) before[id].add(loadOf(shard), costOn(shard, id));
     NodeLoads after = before;
