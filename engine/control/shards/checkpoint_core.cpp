@@ -20,7 +20,6 @@ constexpr Nanos kFullAgain = 500ms;
 // What is new is read back together, and noted together: this long after the last reading, and at
 // most so much of it.
 constexpr Nanos kScrubGather = 20ms;
-constexpr Nanos kScrubGatherPerPace = 200ms;
 constexpr std::size_t kScrubAtOnce = 256;
 constexpr std::uint64_t kScrubBytesAtOnce = 4U << 20U;
 // Of what is verified already, one checkpoint at a time is read again: at most two a second and
@@ -327,8 +326,7 @@ void CheckpointCore::scrub(Instant now, Effects& effects)
     const bool full =
         scrub_.chain.size() >= kScrubAtOnce || bytesToRead(scrub_.chain) >= kScrubBytesAtOnce;
     const std::uint32_t pace = full ? 1 : std::min(4U, slowPace(view_.assignment.shards.size()));
-    if (scrub_.noting > 0 || now - scrub_.sent < kScrubGather + kScrubGatherPerPace * (pace - 1))
-        return;
+    if (scrub_.noting > 0 || now - scrub_.sent < kScrubGather * pace * pace) return;
     if (scrub_.waiting && now - scrub_.sent < scrub_.patience) return;
     scrub_.waiting = false;
     ScrubRequest request;

@@ -1,6 +1,5 @@
 #include "engine/control/shards/reshard_core.h"
 
-#include "engine/base/slow_pace.h"
 #include "engine/control/log/assignment_core.h"
 #include "engine/control/log/slot_ranges.h"
 #include "engine/model/addresses.h"
@@ -198,7 +197,6 @@ void ReshardCore::listed(Instant now, ShardId shard, Effects& effects)
 void ReshardCore::step(Instant now, Effects& effects)
 {
     const bool ask = now - lastAsked_ >= kAskAgain;
-    if (!ask && slowPace(view_.assignment.shards.size()) > 1) return;
     if (ask) lastAsked_ = now;
     for (const auto& [id, shard] : view_.assignment.shards) {
         if (ask && mayReturn(shard)) askForSecond(shard, effects);
