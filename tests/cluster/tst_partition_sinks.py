@@ -17,6 +17,12 @@ class PartitionSinksTest(PartitionedTest):
         self.job = {"source": self.orders.uri + self.orders.declared, "key": "customer",
                     "value": "total"}
 
+    def counted(self):
+        """None while the table does not exist."""
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
+            with contextlib.suppress(sqlite3.OperationalError):
+                return sink.execute("SELECT sum(count) FROM results").fetchone()[0]
+
     def test_the_successor_of_a_frozen_worker_says_who_has_the_file(self):
         self.start_cluster(partitions=2, sink=f"jsonl:{self.folder}/out.jsonl", **self.job)
         frozen = self.machines[1]
@@ -41,23 +47,24 @@ class PartitionSinksTest(PartitionedTest):
     def test_only_a_long_wait_for_partition_0_is_a_problem(self):
         path = self.folder / "out.db"
         with contextlib.closing(sqlite3.connect(path, timeout=60)) as sink:
-            sink.executescript("CREATE TABLE totals (other); INSERT INTO totals VALUES (1)")
+            sink.executescript("CREATE TABLE results (other); INSERT INTO results VALUES (1)")
             machine = self.add(self.hosts(1)[0], "edge", "--partitions", 2, shards=None,
-                               sink=f"sqlite:{path}?table=totals", **self.job)
+                               sink=f"sqlite:{path}", **self.job)
             started = time.monotonic()
             machine.start()
 
             self.wait_for(lambda: "partition 0 has not prepared" in machine.said())
             self.assertGreaterEqual(time.monotonic() - started, 10)
 
-            sink.executescript("DROP TABLE totals")
+            sink.executescript("DROP TABLE results")
             self.orders.send(100)
             self.running(lambda status: "has not prepared" not in json.dumps(status["partitions"]))
-            self.wait_for(
-                lambda: sink.execute("SELECT sum(count) FROM totals").fetchone() == (100,))
+            self.wait_for(lambda: self.counted() == 100)
 
     def test_resink_rebuilds_lost_sinks_or_accepts_the_loss(self):
         files, table = f"jsonl:{self.folder}/out.jsonl", f"sqlite:{self.folder}/out.db"
+        self.job["source"] += "&on-loss=skip"  # the purge also hits unread, foreign subjects
+        self.orders.send(300)
         self.start_cluster(roles=("edge",), sink=[files, table], **self.job)  # partition 2 is idle
         machine, = self.machines
 
@@ -68,20 +75,15 @@ class PartitionSinksTest(PartitionedTest):
             lines = (self.folder / f"out.p{partition}.jsonl").read_text().split("\n")[:-1]
             return sorted(json.loads(line)["offset"] for line in lines)
 
-        def counted():
-            with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
-                return sink.execute("SELECT sum(count) FROM results").fetchone()[0]
-
-        def feed_and_stop(lost=0):
-            self.orders.send(300)
+        def finish(lost=0):
             total = len(self.orders.lines)
             self.running()
             self.wait_for(lambda: len(offsets(0) + offsets(1)) == total - lost)
-            self.wait_for(lambda: counted() == total)
+            self.wait_for(lambda: self.counted() == total)
             self.assertIn("on all machines", resink("--sink", table, code=5))
             self.assertEqual(machine.end(signal.SIGTERM), 0)
 
-        feed_and_stop()
+        finish()
         before = offsets(1)
         for path in [*self.folder.glob("out.p1.*"), *self.folder.glob("out.db*")]:
             path.unlink()
@@ -89,17 +91,18 @@ class PartitionSinksTest(PartitionedTest):
         self.assertIn("omit --partition", resink("--sink", table, "--partition", 1, code=2))
         resink("--sink", files, "--partition", 1)
         resink("--sink", table)
-        self.assertEqual((offsets(1), counted()), (before, 300))
+        self.assertEqual((offsets(1), self.counted()), (before, 300))
 
         self.orders.client.api("STREAM.PURGE.ORDERS")
         self.assertIn("--start-empty", resink("--sink", table, code=3))
-        self.assertEqual(counted(), 300)
+        self.assertEqual(self.counted(), 300)
         resink("--sink", table, "--from-checkpoints")
-        self.assertEqual(counted(), 300)
+        self.assertEqual(self.counted(), 300)
         lost = len(offsets(0))
         resink("--sink", files, "--partition", 0, "--start-empty")
+        self.orders.send(300)
         machine.start()
-        feed_and_stop(lost)
+        finish(lost)
 
 
 if __name__ == "__main__":
