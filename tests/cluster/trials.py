@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import random
+import shutil
 import signal
 import statistics
 import subprocess
@@ -344,6 +345,10 @@ class Upgrade(ClusterTest):
     def restart(self, machine, program):
         if machine.runs():
             self.assertEqual(machine.end(signal.SIGTERM), 0, machine.said()[-2000:])
+        if machine.command[0] == self.program:
+            backup = machine.data.with_suffix(".old")
+            shutil.rmtree(backup, ignore_errors=True)
+            shutil.copytree(machine.data, backup, ignore=shutil.ignore_patterns("*.sock"))
         machine.command[0] = program
         machine.start()
         self.whole()
@@ -355,17 +360,20 @@ class Upgrade(ClusterTest):
             return done.returncode == 0 and json.loads(done.stdout)["data_format"]
         return self.wait_for(answer)
 
-    def assert_old_program_is_refused(self, machine, roster_before_switch):
+    def assert_old_program_is_refused(self, machine):
         machine.command[0] = self.program
         self.assertEqual(machine.start().process.wait(60), 2)
         self.wait_for(lambda: "written by another version" in machine.said())
         # As if it had missed the switch.
-        (machine.data / "roster").write_bytes(roster_before_switch)
+        current = machine.data.rename(machine.data.with_suffix(".new"))
+        machine.data.with_suffix(".old").rename(machine.data)
         machine.start()
         refusal = f"{machine.name} cannot take part in the cluster"
         self.wait_for(lambda: any(refusal in one.said() for one in self.machines))
         self.goes_on(without=[machine])
         machine.end()
+        shutil.rmtree(machine.data)
+        current.rename(machine.data)
         late = Machine(self.hosts(1)[0], "late", "node", self.program)
         joined = late.call("cluster", "join", "--token", "-", *late.identity(), input=self.token,
                            check=False)
@@ -389,7 +397,6 @@ class Upgrade(ClusterTest):
         last.end(signal.SIGTERM)
         time.sleep(3)
         self.assertEqual(self.format_seen_by(edges[0]), old_format, "it switched without a machine")
-        rosters = {one: (one.data / "roster").read_bytes() for one in self.machines}
         self.restart(last, PROGRAM)
         self.wait_for(lambda: all(self.format_seen_by(one) == 3 for one in self.machines))
         tell("the cluster writes format 3; its leader is killed")
@@ -398,7 +405,7 @@ class Upgrade(ClusterTest):
         self.goes_on()
         self.assertEqual(self.format_seen_by(self.leader()), 3)
         if old_format == 2:
-            self.assert_old_program_is_refused(leader, rosters[leader])
+            self.assert_old_program_is_refused(leader)
         self.restart(leader, PROGRAM)
         self.assert_exact(feed)
         self.wait_for(lambda: self.read("out.jsonl").count("\n") >= len(feed.lines))
