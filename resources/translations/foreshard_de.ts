@@ -2076,6 +2076,7 @@
     <message><source>outcome unknown: the control log's leader has changed</source><translation>Ausgang unbekannt: der Leader des Control-Logs hat gewechselt</translation></message>
     <message><source>outcome unknown: a new control log leader was elected after %1 ms</source><translation>Ausgang unbekannt: nach %1 ms wurde ein neuer Leader des Control-Logs gewählt</translation></message>
     <message><source>node %L1</source><translation>Knoten %L1</translation></message>
+    <message><source>node exited</source><translation>Knoten gestoppt</translation></message>
     <message><source>node killed</source><translation>Knoten beendet</translation></message>
     <message><source>node silent</source><translation>Knoten stumm</translation></message>
     <message><source>not a JSON object</source><translation>kein JSON-Objekt</translation></message>

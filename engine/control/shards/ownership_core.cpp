@@ -52,11 +52,10 @@ std::vector<ShardAssignment> stillAtEpochBefore(const ControlView& view,
 }
 
 // Null: none is under way.
-MoveCore* moveOf(std::vector<MoveCore>& moves, ShardId shard)
+auto* moveOf(auto& moves, ShardId shard)
 {
-    const auto it = std::find_if(moves.begin(), moves.end(), [shard](const MoveCore& move) {
-        return move.shard() == shard && !move.over();
-    });
+    const auto it = std::ranges::find_if(
+        moves, [shard](const MoveCore& move) { return move.shard() == shard && !move.over(); });
     return it == moves.end() ? nullptr : &*it;
 }
 
@@ -163,6 +162,12 @@ void sayLive(Instant now, const MoveCore& move, Effects& effects)
                     + std::to_string(move.committedAt()));
 }
 
+// On a machine of a cluster, kNodeKilled includes an orderly stop.
+std::string causeText(RestoreCause cause, bool inCluster)
+{
+    return inCluster && cause == RestoreCause::kNodeKilled ? "node exited" : nameOf(cause);
+}
+
 // "node 3 and 19 more stay away (node silent): 2000 shards restore on 180 other nodes".
 std::pair<RestoreCause, std::string> whySpread(const ControlView& view, const Placement& placement,
                                                const std::vector<ShardAssignment>& homes)
@@ -178,7 +183,7 @@ std::pair<RestoreCause, std::string> whySpread(const ControlView& view, const Pl
         from.size() == 1 ? " remains" : " and " + std::to_string(from.size() - 1) + " more remain";
     const std::string where =
         to.size() == 1 ? nameOf(*to.begin()) : std::to_string(to.size()) + " other nodes";
-    return {cause, nameOf(*from.begin()) + stay + " unavailable (" + nameOf(cause) + "): "
+    return {cause, nameOf(*from.begin()) + stay + " unavailable (" + causeText(cause, true) + "): "
                        + std::to_string(homes.size()) + " shards are being restored on " + where};
 }
 
@@ -260,7 +265,8 @@ void OwnershipCore::letStandbysOwn(Instant now, const NodeTable::Return& gone, E
         shards_[id].detectMs = millis(now - gone.downSince);
     }
     if (followed.empty()) return;
-    const std::string what = nameOf(gone.node) + " is down: " + nameOf(gone.cause);
+    const std::string what =
+        nameOf(gone.node) + " is down: " + causeText(gone.cause, placement_.spreads());
     effects.say(
         EventSeverity::kWarning, EventCode::kFailover,
         what + ": " + std::to_string(followed.size()) + " shards fail over to their standbys");
@@ -324,7 +330,7 @@ void OwnershipCore::nodeReturned(Instant now, const NodeTable::Return& back, Eff
     }
     const std::string again = nameOf(back.node) + " was restarted";
     effects.say(EventSeverity::kWarning, EventCode::kNodeRestarted,
-                again + " (" + nameOf(back.cause) + "), "
+                again + " (" + causeText(back.cause, placement_.spreads()) + "), "
                     + (lost.empty() ? "and has no shards to restore"
                                     : std::to_string(lost.size()) + " shards are being restored"));
     takeOver(std::move(lost), back.cause, again + ": " + nameOf(back.cause), effects);
@@ -453,13 +459,7 @@ std::optional<RecoverySnapshot> OwnershipCore::recovered(Instant now, const Reco
     return entry;
 }
 
-const MoveCore* OwnershipCore::activeMove(ShardId shard) const
-{
-    const auto it = std::find_if(moves_.begin(), moves_.end(), [shard](const MoveCore& move) {
-        return move.shard() == shard && !move.over();
-    });
-    return it == moves_.end() ? nullptr : &*it;
-}
+const MoveCore* OwnershipCore::activeMove(ShardId shard) const { return moveOf(moves_, shard); }
 
 void OwnershipCore::startMove(Instant now, PlanId plan, ShardId id, NodeId to,
                               const std::string& actor, Effects& effects, LogIndex group)
