@@ -170,7 +170,16 @@ Status NatsConsumer::checkSilence()
         js_GetConsumerInfo(Into(info), client_.jetStream.get(), wanted_.stream.c_str(),
                            name_.c_str(), &brief, nullptr);
     answerDue_ = FeedClock::now() + kRequestLife;
+    if (status == NATS_OK) noteExpiry(*info);
     return status == NATS_OK || !inbox_.isEmpty() ? Status{} : trouble(natsReason(status));
+}
+
+// nats-server 2.9 sends no notice if a request expires between two deliveries.
+void NatsConsumer::noteExpiry(const jsConsumerInfo& info)
+{
+    if (info.NumWaiting == 0 && info.NumPending > 0 && info.Delivered.Consumer == received_
+        && FeedClock::now() > requestedAt_ + kRequestLife && inbox_.isEmpty())
+        awaited_ = 0;
 }
 
 // One at a time, which bounds what waits in the inbox.
@@ -179,6 +188,7 @@ Status NatsConsumer::request()
     if (awaited_ > 0 && (!inbox_.isEmpty() || FeedClock::now() < requestOver_)) return {};
     natsConnection* connection = client_.connection.get();
     awaited_ = batch_;
+    requestedAt_ = FeedClock::now();
     answerDue_ = FeedClock::now() + kRequestLife + kSilenceMax;
     requestOver_ = FeedClock::now() + kRequestLife + kNatsPatience;
     const std::string subject = "$JS.API.CONSUMER.MSG.NEXT." + wanted_.stream + "." + name_;
@@ -219,6 +229,7 @@ Result<std::optional<std::uint64_t>> NatsConsumer::askIfDrained()
     if (status != NATS_OK) return trouble(natsReason(status));
     if (sent_ <= received_) sentDue_ = FeedClock::now() + kNatsPatience;
     sent_ = info->Delivered.Consumer;
+    noteExpiry(*info);
     const bool drained = sent_ == received_ && info->NumPending == 0;
     return drained ? std::optional(info->Delivered.Stream + 1) : std::nullopt;
 }

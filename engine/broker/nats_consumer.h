@@ -57,6 +57,7 @@ private:
     Result<JetStreamConsumerInfo> findOrCreate() const;
     Status adopt(const jsConsumerInfo& info);
     Status request();
+    void noteExpiry(const jsConsumerInfo& info);
     Status take(NatsMessage message, std::vector<NatsDelivery>& out);
     Error trouble(const std::string& why) const;
 
@@ -70,6 +71,7 @@ private:
     FeedClock::time_point sentDue_;
     std::int64_t batch_ = 0;
     std::int64_t awaited_ = 0;  // of the open request
+    FeedClock::time_point requestedAt_;
     FeedClock::time_point requestOver_;
     FeedClock::time_point answerDue_;
     std::deque<Receipt> receipts_;
