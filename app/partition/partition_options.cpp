@@ -99,7 +99,7 @@ std::string shuffleAdvice(const StreamSchema& schema, const std::string& uri,
     if (isPipeline(schema)) return {};
     return "partitioned-by=" + declared.field
            + " has no effect: it must name a field of the key, and all sources must be "
-"partitioned alike";
+             "partitioned alike";
 }
 
 }  // namespace
