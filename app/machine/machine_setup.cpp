@@ -130,8 +130,7 @@ void RosterFollower::reportRefusal(Strand& strand, const std::string& text,
                                    const std::function<void(const std::string&)>& report)
 {
     constexpr Nanos kRosterArrives = 2s;
-    if (!text.ends_with("`foreshard keys allow`"))
-        return strand.post(std::bind_front(report, text));
+    if (!text.ends_with(kKeyNotAllowed)) return strand.post(std::bind_front(report, text));
     strand.postAfter(kRosterArrives, [this, text, report] {
         if (!namesMember(text)) report(text);
     });

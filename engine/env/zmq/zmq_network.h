@@ -33,6 +33,9 @@ struct PeerBounds {
     std::vector<PeerRole> roles = {PeerRole::kControl};  // that are let in, with keys
 };
 
+// The end of a refusal for a key that is not listed.
+inline constexpr const char* kKeyNotAllowed = "its key is not allowed: see `foreshard keys allow`";
+
 struct WireSecurity {
     std::string keys = {};  // a KeyFolder, read when tcp is used; empty: none
     bool insecure = false;  // without keys, tcp of the loopback may be listened at
