@@ -1,8 +1,8 @@
 #include "engine/broker/jetstream_api.h"
 
+#include "engine/format/json_scan.h"
 #include "engine/format/readable.h"
 
-#include <algorithm>
 #include <charconv>
 
 namespace foreshard::jetstream {
@@ -39,26 +39,23 @@ BytesView payloadOf(const NatsMessage& message)
             static_cast<std::size_t>(natsMsg_GetDataLength(message.get()))};
 }
 
-std::string_view memberOf(const NatsMessage& reply, const std::string& name)
+std::string memberOf(const NatsMessage& reply, const std::string& path)
 {
-    std::string_view json = payloadOf(reply);
-    const std::string label = '"' + name + "\":";
-    const std::size_t at = json.find(label);
-    if (at == std::string_view::npos) return {};
-    json.remove_prefix(std::min(json.size(), json.find_first_not_of(' ', at + label.size())));
-    if (json.starts_with('"')) json.remove_prefix(1);
-    return json.substr(0, json.find('"'));
+    JsonScan scan({path});
+    if (!scan.read(payloadOf(reply))) return {};
+    const JsonScan::Captured& member = scan.at(0);
+    return member.isPlain() ? std::string(member.text) : std::string();
 }
 
 std::uint64_t acknowledgedSequence(const NatsMessage& reply)
 {
-    return memberOf(reply, "error").empty() ? leadingNumber(memberOf(reply, "seq")) : 0;
+    return memberOf(reply, "error.code").empty() ? leadingNumber(memberOf(reply, "seq")) : 0;
 }
 
 std::string refusalOf(const NatsMessage& reply)
 {
     if (!reply) return "no reply";
-    const std::string_view text = memberOf(reply, "description");
+    const std::string text = memberOf(reply, "error.description");
     return text.empty() ? "the stream is missing or has no leader" : readable(text, 200);
 }
 

@@ -20,8 +20,8 @@ natsStatus ensureStream(JetStreamInfo& info, jsCtx* context, const StreamSpec& s
 
 // A null message stands for a missing reply in all of these.
 BytesView payloadOf(const NatsMessage& message);
-// The first JSON member with this name at any depth, up to the next quote; empty if there is none.
-std::string_view memberOf(const NatsMessage& reply, const std::string& name);
+// The JSON string or number at a dotted path; empty if there is none.
+std::string memberOf(const NatsMessage& reply, const std::string& path);
 // The sequence of the published message; 0 if the reply is not an acknowledgement.
 std::uint64_t acknowledgedSequence(const NatsMessage& reply);
 // Why the request failed, escaped.

@@ -124,7 +124,7 @@ std::string Streams::askVersion()
                                                            "$SYS.REQ.ACCOUNT.PING.CONNZ",
                                                            "{\"limit\":1}", kProbePatienceMs);
     if (status != NATS_OK) return {};
-    return readable(memberOf(answer, "ver"), 32);
+    return readable(memberOf(answer, "server.ver"), 32);
 }
 
 Result<Streams::Servers> Streams::create(std::size_t first)
@@ -277,7 +277,8 @@ Result<bool> Streams::swapMark(std::uint64_t sequence, const Mark& mark)
     FS_TRY(const auto answers, exchange({{subjectOf(kMarkStream, "0"), bytes, sequence}}));
     const NatsMessage& answer = answers.front();
     if (acknowledgedSequence(answer) != 0) return true;
-    if (leadingNumber(memberOf(answer, "err_code")) == JSStreamWrongLastSequenceErr) return false;
+    if (leadingNumber(memberOf(answer, "error.err_code")) == JSStreamWrongLastSequenceErr)
+        return false;
     return failed("store the commit mark", refusalOf(answer));
 }
 

@@ -2,6 +2,7 @@
 
 #include "engine/broker/jetstream_api.h"
 #include "engine/broker/logs/log_thread.h"
+#include "engine/format/json_scan.h"
 
 #include <algorithm>
 #include <openssl/evp.h>
@@ -86,11 +87,15 @@ public:
         for (std::uint64_t at = from; at < std::min(end_, from + count); ++at)
             requests.push_back("{\"seq\":" + std::to_string(at + 1) + '}');
         FS_TRY(const auto replies, exchange("$JS.API.STREAM.MSG.GET." + stream_, requests));
+        JsonScan scan({"message.seq", "message.data"});
+        const JsonScan::Captured& sequence = scan.at(0);
+        const JsonScan::Captured& data = scan.at(1);
         std::vector<LogMessage> messages;
         for (const NatsMessage& reply : replies) {
             const std::uint64_t at = from + messages.size();
-            if (leadingNumber(memberOf(reply, "seq")) != at + 1) break;
-            messages.push_back({at, decodeBase64(memberOf(reply, "data"))});
+            if (!scan.read(jetstream::payloadOf(reply)) || !sequence.isPlain()) break;
+            if (leadingNumber(sequence.text) != at + 1) break;
+            messages.push_back({at, decodeBase64(data.isPlain() ? data.text : BytesView())});
             meanBytes_ = (7 * meanBytes_ + messages.back().bytes.size()) / 8 + 1;
         }
         if (!messages.empty() || replies.empty()) return messages;
@@ -130,7 +135,7 @@ public:
         if (keep <= stored.first + 1) return {};
         FS_TRY(const auto replies, exchange("$JS.API.STREAM.PURGE." + stream_,
                                             {"{\"seq\":" + std::to_string(keep) + '}'}));
-        return memberOf(replies[0], "error").empty() ? Status{} : refused(replies[0]);
+        return memberOf(replies[0], "error.code").empty() ? Status{} : refused(replies[0]);
     }
 
     void workLater(std::function<Disk::Then(BrokerLog&)> work, Strand& strand) override
