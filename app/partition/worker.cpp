@@ -21,14 +21,13 @@ constexpr Nanos kRestoreAgain = 100ms;
 constexpr std::size_t kParserThreadsMax = 4;
 
 // The engine's own advice is written for a single process.
-std::string withPartitionAdvice(std::string text)
+std::string withPartitionAdvice(std::string text, const std::string& folder)
 {
     if (text.find("foreshard resink") != std::string::npos)
-        text += "; stop all machines first, and pass the --data of any of them";
-    if (text.find("was deleted ") != std::string::npos
-        && text.find("/partitions/") != std::string::npos)
-        text += "; no backup is needed here: the worker restores its directory from the broker";
-    return text;
+        return text + "; stop all machines first, and pass the --data of any of them";
+    const std::size_t advice = text.rfind(": restore it from a backup");
+    if (advice == std::string::npos || text.find(folder + '/') == std::string::npos) return text;
+    return text.substr(0, advice) + ": the next worker restores the directory from the broker";
 }
 
 // Diverts what the engine sends to its clients.
@@ -185,8 +184,9 @@ private:
     [[noreturn]] void fail(const Error& error)
     {
         const bool fenced = log_ && error.code == Errc::kStale;
+        const std::string folder = partitionFolder(machine_.folder.path, partition_);
         send({WorkerMessage::Kind::kFailure, std::to_string(fenced ? log_->fencedBy() : 0),
-              withPartitionAdvice(error.message)});
+              withPartitionAdvice(error.message, folder)});
         ::_exit(1);
     }
 

@@ -41,6 +41,20 @@ class PartitionRestoreTest(PartitionedTest):
             WITH (connector = 'nats', url = '{orders.server.address}', stream = 'ORDERS');
             CREATE MATERIALIZED VIEW shops AS SELECT shop, sum(total) FROM orders GROUP BY shop""")
 
+    def test_directory_of_a_running_worker_is_restored_without_a_backup(self):
+        orders = NatsOrders(self, inputs=1)
+        self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, key="customer")
+        machine, = self.machines
+        self.feed(orders)
+
+        shutil.rmtree(machine.data / "partitions", ignore_errors=True)  # the worker still writes
+        orders.send(300)
+
+        self.wait_for(lambda: "restores the directory from the broker" in machine.said())
+        self.run_alone()
+        self.assert_as_alone()
+        self.assertNotRegex(machine.said(), "backup.*from the broker")
+
     def test_needed_input_and_the_log_may_not_be_deleted(self):
         orders = NatsOrders(self, inputs=1)
         self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, key="customer",
