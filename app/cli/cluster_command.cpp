@@ -233,6 +233,7 @@ Status init(ClusterFlags& flags)
     if (isPipeline(engine.edge.schema))
         addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);
     if (blank.partitions != 0) {
+        FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
         FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
         for (const std::string& note : notes)
             say(note);

@@ -215,6 +215,25 @@ Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint
     return notes;
 }
 
+Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)
+{
+    PosixDisk disk;
+    const SinkSettings settings = sinkSettingsOf(job);
+    for (const SinkUri& sink : settings.sinks) {
+        if (sink.kind != SinkUri::Kind::kFile) continue;
+        for (std::uint32_t partition = 0; partition < roster.partitions; ++partition) {
+            const SinkUri file = sinkOfPartition(sink, roster.cluster, partition);
+            FS_TRY(const std::uint64_t owner, ownerOfSink(disk, settings, file));
+            if (owner == 0) continue;
+            return Error{Errc::kInvalid,
+                         "sink " + file.target
+                             + " cannot be used: its .progress file belongs to another job: choose "
+                               "another sink, or move both files of every partition away"};
+        }
+    }
+    return {};
+}
+
 Status checkSameJob(const EngineHostOptions& before, const EngineHostOptions& now)
 {
     const StreamSchema& stored = before.edge.schema;

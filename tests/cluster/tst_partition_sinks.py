@@ -44,6 +44,21 @@ class PartitionSinksTest(PartitionedTest):
         sink = self.folder / f"out.p{partition}.jsonl"
         self.wait_for(lambda: sink.read_text().count("\n") == len(self.orders.by_input[partition]))
 
+    def test_init_refuses_the_files_of_another_job(self):
+        self.orders.send(10)
+        self.call("run", "--source", self.orders.uri, "--key", "customer", "--data", "earlier",
+                  "--until-end", "--sink", "jsonl:out.p1.jsonl")
+        job = self.write_job(sink=f"jsonl:{self.folder}/out.jsonl", **self.job)
+        init = ("cluster", "init", "--data", "new", "--config", job, "--partitions", 2,
+                "--address", "127.0.0.1:7400")
+
+        self.assertIn("out.p1.jsonl cannot be used", self.call(*init, code=2).stderr)
+
+        self.assertEqual(self.read("out.p1.jsonl").count("\n"), 10)
+        for path in self.folder.glob("out.p1.*"):
+            path.unlink()
+        self.call(*init)
+
     def test_only_a_long_wait_for_partition_0_is_a_problem(self):
         path = self.folder / "out.db"
         with contextlib.closing(sqlite3.connect(path, timeout=60)) as sink:
