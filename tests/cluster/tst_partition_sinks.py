@@ -8,6 +8,7 @@ import time
 import unittest
 
 from partitioned import NatsOrders, PartitionedTest, worker_pids
+from postgres import Postgres
 
 
 class PartitionSinksTest(PartitionedTest):
@@ -118,6 +119,33 @@ class PartitionSinksTest(PartitionedTest):
         self.orders.send(300)
         machine.start()
         finish(lost)
+
+    def test_interrupted_resink_of_postgres_is_noticed_and_can_be_repeated(self):
+        server = Postgres(type(self))
+        self.orders.send(300)
+        self.start_cluster(roles=("edge",), partitions=2,
+                           sink=f"postgres:{server.conninfo}?table=results", **self.job)
+        machine, = self.machines
+
+        def is_complete():
+            return server.sql("SELECT sum(count) FROM results") == f"{len(self.orders.lines)}\n"
+
+        self.wait_for(lambda: server.sql("SELECT to_regclass('results')").strip() and is_complete())
+        self.assertEqual(machine.end(signal.SIGTERM), 0)
+        key = json.loads(self.orders.by_input[1][0])["customer"]
+        server.sql(f"ALTER TABLE results ADD CONSTRAINT fault CHECK (key <> '{key}') NOT VALID")
+        self.assertIn("resink partition 1", machine.call("resink", check=False).stderr)
+        server.sql("ALTER TABLE results DROP CONSTRAINT fault")
+        self.assertFalse(is_complete())
+
+        machine.start()
+        self.wait_for(lambda: "stop all machines first" in machine.said())
+        machine.end(signal.SIGTERM)
+        machine.call("resink")
+        self.assertTrue(is_complete())
+        self.orders.send(300)
+        machine.start()
+        self.wait_for(is_complete)
 
 
 if __name__ == "__main__":
