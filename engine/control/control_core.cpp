@@ -61,6 +61,12 @@ void requestLastCheckpoints(const AssignmentState& assignment, Effects& effects)
 // CheckpointCore and RestoreCore both get a ScrubReply; this bit marks the ids of the latter.
 constexpr std::uint64_t kReadsOfRestores = 1ULL << 63U;
 
+// In a cluster, control cannot restart a node whose machine is down.
+const char* restartNote(const Placement& placement)
+{
+    return placement.spreads() ? "" : ": restarting it";
+}
+
 }  // namespace
 
 ControlCore::ControlCore(const ControlOptions& options, const NodeSupervisor& supervisor, Log log,
@@ -326,7 +332,7 @@ void ControlCore::watchNodes(Instant now, Nanos ran, const std::vector<NodePulse
             continue;
         }
         effects.say(EventSeverity::kError, EventCode::kNodeUnresponsive,
-                    nameOf(silent) + " is not responding: restarting it");
+                    nameOf(silent) + " is not responding" + restartNote(placement));
         effects.add(RestartNode{silent});
         ownership_.nodeGone(now, silent, RestoreCause::kNodeSilent, effects);
     }
@@ -337,7 +343,7 @@ void ControlCore::nodeGone(Instant now, NodeId node, Effects& effects)
     if (!life_.ready || life_.over || nodes_.of(node).restarting) return;
     nodes_.noteKilled(node, now);
     effects.say(EventSeverity::kError, EventCode::kNodeExited,
-                nameOf(node) + " has exited: restarting it");
+                nameOf(node) + " has exited" + restartNote(ownership_.placement()));
     effects.add(RestartNode{node});
     ownership_.nodeGone(now, node, RestoreCause::kNodeKilled, effects);
 }

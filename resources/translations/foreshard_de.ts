@@ -146,7 +146,7 @@
     <message><source>Last hour</source><translation>Letzte Stunde</translation></message>
     <message><source>Later rows are omitted: choose a shorter time range.</source><translation>Spätere Zeilen fehlen: einen kürzeren Zeitraum wählen.</translation></message>
     <message><source>started at %1, next %2</source><translation>begonnen bei %1, nächster %2</translation></message>
-    <message><source>blank line, or comment</source><translation>Leerzeile oder Kommentar</translation></message>
+    <message><source>blank line, comment or position marker</source><translation>Leerzeile, Kommentar oder Positionsmarke</translation></message>
     <message><source>line %1</source><translation>Zeile %1</translation></message>
     <message><source>low but uneven load</source><translation>Last gering, aber ungleich</translation></message>
     <message><source>No incidents were recorded.</source><translation>Keine Vorfälle aufgezeichnet.</translation></message>
@@ -1799,6 +1799,7 @@
     <message><source>%1 handed over leadership</source><translation>%1 hat die Führung übergeben</translation></message>
     <message><source>%1 is forecast to reach %2 of capacity</source><translation>%1 erreicht laut Prognose %2 seiner Kapazität</translation></message>
     <message><source>%1 has exited: restarting it</source><translation>%1 ist beendet: er wird neu gestartet</translation></message>
+    <message><source>%1 has exited</source><translation>%1 ist beendet</translation></message>
     <message><source>%1 has no valid checkpoint left: it restarts from empty state and needs every frame from 1 on</source><translation>%1 hat keinen gültigen Checkpoint mehr: er beginnt mit leerem Zustand und braucht jeden Frame ab 1</translation></message>
     <message><source>%1 has no leader: the cluster is rebalancing or has lost a broker: waiting</source><translation>%1 hat keinen Leader: der Cluster verteilt neu oder hat einen Broker verloren: es wird gewartet</translation></message>
     <message><source>%1 has only one slot: move it to a node of its own, or spread its key with `isolate KEY --over 2`</source><translation>%1 hat nur einen Slot: auf einen eigenen Knoten verschieben oder die Records seines Schlüssels mit `isolate KEY --over 2` verteilen</translation></message>
@@ -1837,6 +1838,7 @@
     <message><source>  lag: %1 records; %2 to replay if its node had failed</source><translation>  %1 Records im Rückstand, %2 erneut anzuwenden bei einem Ausfall des Knotens</translation></message>
     <message><source>%1 s earlier</source><translation>%1 s davor</translation></message>
     <message><source>%1 is not responding: restarting it</source><translation>%1 antwortet nicht: er wird neu gestartet</translation></message>
+    <message><source>%1 is not responding</source><translation>%1 antwortet nicht</translation></message>
     <message><source>%1 shards have unapplied records, %2 have no final checkpoint</source><translation>%1 Shards sind nicht bis zum Ende angewendet, %2 haben davon keinen Checkpoint</translation></message>
     <message><source>%1 shards recovered in %2 (forecast %3): detection %4, load %5, replay %6 for %7 records; %8</source><translation>%1 Shards nach %2 zurück (Prognose %3): erkannt %4, geladen %5, Replay %6 mit insgesamt %7 Records; %8</translation></message>
     <message><source>%1 shards recovered in %2 (forecast %3, missing the target of %4): detection %5, load %6, replay %7 for %8 records; %9</source><translation>%1 Shards erst nach %2 zurück (Prognose %3, Ziel von %4 verfehlt): erkannt %5, geladen %6, Replay %7 mit insgesamt %8 Records; %9</translation></message>
@@ -1853,7 +1855,7 @@
     <message><source>%1 was restarted (%2), %3 shards are being restored</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
     <message><source>%1 was restarted (%2), and has no shards to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
     <message><source>%1 was restarted: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
-    <message><source>recent restores took %1 before any replay; the target is %2: check the checkpoint storage, or raise the target</source><translation>die letzten Wiederherstellungen brauchten schon ohne Nachspielen %1; das Ziel ist %2: den Checkpoint-Speicher prüfen oder das Ziel anheben</translation></message>
+    <message><source>recent restores took %1 before any replay; the target is %2: check the checkpoint storage, raise the target, or add standbys (not with --partitions)</source><translation>die letzten Wiederherstellungen brauchten schon ohne Nachspielen %1; das Ziel ist %2: den Checkpoint-Speicher prüfen, das Ziel anheben oder Standbys hinzufügen (nicht mit --partitions)</translation></message>
     <message><source>%1 would take %2 to recover if %3 failed now; the target is %4: its backlog is %5: move or split shards, add nodes, or add a standby</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 jetzt aus; das Ziel ist %4: sein Rückstand beträgt %5: Shards verschieben oder teilen, Knoten oder einen Standby hinzufügen</translation></message>
     <message><source>%1 would take %2 to recover if %3 failed; the target is %4</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 aus; das Ziel ist %4</translation></message>
     <message><source>%1 would recover in %2, %3 was forecast</source><translation>%1 wäre in %2 wiederhergestellt, Prognose %3</translation></message>
@@ -2227,6 +2229,7 @@
     <message><source>the uncordoned nodes are already balanced: no shard moves</source><translation>die nicht gesperrten Knoten sind schon ausgeglichen: kein Shard zieht um</translation></message>
     <message><source>the open proposal</source><translation>der offene Vorschlag</translation></message>
     <message><source>the unterminated row has ended: reading resumes</source><translation>die offene Zeile ist zu Ende: es wird weitergelesen</translation></message>
+    <message><source>the last row of %1 is not read: the file ends without a line break: append one</source><translation>die letzte Zeile von %1 wird nicht gelesen: die Datei endet ohne Zeilenumbruch: einen anhängen</translation></message>
     <message><source>the plan was refused, or another change came first</source><translation>der Plan wurde abgelehnt, oder eine andere Änderung kam zuvor</translation></message>
     <message><source>the planner</source><translation>der Planer</translation></message>
     <message><source>the proposal is rejected</source><translation>der Vorschlag ist abgelehnt</translation></message>

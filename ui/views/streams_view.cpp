@@ -247,7 +247,7 @@ void StreamsView::showRejects(const SourceSnapshot& source)
     const auto add = [&rows](const QString& what, std::uint64_t count) {
         if (count > 0) rows.push_back({what, formatCount(count), {}, {}});
     };
-    add(tr("blank line, or comment"), source.blankLines);
+    add(tr("blank line, comment or position marker"), source.blankLines);
     add(tr("applied, with an unreadable time"), source.timesUnreadable);
     add(tr("applied, with invalid UTF-8"), source.bytesInvalidUtf8);
     rejectsHead_->setText(source.recordsRejected == 0
