@@ -155,6 +155,10 @@ BoardView::BoardView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     const auto allow = [this] {
         for (QAction* action : shardActions_)
             action->setEnabled(bridge_.takesCommands() && !isWholeCluster(bridge_.newest().get()));
+        if (!shardActions_.isEmpty() && isOnePartition(bridge_.newest().get())) {
+            for (QAction* action : {actions_.move, actions_.stage, actions_.balance})
+                action->setEnabled(false);
+        }
         if (!board_->gestureUnderWay()) showPreview({}, true);
     };
     connect(&bridge_, &EngineBridge::selectionChanged, this, allow);
@@ -277,9 +281,9 @@ void BoardView::buildActions()
         setTable(false);
         board_->beginMove();
     });
-    QAction* stage =
+    actions_.stage =
         make(QStringLiteral("boardStage"), tr("Stage a move in a draft plan\u2026"), Qt::Key_D);
-    connect(stage, &QAction::triggered, this, [this] {
+    connect(actions_.stage, &QAction::triggered, this, [this] {
         if (const SnapshotPtr now = bridge_.snapshot())
             popUpWithHeading(makeDraftMenu(*now, *draft_, chosen(), this), tr("Stage a move to"),
                              mapToGlobal(rect().center()));
@@ -300,10 +304,8 @@ void BoardView::buildActions()
             [this] { draft_->propose(RebalanceCommand{}, tr("balance the nodes")); });
     actions_.undo = make(QStringLiteral("boardUndo"), tr("Undo the plan"), QKeySequence::Undo);
     connect(actions_.undo, &QAction::triggered, plans_, &PlanTray::undo);
-    shardActions_ = {actions_.move,     stage,
-                     actions_.split,    actions_.merge,
-                     actions_.interval, actions_.checkpoint,
-                     actions_.balance,  actions_.undo};
+    shardActions_ = {actions_.move,     actions_.stage,      actions_.split,   actions_.merge,
+                     actions_.interval, actions_.checkpoint, actions_.balance, actions_.undo};
     applyTheme();
 }
 
@@ -398,17 +400,21 @@ void BoardView::showShardMenu(QPoint global)
     if (shards.empty()) return;
     auto* menu = new QMenu(this);
     menu->setAttribute(Qt::WA_DeleteOnClose);
-    if (bridge_.takesCommands()) {
+    // A partition has a single node.
+    const bool hasOtherNodes = !isOnePartition(bridge_.newest().get());
+    if (bridge_.takesCommands() && hasOtherNodes) {
         QMenu* moveMenu = makeMoveMenu(bridge_, *draft_, shards, menu);
         moveMenu->setTitle(shards.size() == 1 ? tr("Move %1 to").arg(shardName(shards.front()))
                                               : tr("Move %1 shards to").arg(shards.size()));
         menu->addMenu(moveMenu);
         menu->addAction(actions_.move);
+    }
+    if (bridge_.takesCommands()) {
         if (canSplit(*bridge_.snapshot(), shards))
             menu->addMenu(makeSplitMenu(bridge_, *draft_, shards, menu));
         if (canMerge(*bridge_.snapshot(), shards)) menu->addAction(actions_.merge);
         menu->addMenu(makeIntervalMenu(bridge_, shards, menu));
-        menu->addMenu(makeStandbyMenu(bridge_, shards, menu));
+        if (hasOtherNodes) menu->addMenu(makeStandbyMenu(bridge_, shards, menu));
         menu->addAction(actions_.checkpoint);
         menu->addSeparator();
     }
@@ -423,15 +429,17 @@ void BoardView::showNodeMenu(NodeId node, QPoint global)
     if (!bridge_.takesCommands()) return;
     auto* menu = new QMenu(this);
     menu->setAttribute(Qt::WA_DeleteOnClose);
-    menu->addAction(tr("Drain %1: move its shards to the others\u2026").arg(nodeName(node)), this,
-                    [this, node] { draft_->drain(node); });
-    const SnapshotPtr now = bridge_.snapshot();
-    menu->addAction(isCordoned(bridge_, node) ? tr("Uncordon %1").arg(nodeName(node))
-                                              : tr("Cordon %1").arg(nodeName(node)),
-                    this, [this, node] { toggleCordon(bridge_, node); });
-    menu->addAction(actions_.balance);
-    if (now) menu->addMenu(makeRescaleMenu(*draft_, menu, *now));
-    menu->addSeparator();
+    if (!isOnePartition(bridge_.newest().get())) {
+        menu->addAction(tr("Drain %1: move its shards to the others\u2026").arg(nodeName(node)),
+                        this, [this, node] { draft_->drain(node); });
+        const SnapshotPtr now = bridge_.snapshot();
+        menu->addAction(isCordoned(bridge_, node) ? tr("Uncordon %1").arg(nodeName(node))
+                                                  : tr("Cordon %1").arg(nodeName(node)),
+                        this, [this, node] { toggleCordon(bridge_, node); });
+        menu->addAction(actions_.balance);
+        if (now) menu->addMenu(makeRescaleMenu(*draft_, menu, *now));
+        menu->addSeparator();
+    }
     menu->addAction(icon(QStringLiteral("kill"), theme_),
                     tr("Kill %1 (drill)\u2026").arg(nodeName(node)), this,
                     [this, node] { Q_EMIT killRequested(node); });

@@ -82,6 +82,7 @@ private:
         QAction* table = nullptr;
         QAction* filter = nullptr;
         QAction* move = nullptr;
+        QAction* stage = nullptr;
         QAction* checkpoint = nullptr;
         QAction* interval = nullptr;
         QAction* split = nullptr;

@@ -1,5 +1,6 @@
 #include "ui/inspector/inspector_panel.h"
 
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/inspector/shard_answer.h"
 #include "ui/theme/formatting.h"
@@ -222,6 +223,7 @@ void InspectorPanel::addActs(Page& page)
     auto* interval = addButton(page, tr("Set the interval\u2026"));
     auto* checkpoint = addButton(page, tr("Checkpoint now"));
     changing_.append({move, interval, checkpoint});
+    placing_.append(move);
     connect(move, &QPushButton::clicked, this, &InspectorPanel::moveRequested);
     connect(checkpoint, &QPushButton::clicked, this, &InspectorPanel::checkpointRequested);
     connect(interval, &QPushButton::clicked, this, [this, interval] {
@@ -243,8 +245,9 @@ void InspectorPanel::buildNodePage()
         });
         return button;
     };
-    add(tr("Drain\u2026"), &InspectorPanel::drainRequested);
+    placing_.append(add(tr("Drain\u2026"), &InspectorPanel::drainRequested));
     cordon_ = add(tr("Cordon"), &InspectorPanel::cordonRequested);
+    placing_.append(cordon_);
     kill_ = add(tr("Kill node (drill)\u2026"), &InspectorPanel::killRequested);
     kill_->setProperty("role", QStringLiteral("danger"));
 }
@@ -273,6 +276,8 @@ void InspectorPanel::refresh()
     const SnapshotPtr snapshot = bridge_.snapshot();
     for (QPushButton* button : changing_)
         button->setEnabled(bridge_.takesCommands());
+    for (QPushButton* button : placing_)
+        button->setHidden(isOnePartition(bridge_.newest().get()));
     if (showsLent_) return pages_->setCurrentWidget(lent_);
     const ShardSnapshot* shard = nullptr;
     const NodeSnapshot* node = nullptr;

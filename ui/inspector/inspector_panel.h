@@ -80,6 +80,7 @@ private:
     QPushButton* cordon_ = nullptr;
     QPushButton* kill_ = nullptr;
     QList<QPushButton*> changing_;  // those that change something
+    QList<QPushButton*> placing_;   // hidden for a partition, which has a single node
 };
 
 }  // namespace foreshard::ui

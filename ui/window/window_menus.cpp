@@ -2,6 +2,7 @@
 
 #include "ui/board/board_view.h"
 #include "ui/bridge/console_settings.h"
+#include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_commands.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/inspector/inspector_dock.h"
@@ -267,13 +268,15 @@ void WindowMenus::buildShardMenus()
         });
         return action;
     };
-    add(tr("Drain the selected node\u2026"), [this](NodeId one) { draftDrain(parts_, one); });
-    add(tr("Cordon or uncordon the selected node"),
-        [this](NodeId one) { toggleCordon(bridge_, one); });
+    placing_ = {
+        add(tr("Drain the selected node\u2026"), [this](NodeId one) { draftDrain(parts_, one); }),
+        add(tr("Cordon or uncordon the selected node"),
+            [this](NodeId one) { toggleCordon(bridge_, one); })};
     QAction* kill = add(tr("Kill the selected node (drill)\u2026"),
                         [this](NodeId one) { window_.killNode(one); });
     setThemedIcon(kill, QStringLiteral("kill"), theme_);
     connect(&bridge_, &EngineBridge::selectionChanged, this, &WindowMenus::allowCommands);
+    connect(&bridge_, &EngineBridge::clusterReplaced, this, &WindowMenus::allowCommands);
     allowCommands();
 }
 
@@ -316,8 +319,9 @@ void WindowMenus::allowCommands()
     if (policies_ == nullptr) return;
     for (QAction* action : nodeActions_)
         action->setEnabled(bridge_.selectedNode().has_value() && bridge_.takesCommands());
-    const bool wholeCluster = bridge_.newest() && !bridge_.newest()->partitions.empty();
-    policies_->setEnabled(bridge_.takesCommands() && !wholeCluster);
+    for (QAction* action : placing_)
+        action->setVisible(!isOnePartition(bridge_.newest().get()));
+    policies_->setEnabled(bridge_.takesCommands() && !isWholeCluster(bridge_.newest().get()));
 }
 
 }  // namespace foreshard::ui

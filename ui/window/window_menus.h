@@ -48,6 +48,7 @@ private:
     bool persist_;
     QList<QAction*> actions_;
     QList<QAction*> nodeActions_;  // for the selected node
+    QList<QAction*> placing_;      // hidden for a partition, which has a single node
     QAction* paletteAction_ = nullptr;
     QAction* freezeAction_ = nullptr;
     QMenu* policies_ = nullptr;

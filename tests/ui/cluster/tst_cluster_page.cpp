@@ -385,7 +385,7 @@ private Q_SLOTS:
         bench.run(5);
         QCOMPARE(window.currentView(), u"partitions"_s);
         QVERIFY(bench.bridge.history().cluster().back().load > 0);
-        const QAction* const shardAction = window.findChild<BoardView*>()->shardActions().at(0);
+        const QAction* const shardAction = window.findChild<QAction*>(u"boardSplit"_s);
         QVERIFY(!shardAction->isEnabled() && !showsText(window, u"Forecast error"_s));
         auto* board = window.findChild<PartitionBoard*>();
         board->setCurrentCell(0, 1);
@@ -393,6 +393,13 @@ private Q_SLOTS:
         bench.run(5);
         QCOMPARE(window.currentView(), u"board"_s);
         QVERIFY(shardAction->isEnabled());
+        bench.bridge.selectNode(NodeId{0});
+        QStringList offered;
+        for (const QAction* action : window.findChildren<QAction*>())
+            if (action->isEnabled()) offered.append(action->text());
+        QCOMPARE(offered.filter(u"the selected node"_s),
+                 QStringList{u"Kill the selected node (drill)\u2026"_s});
+        QVERIFY(offered.filter(u"Move to node"_s).isEmpty());
         QTRY_VERIFY_WITH_TIMEOUT(!showsText(window, u"Raft leader"_s), 60'000);
         bench.bridge.send(CheckpointCommand{}, {});
         QCOMPARE(bench.link.sent().back().partition, 1U);
