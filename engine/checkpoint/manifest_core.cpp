@@ -94,6 +94,7 @@ bool ManifestCore::add(const CheckpointInfo& info)
     list.push_back(info);
     lastId_ = info.id;
     if (info.setsBack && info.state == CheckpointState::kVerified) noteRead(list, info);
+    reindex(info.shard);
     return true;
 }
 
@@ -108,6 +109,8 @@ bool ManifestCore::restore(const std::vector<CheckpointInfo>& listed, Checkpoint
     }
     for (const CheckpointInfo& info : listed)
         shards_[info.shard].push_back(info);
+    for (const auto& [shard, list] : shards_)
+        reindex(shard);
     lastId_ = lastId;
     return true;
 }
@@ -120,6 +123,7 @@ void ManifestCore::relist(const std::vector<CheckpointInfo>& chain)
     });
     list.insert(list.end(), chain.begin(), chain.end());
     std::ranges::sort(list, {}, &CheckpointInfo::id);
+    reindex(chain.back().shard);
 }
 
 std::vector<CheckpointInfo> ManifestCore::judge(ShardId shard, CheckpointId id,
@@ -135,6 +139,7 @@ std::vector<CheckpointInfo> ManifestCore::judge(ShardId shard, CheckpointId id,
         info.state = state;
         changed.push_back(info);
     }
+    reindex(shard);
     return changed;
 }
 
@@ -143,6 +148,16 @@ void ManifestCore::restate(ShardId shard, CheckpointId id, CheckpointState state
     for (CheckpointInfo& info : shards_[shard]) {
         if (info.id == id) info.state = state;
     }
+    reindex(shard);
+}
+
+void ManifestCore::reindex(ShardId shard)
+{
+    const CheckpointInfo* info = newest(shard);
+    if (info != nullptr && info->state == CheckpointState::kListed)
+        unverified_.insert(shard);
+    else
+        unverified_.erase(shard);
 }
 
 std::vector<CheckpointInfo> ManifestCore::prune()

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace foreshard {
@@ -52,6 +53,7 @@ public:
     void forget(ShardId shard)
     {
         if (forgets_) shards_.erase(shard);
+        reindex(shard);
     }
 
     CheckpointId lastId() const { return lastId_; }
@@ -72,11 +74,15 @@ public:
     // The oldest checkpoint, not invalidated, that contains frame n; null when none does.
     const CheckpointInfo* covering(ShardId shard, FrameNo n) const;
     std::vector<CheckpointInfo> all() const;  // by id, invalidated ones too
+    // The shards whose newest() is not verified yet.
+    const std::set<ShardId>& unverified() const { return unverified_; }
 
 private:
+    void reindex(ShardId shard);
     void prune(std::vector<CheckpointInfo>& list, std::vector<CheckpointInfo>& forgotten) const;
 
     std::map<ShardId, std::vector<CheckpointInfo>> shards_;
+    std::set<ShardId> unverified_;
     CheckpointId lastId_;
     std::size_t keepMin_;
     bool forgets_ = true;

@@ -124,7 +124,7 @@ void SnapshotBuilder::heard(const Recovered& recovered)
 void SnapshotBuilder::sample(Instant now)
 {
     figures_.sample(now, view_.edge.report().source.bytesIn);
-    const auto reported = [this](ShardId shard) { return view_.reported(shard); };
+    const auto reported = [this](const ShardAssignment& one) { return view_.nodes.reported(one); };
     flow_.sample(now, view_.edge.report(), view_.assignment, reported, parts_.sink.status().rows);
     latency_.sample(now);
     outputLatency_.sample(now);

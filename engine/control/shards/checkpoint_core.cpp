@@ -322,7 +322,7 @@ void CheckpointCore::askForFull(Instant now, Effects& effects)
 
 void CheckpointCore::scrub(Instant now, Effects& effects)
 {
-    // The search visits every shard, so many shards wait longer unless the last request was full.
+    // Many shards wait longer, to gather larger requests, unless the last request was full.
     const bool full =
         scrub_.chain.size() >= kScrubAtOnce || bytesToRead(scrub_.chain) >= kScrubBytesAtOnce;
     const std::uint32_t pace = full ? 1 : std::min(4U, slowPace(view_.assignment.shards.size()));
@@ -347,20 +347,19 @@ void CheckpointCore::scrub(Instant now, Effects& effects)
 
 std::vector<CheckpointInfo> CheckpointCore::unverified()
 {
-    const auto& shards = view_.assignment.shards;
+    // What a verified one is built on is verified, too.
+    const std::set<ShardId>& shards = view_.checkpoints.unverified();
     std::vector<CheckpointInfo> found;
     std::uint64_t bytes = 0;
     auto it = shards.upper_bound(scrub_.shard);
     for (std::size_t left = shards.size(); left > 0; --left, ++it) {
         if (it == shards.end()) it = shards.begin();
         if (found.size() >= kScrubAtOnce || bytes >= kScrubBytesAtOnce) break;
-        // What a verified one is built on is verified, too.
-        const CheckpointInfo* newest = view_.checkpoints.newest(it->first);
-        if (newest == nullptr || newest->state != CheckpointState::kListed) continue;
-        for (CheckpointInfo& info : view_.checkpoints.chain(it->first)) {
+        if (view_.owner(*it) == nullptr) continue;
+        for (CheckpointInfo& info : view_.checkpoints.chain(*it)) {
             if (info.state != CheckpointState::kListed) continue;
             bytes += info.bytes;
-            scrub_.shard = it->first;
+            scrub_.shard = *it;
             found.push_back(std::move(info));
         }
     }

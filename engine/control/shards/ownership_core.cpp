@@ -73,20 +73,15 @@ bool mayLeave(const ControlView& view, const MoveCore* move, const ShardAssignme
     return move != nullptr && move->fromEpoch() == owner.epoch && isSettled(view.state, owner);
 }
 
-// What the node has, is to have, or is about to get; in the order of the map.
+// `shards` and those that the node is about to get; in the order of the map.
 std::vector<const ShardAssignment*> concerning(const ControlView& view, const NodeReport& report,
                                                std::vector<ShardId> shards,
                                                const std::vector<MoveCore>& moves)
 {
-    const auto add = [&shards](ShardId id) {
-        const auto place = std::ranges::lower_bound(shards, id);
-        return place != shards.end() && *place == id ? place : shards.insert(place, id);
-    };
-    auto next = shards.begin();
-    for (const NodeShardReport& entry : report.shards)
-        next = (next != shards.end() && *next == entry.shard ? next : add(entry.shard)) + 1;
-    for (const MoveCore& move : moves)
-        if (move.to() == report.node) add(move.shard());
+    for (const MoveCore& move : moves) {
+        if (move.to() == report.node && !std::ranges::binary_search(shards, move.shard()))
+            shards.insert(std::ranges::lower_bound(shards, move.shard()), move.shard());
+    }
     std::vector<const ShardAssignment*> owners;
     for (const ShardId id : shards)
         if (const ShardAssignment* owner = view.owner(id)) owners.push_back(owner);
@@ -212,8 +207,9 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
     std::vector<ShardAssignment> unowned;
     const std::vector<const NodeShardReport*> has = sortedEntries(report);
     auto next = has.begin();
-    const std::vector<ShardId>& owned = owned_.by(report.node, view_.assignment);
-    for (const ShardAssignment* one : concerning(view_, report, owned, moves_)) {
+    const std::vector<ShardId> open = owned_.toReconcile(
+        report, view_.assignment, [this](ShardId id) { return shards_[id].adopts; });
+    for (const ShardAssignment* one : concerning(view_, report, open, moves_)) {
         const ShardAssignment& owner = *one;
         const ShardId id = owner.shard;
         next = std::find_if(next, has.end(), [id](const auto* its) { return its->shard > id; });
@@ -242,7 +238,7 @@ void OwnershipCore::reconcile(Instant now, const NodeReport& report, Effects& ef
     }
     takeOver(std::move(unowned), RestoreCause::kStart,
              "control resumed, and " + nameOf(report.node) + " did not have these shards", effects);
-    revokeUnwanted(view_, *this, owned, report, effects);
+    revokeUnwanted(view_, *this, owned_.by(report.node, view_.assignment), report, effects);
     standbys_.reconcile(
         now, report, [this](ShardId shard) { return activeMove(shard) != nullptr; }, effects);
     noteLive(now, report, effects);

@@ -15,6 +15,7 @@
 #include "engine/control/view/step_figures.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -27,6 +28,13 @@ struct OwnedShards {
     LogIndex version = 0;
     std::map<NodeId, std::vector<ShardId>> byNode;
     const std::vector<ShardId>& by(NodeId node, const AssignmentState& assignment);
+
+    // By shard id: the epoch of a shard that no split or merge has changed; otherwise 0.
+    std::vector<Epoch> plainEpochs;
+    // The shards that the node owns or reports, sorted, except those that it owns and reports with
+    // their plain epoch. Control has nothing to send about those, and saves their lookups.
+    std::vector<ShardId> toReconcile(const NodeReport& report, const AssignmentState& assignment,
+                                     const std::function<bool(ShardId)>& isAlwaysWanted);
 };
 
 class OwnershipCore {

@@ -55,10 +55,13 @@ void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentStat
     flow_ = {.measured = true};
     measureRates(totals);
     Nanos lag{0};
+    auto next = assignment.shards.begin();
     for (const EdgeShardReport& shard : edge.shards) {
         const ShardId id = shard.tick.shard;
-        if (!assignment.shards.contains(id)) continue;
-        const NodeShardReport* owner = reported(id);
+        // Both usually have the same shards, in ascending order.
+        if (next == assignment.shards.end() || next->first != id) next = assignment.shards.find(id);
+        if (next == assignment.shards.end()) continue;
+        const NodeShardReport* owner = reported(next++->second);
         if (id.value >= shards_.size()) shards_.resize(std::size_t{id.value} + 1);
         ArrivalMarks& marks = shards_[id.value];
         // A pipeline lags by the source records that were read since its slowest shard caught up.

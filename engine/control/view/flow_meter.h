@@ -35,7 +35,7 @@ private:
 class FlowMeter {
 public:
     // What a shard's owner last reported; null while the shard is being restored.
-    using Reported = std::function<const NodeShardReport*(ShardId)>;
+    using Reported = std::function<const NodeShardReport*(const ShardAssignment&)>;
 
     void sample(Instant now, const EdgeReport& edge, const AssignmentState& assignment,
                 const Reported& reported, std::uint64_t sinkRows);

@@ -85,6 +85,27 @@ private Q_SLOTS:
         QVERIFY(core.chain(ShardId{9}).empty());
     }
 
+    void unverified_followsTheNewestValidCheckpoint()
+    {
+        const std::set<ShardId> waiting{kShard};
+        ManifestCore core;
+        QVERIFY(core.add(full(1, 10)) && core.add(full(2, 20)));
+        QCOMPARE(core.unverified(), waiting);
+        verified(core, {2});
+        QVERIFY(core.unverified().empty());
+        core.judge(kShard, CheckpointId{2}, CheckpointState::kInvalidated);
+        QCOMPARE(core.unverified(), waiting);
+        ManifestCore copy;
+        QVERIFY(copy.restore(core.all(), core.lastId()));
+        QCOMPARE(copy.unverified(), waiting);
+        core.restate(kShard, CheckpointId{2}, CheckpointState::kVerified);
+        QVERIFY(core.unverified().empty());
+        core.relist({full(1, 10)});
+        QCOMPARE(core.unverified(), waiting);
+        core.forget(kShard);
+        QVERIFY(core.unverified().empty());
+    }
+
     void add_ofWhatCannotFollow_changesNothing()
     {
         ManifestCore core;

@@ -34,7 +34,7 @@ struct MeterRig {
             each();
             meter.sample(
                 Instant{edge.offer.uptimeNanos}, edge, assignment,
-                [this](ShardId) { return &owner; }, sinkRows);
+                [this](const ShardAssignment&) { return &owner; }, sinkRows);
         }
         return meter.flow();
     }
