@@ -138,11 +138,12 @@ class PartitionSinksTest(PartitionedTest):
         server.sql("ALTER TABLE results DROP CONSTRAINT fault")
         self.assertFalse(is_complete())
 
+        self.orders.send(300)  # a sink checks a shard's progress with its next output
         machine.start()
         self.wait_for(lambda: "stop all machines first" in machine.said())
         machine.end(signal.SIGTERM)
         machine.call("resink")
-        self.assertTrue(is_complete())
+        self.assertEqual(server.sql(f"SELECT count(*) FROM results WHERE key = '{key}'"), "1\n")
         self.orders.send(300)
         machine.start()
         self.wait_for(is_complete)
