@@ -120,7 +120,7 @@ class PartitionSinksTest(PartitionedTest):
         machine.start()
         finish(lost)
 
-    def test_interrupted_resink_of_postgres_is_noticed_and_can_be_repeated(self):
+    def test_interrupted_resink_of_postgres_is_repaired_or_reported(self):
         server = Postgres(type(self))
         self.orders.send(300)
         self.start_cluster(roles=("edge",), partitions=2,
@@ -140,7 +140,8 @@ class PartitionSinksTest(PartitionedTest):
 
         self.orders.send(300)  # a sink checks a shard's progress with its next output
         machine.start()
-        self.wait_for(lambda: "stop all machines first" in machine.said())
+        # The worker repairs the table if its checkpoint still holds the outputs as unconfirmed.
+        self.wait_for(lambda: is_complete() or "stop all machines first" in machine.said())
         machine.end(signal.SIGTERM)
         machine.call("resink")
         self.assertEqual(server.sql(f"SELECT count(*) FROM results WHERE key = '{key}'"), "1\n")
