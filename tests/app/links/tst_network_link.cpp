@@ -30,7 +30,9 @@ struct Rig {
                 const auto* command = std::get_if<Command>(&*decoded);
                 if (command == nullptr) return;
                 const auto* follow = std::get_if<FollowCommand>(&command->body);
-                if (follow != nullptr && follow->has == 0) ++asked;
+                if (follow == nullptr) return;
+                if (follow->has == 0) ++asked;
+                confirmed = follow->has;
             });
         FS_CHECK(opened.ok());
         link = NetworkLink::embedded(network).value();
@@ -47,6 +49,8 @@ struct Rig {
     StrandThread strand{"test-control"};
     ZmqNetwork network;
     std::atomic<int> asked{0};  // for a whole snapshot
+    // Requests arrive in order: once a snapshot is confirmed, `asked` includes all earlier ones.
+    std::atomic<std::uint64_t> confirmed{0};
     std::unique_ptr<NetworkLink> link;
 };
 
@@ -73,6 +77,7 @@ private Q_SLOTS:
         QTRY_VERIFY(rig.asked > 0);
         rig.send(snapshotOf(1));
         QTRY_COMPARE(rig.seen(), std::uint64_t{1});
+        QTRY_COMPARE(rig.confirmed.load(), std::uint64_t{1});
         const int before = rig.asked;
         rig.send(changeOf(snapshotOf(2), snapshotOf(3)));
         QTRY_VERIFY(rig.asked > before);
@@ -88,6 +93,7 @@ private Q_SLOTS:
         Rig rig;
         rig.send(snapshotOf(5'000));
         QTRY_COMPARE(rig.seen(), std::uint64_t{5'000});
+        QTRY_COMPARE(rig.confirmed.load(), std::uint64_t{5'000});
         const auto askedAgain = [&rig, before = rig.asked.load()] {
             rig.send(changeOf(snapshotOf(1), snapshotOf(2)));
             return rig.asked > before;
