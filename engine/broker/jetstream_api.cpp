@@ -49,7 +49,9 @@ std::string memberOf(const NatsMessage& reply, const std::string& path)
 
 std::uint64_t acknowledgedSequence(const NatsMessage& reply)
 {
-    return memberOf(reply, "error.code").empty() ? leadingNumber(memberOf(reply, "seq")) : 0;
+    JsonScan scan({"error.code", "seq"});
+    if (!scan.read(payloadOf(reply)) || scan.at(0).isPlain() || !scan.at(1).isPlain()) return 0;
+    return leadingNumber(scan.at(1).text);
 }
 
 std::string refusalOf(const NatsMessage& reply)
