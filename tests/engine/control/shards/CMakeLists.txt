@@ -1,4 +1,5 @@
 fs_add_test(tst_checkpoint_core SOURCES tst_checkpoint_core.cpp DEPENDS fs_engine_control_core)
+fs_add_test(tst_owned_shards SOURCES tst_owned_shards.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_ownership_core SOURCES tst_ownership_core.cpp DEPENDS fs_engine_control_core)
 fs_add_test(tst_placement SOURCES tst_placement.cpp DEPENDS fs_engine_control_core fs_engine_sharding)
 fs_add_test(tst_reshard_core SOURCES tst_reshard_core.cpp DEPENDS fs_engine_control_core)
