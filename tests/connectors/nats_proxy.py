@@ -19,9 +19,12 @@ class Relay(socketserver.BaseRequestHandler):
                     self.request.sendall(self._edited(line, responses))
 
     def _forward_requests(self, target):
-        with contextlib.suppress(OSError):
-            while data := self.request.recv(65536):
-                target.sendall(data)
+        with contextlib.suppress(OSError), self.request.makefile("rb") as requests:
+            for line in requests:
+                has_body = line.startswith((b"PUB ", b"HPUB "))
+                body = requests.read(int(line.split()[-1]) + 2) if has_body else b""
+                if not (has_body and self.server.drops(line.split()[1].decode())):
+                    target.sendall(line + body)
         with contextlib.suppress(OSError):
             target.shutdown(socket.SHUT_RDWR)
 
@@ -39,7 +42,10 @@ class Relay(socketserver.BaseRequestHandler):
 
 
 class NatsProxy(socketserver.ThreadingTCPServer):
-    """`edits` maps a type such as "stream_info_response" to a function that edits in place."""
+    """`edits` maps a type such as "stream_info_response" to a function that edits in place.
+
+    `drops` gets the subject of each published message and returns whether to discard it.
+    """
     daemon_threads = True
     request_queue_size = 64
 
@@ -48,6 +54,7 @@ class NatsProxy(socketserver.ThreadingTCPServer):
         self.target = "127.0.0.1", server.port
         self.address = f"127.0.0.1:{self.server_address[1]}"
         self.edits = {}
+        self.drops = lambda _: False
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
         test.addCleanup(self.server_close)
         test.addCleanup(self.shutdown)

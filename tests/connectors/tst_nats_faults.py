@@ -41,6 +41,24 @@ class Source(BrokerSourceTest):
             self.assertEqual(engine.wait(60), 0, self.read("said"))
             self.assert_each_once(range(first + 5))
 
+    def test_request_that_expires_without_a_notice_is_renewed_at_the_next_check(self):
+        expiries, checks_after_expiry = [], []
+
+        def drop_first_request(subject):
+            if ".MSG.NEXT." in subject:
+                expiries.append(time.monotonic() + 1)
+                return len(expiries) == 1
+            if "CONSUMER.INFO" in subject and len(expiries) == 1 and time.monotonic() > expiries[0]:
+                checks_after_expiry.append(subject)
+            return False
+
+        self.proxy.drops = drop_first_request
+        self.nats.publish("s.a", *rows(5))
+        self.take(self.source)
+        self.assert_each_once(range(5))
+        self.assertGreater(len(expiries), 1)
+        self.assertLessEqual(len(checks_after_expiry), 2)  # of the consumer and of its reader
+
     def test_consumer_with_a_list_of_filters_is_refused(self):
         filters = {"filter_subjects": ["s.a", "s.b"]}
         self.nats.api("CONSUMER.DURABLE.CREATE.S.C", stream_name="S",
