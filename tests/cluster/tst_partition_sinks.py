@@ -120,7 +120,7 @@ class PartitionSinksTest(PartitionedTest):
         machine.start()
         finish(lost)
 
-    def test_interrupted_resink_of_postgres_is_repaired_or_reported(self):
+    def test_interrupted_resink_of_postgres_is_reported_and_can_be_repeated(self):
         server = Postgres(type(self))
         self.orders.send(300)
         self.start_cluster(roles=("edge",), partitions=2,
@@ -130,7 +130,15 @@ class PartitionSinksTest(PartitionedTest):
         def is_complete():
             return server.sql("SELECT sum(count) FROM results") == f"{len(self.orders.lines)}\n"
 
+        def is_confirmed():
+            status = json.loads(machine.ctl("--partition", 1, "status", "--json").stdout)
+            return status["records_applied"] > 0 and status["sink"]["pending_bytes"] == 0
+
         self.wait_for(lambda: server.sql("SELECT to_regclass('results')").strip() and is_complete())
+        # A checkpoint keeps unconfirmed outputs, with which the worker would repair the table.
+        self.wait_for(is_confirmed)
+        self.orders.send(300)
+        self.wait_for(is_complete)
         self.assertEqual(machine.end(signal.SIGTERM), 0)
         key = json.loads(self.orders.by_input[1][0])["customer"]
         server.sql(f"ALTER TABLE results ADD CONSTRAINT fault CHECK (key <> '{key}') NOT VALID")
@@ -138,13 +146,11 @@ class PartitionSinksTest(PartitionedTest):
         server.sql("ALTER TABLE results DROP CONSTRAINT fault")
         self.assertFalse(is_complete())
 
-        self.orders.send(300)  # a sink checks a shard's progress with its next output
         machine.start()
-        # The worker repairs the table if its checkpoint still holds the outputs as unconfirmed.
-        self.wait_for(lambda: is_complete() or "stop all machines first" in machine.said())
+        self.wait_for(lambda: "stop all machines first" in machine.said())
         machine.end(signal.SIGTERM)
         machine.call("resink")
-        self.assertEqual(server.sql(f"SELECT count(*) FROM results WHERE key = '{key}'"), "1\n")
+        self.assertTrue(is_complete())
         self.orders.send(300)
         machine.start()
         self.wait_for(is_complete)
