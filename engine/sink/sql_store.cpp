@@ -30,6 +30,24 @@ Result<bool> SqlStore::hasRows(const SqlTable& table)
     return !one.empty();
 }
 
+SqlStatement SqlStore::onProgressOfPartitions(const std::string& verb) const
+{
+    SqlStatement statement{verb + " FROM foreshard_progress WHERE (name="};
+    statement.text += tables_.dialect().add(statement, firstName_);
+    statement.text += " OR rtrim(name,'0123456789')=";
+    statement.text += tables_.dialect().add(statement, firstName_ + ".p") + ')';
+    return statement;
+}
+
+Result<bool> SqlStore::hasAnyPartitionFilled(std::size_t table)
+{
+    if (firstName_.empty()) return false;
+    SqlStatement select = onProgressOfPartitions("SELECT 1");
+    select.text += " AND progress LIKE '%" + filledMark(table) + " %' LIMIT 1";
+    FS_TRY(const std::string one, connection_->run(select));
+    return !one.empty();
+}
+
 Status SqlStore::begin(Clearing clearing)
 {
     FS_TRY_STATUS(connection_->beginTransaction());
@@ -38,6 +56,11 @@ Status SqlStore::begin(Clearing clearing)
                           "progress TEXT NOT NULL)"}));
     // What was judged by that progress may be cleared, and nothing newer.
     if (!known_.empty()) FS_TRY_STATUS(replaceProgress(known_));
+    // Otherwise, after an interruption, a partition's progress would describe deleted rows.
+    if (!firstName_.empty() && (clearing == Clearing::kRows || clearing == Clearing::kTables)) {
+        FS_TRY_STATUS(connection_->run(onProgressOfPartitions("DELETE")));
+        known_.clear();
+    }
     for (const SqlTable& table : tables_.all()) {
         const std::string name = sqlName(table.name);
         if (clearing == Clearing::kTables)
@@ -97,9 +120,13 @@ Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& pro
 {
     const std::vector<std::vector<SqlStatement>> byTable = tables_.insertion(batches);
     StoreProgress before{.marks = progress.marks};
-    for (std::size_t i = 0; i < byTable.size(); ++i)
-        if (!byTable[i].empty() && tables_.all()[i].effect != RowEffect::kChanges)
-            progress.marks[filledMark(i)] = 1;
+    for (std::size_t i = 0; i < byTable.size(); ++i) {
+        if (byTable[i].empty() || tables_.all()[i].effect == RowEffect::kChanges) continue;
+        if (!progress.marks.emplace(filledMark(i), 1).second) continue;
+        // This writer's first row must not hide the loss of another partition's rows.
+        FS_TRY(const bool filled, hasAnyPartitionFilled(i));
+        if (filled) before.marks[filledMark(i)] = 1;
+    }
     FS_TRY_STATUS(connection_->beginTransaction());
     FS_TRY_STATUS(replaceProgress(progressText(progress)));
     FS_TRY_STATUS(compare(before));

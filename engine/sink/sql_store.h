@@ -30,9 +30,14 @@ public:
 
 class SqlStore final : public Store {
 public:
-    // `name`: under which the progress is kept.
-    SqlStore(std::unique_ptr<SqlConnection> connection, std::string name, SqlTables tables)
-        : connection_(std::move(connection)), name_(std::move(name)), tables_(std::move(tables))
+    // `name`: under which the progress is kept. `firstName`: that of partition 0, if the partitions
+    // of a cluster share the tables.
+    SqlStore(std::unique_ptr<SqlConnection> connection, std::string name, SqlTables tables,
+             std::string firstName = {})
+        : connection_(std::move(connection)),
+          name_(std::move(name)),
+          firstName_(std::move(firstName)),
+          tables_(std::move(tables))
     {
     }
 
@@ -45,10 +50,13 @@ public:
 
 private:
     Result<bool> hasRows(const SqlTable& table);
+    SqlStatement onProgressOfPartitions(const std::string& verb) const;
+    Result<bool> hasAnyPartitionFilled(std::size_t table);
     Status replaceProgress(const std::string& text);
 
     std::unique_ptr<SqlConnection> connection_;
     std::string name_;
+    std::string firstName_;
     SqlTables tables_;
     std::string known_;  // the progress that was read or committed last
 };

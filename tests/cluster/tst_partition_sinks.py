@@ -2,10 +2,12 @@
 import contextlib
 import json
 import os
+import re
 import signal
 import sqlite3
 import time
 import unittest
+import zlib
 
 from partitioned import NatsOrders, PartitionedTest, worker_pids
 from postgres import Postgres
@@ -23,6 +25,52 @@ class PartitionSinksTest(PartitionedTest):
         with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
             with contextlib.suppress(sqlite3.OperationalError):
                 return sink.execute("SELECT sum(count) FROM results").fetchone()[0]
+
+    def alter_sink(self, script):
+        with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
+            sink.executescript(script)
+
+    def has_confirmed_outputs(self):
+        """Of partition 1. Until then, its checkpoint has the outputs and can repair a sink."""
+        status = json.loads(self.machines[0].ctl("--partition", 1, "status", "--json").stdout)
+        return status["records_applied"] > 0 and status["sink"]["pending_bytes"] == 0
+
+    def send_one(self, partition):
+        key = next(key for key in "abcdef" if zlib.crc32(key.encode()) % 2 == partition)
+        self.orders.write(partition, [json.dumps({"customer": key, "total": 1})])
+
+    def stop_with_rows_of_partition_1(self):
+        self.start_cluster(roles=("edge",), partitions=2, sink=f"sqlite:{self.folder}/out.db",
+                           **self.job)
+        self.send_one(1)
+        self.wait_for(lambda: self.counted() == 1 and self.has_confirmed_outputs())
+        self.send_one(1)
+        self.wait_for(lambda: self.counted() == 2)
+        self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
+        return self.machines[0]
+
+    def assert_loss_is_reported_until_resink(self, machine, report):
+        self.send_one(0)
+        machine.start()
+        self.wait_for(lambda: re.search(report, machine.said()))
+        machine.end(signal.SIGTERM)
+        machine.call("resink")
+        machine.start()
+        self.wait_for(lambda: self.counted() == 3)
+
+    def test_first_row_of_a_partition_does_not_hide_an_emptied_table(self):
+        machine = self.stop_with_rows_of_partition_1()
+        self.alter_sink("DELETE FROM results")
+        self.assert_loss_is_reported_until_resink(machine, "partition 0: .*has lost its rows")
+
+    def test_resink_removes_the_progress_of_all_partitions_with_the_rows(self):
+        machine = self.stop_with_rows_of_partition_1()
+        for change in ("INSERT", "UPDATE"):
+            self.alter_sink(f"""CREATE TRIGGER on_{change} BEFORE {change} ON foreshard_progress
+                WHEN new.name = 'results.p1' BEGIN SELECT raise(ABORT, 'fault'); END""")
+        self.assertIn("resink partition 1", machine.call("resink", check=False).stderr)
+        self.alter_sink("DROP TRIGGER on_INSERT; DROP TRIGGER on_UPDATE")
+        self.assert_loss_is_reported_until_resink(machine, "partition 1: .*but had confirmed")
 
     def test_the_successor_of_a_frozen_worker_says_who_has_the_file(self):
         self.start_cluster(partitions=2, sink=f"jsonl:{self.folder}/out.jsonl", **self.job)
@@ -130,13 +178,8 @@ class PartitionSinksTest(PartitionedTest):
         def is_complete():
             return server.sql("SELECT sum(count) FROM results") == f"{len(self.orders.lines)}\n"
 
-        def is_confirmed():
-            status = json.loads(machine.ctl("--partition", 1, "status", "--json").stdout)
-            return status["records_applied"] > 0 and status["sink"]["pending_bytes"] == 0
-
         self.wait_for(lambda: server.sql("SELECT to_regclass('results')").strip() and is_complete())
-        # A checkpoint keeps unconfirmed outputs, with which the worker would repair the table.
-        self.wait_for(is_confirmed)
+        self.wait_for(self.has_confirmed_outputs)
         self.orders.send(300)
         self.wait_for(is_complete)
         self.assertEqual(machine.end(signal.SIGTERM), 0)

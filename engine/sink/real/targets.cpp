@@ -166,8 +166,9 @@ Result<std::unique_ptr<Store>> storeOfWriter(const SinkUri& uri, const OutputLay
         FS_TRY(std::unique_ptr<SqlConnection> connection, connectionOf(uri));
         FS_TRY(SqlTables tables,
                SqlTables::of(layout, tableOf(uri), !holdsResults(uri), connection->dialect()));
+        const std::string firstName = uri.firstStream != 0 ? tableOf(uri) : "";
         return {std::make_unique<SqlStore>(std::move(connection), tableOf(uri) + suffix,
-                                           std::move(tables))};
+                                           std::move(tables), firstName)};
     }
     FS_TRY(BrokerAddress address, brokerOf(uri));
     FS_TRY(address, withSettingsFile(std::move(address)));
