@@ -223,12 +223,12 @@ Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)
         if (sink.kind != SinkUri::Kind::kFile) continue;
         for (std::uint32_t partition = 0; partition < roster.partitions; ++partition) {
             const SinkUri file = sinkOfPartition(sink, roster.cluster, partition);
-            FS_TRY(const std::uint64_t owner, ownerOfSink(disk, settings, file));
-            if (owner == 0) continue;
+            const Result<std::uint64_t> owner = ownerOfSink(disk, settings, file);
+            if (owner.ok() && *owner == 0) continue;
             return Error{Errc::kInvalid,
-                         "sink " + file.target
-                             + " cannot be used: its .progress file belongs to another job: choose "
-                               "another sink, or move both files of every partition away"};
+                         "sink " + file.target + " cannot be used: its .progress file "
+                             + (owner.ok() ? "belongs to another job" : "is damaged or unreadable")
+                             + ": choose another sink, or move both files of every partition away"};
         }
     }
     return {};

@@ -103,6 +103,9 @@ class PartitionSinksTest(PartitionedTest):
 
         self.assertIn("out.p1.jsonl cannot be used", self.call(*init, code=2).stderr)
 
+        (self.folder / "out.p1.jsonl.progress").write_text("")
+        self.assertIn("is damaged or unreadable", self.call(*init, code=2).stderr)
+
         self.assertEqual(self.read("out.p1.jsonl").count("\n"), 10)
         for path in self.folder.glob("out.p1.*"):
             path.unlink()
