@@ -234,6 +234,8 @@ Status init(ClusterFlags& flags)
         addStoredPlan(blank.settings, engine.edge.schema.operators.front().code);
     if (blank.partitions != 0) {
         FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
+        for (const SinkUri& sink : sinkSettingsOf(engine).sinks)
+            if (const auto warning = relativeSinkWarning(sink)) say(*warning, Tone::kWarning);
         FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
         for (const std::string& note : notes)
             say(note);

@@ -13,6 +13,7 @@
 #include "engine/model/job.h"
 #include "engine/partition/shuffle/partitioned_job.h"
 #include "engine/sink/partition_sink.h"
+#include "engine/sink/real/targets.h"
 #include "engine/source/shares/partitioning.h"
 #include "engine/source/shares/share.h"
 #include "engine/source/source_doors.h"
@@ -213,6 +214,14 @@ Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint
     }
     std::erase(notes, "");
     return notes;
+}
+
+std::optional<std::string> relativeSinkWarning(const SinkUri& sink)
+{
+    if (!isOnDisk(sink) || sink.target.starts_with('/')) return std::nullopt;
+    return "sink " + sink.target
+           + " is a relative path: run `serve` and `resink` in the same working directory, or "
+             "they write different files";
 }
 
 Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)

@@ -22,6 +22,7 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
 
 // Sentences on what limits the job's scaling: sources that are not divided, and shuffles.
 Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions);
+std::optional<std::string> relativeSinkWarning(const SinkUri& sink);
 // For a new cluster, whose sinks cannot be changed later. kInvalid: another job has written one.
 Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster);
 // kInvalid: the state or the sinks of `before` do not fit `now`.

@@ -90,6 +90,8 @@ Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Members
     const Roster& roster = here.roster;
     FS_TRY(const SinkUri sink, chosenSink(words, roster, request.options.sink));
     FS_TRY_STATUS(checkResink(request, sink, roster.partitions));
+    if (const auto warning = relativeSinkWarning(sink); warning && request.options.log)
+        request.options.log(LogLevel::kWarning, *warning);
     FS_TRY(const auto holder, lockHolder(DataDirectory(folder.path).lock()));
     if (holder) return Error{Errc::kBusy, folder.path + " is in use by " + *holder + kStopFirst};
     FS_TRY(const std::uint64_t before, loggedMessages(roster));

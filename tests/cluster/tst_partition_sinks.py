@@ -111,6 +111,13 @@ class PartitionSinksTest(PartitionedTest):
             path.unlink()
         self.call(*init)
 
+    def test_init_and_resink_warn_of_a_relative_path(self):
+        job = self.write_job(sink="csv:out.csv", **self.job)
+        init = self.call("cluster", "init", "--data", "new", "--config", job, "--partitions", 2,
+                         "--address", "127.0.0.1:7400")
+        for done in (init, self.call("resink", "--data", "new")):
+            self.assertIn("sink out.csv is a relative path", done.stderr)
+
     def test_only_a_long_wait_for_partition_0_is_a_problem(self):
         path = self.folder / "out.db"
         with contextlib.closing(sqlite3.connect(path, timeout=60)) as sink:
