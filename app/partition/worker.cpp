@@ -30,6 +30,15 @@ std::string withPartitionAdvice(std::string text, const std::string& folder)
     return text.substr(0, advice) + ": the next worker restores the directory from the broker";
 }
 
+// A restore does not replace the files that describe the directory.
+Status withDeletionAdvice(const Status& bound, const std::string& folder)
+{
+    if (bound.ok() || bound.error().code != Errc::kCorrupt) return bound;
+    const std::string& text = bound.error().message;
+    return Error{Errc::kCorrupt, text.substr(0, text.rfind(": restore ")) + ": delete " + folder
+                                     + ", which the next worker restores from the broker"};
+}
+
 // Diverts what the engine sends to its clients.
 class RelayNetwork final : public Network {
 public:
@@ -103,7 +112,7 @@ private:
         disk_.keepPrivate(machine_.folder.path);
         FS_TRY_STATUS(disk_.createDirectories(data.path()));
         FS_TRY(const std::shared_ptr<void> lock, disk_.lock(data.lock()));
-        FS_TRY_STATUS(bindPartition(disk_, options, roster));
+        FS_TRY_STATUS(withDeletionAdvice(bindPartition(disk_, options, roster), data.path()));
         const auto attempt = [&]() -> Status {
             if (!log_) {
                 FS_TRY(PartitionLogOptions log, partitionLogOptions(disk_, options));

@@ -55,6 +55,23 @@ class PartitionRestoreTest(PartitionedTest):
         self.assert_as_alone()
         self.assertNotRegex(machine.said(), "backup.*from the broker")
 
+    def test_damaged_format_stamp_names_the_directory_to_delete(self):
+        orders = NatsOrders(self, inputs=1)
+        self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, key="customer")
+        machine, = self.machines
+        self.feed(orders)
+        machine.end()
+        folder = machine.data / "partitions" / "0"
+        (folder / "FORMAT").write_text("junk")
+
+        machine.start()
+        self.wait_for(lambda: f"no format number: delete {folder}, " in machine.said())
+        folder.rename(self.folder / "damaged")
+
+        orders.send(300)
+        self.run_alone()
+        self.assert_as_alone()
+
     def test_needed_input_and_the_log_may_not_be_deleted(self):
         orders = NatsOrders(self, inputs=1)
         self.start_cluster(roles=("edge",), partitions=1, source=orders.uri, key="customer",
