@@ -1,20 +1,23 @@
 #pragma once
-// SHA-256, as 32 bytes. Pure; a target that includes this header links libsodium.
+// SHA-256, as 32 bytes. Pure; a target that includes this header links libcrypto.
 #include "engine/base/shared_bytes.h"
 
-#include <sodium.h>
+#include <openssl/sha.h>
 
 namespace foreshard {
 
-inline constexpr std::size_t kSha256Bytes = crypto_hash_sha256_BYTES;
+inline constexpr std::size_t kSha256Bytes = SHA256_DIGEST_LENGTH;
 
+// The EVP interface that replaces these calls reads a configuration file, allocates for each hash
+// and must not be used while the process exits.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 class Sha256 {
 public:
-    Sha256() { crypto_hash_sha256_init(&state_); }
+    Sha256() { SHA256_Init(&state_); }
     Sha256& add(BytesView bytes)
     {
-        crypto_hash_sha256_update(&state_, reinterpret_cast<const unsigned char*>(bytes.data()),
-                                  bytes.size());
+        SHA256_Update(&state_, bytes.data(), bytes.size());
         return *this;
     }
     Sha256& addAll(const Pieces& pieces)
@@ -26,12 +29,13 @@ public:
     Bytes digest()
     {
         Bytes hash(kSha256Bytes, '\0');
-        crypto_hash_sha256_final(&state_, reinterpret_cast<unsigned char*>(hash.data()));
+        SHA256_Final(reinterpret_cast<unsigned char*>(hash.data()), &state_);
         return hash;
     }
 
 private:
-    crypto_hash_sha256_state state_{};
+    SHA256_CTX state_{};
 };
+#pragma GCC diagnostic pop
 
 }  // namespace foreshard

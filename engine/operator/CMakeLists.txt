@@ -11,7 +11,7 @@ fs_add_module(engine_operator
 fs_add_module(engine_operator_user
     SOURCES lua_code.cpp plugin_code.cpp user_code.cpp user_operator.cpp
     DEPENDS fs_engine_env fs_engine_wire
-    PRIVATE_DEPENDS PkgConfig::LUAJIT PkgConfig::SODIUM ${CMAKE_DL_LIBS})
+    PRIVATE_DEPENDS PkgConfig::LUAJIT PkgConfig::CRYPTO ${CMAKE_DL_LIBS})
 target_include_directories(fs_engine_operator_user PRIVATE ${CMAKE_SOURCE_DIR}/resources/include)
 fs_embed_text(fs_engine_operator_user kLuaSandbox ${CMAKE_CURRENT_SOURCE_DIR}/lua_sandbox.lua)
 target_link_libraries(fs_engine_operator PRIVATE fs_engine_operator_user)

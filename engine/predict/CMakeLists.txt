@@ -10,7 +10,7 @@ fs_add_module(engine_predict
         load_classifier.cpp model_manifest.cpp model_signature.cpp predictor_module.cpp reactive_estimator.cpp series_forecaster.cpp
         interval_order.cpp spoiled_model.cpp
     DEPENDS fs_engine_model fs_engine_capacity_forecast
-    PRIVATE_DEPENDS PkgConfig::SODIUM nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
+    PRIVATE_DEPENDS PkgConfig::SODIUM PkgConfig::CRYPTO nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
 set_property(SOURCE model_manifest.cpp PROPERTY
     COMPILE_DEFINITIONS FORESHARD_SHIPPED_MODEL="${shipped_model_sha256}"
         FORESHARD_SHIPPED_CAPACITY_MODEL="${capacity_model_sha256}")

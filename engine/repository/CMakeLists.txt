@@ -3,4 +3,4 @@ fs_add_module(engine_repository
         s3_address.cpp s3_connection.cpp s3_credentials.cpp s3_reply.cpp s3_upload.cpp
     DEPENDS fs_engine_env
     PRIVATE_DEPENDS fs_engine_broker fs_engine_env_real fs_engine_source fs_engine_wire PkgConfig::CURL PkgConfig::NATS PkgConfig::SODIUM
-        nlohmann_json::nlohmann_json)
+        PkgConfig::CRYPTO nlohmann_json::nlohmann_json)

@@ -3,6 +3,7 @@
 #include "engine/base/hex.h"
 #include "engine/base/sha256.h"
 
+#include <sodium.h>
 #include <utility>
 
 namespace foreshard {

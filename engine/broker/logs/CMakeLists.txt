@@ -1,6 +1,5 @@
 # The internal streams of a partitioned cluster, in JetStream or Kafka.
 fs_compile_quickly()
-pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 fs_add_module(engine_broker_logs SOURCES jetstream_log.cpp kafka_log.cpp open_logs.cpp
     DEPENDS fs_engine_env
     PRIVATE_DEPENDS fs_engine_broker_source fs_engine_env_real PkgConfig::NATS PkgConfig::RDKAFKA

@@ -1,5 +1,4 @@
 # SQL expressions: their types, and their evaluation on columns.
-pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 fs_add_module(engine_pipeline_scalar
     SOURCES casts.cpp comparisons.cpp evaluator.cpp function_table.cpp functions.cpp json_functions.cpp
         json_view.cpp kernel.cpp number_functions.cpp pattern_functions.cpp scalar_text.cpp
