@@ -204,14 +204,14 @@ class PartitionScaling(Trial):
             self.client.socket.sendall(commands)
             self.client.publish(f"in.{place}", line)
 
-    def compare(self, keyed):
+    def compare(self, keyed, query=TOTALS):
         uri = self.start_nats(replicas=1)
         lines = list(itertools.islice(reviews(), 200_000))
         times = asked("RECORDS", 5_000_000) // len(lines)
-        self.records, self.expected = times * len(lines), computed(TOTALS, lines, times)
+        self.records, self.expected = times * len(lines), computed(query, lines, times)
         for place, some in by_input(lines, keyed):
             self.fill(place, some, times)
-        self.query = table(uri + DECLARED * keyed) + TOTALS
+        self.query = table(uri + DECLARED * keyed) + query
         cap, gains, costs = asked("CAP", 0.15), [], []
         divided = self.cluster(1, cap)[0]
         for run in range(asked("RUNS", 3)):
@@ -226,6 +226,10 @@ class PartitionScaling(Trial):
 
     def test_shuffle(self):
         self.compare(keyed=False)
+
+    def test_shuffle_of_every_row(self):
+        """A key recurs only after 200,000 records, so pre-aggregation removes nothing."""
+        self.compare(keyed=False, query=TOTALS.replace("vendorId", "n"))
 
 
 class PartitionFailover(Trial):
